@@ -1,6 +1,7 @@
 /** Request validation. Errors name the invalid field. */
-import type { z } from '@hono/zod-openapi'
+
 import type { Context } from 'hono'
+import type * as z from 'zod'
 import type { HttpEnv } from './context.ts'
 import { HttpError } from './errors.ts'
 import { objections, pointed, sentence } from './issues.ts'

@@ -1,7 +1,8 @@
 /** The description of an endpoint in `/openapi.json`. */
-import { createRoute, type RouteConfig, z } from '@hono/zod-openapi'
+import type { RouteConfig } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
 import { pushTo } from '@joinery/core/internal'
+import * as z from 'zod'
 import type { ErrorEntry } from './errors.ts'
 import { problem } from './schemas.ts'
 
@@ -38,10 +39,10 @@ export function describeEndpoint<Query, Body, Code extends string>(
 ): RouteConfig {
   const { method, path, operationId, summary, description, query, body, mediaType = 'application/json' } = endpoint
   const content = endpoint.takesBytes
-    ? { 'application/octet-stream': { schema: z.string().openapi({ format: 'binary' }) } }
+    ? { 'application/octet-stream': { schema: z.string().meta({ format: 'binary' }) } }
     : body && { 'application/json': { schema: body } }
   const required = endpoint.withoutBody === undefined && !endpoint.takesBytes
-  return createRoute({
+  return {
     method,
     path,
     operationId,
@@ -67,7 +68,7 @@ export function describeEndpoint<Query, Body, Code extends string>(
       ),
       ...refusalsOf(refusals, table),
     },
-  })
+  }
 }
 
 function refusalsOf<Code extends string>(
@@ -91,7 +92,5 @@ function refusalsOf<Code extends string>(
 export function pathParameters(path: string, about: Readonly<Record<string, string>>): z.ZodObject | undefined {
   const names = [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => name as string)
   if (names.length === 0) return undefined
-  return z.object(
-    Object.fromEntries(names.map((name) => [name, z.string().openapi({ description: about[name] ?? '' })])),
-  )
+  return z.object(Object.fromEntries(names.map((name) => [name, z.string().meta({ description: about[name] ?? '' })])))
 }

@@ -1,9 +1,9 @@
 /** Formats schema validation errors as messages. */
 
-import type { z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
 import { truncate } from '@joinery/core/internal'
 import { placeName } from '@joinery/sync/exact-json'
+import type * as z from 'zod'
 
 type Issue = z.core.$ZodIssue
 

@@ -1,5 +1,5 @@
 /** Defines an endpoint that responds with status 200 and a JSON body. */
-import { z } from '@hono/zod-openapi'
+import * as z from 'zod'
 import type { EndpointDescription } from './describe.ts'
 import { addEndpoint, type EndpointInput, type Endpoints } from './endpoint.ts'
 import type { HttpErrorCode } from './errors.ts'
@@ -53,5 +53,5 @@ export function pageLimit(max: number, usual: number): z.ZodType<number> {
     .refine((n) => n >= 1 && n <= max, `must be an integer from 1 to ${max}`)
     .optional()
     .transform((n) => n ?? usual)
-    .openapi({ type: 'integer', minimum: 1, maximum: max, default: usual }) as never
+    .meta({ type: 'integer', minimum: 1, maximum: max, default: usual }) as never
 }

@@ -1,10 +1,10 @@
 /** Routes for tools and operators: the API description, metrics and health. */
-import { createRoute, type OpenAPIHono, z } from '@hono/zod-openapi'
+import type { OpenAPIHono } from '@hono/zod-openapi'
+import * as z from 'zod'
 import type { HttpEnv, KeyCheck, Load } from './context.ts'
 import { HttpError, Refusal } from './errors.ts'
+import type { RoutedApp } from './guarded-app.ts'
 import { health, problem } from './schemas.ts'
-
-type App = OpenAPIHono<HttpEnv>
 
 export interface ApiInfo {
   readonly title: string
@@ -18,7 +18,7 @@ export interface ApiInfo {
 
 /** Adds `/healthz` and `/readyz`. `/readyz` fails if `storeFailure` returns an error (a `Refusal` is sent as is). */
 export function addHealthRoutes(
-  app: App,
+  app: RoutedApp,
   load: Pick<Load, 'draining'>,
   storeFailure: () => Error | undefined | Promise<Error | undefined> = () => undefined,
 ): void {
@@ -29,7 +29,7 @@ export function addHealthRoutes(
       content: { 'application/problem+json': { schema: problem } },
     }
     const responses = path === '/readyz' ? { 200: answer, 503: refusal } : { 200: answer }
-    app.openAPIRegistry.registerPath(createRoute({ method: 'get', path, summary, responses }))
+    app.openAPIRegistry?.registerPath({ method: 'get', path, summary, responses })
   }
   plain('/healthz', 'Check whether the process is alive')
   plain('/readyz', 'Check whether the server is ready for requests')
@@ -52,12 +52,12 @@ function explained(cause: Error): string {
 const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 
 /** Adds `/metrics` for Prometheus. The metrics are server-wide, so any tenant's API key grants access. */
-export function addMetricsRoute(app: App, keys: KeyCheck, metrics: { text(): Promise<string> }): void {
+export function addMetricsRoute(app: RoutedApp, keys: KeyCheck, metrics: { text(): Promise<string> }): void {
   const answer = { description: 'Metrics.', content: { 'text/plain': { schema: z.string() } } }
   const refusal = { description: '`UNAUTHENTICATED`', content: { 'application/problem+json': { schema: problem } } }
   const summary = 'Metrics in the Prometheus text format'
   const responses = { 200: answer, 401: refusal }
-  app.openAPIRegistry.registerPath(createRoute({ method: 'get', path: '/metrics', summary, responses }))
+  app.openAPIRegistry?.registerPath({ method: 'get', path: '/metrics', summary, responses })
   app.get('/metrics', async (c) => {
     const bearer = /^Bearer (\S+)$/.exec(c.req.header('authorization') ?? '')?.[1]
     if (keys.required() && !keys.isValid(bearer ?? c.req.header('x-api-key'))) {
@@ -67,7 +67,7 @@ export function addMetricsRoute(app: App, keys: KeyCheck, metrics: { text(): Pro
   })
 }
 
-export function addDescription(app: App, info: ApiInfo): void {
+export function addDescription(app: OpenAPIHono<HttpEnv>, info: ApiInfo): void {
   const { title, version, description, keyDescription, mountPath } = info
   app.openAPIRegistry.registerComponent('securitySchemes', 'apiKey', {
     type: 'apiKey',

@@ -1,7 +1,15 @@
 /** Schemas that several servers share. */
-import { z } from '@hono/zod-openapi'
+import * as z from 'zod'
 
-export const health: z.ZodType<unknown> = z.strictObject({ status: z.enum(['ok', 'ready']) }).openapi('Health')
+/**
+ * Returns the metadata that names a schema in `/openapi.json`. It avoids zod's `id`, which would list the schema in the
+ * global registry, and so in the API description of an application that embeds the server.
+ */
+export function component(name: string, about: z.GlobalMeta = {}): z.GlobalMeta {
+  return { _internal: { refId: name }, ...about }
+}
+
+export const health: z.ZodType<unknown> = z.strictObject({ status: z.enum(['ok', 'ready']) }).meta(component('Health'))
 
 export const problem: z.ZodType<unknown> = z
   .looseObject({
@@ -9,15 +17,15 @@ export const problem: z.ZodType<unknown> = z
     title: z.string(),
     status: z.number().int(),
     detail: z.string(),
-    code: z.string().openapi({ description: 'A stable error code, listed in docs/reference/errors.md.' }),
+    code: z.string().meta({ description: 'A stable error code, listed in docs/reference/errors.md.' }),
     advice: z.string(),
     requestId: z.string(),
   })
-  .openapi('Problem', { description: 'RFC 9457 problem details; some codes add members.' })
+  .meta(component('Problem', { description: 'RFC 9457 problem details; some codes add members.' }))
 
 /** A boolean query parameter. Defaults to false. */
 export const flag: z.ZodType<boolean> = z
   .enum(['0', '1', 'false', 'true'])
   .optional()
   .transform((text) => text === '1' || text === 'true')
-  .openapi({ type: 'boolean' })
+  .meta({ type: 'boolean' })

@@ -1,6 +1,7 @@
 /** An endpoint that streams changes to clients as Server-Sent Events. */
-import { z } from '@hono/zod-openapi'
+
 import type { Scheduler } from '@joinery/sync'
+import * as z from 'zod'
 import { addEndpoint, type Endpoints } from './endpoint.ts'
 import { newsStream, type Tell } from './news-stream.ts'
 

@@ -1,9 +1,11 @@
 /** The HTTP application with the routes of all built-in features, and the console. */
+
 import { consoleHooks } from './console/console.ts'
 import type { ServerConsole } from './console/endpoint.ts'
 import { builtInFeatures, type DocumentService } from './document-service.ts'
 import { type App, createAppWith } from './http/app.ts'
 import type { HttpOptions } from './http/context.ts'
+import { describedHost } from './http/described-host.ts'
 
 /** Options of `createApp`. */
 export interface AppOptions extends HttpOptions {
@@ -18,5 +20,5 @@ export function createApp(options: AppOptions, { version }: { readonly version: 
   const { service, console } = options
   const hooks = builtInFeatures.flatMap((feature) => feature.http?.(service) ?? [])
   if (console !== undefined) hooks.push(consoleHooks(console, service, version))
-  return createAppWith(options, { version, hooks })
+  return createAppWith(options, { host: describedHost(version), hooks })
 }

@@ -35,6 +35,8 @@ import { webhooksFeature } from './features/webhooks/feature.ts'
 import type { Webhooks } from './features/webhooks/open-webhooks.ts'
 import type { TenantWebhooks } from './features/webhooks/types.ts'
 import type { KeyRing } from './keys.ts'
+import { DocumentPeers } from './peers/document-peers.ts'
+import { loadConverters } from './rich-text/load.ts'
 
 /** Options of `createDocumentService`. */
 export interface DocumentServiceOptions extends BaseServiceOptions {
@@ -108,5 +110,6 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
 export function createDocumentService(
   options: DocumentServiceOptions,
 ): DocumentService & { readonly live: ReleasedLiveDocuments } {
-  return createService(options, builtInFeatures, new SnapshotThread(options.onWarning))
+  const snapshotBuilder = new SnapshotThread(options.onWarning)
+  return createService(options, builtInFeatures, { snapshotBuilder, loadConverters, Peers: DocumentPeers })
 }

@@ -1,21 +1,24 @@
 /** Features attach to the server without any edit of the centre. */
+
 import { randomBytes, randomUUID } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
-import { z } from '@hono/zod-openapi'
 import { newActor } from '@joinery/core/system'
 import { boundedLog } from '@joinery/http'
 import { memoryStore } from '@joinery/storage/memory'
 import { build } from 'esbuild'
 import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
+import * as z from 'zod'
 import { createService } from '../src/api/service.ts'
 import type { Feature } from '../src/feature.ts'
 import { createAppWith } from '../src/http/app.ts'
+import { describedHost } from '../src/http/described-host.ts'
 import { addEndpoint } from '../src/http/endpoint.ts'
 import { noQuery } from '../src/http/schemas/requests.ts'
 import { openKeyRing } from '../src/keys.ts'
 import { defaultServerLimits as limits } from '../src/limits.ts'
 import { serverMetrics } from '../src/metrics/metrics.ts'
+import { loadConverters } from '../src/rich-text/load.ts'
 
 type TestFeature = Feature<unknown, { activity?: readonly string[] }>
 
@@ -47,13 +50,14 @@ async function serverWith(...features: readonly TestFeature[]) {
   const service = createService(
     { store, actor: newActor('server'), newIncarnation: randomUUID, nowMs: now, onWarning },
     features,
+    { loadConverters },
   )
   onTestFinished(() => service.drain())
   const keys = await openKeyRing({ store, random, now })
   const log = boundedLog({ logger: pino({ level: 'silent' }), now, limits })
   const app = createAppWith(
     { service, keys, log, metrics, random, now, limits, allowOrigins: [], loopbackOnly: false, tls: false },
-    { version: '1', hooks: features.flatMap((feature) => feature.http?.(service) ?? []) },
+    { host: describedHost('1'), hooks: features.flatMap((feature) => feature.http?.(service) ?? []) },
   )
   const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone', 'Content-Type': 'application/json' }
   const call = async (path: string, init?: RequestInit) =>

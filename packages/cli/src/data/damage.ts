@@ -1,6 +1,6 @@
 /** Damage handling for the commands that read a whole store. */
 import type { Finding } from '@joinery/server/internal'
-import { openCheckedStore, openDamagedStore } from '@joinery/storage/internal'
+import { openCheckedStore, openDamagedStore } from '@joinery/storage/internal/drivers'
 import type { StoreUrl } from '@joinery/storage/url'
 import { type DamagedRecord, DamagedStoreError, type Store } from '@joinery/sync'
 import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'

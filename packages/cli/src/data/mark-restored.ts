@@ -1,5 +1,5 @@
 /** `joinery mark-restored`: assigns a new id to a store after a rollback that the store cannot detect itself. */
-import { discardIdentity } from '@joinery/storage/internal'
+import { discardIdentity } from '@joinery/storage/internal/drivers'
 import { formatStoreUrl } from '@joinery/storage/url'
 import type { Environment } from '../environment.ts'
 import { openExisting } from '../existing-store.ts'

@@ -1,5 +1,5 @@
 /** Adds consistency tokens to all endpoints of an API. See docs/guides/nodes/read-your-writes.md. */
-import { z } from '@hono/zod-openapi'
+import * as z from 'zod'
 import type { Load } from '../context.ts'
 import type { EndpointAnswer, EndpointInput, EndpointWrapper } from '../endpoint.ts'
 import { HttpError, refusalClass } from '../errors.ts'
@@ -86,13 +86,13 @@ function refusalFor(cause: unknown, signal: AbortSignal): unknown {
 }
 
 function described({ tokenWaitMs, tokenWaitMsMax }: TokenApi<unknown>['limits']): Omit<EndpointWrapper, 'handle'> {
-  const token = (description: string) => z.string().optional().openapi({ description })
+  const token = (description: string) => z.string().optional().meta({ description })
   const timeout = z.number().int().min(0).max(tokenWaitMsMax).optional()
   return {
     table: tokenErrors,
     headers: z.object({
       [TOKEN]: token('`new` to obtain a first token, or a token from any node, whose writes the request waits for.'),
-      [TIMEOUT]: timeout.openapi({ description: 'How long to wait for those writes.', default: tokenWaitMs }),
+      [TIMEOUT]: timeout.meta({ description: 'How long to wait for those writes.', default: tokenWaitMs }),
     }),
     responseHeaders: z.object({
       [TOKEN]: token('Covers this request and the token sent with it. Present if the request had this header.'),

@@ -1,33 +1,12 @@
 /** Authentication by user tokens (JWT), in addition to the API keys in the store. */
-import { isLoopbackHost } from '@joinery/http'
-import type { Logger } from 'pino'
 import { ServerError } from '../errors.ts'
 import type { Access } from './access.ts'
 import type { SignOuts } from './sign-outs.ts'
-import { tokenLog } from './token-log.ts'
 import type { TokenOptions } from './token-options.ts'
 import type { Tokens } from './tokens.ts'
 
 /** Header, claims and signature of a JSON Web Token. API keys have no dots. */
 const tokenShape = /^[\w-]+\.[\w-]+\.[\w-]+$/
-
-export interface LoadTokensOptions {
-  readonly logger: Logger
-  /** The wall clock. */
-  readonly nowMs: () => number
-}
-
-/** Loads the token verifier. Throws `ServerStartError` if the options are invalid. */
-export async function loadTokens(options: TokenOptions, { logger, nowMs }: LoadTokensOptions): Promise<Tokens> {
-  // Import lazily: most servers do not use tokens, and they start faster without the JWT library.
-  const { openTokens } = await import('./tokens.ts')
-  const place = `${options.jwks}`
-  const { protocol, hostname = '' } = URL.canParse(place) ? new URL(place) : {}
-  if (protocol === 'http:' && !isLoopbackHost(hostname)) {
-    logger.warn('the token key set is fetched without TLS: anyone who can alter it in transit can sign in as any user')
-  }
-  return openTokens(options, { nowMs, ...tokenLog(logger, nowMs) })
-}
 
 export interface TokenAccessOptions extends Pick<TokenOptions, 'optional'> {
   readonly signOuts?: Pick<SignOuts, 'concerns' | 'recordToken'> | undefined

@@ -1,6 +1,5 @@
 /** Reads the public keys of an issuer from a URL or a file, in the formats in which sign-in services publish them. */
 import { createPublicKey } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
 import { parseRetryAfter } from '@joinery/sync/internal'
 import type { JWK } from 'jose'
 
@@ -73,7 +72,8 @@ export async function readKeys(place: string, closed?: AbortSignal): Promise<Pub
 
 async function fileText(path: string): Promise<Fetched> {
   try {
-    const bytes = await readFile(path)
+    // Not imported, because Workers load this module and read keys only from URLs.
+    const bytes = await process.getBuiltinModule('node:fs/promises').readFile(path)
     // Detect UTF-16, which PowerShell writes, by its byte order mark. The decoder strips the mark.
     const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8'
     return { text: new TextDecoder(encoding).decode(bytes) }

@@ -26,10 +26,11 @@ import { Turns } from '../documents/turns.ts'
 import { ForwardedEdits } from '../late/forwarded-edits.ts'
 import { LateChanges } from '../late/late-changes.ts'
 import { observedStore } from '../metrics/observed-store.ts'
-import { DocumentPeers } from '../peers/document-peers.ts'
+import type { DocumentPeers } from '../peers/document-peers.ts'
 import { forwarded } from '../peers/forwarded-writes.ts'
 import { Permissions } from '../permissions/permissions.ts'
 import { Gate } from '../policy/gate.ts'
+import type { ConverterSource } from '../rich-text/convert.ts'
 import { Reader } from './reader.ts'
 import type { BaseServiceOptions } from './service-options.ts'
 import { Writer } from './writer.ts'
@@ -74,7 +75,14 @@ interface Parts extends ServiceParts {
   readonly stop: () => void
 }
 
-export function assemble(options: BaseServiceOptions, snapshotBuilder?: SnapshotBuilder): Parts {
+/** The parts that not every runtime has. They are passed in, so that a bundle contains only those in use. */
+export interface Runtime extends ConverterSource {
+  readonly snapshotBuilder?: SnapshotBuilder
+  /** Required for the option `network`. */
+  readonly Peers?: typeof DocumentPeers
+}
+
+export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadConverters, Peers }: Runtime): Parts {
   const { actor, newIncarnation, nowMs, observer, onWarning, audit, lease } = options
   const { scheduler = nodeScheduler(nowMs) } = options
   const limits = { ...serviceLimits, ...options.limits }
@@ -84,7 +92,7 @@ export function assemble(options: BaseServiceOptions, snapshotBuilder?: Snapshot
   const mutex = new KeyedMutex()
   const permissions = new Permissions(options.rules)
   const hooks = new Hooks(onWarning)
-  const peers = peersOf(options, hooks, () => ({ registry, writer, live }))
+  const peers = Peers && peersOf(Peers, options, hooks, () => ({ registry, writer, live }))
   const context = { store, mutex, limits, nowMs, permissions, hooks, peers, observer, audit, onWarning }
   const { policyMsMax, retryAfterMs } = { ...limits, ...sessions }
   const gate = new Gate({ policy: options.policy, scheduler, policyMsMax, retryAfterMs, onWarning })
@@ -124,8 +132,8 @@ export function assemble(options: BaseServiceOptions, snapshotBuilder?: Snapshot
   const examined = { ...context, store: options.store, sessionLimits: sessions }
   const damage: DamagedDocuments = new DamagedDocuments({ ...examined, registry, gate, scheduler })
   const live = new ReleasedLiveDocuments({ ...shared, registry, compactor, damage, storeId: store.identity.storeId })
-  const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate })
-  const writer = new Writer({ ...context, actor, newIncarnation, gate, pasts, previews, committer })
+  const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, loadConverters })
+  const writer = new Writer({ ...context, actor, newIncarnation, gate, pasts, previews, committer, loadConverters })
   const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], scheduler, idleMsMax / SWEEPS)
   const unwatch = followOtherServers({ store: watched, registry, turns, peers, hooks, onWarning })
   const ends = [endSweeps, unwatch, permissions.rules.watch((tenant) => registry.reviewAccess(tenant)), damage.watch()]
@@ -163,12 +171,13 @@ function compactorOf(context: ServiceContext, registry: DocumentRegistry, builde
 
 /** Creates the link to other servers, if there is a network. `parts` is lazy because the parts do not exist yet. */
 function peersOf(
+  Peers: typeof DocumentPeers,
   { network, store, lease, newIncarnation, observer, onWarning }: BaseServiceOptions,
   hooks: Hooks,
   parts: () => Pick<Parts, 'registry' | 'writer' | 'live'>,
 ): DocumentPeers | undefined {
   if (network === undefined) return undefined
-  return new DocumentPeers({
+  return new Peers({
     network,
     store,
     lease,

@@ -5,7 +5,7 @@ import type { ExistingDocument } from '../documents/loaded-document.ts'
 import type { PastStates } from '../documents/past-states.ts'
 import { Examples } from '../records/examples.ts'
 import { hasContent } from '../rich-text/content.ts'
-import { type Converters, loadConverters } from '../rich-text/load.ts'
+import type { ConverterSource, Converters } from '../rich-text/convert.ts'
 import { type AuthorView, authorView } from '../since/author-view.ts'
 import type { OpsRequest } from '../types.ts'
 import { VersionError } from '../version-errors.ts'
@@ -18,7 +18,7 @@ export interface Prepared extends AuthorView {
   readonly earlier: Doc | undefined
 }
 
-interface Sources extends Pick<ServiceContext, 'hooks'> {
+interface Sources extends Pick<ServiceContext, 'hooks'>, ConverterSource {
   readonly pasts: PastStates
 }
 
@@ -27,13 +27,16 @@ export async function prepare(sources: Sources, existing: ExistingDocument, requ
   const isRich = ops.some((op) => JSON.stringify([op.of, op.op]).includes('"richtext"'))
   return {
     ...(await authorView(sources.pasts, existing, since.version, request)),
-    converters: await (isRich ? loadConverters() : convertersFor(ops)),
+    converters: await (isRich ? sources.loadConverters() : convertersFor(sources, ops)),
     examples: new Examples(existing.doc),
     earlier: await restoredVersion(sources, existing, request),
   }
 }
 
-export async function convertersFor(value: JsonValue): Promise<Converters | undefined> {
+export async function convertersFor(
+  { loadConverters }: ConverterSource,
+  value: JsonValue,
+): Promise<Converters | undefined> {
   return hasContent(value) ? loadConverters() : undefined
 }
 

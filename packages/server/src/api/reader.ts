@@ -1,4 +1,5 @@
 /** The reading half of the document service: values, lists, logs, and subscriptions over HTTP. */
+
 import { type DocumentHead, type DocumentKey, documentValue, type LogEntry, type Scheduler } from '@joinery/sync'
 import { unlessDamaged } from '../damage/watched-store.ts'
 import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../documents/attributes.ts'
@@ -14,6 +15,7 @@ import { isDescribed } from '../permissions/who.ts'
 import { askAll } from '../policy/ask-all.ts'
 import type { Gate } from '../policy/gate.ts'
 import { reading } from '../policy/requests.ts'
+import type { ConverterSource } from '../rich-text/convert.ts'
 import type {
   Caller,
   DocumentListAnswer,
@@ -34,7 +36,7 @@ import { readableDocuments } from './readable-documents.ts'
 import { showAsked, showDocument } from './show-document.ts'
 import { watchValues } from './watch-values.ts'
 
-export interface ReaderOptions extends ServiceContext {
+export interface ReaderOptions extends ServiceContext, ConverterSource {
   readonly registry: DocumentRegistry
   readonly loader: DocumentLoader
   readonly pasts: PastStates

@@ -6,14 +6,13 @@
 import type { StoreError } from '@joinery/sync'
 import { auditUnavailable } from '../audit/audit.ts'
 import type { BaseService } from '../base-service.ts'
-import type { SnapshotBuilder } from '../compaction/snapshot-at.ts'
 import { DAMAGE } from '../damage/control.ts'
 import { foldAll } from '../documents/fold-all.ts'
 import type { ReleasedLiveDocuments } from '../documents/released-live.ts'
 import type { Feature } from '../feature.ts'
 import { measure } from '../metrics/measure.ts'
 import type { OperationName } from '../metrics/observer.ts'
-import { assemble, type ServiceParts } from './assemble.ts'
+import { assemble, type Runtime, type ServiceParts } from './assemble.ts'
 import { executingOnce } from './once.ts'
 import type { BaseServiceOptions } from './service-options.ts'
 
@@ -35,10 +34,10 @@ function attachAll<Options, Api>(
 export function createService<Options extends BaseServiceOptions, Api>(
   options: Options,
   features: readonly Feature<NoInfer<Options>, Api>[],
-  snapshotBuilder?: SnapshotBuilder,
+  runtime: Runtime,
 ): Partial<Api> & BaseService & { readonly live: ReleasedLiveDocuments } {
   const { store, nowMs, observer } = options
-  const parts = assemble(options, snapshotBuilder)
+  const parts = assemble(options, runtime)
   const { mutex, registry, compactor, committer, live, reader, writer, hooks, damage, peers, stop } = parts
   let storeLost: StoreError | undefined
   void store.lost?.then((reason) => {

@@ -5,7 +5,7 @@ import type { ServiceContext } from '../documents/context.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
 import type { ExistingDocument } from '../documents/loaded-document.ts'
 import { withRecordIds } from '../records/record-ids.ts'
-import { loadConverters } from '../rich-text/load.ts'
+import type { ConverterSource } from '../rich-text/convert.ts'
 import { richTextIn } from '../rich-text/read.ts'
 import type { DocumentValue, GetOptions } from '../types.ts'
 
@@ -27,7 +27,7 @@ export function showDocument(
 /** Like `showDocument`, but supports `richText` and `render`. The document must not change until this resolves. */
 export async function showAsked(
   existing: Pick<ExistingDocument, 'head' | 'doc'>,
-  { store, hooks }: Pick<ServiceContext, 'store' | 'hooks'>,
+  { store, hooks, loadConverters }: Pick<ServiceContext, 'store' | 'hooks'> & ConverterSource,
   options: GetOptions,
 ): Promise<DocumentValue> {
   const { storeId } = store.identity

@@ -1,4 +1,5 @@
 /** The writing half of the document service: whole values, operations, and deletion. */
+
 import { type Actor, Doc } from '@joinery/core'
 import { type DocumentHead, documentValue, type NewEntry } from '@joinery/sync'
 import { Arrivals } from '../documents/arrivals.ts'
@@ -21,12 +22,13 @@ import type { Gate } from '../policy/gate.ts'
 import type { WritePreview } from '../policy/policy.ts'
 import { fieldsOf, operating, putting, reading } from '../policy/requests.ts'
 import { put } from '../records/operations.ts'
+import type { ConverterSource } from '../rich-text/convert.ts'
 import type { Caller, DocumentState, Operation, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
 import { entriesOf, entryAttributes, entryOf, type Moment } from './entries.ts'
 import { convertersFor, prepare } from './prepare.ts'
 import { recordChanges } from './value-changes.ts'
 
-export interface WriterOptions extends ServiceContext {
+export interface WriterOptions extends ServiceContext, ConverterSource {
   readonly gate: Gate
   readonly pasts: PastStates
   readonly committer: Committer
@@ -82,7 +84,7 @@ export class Writer {
   }
 
   async #put(caller: Caller, doc: Doc, { type, value, message }: PutRequest): Promise<NewEntry> {
-    const converters = await convertersFor(value)
+    const converters = await convertersFor(this.#options, value)
     const op: Operation = { type: 'put', value }
     return entryOf(caller, doc, op, this.#moment(message), (context) => put(doc, type, value, context), { converters })
   }

@@ -5,7 +5,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { FileStore, Store } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { Logger } from 'pino'
-import { loadTokens } from '../access/by-token.ts'
+import { startTokens } from '../access/start-tokens.ts'
 import type { Tokens } from '../access/tokens.ts'
 import { ServerError } from '../errors.ts'
 import { sha256 } from '../sha256.ts'
@@ -151,7 +151,7 @@ export class Lifecycle implements AdminHost {
   async #start(): Promise<TenantServer> {
     if (this.#server !== undefined) return this.#server
     const { tenant, options, logger, files } = this
-    this.#tokens ??= options.tokens && (await loadTokens(options.tokens, { logger, nowMs: Date.now }))
+    this.#tokens ??= options.tokens && (await startTokens(options.tokens, { logger, nowMs: Date.now }))
     const exists = this.#exists
     const store = exists ? await this.#openStore() : memoryStore()
     const onAdmitted = exists ? () => {} : () => this.#onFirstClient()

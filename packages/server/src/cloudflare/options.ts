@@ -1,9 +1,11 @@
 /** The options of a tenant's object, and their validation. */
+
 import { checkOrigin } from '@joinery/http'
 import type { R2Bucket } from '@joinery/storage/durable-object'
 import type { TokenOptions } from '../access/token-options.ts'
 import type { SyncServerOptions } from '../embedded/options.ts'
 import { webRtcProblem } from '../features/signalling/ice.ts'
+import type { Markup } from '../rich-text/markup.ts'
 import { logLevels } from './logger.ts'
 
 /** The options of `syncObject`. The inherited ones have the same meaning as for `createSyncServer`. */
@@ -28,6 +30,8 @@ export interface SyncObjectOptions
   readonly tokens?: Omit<TokenOptions, 'optional'> | undefined
   /** The R2 bucket for attached files. Without it, files are disabled. */
   readonly files?: R2Bucket | undefined
+  /** `markup` from `joinery/cloudflare/markup`. Without it, the HTTP API refuses rich text as Markdown or HTML. */
+  readonly markup?: Markup | undefined
   /** Set this to a new text before a point-in-time recovery, so that clients notice that the store was set back. */
   readonly epoch?: string | undefined
   /** How long the object stays awake after the last request or edit. Default: 60,000. */
@@ -51,6 +55,7 @@ const checks: Readonly<Record<string, Check>> = {
   ],
   tokens: ['an object without `optional`', (value) => isObject(value) && !value.optional],
   files: ['an R2 bucket binding', (value) => isObject(value) && 'createMultipartUpload' in value],
+  markup: ['`markup` from joinery/cloudflare/markup', (value) => isObject(value) && 'fromMarkdown' in value],
   epoch: ['a string', (value) => typeof value === 'string'],
   idleMs: ['a number of milliseconds', (value) => isAmount(value) && Number.isFinite(value)],
   logLevel: ['debug, info, warn or error', (value) => logLevels.some((level) => level === value)],

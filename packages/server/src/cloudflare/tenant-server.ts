@@ -1,4 +1,5 @@
 /** Assembles the server of one tenant. It runs only while the object is awake. */
+
 import { randomBytes as random } from 'node:crypto'
 import { boundedLog, within } from '@joinery/http'
 import type { FileStore, Scheduler, Store } from '@joinery/sync'
@@ -14,8 +15,11 @@ import type { Feature } from '../feature.ts'
 import { type App, createAppWith } from '../http/app.ts'
 import { defaultServerLimits } from '../limits.ts'
 import { Resources } from '../resources.ts'
+import { convertersWith } from '../rich-text/convert.ts'
 import { collectFiles, purgeReceipts, type StartedBackend, startBackend } from '../start-backend.ts'
+import { absentMarkup } from './absent-markup.ts'
 import { keysRequired, tenantAccess } from './access.ts'
+import { objectHost } from './app-host.ts'
 import { cleanUpPeriodMs, whenDue } from './clean-up.ts'
 import { fetchCourier } from './courier.ts'
 import { objectFeatures } from './features.ts'
@@ -44,8 +48,6 @@ export interface TenantServer extends StartedBackend {
   stop(): Promise<void>
 }
 
-const API_VERSION = '1'
-
 export async function startTenantServer(parts: TenantParts): Promise<TenantServer> {
   const owned = new Resources()
   const store = owned.add(parts.store)
@@ -71,6 +73,7 @@ async function backendOf({ options, store, files, logger }: TenantParts, schedul
       return undefined
     },
   }
+  const loadConverters = async () => convertersWith(options.markup ?? absentMarkup)
   const backend = await startBackend(
     {
       ...options,
@@ -80,7 +83,8 @@ async function backendOf({ options, store, files, logger }: TenantParts, schedul
       fileLimits: { ...objectLimits.fileLimits, ...options.fileLimits },
     },
     {
-      createService: (given) => createService({ ...given, scheduler }, [...objectFeatures, findVersions]),
+      createService: (given) =>
+        createService({ ...given, scheduler }, [...objectFeatures, findVersions], { loadConverters }),
       openCourier: fetchCourier,
     },
   )
@@ -114,7 +118,7 @@ function appOf(parts: TenantParts, backend: StartedBackend): App {
   const access = tenantAccess(accessOf(parts, backend, { limits, log }), { tenant, adminKey, onAdmitted })
   const network = { allowOrigins, loopbackOnly: false, tls: false, mountPath: mountPathOf(tenant) }
   const hooks = objectFeatures.flatMap((feature) => feature.http?.(service) ?? [])
-  return createAppWith({ service, keys, access, limits, log, random, now, ...network }, { version: API_VERSION, hooks })
+  return createAppWith({ service, keys, access, limits, log, random, now, ...network }, { host: objectHost, hooks })
 }
 
 async function drain({ load, sessions, links }: App, { service }: StartedBackend): Promise<void> {

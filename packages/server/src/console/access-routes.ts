@@ -1,7 +1,7 @@
 /** Console routes for tenants, API keys and access rules. */
 import { isUsableText } from '@joinery/http'
 import { roles } from '@joinery/sync'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { KeyRecord } from '../access/key-record.ts'
 import { callerFor, type Viewer } from '../access/viewer.ts'
 import { callerOfEntry } from '../audit/audit.ts'

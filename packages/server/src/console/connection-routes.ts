@@ -1,5 +1,5 @@
 /** Console routes that list and close connections. */
-import { z } from 'zod'
+import * as z from 'zod'
 import { tenantFor, type Viewer } from '../access/viewer.ts'
 import { addConsoleEndpoint, type ConsoleEndpoints } from './endpoint.ts'
 import type { ServerGroup } from './server-group.ts'

@@ -1,5 +1,5 @@
 /** Console routes for a tenant's documents: search, values at any version, and history. */
-import { z } from 'zod'
+import * as z from 'zod'
 import { callerFor } from '../access/viewer.ts'
 import { stateOf } from '../documents/attributes.ts'
 import { ServerError } from '../errors.ts'

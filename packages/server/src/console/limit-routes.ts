@@ -1,5 +1,5 @@
 /** Console routes that show and set a tenant's limits, and block tenants. */
-import { z } from 'zod'
+import * as z from 'zod'
 import { callerFor, tenantFor, type Viewer } from '../access/viewer.ts'
 import { ServerError } from '../errors.ts'
 import { limitSettings } from '../features/quotas/schemas.ts'

@@ -1,7 +1,7 @@
 /** Console routes for the current viewer, server load and refresh events. */
 import { EVENT_STREAM_HEADERS, eventStream } from '@joinery/http'
 import { documentTypes } from '@joinery/sync'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { ServersAnswer, ViewerAnswer } from './answers.ts'
 import { addConsoleEndpoint, admitted, CONSOLE_PATH, type ConsoleEndpoints } from './endpoint.ts'
 import { wholeNumber } from './parameters.ts'

@@ -1,5 +1,5 @@
 /** Parameter schemas shared by several console endpoints. */
-import { z } from 'zod'
+import * as z from 'zod'
 
 export const wholeNumber: z.ZodType<number> = z
   .string()

@@ -1,5 +1,5 @@
 /** Console routes that list a tenant's webhooks and rejected deliveries, and replay those deliveries. */
-import { z } from 'zod'
+import * as z from 'zod'
 import { callerFor, type Viewer } from '../access/viewer.ts'
 import type { TenantWebhooks } from '../features/webhooks/types.ts'
 import type { WebhooksAnswer } from './answers.ts'

@@ -1,6 +1,6 @@
 /** The requests that CLI commands send to a running server over its control socket. */
 import { roles } from '@joinery/sync'
-import { z } from 'zod'
+import * as z from 'zod'
 import { limitSettings } from '../features/quotas/schemas.ts'
 import type { TenantChange } from '../features/quotas/types.ts'
 import type { KeyOptions } from '../keys.ts'

@@ -1,14 +1,11 @@
 /** The HTTP application: a fetch handler over the document service, for use in `createServer` or another server. */
-import type { OpenAPIHono } from '@hono/zod-openapi'
 import {
-  addDescription,
-  addFrontPage,
   addHealthRoutes,
-  addMetricsRoute,
   bodyReader,
-  type HttpEnv,
-  hostApp,
+  type GuardedApp,
+  type HostAppOptions,
   type Load,
+  type RoutedApp,
 } from '@joinery/http'
 import { HttpLinks } from '@joinery/transport/http-link-server'
 import { accessByKey } from '../access/by-key.ts'
@@ -30,7 +27,7 @@ import { Streams } from './streams.ts'
 
 /** The sync server's HTTP application, and the state of its open connections. */
 export interface App {
-  readonly fetch: OpenAPIHono<HttpEnv>['fetch']
+  readonly fetch: RoutedApp['fetch']
   /** The requests in progress, and whether the server is stopping. */
   readonly load: Load
   /** Notifies open streams and sessions when their credentials no longer grant access. */
@@ -57,14 +54,21 @@ const HEADERS = [
   'Range',
 ]
 
-export function createAppWith(
+/** The parts of the application that depend on the runtime. */
+export interface AppHost<Routed extends RoutedApp> {
+  create(options: HostAppOptions): GuardedApp<Routed>
+  /** Adds the routes outside the API. */
+  addRoutes(app: Routed, options: ResolvedOptions): void
+}
+
+export function createAppWith<Routed extends RoutedApp>(
   given: HttpOptions,
-  { version, hooks }: { readonly version: string; readonly hooks: readonly HttpHooks[] },
+  { host, hooks }: { readonly host: AppHost<Routed>; readonly hooks: readonly HttpHooks[] },
 ): App {
-  const { service, storeClosed, limits, keys, metrics, access = accessByKey(keys), mountPath } = given
+  const { service, storeClosed, limits, keys, metrics, access = accessByKey(keys) } = given
   const options: ResolvedOptions = { ...given, access }
   const required = (): boolean => !access.isOpen()
-  const { app, load, seal } = hostApp({
+  const { app, load, seal } = host.create({
     ...options,
     keys: { required },
     cookies: access.cookies,
@@ -94,19 +98,7 @@ export function createAppWith(
   const links = httpLinks(options, sessions)
   addLinkRoutes(endpoints, links)
   addHealthRoutes(app, load, () => service.storeLost ?? service.storeFull ?? service.auditFailure ?? storeClosed?.())
-  const info = {
-    title: 'Joinery',
-    version,
-    description:
-      'Conflict-free replicated documents over HTTP. docs/guides/http-api.md explains every type and operation.',
-    keyDescription: 'An API key for the tenant; required once the server has keys.',
-    mountPath,
-  }
-  addDescription(app, info)
-  if (mountPath === undefined) {
-    if (metrics !== undefined) addMetricsRoute(app, { required, isValid: (key) => keys.isValid(key) }, metrics)
-    if (!options.site?.files.has('/')) addFrontPage(app, info)
-  }
+  host.addRoutes(app, options)
   const nameOf: (path: string) => string = routeNames(app.routes)
   seal()
   return { fetch: app.fetch, load, grants, streams, sessions, links }

@@ -1,5 +1,5 @@
 /** Defines `/v1` endpoints, and handles their authentication, validation and idempotency keys. */
-import { type OpenAPIHono, z } from '@hono/zod-openapi'
+
 import type { JsonValue } from '@joinery/core'
 import type { ErrorEntry, Refusal } from '@joinery/http'
 import {
@@ -14,14 +14,15 @@ import {
   describeEndpoint,
   discard,
   type EndpointDescription,
-  type HttpEnv,
   HttpError,
   type Load,
   parseJson,
   pathParameters,
+  type RoutedApp,
   type Visit,
 } from '@joinery/http'
 import type { Context } from 'hono'
+import * as z from 'zod'
 import { keepUnderReview, requireAdmitted, whileAdmitted } from '../access/admission.ts'
 import { ServerError, type ServerErrorCode } from '../errors.ts'
 import { type RefusalCode, refusalTable } from '../refusals.ts'
@@ -99,7 +100,7 @@ export interface Endpoints<Code extends string = never> {
   readonly errors: Readonly<Record<Code, ErrorEntry>>
   readonly hooks: readonly HttpHooks[]
   readonly sessions: Sessions
-  readonly app: OpenAPIHono<HttpEnv>
+  readonly app: RoutedApp
   readonly options: ResolvedOptions
   readonly bodies: BodyReader
   readonly load: Load
@@ -112,7 +113,7 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
   endpoint: Endpoint<Query, Body, NoInfer<Code>>,
 ): void {
   const { app, hooks } = to
-  app.openAPIRegistry.registerPath(describe(endpoint, to))
+  app.openAPIRegistry?.registerPath(describe(endpoint, to))
   app.on([endpoint.method.toUpperCase()], [endpoint.path.replaceAll(/\{(\w+)\}/g, ':$1')], async (c) => {
     const caller = await admit(c, to, endpoint.isForOperators)
     if (!endpoint.isForOperators) for (const each of hooks) each.beforeRequest?.(c, caller)
@@ -278,7 +279,7 @@ function headersOf(
 ): z.ZodObject {
   const isWrite = method !== 'get'
   const name = (bytesMax: number, description: string): z.ZodString =>
-    z.string().openapi({ description: `${description} 1 to ${bytesMax} bytes of UTF-8, no control characters.` })
+    z.string().meta({ description: `${description} 1 to ${bytesMax} bytes of UTF-8, no control characters.` })
   const key = name(
     limits.idempotencyKeyBytesMax,
     'Makes retries safe, except where the HTTP API guide says otherwise: `NODE:SEQ` with an increasing SEQ, or any other text.',
@@ -294,7 +295,7 @@ function headersOf(
 
 const DOCUMENT_PATH = '/v1/docs/{docID}'
 
-const condition = (description: string): z.ZodOptional => z.string().optional().openapi({ description })
+const condition = (description: string): z.ZodOptional => z.string().optional().meta({ description })
 const conditionHeaders = {
   'If-Match': condition('`*`, or an `ETag` that the document must match.'),
   'If-None-Match': condition('`*` if the document must not exist yet, or an `ETag` that it must not match.'),

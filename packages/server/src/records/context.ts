@@ -1,6 +1,6 @@
 import type { Container, Doc } from '@joinery/core'
 import { type OperationContext, OperationError, type OperationErrorCode } from '@joinery/sync'
-import type { Converters } from '../rich-text/load.ts'
+import type { Converters } from '../rich-text/convert.ts'
 import type { Examples } from './examples.ts'
 
 export interface WriteContext extends OperationContext {

@@ -3,7 +3,7 @@ import { type Container, type Doc, type JsonValue, Rga, Struct } from '@joinery/
 import { childOf } from '@joinery/core/internal'
 import { ServerError } from '../errors.ts'
 import type { GetOptions } from '../types.ts'
-import type { Converters } from './load.ts'
+import type { Converters } from './convert.ts'
 import { mayBeRichText } from './stored.ts'
 
 type RichTextQuery = NonNullable<GetOptions['richText']>

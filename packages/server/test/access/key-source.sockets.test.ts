@@ -10,7 +10,7 @@ import { selfSigned } from '@joinery/test-servers'
 import { SignJWT } from 'jose'
 import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
-import { loadTokens } from '../../src/access/by-token.ts'
+import { loadTokens } from '../../src/access/load-tokens.ts'
 import type { TokenOptions } from '../../src/access/token-options.ts'
 import { audience, issuer, listenForJson, startIssuer } from './issuer.ts'
 

@@ -1,5 +1,7 @@
 /** A Worker as in the guide. `OPTIONS` holds further options as JSON, by tenant. */
+
 import { type ObjectNamespace, routeSync, type SyncObjectOptions, syncObject } from '../../src/cloudflare/index.ts'
+import { markup } from '../../src/rich-text/markup.ts'
 
 interface Env {
   readonly TENANTS: ObjectNamespace<unknown>
@@ -11,6 +13,7 @@ interface Env {
 export class Tenant extends syncObject((env: Env, tenant) => ({
   adminKey: env.ADMIN_KEY,
   files: env.FILES,
+  markup: tenant === 'plain' ? undefined : markup,
   logLevel: 'info',
   ...JSON.parse(env.OPTIONS)[tenant],
 })) {}

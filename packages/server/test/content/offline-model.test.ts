@@ -1,4 +1,5 @@
 /** A request means what the same edit means on a device that went offline at the version that its author read. */
+
 import { Doc, type JsonValue, openChange, Struct } from '@joinery/core'
 import { type Found, fieldsOf, isObject, type JsonObject } from '@joinery/core/internal'
 import { seededRandom } from '@joinery/testing'
@@ -12,6 +13,7 @@ import { contentOf, placeName } from '../../src/records/places.ts'
 import { withRecordIds } from '../../src/records/record-ids.ts'
 import { restoreDocument } from '../../src/records/restore.ts'
 import { typeOf } from '../../src/records/types.ts'
+import { loadConverters } from '../../src/rich-text/load.ts'
 import type { Operation, OpsRequest } from '../../src/types.ts'
 import { actor, caller, moment } from './direct.ts'
 import { type Canvas, editRandomly, fill, schema } from './shapes.ts'
@@ -37,7 +39,7 @@ function start() {
   }
   receive(first)
   const send = async (ops: readonly Operation[]) => {
-    const sources = { pasts: { at: async () => ({ doc: past }) } } as never
+    const sources = { loadConverters, pasts: { at: async () => ({ doc: past }) } } as never
     const existing = { head: { version }, doc: server, arrivals } as ExistingDocument
     const view = await prepare(sources, existing, { type: 'doc', ops, since: { version: 1 } } as OpsRequest)
     return ops.flatMap((op) => entriesOf(caller, server, { type: 'doc', op, view }, moment))

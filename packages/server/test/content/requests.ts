@@ -1,4 +1,5 @@
 /** A server without sockets or a store, and a device that has the schema. */
+
 import { Doc, defineSchema, type FieldSpecs, type JsonValue, openChange, type SchemaDoc } from '@joinery/core'
 import { entriesOf, entryOf } from '../../src/api/entries.ts'
 import { prepare } from '../../src/api/prepare.ts'
@@ -7,6 +8,7 @@ import type { ExistingDocument } from '../../src/documents/loaded-document.ts'
 import { put } from '../../src/records/operations.ts'
 import { restoreDocument } from '../../src/records/restore.ts'
 import * as converters from '../../src/rich-text/converters.ts'
+import { loadConverters } from '../../src/rich-text/load.ts'
 import type { Operation, OpsRequest } from '../../src/types.ts'
 import { actor, caller, moment, request } from './direct.ts'
 
@@ -41,7 +43,7 @@ export class Requests<S extends FieldSpecs> {
   }
 
   async send(ops: readonly Operation[], since = 0): Promise<void> {
-    const sources = { pasts: { at: async () => ({ doc: this.#at(since) }) } } as never
+    const sources = { loadConverters, pasts: { at: async () => ({ doc: this.#at(since) }) } } as never
     const existing = { head: { version: this.#log.length }, doc: this.server, arrivals: this.#arrivals }
     const sent = { type: 'doc', ops, since: { version: since } } as OpsRequest
     const view = await prepare(sources, existing as ExistingDocument, sent)

@@ -1,4 +1,5 @@
 /** A node that a request places gets the parent that it would get on a device that went offline at `since`. */
+
 import { Doc, defineSchema, lww, type NodePlace, openChange, type SchemaDoc, struct, tree } from '@joinery/core'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
@@ -6,6 +7,7 @@ import { entriesOf } from '../../src/api/entries.ts'
 import { prepare } from '../../src/api/prepare.ts'
 import { Arrivals } from '../../src/documents/arrivals.ts'
 import type { ExistingDocument } from '../../src/documents/loaded-document.ts'
+import { loadConverters } from '../../src/rich-text/load.ts'
 import type { Operation, OpsRequest } from '../../src/types.ts'
 import { actor, caller, moment } from './direct.ts'
 
@@ -34,7 +36,7 @@ async function send(changes: readonly [Uint8Array, Uint8Array], op: Operation): 
     arrivals.add(id, { first, last: first + length - 1, version: index + 1 })
   }
   const [doc, past] = [Doc.load(changes, { actor: actor('server') }), Doc.load(changes[0], { actor: actor('past') })]
-  const sources = { pasts: { at: async () => ({ doc: past }) } } as never
+  const sources = { loadConverters, pasts: { at: async () => ({ doc: past }) } } as never
   const existing = { head: { version: 2 }, doc, arrivals } as ExistingDocument
   const view = await prepare(sources, existing, { type: 'doc', ops: [op], since: { version: 1 } } as OpsRequest)
   return entriesOf(caller, doc, { type: 'doc', op, view }, moment).map(({ change }) => change)

@@ -2,9 +2,9 @@
  * Every type over HTTP: its operations go in, what is none of them does not, and answers are what `/openapi.json` says.
  */
 
-import type { z } from '@hono/zod-openapi'
 import { health } from '@joinery/http'
 import { beforeEach, describe, expect, test } from 'vitest'
+import type * as z from 'zod'
 import * as answers from '../../src/http/schemas/answers.ts'
 import { documentTypes } from '../../src/http/schemas/operations.ts'
 import { type Answer, type TestApp, testApp } from './harness.ts'

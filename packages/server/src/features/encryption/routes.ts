@@ -1,5 +1,5 @@
 /** Endpoints for identities and key logs. */
-import { z } from '@hono/zod-openapi'
+import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { stateShape } from '../../http/schemas/answers.ts'
 import { noQuery } from '../../http/schemas/requests.ts'
@@ -14,7 +14,7 @@ const from = z
   .regex(/^\d{1,15}$/, 'must be a non-negative integer')
   .transform(Number)
   .optional()
-  .openapi({ type: 'integer', minimum: 0, description: 'The index of the first entry to return. Defaults to 0.' })
+  .meta({ type: 'integer', minimum: 0, description: 'The index of the first entry to return. Defaults to 0.' })
 
 export function addIdentityRoutes(to: Endpoints, identities: Identities): void {
   const { storeId } = to.options.service

@@ -1,7 +1,7 @@
 /** The metadata of a complete file. It is written last and removed first, so a file exists only with a record. */
 import { createHash } from 'node:crypto'
 import type { FileStore } from '@joinery/sync'
-import { z } from 'zod'
+import * as z from 'zod'
 import { folderOfDocument, type Piece } from './pieces.ts'
 
 /** Ties a file to an incarnation of its document. See `bindings.ts`. */

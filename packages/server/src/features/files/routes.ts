@@ -1,7 +1,7 @@
 /** The endpoints that add and read the files of a document. */
 import { blob } from 'node:stream/consumers'
-import { z } from '@hono/zod-openapi'
 import { unmetCondition } from '@joinery/http'
+import * as z from 'zod'
 import { ServerError } from '../../errors.ts'
 import { addEndpoint, type Endpoints, type Input } from '../../http/endpoint.ts'
 import { FileError, type FileErrorCode } from './errors.ts'
@@ -25,11 +25,11 @@ export function addFileRoutes(to: Endpoints<FileErrorCode>, files: DocumentFiles
     description:
       'Uploads the whole file, or a part with `Content-Range: bytes 0-999/5000`. If the connection drops, the bytes received so far are kept: resume at the offset in `received`. To query that offset, send `Content-Range: bytes */5000` without a body.',
     query: z.strictObject({
-      incarnation: z.string().optional().openapi({ description: 'Refuses the file for any other incarnation.' }),
-      seen: z.string().optional().openapi({
+      incarnation: z.string().optional().meta({ description: 'Refuses the file for any other incarnation.' }),
+      seen: z.string().optional().meta({
         description: 'Refuses the file until the document has these changes: a JSON object of counters by actor.',
       }),
-      by: z.string().optional().openapi({ description: 'Accepts the file only from this caller, e.g. `user:ann`.' }),
+      by: z.string().optional().meta({ description: 'Accepts the file only from this caller, e.g. `user:ann`.' }),
     }),
     takesBytes: true,
     answers: { 200: { description: 'The upload progress.', schema: fileState } },
@@ -65,12 +65,12 @@ export function addFileRoutes(to: Endpoints<FileErrorCode>, files: DocumentFiles
     description:
       'Requires read access to the document. Use `Range` to request a part. Browsers display images inline; other files are served as downloads and are never executed.',
     query: z.strictObject({
-      name: z.string().max(255).optional().openapi({ description: 'The file name for browser downloads.' }),
+      name: z.string().max(255).optional().meta({ description: 'The file name for browser downloads.' }),
     }),
     mediaType: 'application/octet-stream',
     answers: {
-      200: { description: 'The file.', schema: z.string().openapi({ format: 'binary' }) },
-      206: { description: 'The requested range.', schema: z.string().openapi({ format: 'binary' }) },
+      200: { description: 'The file.', schema: z.string().meta({ format: 'binary' }) },
+      206: { description: 'The requested range.', schema: z.string().meta({ format: 'binary' }) },
     },
     refusals: ['NOT_FOUND', 'GONE', 'FILE_UNKNOWN', 'RANGE_INVALID', 'FILE_DAMAGED'],
     async handle({ caller, document, hash, query, conditions, header }) {

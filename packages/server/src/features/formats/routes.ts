@@ -1,6 +1,7 @@
 /** One URL per format, so that tools need no `Accept` header and a URL has only one representation. */
-import { z } from '@hono/zod-openapi'
+
 import { CoreError, type Doc } from '@joinery/core'
+import * as z from 'zod'
 import { requireAdmitted } from '../../access/admission.ts'
 import { entityTag, isKnown } from '../../entity-tag.ts'
 import { ServerError } from '../../errors.ts'

@@ -1,5 +1,5 @@
 /** The query parameters of the format endpoints. */
-import { z } from '@hono/zod-openapi'
+import * as z from 'zod'
 import { atVersion } from '../../http/schemas/requests.ts'
 
 export interface FieldQuery {
@@ -16,7 +16,7 @@ export interface JsonLdQuery extends FieldQuery {
   readonly form: 'expanded' | 'compacted'
 }
 
-const field = z.string().optional().openapi({ description: 'A root field. Default: the only one in this format.' })
+const field = z.string().optional().meta({ description: 'A root field. Default: the only one in this format.' })
 
 function isBox(box: readonly number[]): boolean {
   return [4, 6].includes(box.length) && box.every(Number.isFinite) && Number(box[1]) <= Number(box[box.length / 2 + 1])
@@ -25,13 +25,13 @@ function isBox(box: readonly number[]): boolean {
 export const geoJsonQuery: z.ZodType<GeoJsonQuery> = z.strictObject({
   field,
   version: atVersion,
-  layer: z.string().optional().openapi({ description: 'Only the features of this layer.' }),
+  layer: z.string().optional().meta({ description: 'Only the features of this layer.' }),
   bbox: z
     .string()
     .transform((text) => text.split(',').map((part) => (part.trim() === '' ? Number.NaN : Number(part))))
     .refine(isBox, 'must be west,south,east,north in degrees')
     .optional()
-    .openapi({ type: 'string', description: 'Only the features whose bounds touch `west,south,east,north`.' }),
+    .meta({ type: 'string', description: 'Only the features whose bounds touch `west,south,east,north`.' }),
 })
 
 export const jsonLdQuery: z.ZodType<JsonLdQuery> = z.strictObject({

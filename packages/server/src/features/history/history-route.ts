@@ -1,5 +1,5 @@
 /** The endpoint for a document's edit history. */
-import { z } from '@hono/zod-openapi'
+import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { before, pageLimit, withIds } from '../../http/schemas/requests.ts'
 import { historyAnswer, together } from './schemas.ts'

@@ -1,5 +1,6 @@
 /** Endpoints for a document's named versions and checkpoints. */
-import { z } from '@hono/zod-openapi'
+import { component } from '@joinery/http'
+import * as z from 'zod'
 import { preconditionOf } from '../../entity-tag.ts'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { stateShape } from '../../http/schemas/answers.ts'
@@ -8,44 +9,44 @@ import type { DocumentVersions } from './version-types.ts'
 
 const VERSIONS = '/v1/docs/{docID}/versions'
 
-const time = z.string().openapi({ format: 'date-time' })
+const time = z.string().meta({ format: 'date-time' })
 
 const author = z.strictObject({
-  who: z.string().optional().openapi({ description: 'The server-verified author: `user:ID` or `node:NAME`.' }),
+  who: z.string().optional().meta({ description: 'The server-verified author: `user:ID` or `node:NAME`.' }),
   node: z.string(),
 })
 
 const keptVersion = z
   .strictObject({
     version: z.number().int(),
-    time: time.openapi({ description: 'When the version was stored.' }),
-    authors: z.array(author).openapi({ description: 'For a checkpoint, the authors since the previous checkpoint.' }),
-    name: z.string().optional().openapi({ description: 'Absent for a checkpoint that nobody has named.' }),
+    time: time.meta({ description: 'When the version was stored.' }),
+    authors: z.array(author).meta({ description: 'For a checkpoint, the authors since the previous checkpoint.' }),
+    name: z.string().optional().meta({ description: 'Absent for a checkpoint that nobody has named.' }),
     namedAt: time.optional(),
     namedBy: author.optional(),
   })
-  .openapi('KeptVersion')
+  .meta(component('KeptVersion'))
 
 const versionList = stateShape
-  .extend({ versions: z.array(keptVersion).openapi({ description: 'The versions, newest first.' }) })
-  .openapi('KeptVersions')
+  .extend({ versions: z.array(keptVersion).meta({ description: 'The versions, newest first.' }) })
+  .meta(component('KeptVersions'))
 
-const namedVersion = stateShape.extend(keptVersion.shape).openapi('NamedVersion')
+const namedVersion = stateShape.extend(keptVersion.shape).meta(component('NamedVersion'))
 
 const nameRequest = z
   .strictObject({
     name: z.string(),
-    version: z.number().int().min(1).optional().openapi({ description: 'Defaults to the latest version.' }),
-    replace: z.boolean().optional().openapi({ description: 'Whether to replace a name set by another user.' }),
+    version: z.number().int().min(1).optional().meta({ description: 'Defaults to the latest version.' }),
+    replace: z.boolean().optional().meta({ description: 'Whether to replace a name set by another user.' }),
   })
-  .openapi('NameVersionRequest', { example: { name: 'Approved draft' } })
+  .meta(component('NameVersionRequest', { example: { name: 'Approved draft' } }))
 
 const versionQuery = z.strictObject({
   version: z
     .string()
     .regex(/^[1-9]\d{0,14}$/, 'must be a positive integer')
     .transform(Number)
-    .openapi({ type: 'integer', minimum: 1 }),
+    .meta({ type: 'integer', minimum: 1 }),
 })
 
 export function addVersionRoutes(to: Endpoints, versions: DocumentVersions): void {

@@ -1,6 +1,7 @@
 /** The endpoint that lists documents with selected fields: the HTTP equivalent of a live list. */
-import { z } from '@hono/zod-openapi'
+
 import { readListQuery, SessionRefusal } from '@joinery/sync'
+import * as z from 'zod'
 import { ServerError } from '../../errors.ts'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { fieldList } from '../../http/schemas/answers.ts'
@@ -8,18 +9,18 @@ import { pageLimit } from '../../http/schemas/requests.ts'
 import type { DocumentCollections } from '../../session-documents.ts'
 
 const query = {
-  prefix: z.string().optional().openapi({ description: 'The document id prefix to match.', example: 'card/' }),
-  fields: z.string().optional().openapi({
+  prefix: z.string().optional().meta({ description: 'The document id prefix to match.', example: 'card/' }),
+  fields: z.string().optional().meta({
     description: 'Comma-separated root fields to return. Only text, number and boolean fields are supported.',
     example: 'title,status,due',
   }),
-  where: z.string().optional().openapi({
+  where: z.string().optional().meta({
     description: 'Conditions on these fields as JSON, or words to search for.',
     example: '{"status":"open"}',
   }),
-  cursor: z.string().optional().openapi({ description: 'Cursor from the previous page of the same query.' }),
-  sort: z.string().optional().openapi({ description: 'A field or `id` to sort by; prefix `-` for descending.' }),
-  locale: z.string().optional().openapi({
+  cursor: z.string().optional().meta({ description: 'Cursor from the previous page of the same query.' }),
+  sort: z.string().optional().meta({ description: 'A field or `id` to sort by; prefix `-` for descending.' }),
+  locale: z.string().optional().meta({
     description: 'The locale for sorting text. Digit sequences are compared numerically.',
     example: 'de',
   }),

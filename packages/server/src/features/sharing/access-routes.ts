@@ -1,6 +1,7 @@
 /** Endpoints for a document's grants. */
-import { z } from '@hono/zod-openapi'
+import { component } from '@joinery/http'
 import { roles } from '@joinery/sync'
+import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { grantAnswer, grantsAnswer } from '../../http/schemas/answers.ts'
 import { noQuery } from '../../http/schemas/requests.ts'
@@ -49,7 +50,7 @@ export function addAccessRoutes(to: Endpoints, access: DocumentAccess): void {
     description:
       'For owners. Replaces any role that the document granted them before. The grant is ordered with the changes to the document: after the response, only changes that the new role allows are accepted.',
     query: noQuery,
-    body: z.strictObject({ role: z.enum(granted) }).openapi('GrantRequest', { example: { role: 'writer' } }),
+    body: z.strictObject({ role: z.enum(granted) }).meta(component('GrantRequest', { example: { role: 'writer' } })),
     answers: { 200: { description: 'Granted; the version is that of the grant.', schema: grantAnswer } },
     refusals: [
       'NOT_FOUND',

@@ -1,6 +1,7 @@
 /** Endpoints for document invitations. */
-import { z } from '@hono/zod-openapi'
+import { component } from '@joinery/http'
 import { roles } from '@joinery/sync'
+import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { documentState, grantAnswer, invitationList, newInvitation } from '../../http/schemas/answers.ts'
 import { noQuery } from '../../http/schemas/requests.ts'
@@ -44,16 +45,16 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
           .min(1)
           .max(USES_MAX)
           .default(1)
-          .openapi({ description: 'How many times the invitation can be accepted.' }),
+          .meta({ description: 'How many times the invitation can be accepted.' }),
         expiresIn: z
           .number()
           .int()
           .min(1)
           .max(365 * DAY)
           .default(7 * DAY)
-          .openapi({ description: 'Seconds until the invitation expires.' }),
+          .meta({ description: 'Seconds until the invitation expires.' }),
       })
-      .openapi('InvitationRequest', { example: { role: 'writer' } }),
+      .meta(component('InvitationRequest', { example: { role: 'writer' } })),
     answers: { 201: { description: 'The invitation, with its token.', schema: newInvitation } },
     refusals: ['NOT_FOUND', 'GONE', 'LIMIT_EXCEEDED'],
     handle: async ({ caller, document, body }) => ({
@@ -67,7 +68,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     operationId: 'deleteInvitation',
     summary: 'Revoke an invitation',
     description: 'For owners. Users who have already accepted the invitation keep their roles.',
-    query: z.strictObject({ id: z.string().openapi({ description: 'The id of the invitation.' }) }),
+    query: z.strictObject({ id: z.string().meta({ description: 'The id of the invitation.' }) }),
     answers: { 200: { description: 'The invitation was revoked.', schema: documentState } },
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document, query }) => ({
@@ -84,7 +85,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     query: noQuery,
     body: z
       .strictObject({ invitation: z.string().min(1).max(TOKEN_UNITS_MAX) })
-      .openapi('AcceptRequest', { description: 'The token of the invitation.' }),
+      .meta(component('AcceptRequest', { description: 'The token of the invitation.' })),
     answers: { 200: { description: 'The role of the caller.', schema: grantAnswer } },
     refusals: ['LIMIT_EXCEEDED'],
     async handle({ caller, document, body, once }) {

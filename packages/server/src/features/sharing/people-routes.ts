@@ -1,5 +1,5 @@
 /** Endpoints that look up, sign out and erase a person. */
-import { z } from '@hono/zod-openapi'
+import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { pageOf } from '../../http/page-of.ts'
 import { pageLimit } from '../../http/schemas/requests.ts'
@@ -33,7 +33,7 @@ export function addPeopleRoutes(to: Endpoints, people: People): void {
     description:
       'For owners of all documents, and for users signing themselves out. Revokes all tokens issued so far, or a single token: open sessions end, and the user must sign in again.',
     query: z.strictObject({
-      id: z.string().min(1).max(1024).optional().openapi({ description: 'The `jti` of a single token to revoke.' }),
+      id: z.string().min(1).max(1024).optional().meta({ description: 'The `jti` of a single token to revoke.' }),
     }),
     answers: { 200: { description: 'Signed out.', schema: signedOut } },
     refusals: [],

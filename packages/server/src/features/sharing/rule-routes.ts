@@ -1,5 +1,5 @@
 /** Endpoints for a tenant's access rules. */
-import { z } from '@hono/zod-openapi'
+import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { pageOf } from '../../http/page-of.ts'
 import { closedList, explanation, ruleList } from '../../http/schemas/answers.ts'
@@ -73,10 +73,10 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
       '`who` defaults to the caller. Owners may ask about others; the roles of their keys and tokens are ignored.',
     query: z.strictObject({
       who: who.optional(),
-      groups: z.string().max(1024).optional().openapi({ description: 'Groups of that person, separated by commas.' }),
+      groups: z.string().max(1024).optional().meta({ description: 'Groups of that person, separated by commas.' }),
       document: z.string().min(1).max(limits.documentIdBytesMax),
       action: z.enum(['read', 'write', 'grant', 'delete', 'recover']),
-      field: z.string().optional().openapi({ description: 'For a write, the root field to check.' }),
+      field: z.string().optional().meta({ description: 'For a write, the root field to check.' }),
     }),
     answers: { 200: { description: 'The answer.', schema: explanation } },
     refusals: [],

@@ -1,5 +1,6 @@
 /** Request and response schemas for webhooks. */
-import { z } from '@hono/zod-openapi'
+import { component } from '@joinery/http'
+import * as z from 'zod'
 import { pattern } from '../../http/schemas/requests.ts'
 import type { ServerLimits } from '../../limits.ts'
 import type { WebhookOptions } from './types.ts'
@@ -9,13 +10,13 @@ export const webhookId: z.ZodObject<{ id: z.ZodString }> = z.strictObject({ id: 
 export function webhookRequest(limits: Pick<ServerLimits, 'documentIdBytesMax'>): z.ZodType<WebhookOptions> {
   return z
     .strictObject({
-      url: z.string().openapi({ description: 'The URL that receives events as `POST` requests.' }),
+      url: z.string().meta({ description: 'The URL that receives events as `POST` requests.' }),
       documents: pattern(limits).optional(),
     })
-    .openapi('WebhookRequest', { example: { url: 'https://app.example/joinery', documents: 'plans/*' } })
+    .meta(component('WebhookRequest', { example: { url: 'https://app.example/joinery', documents: 'plans/*' } }))
 }
 
-const time = z.string().openapi({ format: 'date-time' })
+const time = z.string().meta({ format: 'date-time' })
 
 const webhook = z.strictObject({
   id: z.string(),
@@ -25,8 +26,8 @@ const webhook = z.strictObject({
   failing: z
     .strictObject({ since: time, reason: z.string() })
     .optional()
-    .openapi({ description: 'Why events are delayed. Absent while the receiver accepts them.' }),
-  disabledAt: time.optional().openapi({
+    .meta({ description: 'Why events are delayed. Absent while the receiver accepts them.' }),
+  disabledAt: time.optional().meta({
     description: 'When delivery was disabled, because the receiver responded with 410 or accepted nothing for days.',
   }),
 })
@@ -35,7 +36,7 @@ export const replayQuery: z.ZodObject<{ id: z.ZodString; since: z.ZodOptional<z.
   since: z.iso
     .datetime({ offset: true })
     .optional()
-    .openapi({ description: 'Also resends events that were accepted after this time.' }),
+    .meta({ description: 'Also resends events that were accepted after this time.' }),
 })
 
 export const refusedList: z.ZodType<unknown> = z
@@ -47,27 +48,27 @@ export const refusedList: z.ZodType<unknown> = z
         version: z.number().int(),
         since: time,
         attempts: z.number().int(),
-        next: time
-          .optional()
-          .openapi({ description: 'The time of the next retry. Absent if the server has given up.' }),
+        next: time.optional().meta({ description: 'The time of the next retry. Absent if the server has given up.' }),
         reason: z.string(),
-        answer: z.string().optional().openapi({ description: 'The start of the response body from the receiver.' }),
+        answer: z.string().optional().meta({ description: 'The start of the response body from the receiver.' }),
       }),
     ),
   })
-  .openapi('RefusedEvents')
+  .meta(component('RefusedEvents'))
 
-export const webhookList: z.ZodType<unknown> = z.strictObject({ webhooks: z.array(webhook) }).openapi('WebhookList')
+export const webhookList: z.ZodType<unknown> = z
+  .strictObject({ webhooks: z.array(webhook) })
+  .meta(component('WebhookList'))
 
 export const newWebhook: z.ZodType<unknown> = webhook
-  .extend({ secret: z.string().openapi({ description: 'The secret for verifying signatures. Shown only once.' }) })
-  .openapi('NewWebhook')
+  .extend({ secret: z.string().meta({ description: 'The secret for verifying signatures. Shown only once.' }) })
+  .meta(component('NewWebhook'))
 
 export const webhookTrial: z.ZodType<unknown> = z
   .strictObject({
     delivered: z.boolean(),
-    status: z.number().int().optional().openapi({ description: 'The HTTP status; absent if there was no response.' }),
-    reason: z.string().optional().openapi({ description: 'Why the event was not delivered.' }),
-    text: z.string().optional().openapi({ description: 'The start of the response body, if delivery failed.' }),
+    status: z.number().int().optional().meta({ description: 'The HTTP status; absent if there was no response.' }),
+    reason: z.string().optional().meta({ description: 'Why the event was not delivered.' }),
+    text: z.string().optional().meta({ description: 'The start of the response body, if delivery failed.' }),
   })
-  .openapi('WebhookTrial')
+  .meta(component('WebhookTrial'))

@@ -1,5 +1,6 @@
 /** Endpoints that write, read, delete and list documents. */
-import { z } from '@hono/zod-openapi'
+import { component } from '@joinery/http'
+import * as z from 'zod'
 import { entityTag, isKnown, preconditionOf } from '../../entity-tag.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { pageOf } from '../page-of.ts'
@@ -26,10 +27,12 @@ function addPut(to: Endpoints): void {
     description:
       'An existing document is reset and the new value is written in a single change. Records are preserved, matched by `$id` or by content.',
     query: noQuery,
-    body: z.strictObject({ type: documentType, value: jsonValue, message }).openapi('PutRequest', {
-      description: `\`value\` is the JSON value of the type; for \`doc\` an object of \`{ "type": T, "value": any }\` by field. T may also be \`record\` or \`richtext\`, and a field with records may have \`types\` (RecordTypes).`,
-      example: { type: 'orset', value: ['buy-milk'] },
-    }),
+    body: z.strictObject({ type: documentType, value: jsonValue, message }).meta(
+      component('PutRequest', {
+        description: `\`value\` is the JSON value of the type; for \`doc\` an object of \`{ "type": T, "value": any }\` by field. T may also be \`record\` or \`richtext\`, and a field with records may have \`types\` (RecordTypes).`,
+        example: { type: 'orset', value: ['buy-milk'] },
+      }),
+    ),
     answers: {
       200: { description: 'Overwritten.', schema: documentValue },
       201: { description: 'Created.', schema: documentValue },

@@ -1,7 +1,8 @@
 /** Streams a document's value and changes as Server-Sent Events. Use `fetch`, which can send the required headers. */
-import { z } from '@hono/zod-openapi'
+
 import { EVENT_STREAM_HEADERS, eventStream } from '@joinery/http'
 import type { RefusalCode } from '@joinery/sync'
+import * as z from 'zod'
 import { stateName } from '../../entity-tag.ts'
 import type { Since, ValueEvent } from '../../types.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'

@@ -1,6 +1,7 @@
 /** The endpoint through which clients migrate documents. */
-import { z } from '@hono/zod-openapi'
+
 import { limits } from '@joinery/core'
+import * as z from 'zod'
 import { migrateDocument } from '../../api/migrate.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { noQuery } from '../schemas/requests.ts'
@@ -8,7 +9,7 @@ import { noQuery } from '../schemas/requests.ts'
 const migration = z.strictObject({
   change: z
     .base64()
-    .openapi({ format: 'byte', description: 'The base64-encoded result of `migration.change(snapshot)` in core.' }),
+    .meta({ format: 'byte', description: 'The base64-encoded result of `migration.change(snapshot)` in core.' }),
 })
 
 /** Large enough for the largest change in base64, plus the surrounding JSON. */
@@ -17,7 +18,7 @@ const bodyBytesMax = Math.ceil(limits.changeBytesMax / 3) * 4 + 1_024
 const answer = z.object({
   accepted: z
     .boolean()
-    .openapi({ description: 'False if the document already had another migration of this name, or started with it.' }),
+    .meta({ description: 'False if the document already had another migration of this name, or started with it.' }),
   storeId: z.string(),
 })
 

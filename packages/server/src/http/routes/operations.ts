@@ -1,6 +1,7 @@
 /** Endpoints that apply operations and read the operation logs. */
-import { z } from '@hono/zod-openapi'
+
 import { firstOf } from '@joinery/http'
+import * as z from 'zod'
 import { entityTag, preconditionOf } from '../../entity-tag.ts'
 import { ServerError } from '../../errors.ts'
 import type { Caller, LogAnswer } from '../../types.ts'
@@ -12,7 +13,7 @@ import { ids, opsBody, pageLimit, since, snapshot, wait } from '../schemas/reque
 const OPERATIONS = '/v1/docs/{docID}/ops'
 
 export function addOperationRoutes(to: Endpoints): void {
-  for (const [name, schema] of Object.entries(nestedOperations)) to.app.openAPIRegistry.register(name, schema)
+  for (const [name, schema] of Object.entries(nestedOperations)) to.app.openAPIRegistry?.register(name, schema)
   addApply(to)
   addLog(to)
   addTenantLog(to)

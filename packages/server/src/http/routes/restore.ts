@@ -1,5 +1,6 @@
 /** The endpoint that restores an earlier version of a document. */
-import { z } from '@hono/zod-openapi'
+import { component } from '@joinery/http'
+import * as z from 'zod'
 import { entityTag, preconditionOf } from '../../entity-tag.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { documentValue } from '../schemas/answers.ts'
@@ -16,7 +17,7 @@ export function addRestoreRoute(to: Endpoints): void {
     query: noQuery,
     body: z
       .strictObject({ version: z.number().int().min(1).max(Number.MAX_SAFE_INTEGER), message })
-      .openapi('RestoreRequest', { example: { version: 1 } }),
+      .meta(component('RestoreRequest', { example: { version: 1 } })),
     answers: { 200: { description: 'Stored durably.', schema: documentValue } },
     refusals: [
       'DOCUMENT_ENCRYPTED',

@@ -1,5 +1,5 @@
 /** The endpoint that reads rich text as Markdown, HTML or ProseMirror JSON. Writes use the operations endpoint. */
-import { z } from '@hono/zod-openapi'
+import * as z from 'zod'
 import { entityTag } from '../../entity-tag.ts'
 import { FORMATS } from '../../rich-text/content.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
@@ -24,7 +24,7 @@ const path = z
     if (data === undefined) context.addIssue('must be a field name, or a JSON array of names, indices and ids')
     return data ?? z.NEVER
   })
-  .openapi({ type: 'string', description: 'The name of a field, or the `path` of an operation as JSON.' })
+  .meta({ type: 'string', description: 'The name of a field, or the `path` of an operation as JSON.' })
 
 export function addRichTextRoute(to: Endpoints): void {
   const { service } = to.options

@@ -1,20 +1,21 @@
 /** Response schemas. The tests validate the service's actual responses against them. */
-import { z } from '@hono/zod-openapi'
+import { component } from '@joinery/http'
 import { roles } from '@joinery/sync'
+import * as z from 'zod'
 import { documentType, jsonValue } from './operations.ts'
 
-const version = z.number().int().min(0).openapi({ description: 'Incremented for each stored change to the document.' })
-const incarnation = z.string().openapi({ description: 'Identifies one document lifetime, from creation to deletion.' })
-const storeId = z.string().openapi({ description: 'The store that all versions and positions refer to.' })
-const operation = z.looseObject({}).openapi('Operation', { description: 'An operation, as it was sent.' })
+const version = z.number().int().min(0).meta({ description: 'Incremented for each stored change to the document.' })
+const incarnation = z.string().meta({ description: 'Identifies one document lifetime, from creation to deletion.' })
+const storeId = z.string().meta({ description: 'The store that all versions and positions refer to.' })
+const operation = z.looseObject({}).meta(component('Operation', { description: 'An operation, as it was sent.' }))
 const ids = z
   .array(z.string())
   .optional()
-  .openapi({ description: 'Ids of the elements, in order; with `?ids=true` only.' })
+  .meta({ description: 'Ids of the elements, in order; with `?ids=true` only.' })
 const idRuns = z
   .array(z.tuple([z.string(), z.number().int()]))
   .optional()
-  .openapi({
+  .meta({
     description:
       'Element ids as runs, with `Accept: application/json;ids=runs`: a first id and a count of consecutive counters.',
   })
@@ -33,7 +34,7 @@ const changes = z
     ),
   })
   .optional()
-  .openapi({
+  .meta({
     description:
       'Replaces the snapshot with `Accept: application/json;changes=VERSION`, if nobody else has written since that version: JSON Patch, plus `splice` for ranges of text and lists.',
   })
@@ -41,34 +42,34 @@ const changes = z
 const bytes = z
   .string()
   .optional()
-  .openapi({ format: 'byte', description: 'The whole document for `Doc.load`, base64; with `?bytes=true` only.' })
+  .meta({ format: 'byte', description: 'The whole document for `Doc.load`, base64; with `?bytes=true` only.' })
 
 const state = { id: z.string(), type: documentType, version, incarnation, storeId }
 
 export const stateShape: z.ZodObject = z.strictObject(state)
-export const documentState: z.ZodType<unknown> = stateShape.openapi('DocumentState')
+export const documentState: z.ZodType<unknown> = stateShape.meta(component('DocumentState'))
 
 export const documentValue: z.ZodType<unknown> = stateShape
   .extend({ value: jsonValue, ids, idRuns, bytes })
-  .openapi('DocumentValue')
+  .meta(component('DocumentValue'))
 
 export const richTextValue: z.ZodType<unknown> = stateShape
   .extend({
     value: z
       .union([z.string(), z.looseObject({})])
-      .openapi({ description: 'A string of Markdown or HTML, or a ProseMirror node of type `doc`.' }),
+      .meta({ description: 'A string of Markdown or HTML, or a ProseMirror node of type `doc`.' }),
   })
-  .openapi('RichTextValue')
+  .meta(component('RichTextValue'))
 
 const grant = {
-  who: z.string().openapi({ description: '`user:ID`, `group:NAME`, `node:NAME`, `key:ID`, or `*` for everybody.' }),
+  who: z.string().meta({ description: '`user:ID`, `group:NAME`, `node:NAME`, `key:ID`, or `*` for everybody.' }),
   role: z.enum(roles),
 }
 
-export const grantAnswer: z.ZodType<unknown> = stateShape.extend(grant).openapi('Grant')
+export const grantAnswer: z.ZodType<unknown> = stateShape.extend(grant).meta(component('Grant'))
 
 const grants = z.array(z.strictObject(grant))
-const suspended = grants.openapi({
+const suspended = grants.meta({
   description: 'For a document closed after a restore, the roles that are suspended until an owner grants them again.',
 })
 
@@ -77,29 +78,29 @@ export const closedList: z.ZodType<unknown> = z
     documents: z.array(z.strictObject({ id: z.string(), grants, suspended })),
     cursor: z.string().optional(),
   })
-  .openapi('ClosedList')
+  .meta(component('ClosedList'))
 
 export const grantsAnswer: z.ZodType<unknown> = stateShape
   .extend({ grants, suspended: suspended.optional() })
-  .openapi('GrantList')
+  .meta(component('GrantList'))
 
 const invitation = z
   .strictObject({
     id: z.string(),
     role: z.enum(roles),
-    uses: z.number().int().openapi({ description: 'How many more times the invitation can be accepted.' }),
-    expiresAt: z.string().openapi({ format: 'date-time' }),
-    by: z.string().optional().openapi({ description: 'The creator; absent for a key that acts for the tenant.' }),
+    uses: z.number().int().meta({ description: 'How many more times the invitation can be accepted.' }),
+    expiresAt: z.string().meta({ format: 'date-time' }),
+    by: z.string().optional().meta({ description: 'The creator; absent for a key that acts for the tenant.' }),
   })
-  .openapi('Invitation')
+  .meta(component('Invitation'))
 
 export const invitationList: z.ZodType<unknown> = stateShape
   .extend({ invitations: z.array(invitation) })
-  .openapi('InvitationList')
+  .meta(component('InvitationList'))
 
 export const newInvitation: z.ZodType<unknown> = stateShape
-  .extend({ invitation, token: z.string().openapi({ description: 'The token for accepting it. Shown only once.' }) })
-  .openapi('NewInvitation')
+  .extend({ invitation, token: z.string().meta({ description: 'The token for accepting it. Shown only once.' }) })
+  .meta(component('NewInvitation'))
 
 export const ruleShape: z.ZodType<unknown> = z.strictObject({
   documents: z.string(),
@@ -108,12 +109,12 @@ export const ruleShape: z.ZodType<unknown> = z.strictObject({
   fields: z.record(z.string(), z.enum(roles)).optional(),
 })
 
-export const ruleList: z.ZodType<unknown> = z.strictObject({ rules: z.array(ruleShape) }).openapi('RuleList')
+export const ruleList: z.ZodType<unknown> = z.strictObject({ rules: z.array(ruleShape) }).meta(component('RuleList'))
 
 export const explanation: z.ZodType<unknown> = z
   .strictObject({
     allowed: z.boolean(),
-    role: z.enum(roles).openapi({ description: 'The role in this document.' }),
+    role: z.enum(roles).meta({ description: 'The role in this document.' }),
     reason: z.string(),
     source: z.strictObject({
       by: z.enum(['default', 'tenant', 'credential', 'grant', 'rule', 'nobody', 'scope']),
@@ -121,28 +122,28 @@ export const explanation: z.ZodType<unknown> = z
       rule: ruleShape.optional(),
     }),
   })
-  .openapi('Explanation')
+  .meta(component('Explanation'))
 
 export const documentList: z.ZodType<unknown> = z
   .strictObject({
     documents: z.array(stateShape),
-    cursor: z.string().optional().openapi({ description: 'The cursor for the next page; absent on the last page.' }),
+    cursor: z.string().optional().meta({ description: 'The cursor for the next page; absent on the last page.' }),
   })
-  .openapi('DocumentList')
+  .meta(component('DocumentList'))
 
 const plain = z.union([z.string(), z.number(), z.boolean()])
 
 export const fieldList: z.ZodType<unknown> = z
   .strictObject({
     items: z.array(z.strictObject({ id: z.string(), fields: z.record(z.string(), plain) })),
-    cursor: z.string().optional().openapi({ description: 'The cursor for the next page; absent on the last page.' }),
+    cursor: z.string().optional().meta({ description: 'The cursor for the next page; absent on the last page.' }),
   })
-  .openapi('FieldList')
+  .meta(component('FieldList'))
 
 const logged = {
   version,
-  node: z.string().openapi({ description: 'The X-Node-ID of the sender.' }),
-  time: z.string().openapi({ description: 'When the operation was stored (RFC 3339).', format: 'date-time' }),
+  node: z.string().meta({ description: 'The X-Node-ID of the sender.' }),
+  time: z.string().meta({ description: 'When the operation was stored (RFC 3339).', format: 'date-time' }),
   op: operation,
 }
 
@@ -155,32 +156,32 @@ export const opsAnswer: z.ZodType<unknown> = stateShape
     createdIds: z
       .array(z.string())
       .optional()
-      .openapi({ description: 'Ids of the records and nodes created by `create` operations, in order.' }),
-    ops: z.array(z.strictObject(logged)).openapi({ description: 'What other nodes did after `since`, oldest first.' }),
+      .meta({ description: 'Ids of the records and nodes created by `create` operations, in order.' }),
+    ops: z.array(z.strictObject(logged)).meta({ description: 'What other nodes did after `since`, oldest first.' }),
     truncated: z
       .boolean()
-      .openapi({ description: 'Whether `ops` is incomplete. If so, fetch the rest with GET, or use the snapshot.' }),
+      .meta({ description: 'Whether `ops` is incomplete. If so, fetch the rest with GET, or use the snapshot.' }),
   })
-  .openapi('OpsAnswer')
+  .meta(component('OpsAnswer'))
 
 export const logAnswer: z.ZodType<unknown> = stateShape
   .extend({
     ops: z.array(z.strictObject(logged)),
-    next: z.number().int().optional().openapi({ description: 'The `since` value for the next page, if any.' }),
+    next: z.number().int().optional().meta({ description: 'The `since` value for the next page, if any.' }),
   })
-  .openapi('LogAnswer')
+  .meta(component('LogAnswer'))
 
 export const tenantLogAnswer: z.ZodType<unknown> = z
   .strictObject({
     storeId,
     ops: z.array(
       z.strictObject({
-        position: z.number().int().openapi({ description: 'The position in the tenant log, in order of arrival.' }),
+        position: z.number().int().meta({ description: 'The position in the tenant log, in order of arrival.' }),
         id: z.string(),
         incarnation,
         ...logged,
       }),
     ),
-    next: z.number().int().optional().openapi({ description: 'The `since` value for the next page, if any.' }),
+    next: z.number().int().optional().meta({ description: 'The `since` value for the next page, if any.' }),
   })
-  .openapi('TenantLogAnswer')
+  .meta(component('TenantLogAnswer'))

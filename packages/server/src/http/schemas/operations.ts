@@ -1,9 +1,9 @@
 /** Schemas for the operations of every type, used for validation and for `/openapi.json`. */
 
-import { z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
-import { forwardIssues } from '@joinery/http'
+import { component, forwardIssues } from '@joinery/http'
 import type { LaterType } from '@joinery/sync'
+import * as z from 'zod'
 import { NAMES } from '../../rich-text/names.ts'
 import type { DocumentType, Operation } from '../../types.ts'
 
@@ -27,9 +27,11 @@ const RELEASED_TYPES = [
 ] as const satisfies readonly ValueType[]
 const VALUE_TYPES = [...RELEASED_TYPES, 'tree'] as const satisfies readonly (ValueType | LaterType)[]
 
-export const valueType = z.enum(VALUE_TYPES).openapi('ValueType', {
-  description: 'A type that a value inside a document can have.',
-}) as unknown as z.ZodType<ValueType>
+export const valueType = z.enum(VALUE_TYPES).meta(
+  component('ValueType', {
+    description: 'A type that a value inside a document can have.',
+  }),
+) as unknown as z.ZodType<ValueType>
 
 /** Types that can be nested in a `doc` or a map, but cannot be the type of a document. */
 const STRUCT_TYPES = ['record', 'richtext'] as const
@@ -39,15 +41,17 @@ const contentType = z.union([valueType, structType])
 
 export const documentTypes = [...VALUE_TYPES, 'doc'] as readonly DocumentType[]
 
-export const documentType = z.enum([...VALUE_TYPES, 'doc']).openapi('DocumentType', {
-  description: 'The type of a document: a single value type, or `doc` for several fields.',
-}) as unknown as z.ZodType<DocumentType>
+export const documentType = z.enum([...VALUE_TYPES, 'doc']).meta(
+  component('DocumentType', {
+    description: 'The type of a document: a single value type, or `doc` for several fields.',
+  }),
+) as unknown as z.ZodType<DocumentType>
 
 /** A required JSON value. `null` is accepted, but a missing value is not. */
 export const jsonValue: z.ZodType<JsonValue> = z
   .unknown()
   .refine((value) => value !== undefined, 'is missing')
-  .openapi({ description: 'Any JSON value.' }) as unknown as z.ZodType<JsonValue>
+  .meta({ description: 'Any JSON value.' }) as unknown as z.ZodType<JsonValue>
 
 const anyObject = z.looseObject({})
 
@@ -55,7 +59,7 @@ const anyObject = z.looseObject({})
 const jsonObject = z
   .unknown()
   .superRefine((value, context) => forwardIssues(context, anyObject.safeParse(value), []))
-  .openapi({ type: 'object', additionalProperties: {} })
+  .meta({ type: 'object', additionalProperties: {} })
 
 /**
  * An array schema that stops at the first invalid element. `z.array` reports every invalid element, and a body can hold
@@ -73,12 +77,15 @@ function listOf<T>(item: z.ZodType<T>, { min = 0, max = Number.MAX_SAFE_INTEGER 
   }
   const bounds = { ...(min > 0 && { minItems: min }), ...(max < Number.MAX_SAFE_INTEGER && { maxItems: max }) }
   const shown = { type: 'array' as const, items: any ? {} : itemShape(item), ...bounds }
-  return z.unknown().superRefine(check).openapi(shown) as unknown as z.ZodType<readonly T[]>
+  return z.unknown().superRefine(check).meta(shown) as unknown as z.ZodType<readonly T[]>
 }
 
-/** Returns the JSON Schema for an array's items. */
+/** Returns the JSON Schema for an array's items, without descriptions. */
 function itemShape(item: z.ZodType): Record<string, never> {
-  const { $schema: _dialect, ...shape } = z.toJSONSchema(item) as unknown as Record<string, never>
+  const { $schema: _dialect, ...shape } = z.toJSONSchema(item, { metadata: z.registry() }) as unknown as Record<
+    string,
+    never
+  >
   return shape
 }
 
@@ -88,41 +95,41 @@ const PATH_STEPS_MAX = 32
 const key = z.string()
 const elementId = z
   .string()
-  .openapi({ description: 'An element id, as returned with `?ids=true`, or the `$id` of a record.' })
+  .meta({ description: 'An element id, as returned with `?ids=true`, or the `$id` of a record.' })
 /** An integer that may exceed 2^53. For nanosecond timestamps, the rounding error is under a microsecond. */
 const wholeNumber = z
   .number()
   .min(0)
   .refine(Number.isInteger, 'must be an integer')
-  .openapi({ type: 'integer', format: 'int64' })
-const nanoseconds = z.union([wholeNumber, z.string().regex(/^\d{1,20}$/, 'must be a number of nanoseconds')]).openapi({
+  .meta({ type: 'integer', format: 'int64' })
+const nanoseconds = z.union([wholeNumber, z.string().regex(/^\d{1,20}$/, 'must be a number of nanoseconds')]).meta({
   description:
     'Nanoseconds since 1970, as a number or a decimal string. Stored with microsecond precision, which both forms preserve. If 0 or absent, the server time is used.',
 })
 
 const setRegister = z
   .strictObject({ type: z.literal('set').optional(), set: jsonValue, ts_unix_ns: nanoseconds.optional() })
-  .openapi('SetOperation', { example: { set: { title: 'milk' }, ts_unix_ns: 0 } })
+  .meta(component('SetOperation', { example: { set: { title: 'milk' }, ts_unix_ns: 0 } }))
 const setConcurrent = z
   .strictObject({ type: z.literal('set').optional(), set: jsonValue })
-  .openapi('SetConcurrentOperation', { example: { set: 'draft' } })
+  .meta(component('SetConcurrentOperation', { example: { set: 'draft' } }))
 const add = z
   .strictObject({ type: z.literal('add'), elem: jsonValue })
-  .openapi('AddOperation', { example: { type: 'add', elem: 'buy-milk' } })
+  .meta(component('AddOperation', { example: { type: 'add', elem: 'buy-milk' } }))
 const removeElement = z
   .strictObject({ type: z.literal('remove'), elem: jsonValue })
-  .openapi('RemoveOperation', { example: { type: 'remove', elem: 'buy-milk' } })
+  .meta(component('RemoveOperation', { example: { type: 'remove', elem: 'buy-milk' } }))
 const increment = z
   .strictObject({ type: z.literal('increment'), by: count.optional() })
-  .openapi('IncrementOperation', { example: { type: 'increment', by: 3 } })
+  .meta(component('IncrementOperation', { example: { type: 'increment', by: 3 } }))
 const decrement = z
   .strictObject({ type: z.literal('decrement'), by: count.optional() })
-  .openapi('DecrementOperation', { example: { type: 'decrement', by: 1 } })
+  .meta(component('DecrementOperation', { example: { type: 'decrement', by: 1 } }))
 const transfer = z
   .strictObject({ type: z.literal('transfer'), to: z.string(), amount: count })
-  .openapi('TransferOperation', { description: 'Transfers rights to another actor (`replica~epoch`).' })
-const enable = z.strictObject({ type: z.literal('enable') }).openapi('EnableOperation')
-const disable = z.strictObject({ type: z.literal('disable') }).openapi('DisableOperation')
+  .meta(component('TransferOperation', { description: 'Transfers rights to another actor (`replica~epoch`).' }))
+const enable = z.strictObject({ type: z.literal('enable') }).meta(component('EnableOperation'))
+const disable = z.strictObject({ type: z.literal('disable') }).meta(component('DisableOperation'))
 
 const placed = { index: count.optional(), after: elementId.nullable().optional() }
 const onePlace = (op: { readonly index?: unknown; readonly after?: unknown }): boolean =>
@@ -132,26 +139,34 @@ const PLACE = 'requires either "index" or "after" (an element id, or null for th
 const insertElements = z
   .strictObject({ type: z.literal('insert'), ...placed, values: listOf(jsonValue) })
   .refine(onePlace, PLACE)
-  .openapi('InsertElementsOperation', {
-    description: `Inserts elements; ${PLACE}. In a list that holds records, objects become records.`,
-    example: { type: 'insert', index: 0, values: ['a', 'b'] },
-  })
+  .meta(
+    component('InsertElementsOperation', {
+      description: `Inserts elements; ${PLACE}. In a list that holds records, objects become records.`,
+      example: { type: 'insert', index: 0, values: ['a', 'b'] },
+    }),
+  )
 const insertText = z
   .strictObject({ type: z.literal('insert'), ...placed, text: z.string() })
   .refine(onePlace, PLACE)
-  .openapi('InsertTextOperation', {
-    description: `Inserts text; ${PLACE}.`,
-    example: { type: 'insert', index: 0, text: 'Hello' },
-  })
-const values = jsonObject.openapi('RecordValues', {
-  description:
-    'Values by field, as GET shows them. A rich text is `{"markdown": s}`, `{"html": s}` or `{"prosemirror": node}`.',
-})
-const types = jsonObject.openapi('RecordTypes', {
-  description:
-    'Types by field, for fields that no other record has yet; the default is `lww`. A type is a name, an object like this one for a record, or `["rga", T]`, `["ormap", T]` or `["tree", T]` for a collection of values of type T.',
-  example: { title: 'text', notes: 'richtext', steps: ['rga', { done: 'ewflag' }] },
-})
+  .meta(
+    component('InsertTextOperation', {
+      description: `Inserts text; ${PLACE}.`,
+      example: { type: 'insert', index: 0, text: 'Hello' },
+    }),
+  )
+const values = jsonObject.meta(
+  component('RecordValues', {
+    description:
+      'Values by field, as GET shows them. A rich text is `{"markdown": s}`, `{"html": s}` or `{"prosemirror": node}`.',
+  }),
+)
+const types = jsonObject.meta(
+  component('RecordTypes', {
+    description:
+      'Types by field, for fields that no other record has yet; the default is `lww`. A type is a name, an object like this one for a record, or `["rga", T]`, `["ormap", T]` or `["tree", T]` for a collection of values of type T.',
+    example: { title: 'text', notes: 'richtext', steps: ['rga', { done: 'ewflag' }] },
+  }),
+)
 const beside = { after: elementId.nullable().optional(), before: elementId.nullable().optional() }
 const atMostOnePlace = (op: {
   readonly index?: unknown
@@ -161,31 +176,35 @@ const atMostOnePlace = (op: {
 const createRecord = z
   .strictObject({ type: z.literal('create'), values: values.optional(), types: types.optional(), ...placed, ...beside })
   .refine(atMostOnePlace, 'must have at most one of "index", "after" and "before"')
-  .openapi('CreateRecordOperation', {
-    description:
-      'Creates a record at `index`, `after` an id (null: the start) or `before` one; by default at the end. Its id is returned in `createdIds`.',
-    example: { type: 'create', values: { title: 'Bread', done: false } },
-  })
+  .meta(
+    component('CreateRecordOperation', {
+      description:
+        'Creates a record at `index`, `after` an id (null: the start) or `before` one; by default at the end. Its id is returned in `createdIds`.',
+      example: { type: 'create', values: { title: 'Bread', done: false } },
+    }),
+  )
 const moveElement = z
   .strictObject({ type: z.literal('move'), id: elementId, ...beside })
   .refine(atMostOnePlace, 'must have at most one of "after" and "before"')
-  .openapi('MoveElementOperation', {
-    description: 'Moves an element `after` an id (null: the start) or `before` one; by default to the end.',
-  })
-const setFields = z
-  .strictObject({ type: z.literal('set'), values, types: types.optional() })
-  .openapi('SetFieldsOperation', {
+  .meta(
+    component('MoveElementOperation', {
+      description: 'Moves an element `after` an id (null: the start) or `before` one; by default to the end.',
+    }),
+  )
+const setFields = z.strictObject({ type: z.literal('set'), values, types: types.optional() }).meta(
+  component('SetFieldsOperation', {
     description:
       'Sets fields of a record, each according to its type. With `since`, writes only what differs from that version.',
     example: { type: 'set', values: { done: true } },
-  })
+  }),
+)
 const setRichText = z
   .strictObject({
     type: z.literal('set'),
     markdown: z.string().optional(),
     html: z.string().optional(),
     prosemirror: z.looseObject({ type: z.literal('doc') }).optional(),
-    names: z.enum(NAMES).optional().openapi({
+    names: z.enum(NAMES).optional().meta({
       description:
         'The editor schema for new nodes and marks; `basic` is `prosemirror-schema-basic`. Defaults to the one in use.',
     }),
@@ -194,18 +213,22 @@ const setRichText = z
     (op) => [op.markdown, op.html, op.prosemirror].filter((content) => content !== undefined).length === 1,
     'must have exactly one of "markdown", "html" or "prosemirror"',
   )
-  .openapi('SetRichTextOperation', {
-    description:
-      'Takes content as one of `markdown`, `html` and `prosemirror`, and writes its difference from the rich text at `since`. Content that the format cannot express is preserved.',
-    example: { type: 'set', markdown: '# Soup\n\nAdd **salt**.' },
-  })
+  .meta(
+    component('SetRichTextOperation', {
+      description:
+        'Takes content as one of `markdown`, `html` and `prosemirror`, and writes its difference from the rich text at `since`. Content that the format cannot express is preserved.',
+      example: { type: 'set', markdown: '# Soup\n\nAdd **salt**.' },
+    }),
+  )
 const suggestReplacement = z
   .strictObject({ type: z.literal('suggest'), find: z.string().min(1), replace: z.string(), by: z.string().min(1) })
-  .openapi('SuggestOperation', {
-    description:
-      'Suggests replacing `find`, which must occur exactly once in the plain text. `by` is shown as the author.',
-    example: { type: 'suggest', find: 'Add salt', replace: 'Add pepper', by: 'Cook' },
-  })
+  .meta(
+    component('SuggestOperation', {
+      description:
+        'Suggests replacing `find`, which must occur exactly once in the plain text. `by` is shown as the author.',
+      example: { type: 'suggest', find: 'Add salt', replace: 'Add pepper', by: 'Cook' },
+    }),
+  )
 const RANGE = 'requires either "index" (with "count") or "ids"'
 const deleteElements = z
   .strictObject({
@@ -218,22 +241,26 @@ const deleteElements = z
     (op) => (op.ids === undefined ? op.index !== undefined : op.index === undefined && op.count === undefined),
     RANGE,
   )
-  .openapi('DeleteOperation', {
-    description: `Deletes elements or text; ${RANGE}.`,
-    example: { type: 'delete', index: 0, count: 2 },
-  })
+  .meta(
+    component('DeleteOperation', {
+      description: `Deletes elements or text; ${RANGE}.`,
+      example: { type: 'delete', index: 0, count: 2 },
+    }),
+  )
 
 const setKey = z
   .strictObject({ type: z.literal('set'), key, value: jsonValue, ts_unix_ns: nanoseconds.optional() })
-  .openapi('SetKeyOperation', { example: { type: 'set', key: 'title', value: 'milk' } })
+  .meta(component('SetKeyOperation', { example: { type: 'set', key: 'title', value: 'milk' } }))
 const removeKey = z
   .strictObject({ type: z.literal('remove'), key })
-  .openapi('RemoveKeyOperation', { example: { type: 'remove', key: 'title' } })
+  .meta(component('RemoveKeyOperation', { example: { type: 'remove', key: 'title' } }))
 
-const mergePatch = z.strictObject({ type: z.literal('merge'), value: jsonObject }).openapi('MergePatchOperation', {
-  description: 'A JSON Merge Patch (RFC 7396): keys with null are removed, objects are merged.',
-  example: { type: 'merge', value: { title: 'milk', done: null } },
-})
+const mergePatch = z.strictObject({ type: z.literal('merge'), value: jsonObject }).meta(
+  component('MergePatchOperation', {
+    description: 'A JSON Merge Patch (RFC 7396): keys with null are removed, objects are merged.',
+    example: { type: 'merge', value: { title: 'milk', done: null } },
+  }),
+)
 const jsonPatch = z
   .strictObject({
     type: z.literal('patch'),
@@ -241,24 +268,28 @@ const jsonPatch = z
     strict: z
       .boolean()
       .optional()
-      .openapi({ description: 'Refuses a step whose parent is missing, instead of creating it.' }),
+      .meta({ description: 'Refuses a step whose parent is missing, instead of creating it.' }),
   })
-  .openapi('JsonPatchOperation', {
-    description: 'A JSON Patch (RFC 6902). Elements moved within their array keep concurrent edits made by others.',
-    example: { type: 'patch', patch: [{ op: 'add', path: '/tags/-', value: 'home' }] },
-  })
+  .meta(
+    component('JsonPatchOperation', {
+      description: 'A JSON Patch (RFC 6902). Elements moved within their array keep concurrent edits made by others.',
+      example: { type: 'patch', patch: [{ op: 'add', path: '/tags/-', value: 'home' }] },
+    }),
+  )
 
 /** The nested `op` is validated against the type named in `of`. */
 const updateKey = z
   .strictObject({ type: z.literal('update'), key, of: contentType, op: z.looseObject({}) })
   .superRefine((op, context) => forwardIssues(context, contentOperations[op.of].safeParse(op.op), ['op']))
-  .openapi('UpdateKeyOperation', {
-    description:
-      'Applies an operation `op` of type `of` to the value at a key, creating the value if it does not exist.',
-    example: { type: 'update', key: 'votes', of: 'gcounter', op: { type: 'increment' } },
-  })
+  .meta(
+    component('UpdateKeyOperation', {
+      description:
+        'Applies an operation `op` of type `of` to the value at a key, creating the value if it does not exist.',
+      example: { type: 'update', key: 'votes', of: 'gcounter', op: { type: 'increment' } },
+    }),
+  )
 
-const nodeId = z.string().openapi({ description: 'A node id, as it appears in the value of the tree.' })
+const nodeId = z.string().meta({ description: 'A node id, as it appears in the value of the tree.' })
 const nodePlace = { parent: nodeId.nullable().optional(), before: nodeId.nullable().optional() }
 const PLACED = 'as the last child of `parent`, or before the sibling `before`; by default as the last top-level node'
 const createNode = z
@@ -269,24 +300,28 @@ const createNode = z
     values: values.optional(),
     types: types.optional(),
   })
-  .openapi('CreateNodeOperation', {
-    description: `Creates a node, ${PLACED}. Its id is returned in \`createdIds\`.`,
-    example: { type: 'create', values: { title: 'Recipes' } },
-  })
+  .meta(
+    component('CreateNodeOperation', {
+      description: `Creates a node, ${PLACED}. Its id is returned in \`createdIds\`.`,
+      example: { type: 'create', values: { title: 'Recipes' } },
+    }),
+  )
 const moveNode = z
   .strictObject({ type: z.literal('move'), id: nodeId, ...nodePlace })
-  .openapi('MoveNodeOperation', { description: `Moves a node and its descendants, ${PLACED}.` })
-const deleteNode = z.strictObject({ type: z.literal('delete'), id: nodeId }).openapi('DeleteNodeOperation')
+  .meta(component('MoveNodeOperation', { description: `Moves a node and its descendants, ${PLACED}.` }))
+const deleteNode = z.strictObject({ type: z.literal('delete'), id: nodeId }).meta(component('DeleteNodeOperation'))
 const restoreNode = z
   .strictObject({ type: z.literal('restore'), id: nodeId })
-  .openapi('RestoreNodeOperation', { description: 'Restores a deleted node and everything deleted with it.' })
+  .meta(component('RestoreNodeOperation', { description: 'Restores a deleted node and everything deleted with it.' }))
 const updateNode = z
   .strictObject({ type: z.literal('update'), id: nodeId, key, of: contentType, op: z.looseObject({}) })
   .superRefine((op, context) => forwardIssues(context, contentOperations[op.of].safeParse(op.op), ['op']))
-  .openapi('UpdateNodeOperation', {
-    description: 'Applies an operation `op` of type `of` to the field `key` of a node.',
-    example: { type: 'update', id: '1.k3f9qz2xlp', key: 'title', of: 'lww', op: { set: 'Recipes' } },
-  })
+  .meta(
+    component('UpdateNodeOperation', {
+      description: 'Applies an operation `op` of type `of` to the field `key` of a node.',
+      example: { type: 'update', id: '1.k3f9qz2xlp', key: 'title', of: 'lww', op: { set: 'Recipes' } },
+    }),
+  )
 
 export const operations: Readonly<Record<ValueType, z.ZodType<Operation>>> = {
   lww: setRegister,
@@ -331,7 +366,7 @@ export const pathOperation: z.ZodType<Operation> = z
   .looseObject({
     path,
     of,
-    strict: z.boolean().optional().openapi({ description: 'Refuse if a value of another type is at the path.' }),
+    strict: z.boolean().optional().meta({ description: 'Refuse if a value of another type is at the path.' }),
   })
   .superRefine((op, context) => {
     const { path: _path, strict: _strict, of: types, ...rest } = op
@@ -339,8 +374,10 @@ export const pathOperation: z.ZodType<Operation> = z
     if (rest.type === 'update') context.addIssue('must use "path" instead of "update" to address a nested value')
     else if (type !== undefined) forwardIssues(context, contentOperations[type as ContentType].safeParse(rest), [])
   })
-  .openapi('PathOperation', {
-    description:
-      'An operation on the value at `path`, with additional members. `path` is the field, followed by keys, indices or element ids. `of` is the type at the path, or the types of all its steps (omitted types default to the existing type, then to the type in other records, then to `ormap`). The type `record` supports SetFieldsOperation, and `richtext` supports SetRichTextOperation and SuggestOperation.',
-    example: { path: ['tags'], of: 'orset', type: 'add', elem: 'home' },
-  }) as unknown as z.ZodType<Operation>
+  .meta(
+    component('PathOperation', {
+      description:
+        'An operation on the value at `path`, with additional members. `path` is the field, followed by keys, indices or element ids. `of` is the type at the path, or the types of all its steps (omitted types default to the existing type, then to the type in other records, then to `ormap`). The type `record` supports SetFieldsOperation, and `richtext` supports SetRichTextOperation and SuggestOperation.',
+      example: { path: ['tags'], of: 'orset', type: 'add', elem: 'home' },
+    }),
+  ) as unknown as z.ZodType<Operation>

@@ -1,7 +1,8 @@
 /** Schemas for shared request parameters and for operation request bodies. */
-import { z } from '@hono/zod-openapi'
+
 import { limits } from '@joinery/core'
-import { isUsableText } from '@joinery/http'
+import { component, isUsableText } from '@joinery/http'
+import * as z from 'zod'
 import type { ServerLimits } from '../../limits.ts'
 import type { DocumentType, Operation } from '../../types.ts'
 import { operations, pathOperation, type ValueType } from './operations.ts'
@@ -19,16 +20,16 @@ export const message: z.ZodType<string | undefined> = z
   .string()
   .max(limits.noteBytesMax)
   .optional()
-  .openapi({ description: 'A description of the change, shown in the document history.' })
+  .meta({ description: 'A description of the change, shown in the document history.' })
 
 /** Returns the body schema for operation requests: a union discriminated by `type`. */
 export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<OpsBody> {
   const base = {
-    since: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).optional().openapi({
+    since: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).optional().meta({
       description: 'The version that the operations are based on. If 0 or absent, the current version.',
     }),
-    storeId: z.string().optional().openapi({ description: 'The `storeId` of the response that `since` comes from.' }),
-    incarnation: z.string().optional().openapi({ description: 'The `incarnation` of the version in `since`.' }),
+    storeId: z.string().optional().meta({ description: 'The `storeId` of the response that `since` comes from.' }),
+    incarnation: z.string().optional().meta({ description: 'The `incarnation` of the version in `since`.' }),
     message,
   }
   const bodyOf = (type: DocumentType, op: z.ZodType<Operation>): z.ZodObject =>
@@ -37,8 +38,8 @@ export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<O
     ...(Object.keys(operations) as ValueType[]).map((type) => bodyOf(type, operations[type])),
     bodyOf('doc', pathOperation),
   ]
-  const [first, ...rest] = bodies.map((body) => body.openapi(`Ops_${String(body.shape.type?.def.values[0])}`))
-  return z.discriminatedUnion('type', [first!, ...rest]).openapi('OpsRequest') as unknown as z.ZodType<OpsBody>
+  const [first, ...rest] = bodies.map((body) => body.meta(component(`Ops_${String(body.shape.type?.def.values[0])}`)))
+  return z.discriminatedUnion('type', [first!, ...rest]).meta(component('OpsRequest')) as unknown as z.ZodType<OpsBody>
 }
 
 /** Returns a schema for a decimal integer in a query parameter. */
@@ -48,7 +49,7 @@ function decimal(max: number): z.ZodType<number> {
     .regex(/^\d{1,16}$/, 'must be a non-negative integer')
     .transform(Number)
     .refine((n) => n <= max, `must be at most ${max}`)
-    .openapi({ type: 'integer', minimum: 0, maximum: max }) as unknown as z.ZodType<number>
+    .meta({ type: 'integer', minimum: 0, maximum: max }) as unknown as z.ZodType<number>
 }
 
 const flag = z.enum(['true', 'false']).transform((text) => text === 'true')
@@ -57,45 +58,45 @@ export const noQuery: z.ZodType<object> = z.strictObject({})
 
 export const ids: z.ZodType<boolean | undefined> = flag
   .optional()
-  .openapi({ type: 'boolean', description: 'Show ids of elements, if the document is an `rga` or a `text`.' })
+  .meta({ type: 'boolean', description: 'Show ids of elements, if the document is an `rga` or a `text`.' })
 
 export const recordIds: z.ZodType<boolean | undefined> = flag
   .optional()
-  .openapi({ type: 'boolean', description: 'Give each record of a list its id, as the member `$id`.' })
+  .meta({ type: 'boolean', description: 'Give each record of a list its id, as the member `$id`.' })
 
 export const bytes: z.ZodType<boolean | undefined> = flag
   .optional()
-  .openapi({ type: 'boolean', description: 'Add the whole document as bytes, which `Doc.load` reads.' })
+  .meta({ type: 'boolean', description: 'Add the whole document as bytes, which `Doc.load` reads.' })
 
 export const snapshot: z.ZodType<boolean | undefined> = flag
   .optional()
-  .openapi({ type: 'boolean', default: true, description: 'Include the resulting value in the response.' })
+  .meta({ type: 'boolean', default: true, description: 'Include the resulting value in the response.' })
 
 export const since: z.ZodType<number> = decimal(Number.MAX_SAFE_INTEGER)
   .optional()
   .transform((n) => n ?? 0)
-  .openapi({ type: 'integer', minimum: 0, default: 0 })
+  .meta({ type: 'integer', minimum: 0, default: 0 })
 
 export const before: z.ZodType<number | undefined> = decimal(Number.MAX_SAFE_INTEGER)
   .optional()
-  .openapi({ type: 'integer', minimum: 0, description: 'Return only changes older than this version.' })
+  .meta({ type: 'integer', minimum: 0, description: 'Return only changes older than this version.' })
 
 export const withIds: z.ZodType<boolean> = z
   .enum(['true', 'false'])
   .default('false')
   .transform((value) => value === 'true')
-  .openapi({ type: 'boolean', default: false, description: 'Whether to include the ids of written content.' })
+  .meta({ type: 'boolean', default: false, description: 'Whether to include the ids of written content.' })
 
 export const atVersion: z.ZodType<number | undefined> = decimal(Number.MAX_SAFE_INTEGER)
   .optional()
-  .openapi({ type: 'integer', minimum: 1, description: 'Return the document as of this earlier version.' })
+  .meta({ type: 'integer', minimum: 1, description: 'Return the document as of this earlier version.' })
 
 export function pageLimit({ pageSizeMax, pageSizeDefault }: ServerLimits): z.ZodType<number> {
   return decimal(pageSizeMax)
     .refine((n) => n > 0, 'must be at least 1')
     .optional()
     .transform((n) => n ?? pageSizeDefault)
-    .openapi({ type: 'integer', minimum: 1, maximum: pageSizeMax, default: pageSizeDefault })
+    .meta({ type: 'integer', minimum: 1, maximum: pageSizeMax, default: pageSizeDefault })
 }
 
 /** Callers may always request a wait this long, even if the server's own maximum is shorter. */
@@ -106,7 +107,7 @@ export function wait({ waitMsMax }: ServerLimits): z.ZodType<number> {
   return decimal(maximum)
     .optional()
     .transform((n) => n ?? 0)
-    .openapi({
+    .meta({
       type: 'integer',
       minimum: 0,
       maximum,
@@ -119,5 +120,5 @@ export function pattern({ documentIdBytesMax }: Pick<ServerLimits, 'documentIdBy
   return z
     .string()
     .refine((text) => isUsableText(text, documentIdBytesMax), `must be 1 to ${documentIdBytesMax} printable bytes`)
-    .openapi({ description: 'A document id pattern; `*` matches any text, including slashes.' })
+    .meta({ description: 'A document id pattern; `*` matches any text, including slashes.' })
 }

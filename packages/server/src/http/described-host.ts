@@ -1,0 +1,25 @@
+import { addDescription, addFrontPage, addMetricsRoute, type HostApp, hostApp } from '@joinery/http'
+import type { AppHost } from './app.ts'
+
+/** Serves static files, `/openapi.json`, `/metrics` and the front page beside the API. */
+export function describedHost(version: string): AppHost<HostApp['app']> {
+  return {
+    create: hostApp,
+    addRoutes(app, { access, keys, metrics, mountPath, site }) {
+      const required = (): boolean => !access.isOpen()
+      const info = {
+        title: 'Joinery',
+        version,
+        description:
+          'Conflict-free replicated documents over HTTP. docs/guides/http-api.md explains every type and operation.',
+        keyDescription: 'An API key for the tenant; required once the server has keys.',
+        mountPath,
+      }
+      addDescription(app, info)
+      if (mountPath === undefined) {
+        if (metrics !== undefined) addMetricsRoute(app, { required, isValid: (key) => keys.isValid(key) }, metrics)
+        if (!site?.files.has('/')) addFrontPage(app, info)
+      }
+    },
+  }
+}
