@@ -14,6 +14,7 @@ import {
   describeEndpoint,
   discard,
   type EndpointDescription,
+  type HttpEnv,
   HttpError,
   type Load,
   parseJson,
