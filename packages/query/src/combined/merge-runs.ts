@@ -1,5 +1,4 @@
 /** Merges the sorted lists of several parts into one, in short steps. */
-import { siftDown, siftUp } from '@joinery/core/internal'
 import type { Numbers } from '../packed/sections.ts'
 
 /** Work that can be paused at each `yield`. */
@@ -18,34 +17,44 @@ export interface Run<Key> {
 }
 
 interface Head<Key> {
-  readonly run: Run<Key>
+  /** The position of the item's run among all runs. */
+  readonly index: number
   readonly at: number
   readonly key: Key
   /** The item's combined number. */
   readonly n: number
 }
 
-function headOf<Key>(run: Run<Key>, at: number): Head<Key> {
+function headOf<Key>(runs: readonly Run<Key>[], index: number, at: number): Head<Key> | undefined {
+  const run = runs[index] as Run<Key>
+  if (at === run.length) return undefined
   const item = run.order?.[at] ?? at
-  return { run, at, key: run.keyOf(item), n: run.offset + item }
+  return { index, at, key: run.keyOf(item), n: run.offset + item }
 }
 
-/** Returns the combined numbers of all items, in order. */
+/** Returns the combined numbers of all items, in order. A tournament tree needs half the comparisons of a heap. */
 export function* mergeRuns<Key>(
   runs: readonly Run<Key>[],
   isBefore: (a: Head<Key>, b: Head<Key>) => boolean,
 ): Steps<Uint32Array> {
   const merged = new Uint32Array(runs.reduce((sum, { length }) => sum + length, 0))
-  const heap: Head<Key>[] = []
-  for (const run of runs.filter(({ length }) => length > 0)) {
-    heap.push(headOf(run, 0))
-    siftUp(heap, isBefore)
+  // The leaves are in the second half. Node `i` holds the earlier of nodes `2i` and `2i + 1`.
+  const tree = [...runs.map(() => undefined), ...runs.map((_, index) => headOf(runs, index, 0))]
+  const play = (node: number): void => {
+    const a = tree[2 * node]
+    const b = tree[2 * node + 1]
+    tree[node] = a === undefined || (b !== undefined && isBefore(b, a)) ? b : a
   }
+  const take = (): number => {
+    const { index, at, n } = tree[1] as Head<Key>
+    const leaf = runs.length + index
+    tree[leaf] = headOf(runs, index, at + 1)
+    for (let node = leaf >>> 1; node > 0; node >>>= 1) play(node)
+    return n
+  }
+  for (let node = runs.length - 1; node > 0; node -= 1) play(node)
   for (let i = 0; i < merged.length; i += 1) {
-    const { run, at, n } = heap[0] as Head<Key>
-    merged[i] = n
-    heap[0] = at + 1 < run.length ? headOf(run, at + 1) : (heap.pop() as Head<Key>)
-    siftDown(heap, isBefore)
+    merged[i] = take()
     if (i % STEP === 0) yield
   }
   return merged

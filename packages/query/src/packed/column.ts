@@ -10,14 +10,15 @@ import { spanOf } from './span.ts'
 
 /** Marks a string that is stored verbatim. JSON never starts with this character and does not need to escape it. */
 const QUOTE = "'"
+const QUOTE_UNIT = 0x27
 
 function textOf(value: JsonValue): string {
   return typeof value === 'string' ? QUOTE + value : JSON.stringify(value)
 }
 
 /** Parses the value that is stored at [`from`, `to`) of `texts`. */
-export function parseValue(texts: string, from: number, to: number): JsonValue {
-  if (texts[from] === QUOTE) return texts.slice(from + 1, to)
+export function parseValue(texts: string, from: number, to: number, first: number = texts.charCodeAt(from)): JsonValue {
+  if (first === QUOTE_UNIT) return texts.slice(from + 1, to)
   return wholeNumber(texts, from, to) ?? (JSON.parse(texts.slice(from, to)) as JsonValue)
 }
 

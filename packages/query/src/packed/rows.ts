@@ -9,6 +9,11 @@ import { type Column, parseValue } from './column.ts'
 /** Per field: offset and width of its value numbers, offset and width of its text ends, and the start of its texts. */
 const SLOTS = 5
 
+/** For each field of the entry being read: where its text starts and ends, and its first code unit. */
+const starts: number[] = []
+const stops: number[] = []
+const firsts: number[] = []
+
 export class Rows {
   readonly #fields: readonly string[]
   readonly #layout: readonly number[]
@@ -33,15 +38,29 @@ export class Rows {
   }
 
   fieldsOf(entry: number): EntryFields {
+    this.#locate(entry)
     const fields: Record<string, JsonValue> = {}
     for (let i = 0; i < this.#fields.length; i += 1) {
-      const value = this.#value(entry, i * SLOTS)
-      if (value === undefined) continue
+      if (starts[i] === stops[i]) continue
+      const value = parseValue(this.#texts, starts[i] as number, stops[i] as number, firsts[i])
       const field = this.#fields[i] as string
       if (field !== '__proto__') fields[field] = value
       else Object.defineProperty(fields, field, { value, enumerable: true, configurable: true, writable: true })
     }
     return fields
+  }
+
+  /** Each loop's reads are independent, so their cache misses overlap. A missing field gets an empty text. */
+  #locate(entry: number): void {
+    const { length } = this.#fields
+    for (let i = 0; i < length; i += 1) stops[i] = this.#read(i * SLOTS, entry)
+    for (let i = 0; i < length; i += 1) {
+      const number = stops[i] as number
+      const from = this.#layout[i * SLOTS + 4] as number
+      starts[i] = from + this.#read(i * SLOTS + 2, Math.max(0, number - 1))
+      stops[i] = from + this.#read(i * SLOTS + 2, number)
+    }
+    for (let i = 0; i < length; i += 1) firsts[i] = this.#texts.charCodeAt(starts[i] as number)
   }
 
   fieldOf(entry: number, field: string): JsonValue | undefined {
