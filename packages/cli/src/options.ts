@@ -1,5 +1,5 @@
 /** Shared helpers for parsing options and environment variables. */
-import type { Command } from 'commander'
+import type { Command, Option } from 'commander'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
 
@@ -32,6 +32,15 @@ export function choice<Choice extends string>(option: string, text: string, choi
 /** Matches `(env NAME, default VALUE)` in an option's help text. */
 const fallback = /\(env (\w+)(?:, default "?([^;")]+))?/
 
+/** The option values that `applyFallbacks` adds. */
+export interface FallbackFlags {
+  /** The reason for each invalid variable that was replaced by its default. The command must report them. */
+  readonly ignoredVariables?: readonly string[]
+}
+
+/** Released versions start whatever these variables contain, and other programs use the same names. */
+const tolerated = /^(GOSSIP_\w+|ANTI_ENTROPY_INTERVAL)$/
+
 /** Fills in omitted options from the environment variable or default named in their help text. */
 export function applyFallbacks(command: Command, variables: Environment['variables']): void {
   for (const option of command.options) {
@@ -41,9 +50,20 @@ export function applyFallbacks(command: Command, variables: Environment['variabl
     const text = set(variables[variable]) ?? usual
     const { parseArg } = option
     if (option.isBoolean()) command.setOptionValue(name, truth(variable, text))
+    else if (tolerated.test(variable)) command.setOptionValue(name, parseOrDefault(command, option, text, usual))
     else if (text !== undefined || parseArg === collectAll) {
       command.setOptionValue(name, parseArg ? parseArg(text ?? '', undefined) : text)
     }
+  }
+}
+
+function parseOrDefault(command: Command, { parseArg }: Option, text = '', usual = ''): unknown {
+  try {
+    return parseArg?.(text, undefined)
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+    command.setOptionValue('ignoredVariables', collect(error.message, command.getOptionValue('ignoredVariables')))
+    return parseArg?.(usual, undefined)
   }
 }
 

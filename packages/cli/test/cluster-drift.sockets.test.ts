@@ -1,47 +1,20 @@
 /** `joinery cluster compare --every` beside a real cluster node. */
 
-import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { renameSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { closedUrl } from '../../../scripts/vitest/closed-port.ts'
 import { section } from '../../core/test/source-tables.ts'
 import { driftInstruments } from '../src/cluster/drift/instruments.ts'
-import { run } from '../src/program.ts'
 import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { startHere } from './start-here.ts'
 
 const ANY_PORT = '127.0.0.1:0'
 
-/** Runs a cluster command in this process until it is stopped. */
-function start(...args: string[]) {
-  let text = ''
-  let signal = (_: NodeJS.Signals): void => {}
-  const output = {
-    write(data: unknown) {
-      text += data
-    },
-    drained: async () => {},
-    isTTY: false,
-  }
-  const onSignal = (handle: typeof signal): void => {
-    signal = handle
-  }
-  const platform = { random: randomBytes, nowMs: Date.now, exit: () => {}, version: '0' }
-  const exited = run(['cluster', ...args], { ...platform, variables: {}, stdout: output, stderr: output, onSignal })
-  const stop = (): Promise<number> => {
-    signal('SIGTERM')
-    return exited
-  }
-  onTestFinished(async () => void (await stop()))
-  const says = async (pattern: RegExp): Promise<string> => {
-    await vi.waitFor(() => expect(text).toMatch(pattern), 60_000)
-    return pattern.exec(text)?.[0] as string
-  }
-  return { stop, says, url: () => says(/http:\/\/127\.0\.0\.1:\d+/) }
-}
+const start = (...args: string[]) => startHere(['cluster', ...args])
 
 function replace(file: string, text: string): void {
   writeFileSync(`${file}.new`, text)
@@ -50,13 +23,30 @@ function replace(file: string, text: string): void {
 
 const textAt = async (url: string): Promise<string> => (await fetch(url)).text()
 
-test('a mirror follows the file, survives bad exports and removes nothing; without it, drift stays', async () => {
+async function startCluster() {
   const directory = temporaryDirectory()
   const [file, secret] = [join(directory, 'inventory'), join(directory, 'secret')]
   await joineryHere(['node', 'keygen', '--secret', secret])
   const addresses = ['--listen', `tcp://${ANY_PORT}`, '--addr', ANY_PORT]
   const node = start('start', '--name', 'a', '--secret', secret, '--store', 'memory:', ...addresses)
   const url = await node.url()
+  return { file, node, url }
+}
+
+test('duplicate ids and extra machines cause warnings, and do not change the exit status', async () => {
+  const { file, url } = await startCluster()
+  const ask = (command: string) => joineryHere(['cluster', command, file, '--url', url])
+  const warning = (pattern: RegExp) => ({ code: 0, stderr: expect.stringMatching(pattern) })
+  replace(file, ['id', ...'abcdefghijklmnopqrstuvwaa'].join('\n'))
+  expect(await ask('import')).toMatchObject(warning(/same id.*: a\n$/))
+  expect(await ask('compare')).toMatchObject(warning(/same id.*: a\n$/))
+  await start('compare', file, '--url', url, '--every', '3600').says(/"duplicates":\["a"\]/)
+  replace(file, '{"id":"a"}')
+  expect(await ask('compare')).toMatchObject(warning(/^Warning.*not in the file: b, c, .* and 2 more\n$/))
+}, 120_000)
+
+test('a mirror follows the file, survives bad exports and removes nothing; without it, drift stays', async () => {
+  const { file, node, url } = await startCluster()
   const compare = ['compare', file, '--url', url, '--every', '1', '--metrics-addr', ANY_PORT]
   const mirror = start(...compare, '--mirror')
   await mirror.says(/ENOENT/)

@@ -75,7 +75,7 @@ test('commands fail clearly when a rule forbids access or no owner responds', as
   await expect.poll(reported).toBe(0)
   await shop.kill()
   const [listed, read] = await Promise.all([hq.run('ls'), hq.run('get', 'till/1')])
-  expect(listed).toEqual({ code: 1, stdout: 'prices\n', stderr: expect.stringContaining('till/*#all') })
+  expect(listed).toEqual({ code: 1, stdout: 'prices\n', stderr: expect.stringContaining('till/*, because shop') })
   expect(read.stderr).toContain('PLACEMENT_NO_OWNER')
   await hq.says(/shards have too few copies/)
   expect(await reported()).toBeUndefined()

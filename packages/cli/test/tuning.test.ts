@@ -8,9 +8,9 @@ import { tuningFlags } from '../src/node/tuning-flags.ts'
 import { applyFallbacks } from '../src/options.ts'
 import { joineryHere } from './joinery.ts'
 
-function limitsOf(args: string) {
+function limitsOf(args: string, variables = {}) {
   const command = tuningFlags(new Command()).parse(args.split(' ').filter(Boolean), { from: 'user' })
-  applyFallbacks(command, {})
+  applyFallbacks(command, variables)
   return replicationOf(command.opts())
 }
 
@@ -78,18 +78,20 @@ test.each([
   expect(nodes.outputs('member', 'a').at(-1)?.state).toBe(state)
 })
 
-test.each(['node start', 'cluster start', 'catalog serve'])('%s refuses invalid variables', async (command) => {
-  const invalid = {
-    GOSSIP_INTERVAL: '0',
-    GOSSIP_FANOUT: '-1',
-    GOSSIP_HOPS: '101',
-    GOSSIP_BATCH_SIZE: '0',
-    GOSSIP_BATCH_DELAY: '5001',
-    ANTI_ENTROPY_INTERVAL: '30s',
-    JOINERY_MEMORY_LIMIT: '512',
-  }
-  for (const [name, value] of Object.entries(invalid)) {
-    const finished = await joineryHere(command.split(' '), { [name]: value })
-    expect(finished).toMatchObject({ code: 2, stderr: expect.stringContaining(name) })
-  }
+test.each([
+  ['GOSSIP_INTERVAL', '0'],
+  ['GOSSIP_FANOUT', '-1'],
+  ['GOSSIP_HOPS', '101'],
+  ['GOSSIP_BATCH_SIZE', '0'],
+  ['GOSSIP_BATCH_DELAY', '5001'],
+  ['ANTI_ENTROPY_INTERVAL', '30s'],
+])('%s=%s is replaced by the default, but refused as an option', (name, value) => {
+  expect(limitsOf('', { [name]: value })).toEqual(limitsOf(''))
+  expect(limitsOf('', { [name]: '77' })).not.toEqual(limitsOf(''))
+  expect(() => limitsOf(`--${name.toLowerCase().replaceAll('_', '-')}=${value}`)).toThrow(name)
+})
+
+test.each(['node start', 'cluster start', 'catalog serve'])('%s refuses an invalid memory limit', async (command) => {
+  const finished = await joineryHere(command.split(' '), { JOINERY_MEMORY_LIMIT: '512' })
+  expect(finished).toMatchObject({ code: 2, stderr: expect.stringContaining('JOINERY_MEMORY_LIMIT') })
 })

@@ -75,3 +75,12 @@ test('invalid tags are refused and change nothing', async () => {
   }
   expect(a.getVm('vm')).toEqual(before)
 })
+
+test('an empty request changes nothing', async () => {
+  const a = await testNetwork().start({ nodeId: 'a' })
+  const before = await put('old')(a)
+  const { digest } = a.status().replication
+  for (const changes of [{}, { add: [], remove: [] }]) expect(await tagVm(a, 'vm', changes)).toEqual(before)
+  expect(a.status().replication.digest).toBe(digest)
+  expect(await code(tagVm(a, 'other', {}))).toBe('CLUSTER_VM_UNKNOWN')
+})

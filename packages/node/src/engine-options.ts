@@ -3,9 +3,14 @@ import { nodeCompression } from '@joinery/transport/deflate'
 import { successorOf } from './current-incarnations.ts'
 import type { NodeParts } from './node-parts.ts'
 import { signingWith } from './signing.ts'
+import type { UnknownSigners } from './unknown-signers.ts'
 
 /** Derives the options of a node's replication engine. */
-export function engineOptions({ options, documents, actor }: NodeParts, address: string): EngineOptions {
+export function engineOptions(
+  { options, documents, actor }: NodeParts,
+  address: string,
+  unknownSigners: UnknownSigners,
+): EngineOptions {
   const { node, region, digestKey, randomBytes, replication, signing } = options
   return {
     node,
@@ -18,6 +23,6 @@ export function engineOptions({ options, documents, actor }: NodeParts, address:
     open: (incarnation, parts, choice) => documents.open(incarnation, parts, choice, actor),
     successor: successorOf,
     ...(replication !== undefined && { limits: replication }),
-    ...(signing !== undefined && { signing: signingWith(signing) }),
+    ...(signing !== undefined && { signing: unknownSigners.watch(signingWith(signing), options) }),
   }
 }

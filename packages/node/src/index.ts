@@ -8,6 +8,9 @@ export {
   type PlacementStatus,
   type RuleStatus,
 } from '@joinery/sync/placement'
+export { keyAuthentication, secretAuthentication } from '@joinery/transport/nodes'
+export { nodeScheduler } from '@joinery/transport/scheduler'
+export { type TcpTransportOptions, tcpTransport } from '@joinery/transport/tcp'
 export { type ClusterKeys, clusterKeys } from './cluster-keys.ts'
 export { type NodeControlClient, nodeControlClient } from './control/control-client.ts'
 export { type NodeControl, type NodeControlOptions, serveNodeControl } from './control/control-server.ts'

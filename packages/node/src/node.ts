@@ -43,6 +43,7 @@ import type {
   PresenceListener,
   StopOptions,
 } from './types.ts'
+import { UnknownSigners } from './unknown-signers.ts'
 import type { DocumentListener } from './watched-documents.ts'
 
 /** Starts a node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED` or `NODE_STORE_SIGNING`. */
@@ -67,6 +68,7 @@ class RunningNode implements JoineryNode {
   readonly #departure: Departure
   readonly #documents = new NodeDocuments(() => this.#running?.engine)
   readonly #presenceListeners = new Set<PresenceListener>()
+  readonly #unknownSigners = new UnknownSigners()
   #running: Running | undefined
   #address = ''
   isIsolated = false
@@ -122,7 +124,7 @@ class RunningNode implements JoineryNode {
       disconnected: (peer) => observer.disconnected?.(peer),
       refused: (code, who) => observer.refused?.(code, who),
     })
-    const settings = engineOptions(parts, this.#address)
+    const settings = engineOptions(parts, this.#address, this.#unknownSigners)
     this.#placement = stored && new PlacementHost(parts, settings, stored)
     if (this.#placement) placements.set(this, this.#placement.controls)
     const engine = this.#placement?.placed.engine ?? new NodeEngine(settings)
@@ -285,6 +287,7 @@ class RunningNode implements JoineryNode {
       members: engine.members(),
       replication: engine.status(),
       isSigned: this.#options.signing !== undefined,
+      ...this.#unknownSigners.status(),
       forks: engine.forks(),
       transport: this.#transports.figures(),
     }

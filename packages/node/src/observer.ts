@@ -15,6 +15,8 @@ export interface NodeObserver {
   output?(output: Output): void
   /** The placement has changed, or a handover has made progress. */
   placement?(event: PlacementEvent): void
+  /** A change was rejected because its author is not among the signers. Called once for each author. */
+  unknownSigner?(node: string): void
   /** A write became durable. `seconds` is its duration. */
   stored?(seconds: number): void
   /** A store read or write failed and will be retried. */

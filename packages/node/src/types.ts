@@ -47,8 +47,8 @@ export interface NodeOptions {
 export interface EditOptions {
   /**
    * - `stored` (default): resolves when the change is durable on this node.
-   * - `replicated`: resolves when it is also durable on another node. Rejects with `NODE_NOT_REPLICATED` on timeout;
-   *   the change is not rolled back.
+   * - `replicated`: resolves when it is also durable on another node. Rejects with `NODE_NOT_REPLICATED` on timeout,
+   *   or at once if the document has only one owner; the change is not rolled back.
    */
   readonly acknowledge?: 'stored' | 'replicated'
 }
@@ -84,6 +84,8 @@ export interface NodeStatus {
   readonly replication: EngineStatus
   /** Whether the node signs and verifies changes. */
   readonly isSigned: boolean
+  /** The authors whose changes, including placement rules, were rejected because `signers` does not list them. */
+  readonly unknownSigners?: readonly string[]
   /** The most recently detected forks: actors that wrote two different histories. */
   readonly forks: readonly Fork[]
   /** Traffic statistics of the node's transports. */

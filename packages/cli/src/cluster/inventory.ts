@@ -4,14 +4,19 @@ import { type Comparison, checkRecord, type InventoryRecord, joinRecords, vmNumb
 import { batches } from '@joinery/core/internal'
 import type { Environment } from '../environment.ts'
 import { type HostApi, hostApi, type QueryOptions } from '../host-api.ts'
-import { printLine } from '../output.ts'
+import { type Output, printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 import { type FileRecord, type RecordShape, refuseLine } from '../records/record.ts'
 import { readRecords } from '../records/record-file.ts'
 import { type WriteJob, writeRecords } from '../records/write-records.ts'
+import { vmPages } from './ask.ts'
 
 /** The number of records in one request. */
 const BATCH = 500
+/** The number of ids that a warning or log line lists. */
+export const EXAMPLES_MAX = 20
+
+export const DUPLICATES = 'records with the same id are merged, and later values win'
 
 const shape: RecordShape = {
   key: 'id',
@@ -41,10 +46,15 @@ async function inventoryOf(file: string): Promise<Iterable<FileRecord>> {
   return records
 }
 
-export async function importInventory(file: string, target: QueryOptions, { stdout }: Environment): Promise<void> {
+export async function importInventory(
+  file: string,
+  target: QueryOptions,
+  { stdout, stderr }: Environment,
+): Promise<void> {
   const api = hostApi(target)
   const ids = new Set<string>()
   const records = await inventoryOf(file)
+  warn(stderr, DUPLICATES, duplicateIds(records))
   const jobs = function* (): Generator<WriteJob[]> {
     for (const batch of batches(records, BATCH)) {
       const vms = batch.map(vmOf)
@@ -59,9 +69,28 @@ export async function importInventory(file: string, target: QueryOptions, { stdo
   printLine(stdout, target.json ? { written: ids.size } : `${ids.size} virtual machines written`)
 }
 
-/** Returns one record for each id in the file. */
-export async function readInventory(file: string): Promise<InventoryRecord[]> {
-  return joinRecords(Array.from(await inventoryOf(file), vmOf))
+/** Returns one record for each id in the file, and the ids that occur more than once. */
+export async function readInventory(file: string): Promise<{ records: InventoryRecord[]; duplicates: string[] }> {
+  const all = [...(await inventoryOf(file))]
+  return { records: joinRecords(all.map(vmOf)), duplicates: duplicateIds(all) }
+}
+
+function duplicateIds(records: Iterable<FileRecord>): string[] {
+  const [seen, duplicates] = [new Set<string>(), new Set<string>()]
+  for (const record of records) {
+    const { id } = vmOf(record)
+    if (seen.has(id)) duplicates.add(id)
+    seen.add(id)
+  }
+  return [...duplicates]
+}
+
+/** Returns the ids of the machines that are only in the cluster. */
+export async function extraIds(api: HostApi, records: readonly InventoryRecord[]): Promise<string[]> {
+  const listed = new Set(records.map(({ id }) => id))
+  const extra: string[] = []
+  for await (const vms of vmPages(api)) for (const { id } of vms) if (!listed.has(id)) extra.push(id)
+  return extra
 }
 
 /** Yields the comparison of each batch. With `mirror`, then writes the records that differ. */
@@ -83,19 +112,37 @@ export async function* comparisons(
 export async function compareInventory(
   file: string,
   { mirror, json, ...target }: QueryOptions & { readonly mirror: boolean },
-  { stdout }: Environment,
+  { stdout, stderr }: Environment,
 ): Promise<number> {
   const api = hostApi(target)
+  const { records, duplicates } = await readInventory(file)
+  warn(stderr, DUPLICATES, duplicates)
   let same = 0
   let different = 0
-  for await (const found of comparisons(api, await readInventory(file), mirror)) {
+  for await (const found of comparisons(api, records, mirror)) {
     same += found.same
     different += found.differences.length
     for (const each of found.differences) printLine(stdout, json ? each : printable(differenceLine(each)))
   }
   const text = `${same} virtual machines are the same, ${different} differences${mirror ? ' mirrored' : ''}`
   if (!json) printLine(stdout, text)
+  await warnOfExtra(api, records, stderr)
   return different > 0 && !mirror ? 1 : 0
+}
+
+/** Does not throw, because extra machines have no effect on the exit status. */
+async function warnOfExtra(api: HostApi, records: readonly InventoryRecord[], stderr: Output): Promise<void> {
+  try {
+    warn(stderr, 'the cluster has virtual machines that are not in the file', await extraIds(api, records))
+  } catch (error) {
+    printLine(stderr, printable(`Warning: cannot check for extra virtual machines: ${(error as Error).message}`))
+  }
+}
+
+function warn(stderr: Output, problem: string, ids: readonly string[]): void {
+  if (ids.length === 0) return
+  const more = ids.length > EXAMPLES_MAX ? ` and ${ids.length - EXAMPLES_MAX} more` : ''
+  printLine(stderr, printable(`Warning: ${problem}: ${ids.slice(0, EXAMPLES_MAX).join(', ')}${more}`))
 }
 
 function differenceLine({ id, field, theirs, ours }: Comparison['differences'][number]): string {

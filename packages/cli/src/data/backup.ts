@@ -4,6 +4,7 @@ import { missingWritesNote, withLeftOut, withMissingSettings } from '@joinery/se
 import { archiveWithFiles, countDocuments, encodeArchive, readStore, type Scope } from '@joinery/storage/archive'
 import { type DamagedRecord, requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
+import { lockingNode } from '../node/backup-socket.ts'
 import { STDOUT } from '../options.ts'
 import { type Opened, openOrRunning } from '../running.ts'
 import { requireNew, writeArchive } from './archive-file.ts'
@@ -60,7 +61,9 @@ async function write(
       damage.store = message
       damage.isCurrent = isCurrent
     })
-  const opened = await openOrRunning(url, environment.stderr, open)
+  const opened = await openOrRunning(url, environment.stderr, open).catch((error: unknown) =>
+    lockingNode(url, error, environment),
+  )
   const files = new DocumentFiles({ environment, shown, signal })
   try {
     const decryption = await decryptionFor(opened, { ...options, ...selection.scope }, environment)

@@ -15,6 +15,7 @@ import { formatStoreUrl, openStore } from '@joinery/storage/url'
 import { type DocumentKey, requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { isMissing, openIfPresent, withStore } from '../existing-store.ts'
+import { nodeRestoreAdvice } from '../node/restore-advice.ts'
 import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 import { warnIfIncomplete } from '../running.ts'
@@ -74,9 +75,10 @@ export async function restoreStore(
     })
     const restored = await restoring.finally(shown.end)
     if (restored.isResumed) environment.stderr.write('Continued an interrupted restore.\n')
-    environment.stderr.write(restoreWarning(invitations, withdraw))
+    const nodeAdvice = await nodeRestoreAdvice(to!)
+    environment.stderr.write(nodeAdvice ?? restoreWarning(invitations, withdraw))
     said.end(restored, files.count)
-    environment.stderr.write(NO_WEBHOOKS_IN_BACKUPS)
+    if (nodeAdvice === undefined) environment.stderr.write(NO_WEBHOOKS_IN_BACKUPS)
     files.reportLeftOut(options.file)
     files.reportLost()
     requireWhole(leftOut, environment)

@@ -2,18 +2,10 @@
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import type { MemoryPressure } from '@joinery/sync'
+import { nodeScheduler } from '@joinery/transport/scheduler'
 import type { Logger } from 'pino'
 import type { MemoryFlag } from './memory-flag.ts'
 import { type Heap, MemoryLimit } from './memory-limit.ts'
-
-/** Its timers do not keep the process alive after a failed start. */
-const scheduler = {
-  nowMs: () => performance.now(),
-  after(ms: number, task: () => void) {
-    const timer = setTimeout(task, ms).unref()
-    return () => clearTimeout(timer)
-  },
-}
 
 /** Returns the options that make a host keep the memory limit, if there is one. */
 export function limitMemory({ memoryLimit }: MemoryFlag, logger: Logger): { readonly memoryPressure?: MemoryPressure } {
@@ -22,6 +14,7 @@ export function limitMemory({ memoryLimit }: MemoryFlag, logger: Logger): { read
   if (memoryLimit > heapBytesMax) {
     logger.warn({ heapBytesMax }, '--memory-limit exceeds the heap limit of Node.js: raise --max-old-space-size')
   }
+  const scheduler = nodeScheduler(() => performance.now())
   return { memoryPressure: new MemoryLimit({ limitBytes: memoryLimit, heap: processHeap(), scheduler, logger }) }
 }
 

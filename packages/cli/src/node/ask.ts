@@ -63,7 +63,10 @@ function statusText({
   transport,
   isSigned,
   forks,
-}: NodeStatus): string {
+  unknownSigners = [],
+  // Older nodes report only their incarnations, which include deleted documents.
+  documents = replication.lives,
+}: NodeStatus & { readonly documents?: number }): string {
   const connected = new Set(peers.map((peer) => peer.node))
   const others = members
     .filter((member) => member.node !== name)
@@ -75,8 +78,11 @@ function statusText({
     `${name}  ${region}  ${address}`,
     `  actor      ${actor}`,
     ...others,
-    `  documents  ${replication.lives}, digest ${replication.digest}`,
+    `  documents  ${documents}, digest ${replication.digest}`,
     `  signed     ${isSigned ? 'yes; unsigned changes are rejected' : 'no'}`,
+    ...unknownSigners.map(
+      (signer) => `  rejected   changes and placement rules by ${signer}: add its key to the --signers file`,
+    ),
     ...forks.map(
       ({ life, actor, from }) =>
         `  fork       ${actor} in ${life.document}${from === undefined ? '' : `, changes from ${from} on are ignored`}`,

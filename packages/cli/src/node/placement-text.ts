@@ -33,12 +33,16 @@ export function ruleText(rule: RuleStatus): string {
   return `${pattern}  ${settings.join(' ')}  ${state.join(', ')}`
 }
 
-/** Joins shard names without repeating their pattern, as in `eu/*#3,17 us/*#0`. */
+/** Counts shards by pattern, as in `eu/* (17 shards), us/*`. A pattern that is not divided has no count. */
 export function shardsText(shards: readonly string[]): string {
-  const prefixOf = (shard = ''): string => shard.replace(/(?<=#)\d+$/, '')
-  const shorten = (shard: string, i: number): string =>
-    prefixOf(shard) === prefixOf(shards[i - 1]) ? `,${shard.slice(prefixOf(shard).length)}` : ` ${shard}`
-  return shards.map(shorten).join('').slice(1)
+  const counts = new Map<string, number>()
+  for (const shard of shards) {
+    const pattern = shard.replace(/#(\d+|all)$/, '')
+    counts.set(pattern, (counts.get(pattern) ?? 0) + (/#\d+$/.test(shard) ? 1 : 0))
+  }
+  return [...counts]
+    .map(([pattern, count]) => (count === 0 ? pattern : `${pattern} (${counted(count, 'shard')})`))
+    .join(', ')
 }
 
 function nodeText({ node, region, shards, isUp, isRetired, handingOver = 0 }: PlacedNode): string {

@@ -51,8 +51,18 @@ export async function listDocuments(
   const { documents, unanswered } = await placementAt(flags).list()
   printList(stdout, documents, flags.json)
   if (unanswered.length === 0) return
-  const message = `the list may be incomplete, because these shards did not respond: ${shardsText(unanswered)}`
+  const nodes = (await unreachableNodes(flags)).join(', ') || 'a node'
+  const message = `the list may lack documents of ${shardsText(unanswered)}, because ${nodes} did not respond`
   throw new PlacementError('PLACEMENT_NO_OWNER', message)
+}
+
+/** A listing dials every running node, so a missing connection reveals a failure before the node counts as down. */
+async function unreachableNodes(target: NodeTarget): Promise<string[]> {
+  const { node: self, peers, members, placement } = await nodeAt(target).status()
+  const connected = new Set(peers.map(({ node }) => node))
+  const alive = new Set(members.filter(({ state }) => state === 'alive').map(({ node }) => node))
+  const needed = (placement?.nodes ?? []).filter(({ isUp, isRetired }) => isUp || !isRetired).map(({ node }) => node)
+  return needed.filter((node) => node !== self && !(connected.has(node) && alive.has(node)))
 }
 
 function printList(output: Output, lines: readonly string[], json: boolean): void {

@@ -15,6 +15,7 @@ import { withLog } from '../log-metrics.ts'
 import { defined } from '../options.ts'
 import { stopRequest, storeLoss } from '../stop-request.ts'
 import { readTls } from '../tls.ts'
+import { serveBackups } from './backup-socket.ts'
 import type { Peering, PeeringParts } from './peering.ts'
 import type { NodeOptions } from './peering-flags.ts'
 import { type Tuning, tuningOf } from './tuning.ts'
@@ -65,6 +66,7 @@ export async function runHost(options: HostOptions, environment: Environment, ki
   // A node without peers does not listen.
   if (peering.transports.length > 0) await Promise.all(options.listen.map(tryListening))
   const store = await kind.open(logger)
+  const backups = await serveBackups(parseStoreUrl(options.store), { store, logger }, environment)
   try {
     const node = withLog(nodeMetrics(), stderr)
     const observer = observers([node, nodeLog({ logger, scheduler })])
@@ -98,6 +100,7 @@ export async function runHost(options: HostOptions, environment: Environment, ki
     logger.info('stopped')
     return code
   } finally {
+    await backups?.close()
     await store.close()
   }
 }

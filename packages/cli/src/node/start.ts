@@ -20,6 +20,7 @@ import { createLog } from '../log.ts'
 import { withLog } from '../log-metrics.ts'
 import { stopRequest, storeLoss } from '../stop-request.ts'
 import { controlPathOf } from './ask.ts'
+import { serveBackups } from './backup-socket.ts'
 import { openOrRebuild } from './damaged.ts'
 import { peeringOf } from './peering.ts'
 import type { NodeOptions } from './peering-flags.ts'
@@ -44,6 +45,7 @@ export async function startCommand(options: StartOptions, environment: Environme
   const rebuilding = { rebuild: options.rebuild, hasPeers: options.join.length > 0, peersOption: '--join' } as const
   await Promise.all(options.listen.map(tryListening))
   const store = await openOrRebuild(url, { ...rebuilding, logger, nowMs: wallMs() }, openStore)
+  const backups = await serveBackups(url, { store, logger }, environment)
   try {
     let leaving = (): void => {}
     const left = new Promise<'leave'>((resolve) => {
@@ -98,6 +100,7 @@ export async function startCommand(options: StartOptions, environment: Environme
     logger.info('stopped')
     return why === 'leave' ? 0 : why
   } finally {
+    await backups?.close()
     await store.close()
   }
 }

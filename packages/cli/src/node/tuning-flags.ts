@@ -2,12 +2,12 @@
 import type { Command } from 'commander'
 import { UsageError } from '../failure.ts'
 import { type MemoryFlag, memoryFlag } from '../memory/memory-flag.ts'
-import { wholeNumber } from '../options.ts'
+import { type FallbackFlags, wholeNumber } from '../options.ts'
 
 /** Shorter intervals would keep a node busy with its timers. */
 const INTERVAL_MS_MIN = 10
 
-export interface TuningFlags extends MemoryFlag {
+export interface TuningFlags extends MemoryFlag, FallbackFlags {
   readonly gossipInterval?: number
   readonly gossipFanout?: number
   readonly gossipHops?: number

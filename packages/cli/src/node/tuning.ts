@@ -10,6 +10,7 @@ import type { TuningFlags } from './tuning-flags.ts'
 export type Tuning = Pick<NodeOptions, 'replication' | 'memoryPressure'>
 
 export function tuningOf(flags: TuningFlags, logger: Logger): Tuning {
+  for (const detail of flags.ignoredVariables ?? []) logger.warn({ detail }, 'invalid variable: using the default')
   return { replication: replicationOf(flags), ...limitMemory(flags, logger) }
 }
 

@@ -10,8 +10,8 @@ import { controlLimits } from './limits.ts'
 
 /** Methods reject with `NodeRefusal` if the node refuses, or `NODE_NOT_RUNNING` if it does not respond. */
 export interface NodeControlClient {
-  /** Returns the node's identity, peers, replication state and placement. */
-  status(): Promise<NodeStatus & { readonly placement?: NodePlacementStatus }>
+  /** Returns the node's identity, peers, replication state, placement and number of documents. */
+  status(): Promise<NodeStatus & { readonly placement?: NodePlacementStatus; readonly documents?: number }>
   /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<string>
   /** Returns the names of the node's documents. */

@@ -69,7 +69,7 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
   const after = searchParams.get('after') ?? undefined
   switch (`${method} /${place}${rest.length > 0 ? '/' : ''}`) {
     case 'GET /status':
-      return json({ ...node.status(), placement: placements.get(node)?.status() })
+      return json({ ...node.status(), documents: node.documents().length, placement: placements.get(node)?.status() })
     case 'GET /metrics':
       return { status: 200, type: 'text/plain; version=0.0.4', body: await metrics.text() }
     case 'POST /join':

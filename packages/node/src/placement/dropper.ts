@@ -46,7 +46,14 @@ export class Dropper {
     this.residue =
       this.#store.forget === undefined
         ? 'the store does not implement forget(), so it keeps the documents that were handed over'
-        : await this.#store.scrub?.()
+        : residueOf(await this.#store.scrub?.())
     await this.#unerased.set(false)
   }
+}
+
+/** Rewords the notes of the built-in stores, which describe the erasure of a person on a server. */
+function residueOf(note: string | undefined): string | undefined {
+  return note?.startsWith("LevelDB's MANIFEST")
+    ? "the content of the handed-over documents is erased, but their names may remain in LevelDB's MANIFEST and LOG files"
+    : note?.replace('stop the server', 'stop the node')
 }

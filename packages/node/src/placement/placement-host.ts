@@ -74,7 +74,7 @@ export class PlacementHost {
       openBorrowed: ({ incarnation }, parts, actor) =>
         parts.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(parts, { actor }),
     })
-    this.#routed = new RoutedDocuments(node)
+    this.#routed = new RoutedDocuments(node, this.placed)
     this.#dropper = new Dropper(node.options.store, node.store, stored.unerased)
     this.#reporter = new Reporter((event) => node.options.observer?.placement?.(event))
     this.controls = new Controls(node, this.placed, this.#dropper)

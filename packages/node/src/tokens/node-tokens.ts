@@ -1,6 +1,6 @@
 import type { Doc } from '@joinery/core'
 import type { JoineryNode } from '../types.ts'
-import { hostOf } from './host.ts'
+import { hostOf, type TokenHost } from './host.ts'
 import { TokenStep } from './token-step.ts'
 import type { NodeTokens, TokenOptions } from './types.ts'
 
@@ -34,11 +34,25 @@ export function nodeTokens(node: JoineryNode): NodeTokens {
     },
     async delete(document, options = {}) {
       const { step, guard } = await begin(document, options)
-      await guard.reach(step.deadline)
-      await node.delete(document)
+      const start = await guard.access<Start | undefined, Start | undefined>(
+        step.deadline,
+        (guarded) => node.read(document, guarded),
+        (doc) => host.copies.prepareDeletion(document, doc),
+      )
+      await (start === undefined ? node.delete(document) : deleteBorrowed(host, document, start))
       guard.recordDeletion()
-      // Read it again, in case the deletion hit an incarnation that was created in the meantime.
-      return await step.issue([document])
+      // Read an own copy again, in case the deletion hit an incarnation that was created in the meantime.
+      return await step.issue(start === undefined ? [document] : [])
     },
   }
+}
+
+type Start = (ticket: number) => void
+
+async function deleteBorrowed({ parts }: TokenHost, document: string, start: Start): Promise<void> {
+  await parts.ask((ticket) => {
+    start(ticket)
+    return { type: 'wake' }
+  })
+  parts.documents.changed(document, 'local')
 }

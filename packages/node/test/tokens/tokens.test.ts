@@ -178,6 +178,28 @@ describe('with placement', () => {
     expect(tokyo.documents()).toEqual([])
   })
 
+  test('a deletion covers its token even if the owner fails right after the check', async () => {
+    let onChecked = (): void => {}
+    const { paris, berlin, tokyo, all } = await threeNodes({
+      observer: { output: ({ type }) => void (type === 'admitted' && onChecked()) },
+    })
+    await until(() => paris.status().members.length === 3, 'the nodes have met')
+    await placementOf(paris).place(inEurope)
+    await settled(all)
+    const [first, second] = placementOf(tokyo).owners('eu/d')?.[0] === 'paris' ? [paris, berlin] : [berlin, paris]
+    await get(second, 'eu/d', await put(first, 'eu/d', 'old'))
+    second.isIsolated = true
+    const after = await put(first, 'eu/d', 'new')
+    onChecked = () => {
+      first.isIsolated = true
+      second.isIsolated = false
+    }
+    const deleted = await nodeTokens(tokyo).delete('eu/d', { after, timeoutMs })
+    onChecked = () => {}
+    first.isIsolated = false
+    for (const node of all) expect(await get(node, 'eu/d', `${after},${deleted}`)).toBe('NODE_DOCUMENT_MISSING')
+  })
+
   test('a non-owner does not serve the copy of an owner that lags', async () => {
     const { paris, berlin, tokyo, all } = await threeNodes()
     await until(() => paris.status().members.length === 3, 'the nodes have met')

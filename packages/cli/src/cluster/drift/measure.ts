@@ -1,8 +1,7 @@
 /** One round of a continuous comparison. */
 import { stat } from 'node:fs/promises'
 import type { HostApi } from '../../host-api.ts'
-import { vmPages } from '../ask.ts'
-import { comparisons, readInventory } from '../inventory.ts'
+import { comparisons, EXAMPLES_MAX, extraIds, readInventory } from '../inventory.ts'
 
 type Kind = 'missing' | 'changed' | 'extra'
 
@@ -14,25 +13,25 @@ export interface Drift {
   readonly counts: Readonly<Record<Kind, number>>
   /** The first few ids of each kind. */
   readonly examples: Readonly<Record<Kind, readonly string[]>>
+  /** The first few ids that occur more than once in the file. */
+  readonly duplicates: readonly string[]
 }
-
-const EXAMPLES_MAX = 20
 
 /** Counts the drift before mirroring. Never removes extra machines, because the file may be incomplete. */
 export async function measureDrift(api: HostApi, file: string, mirror: boolean): Promise<Drift> {
   const { mtimeMs } = await stat(file)
-  const records = await readInventory(file)
-  const [missing, changed, extra] = [new Set<string>(), new Set<string>(), new Set<string>()]
+  const { records, duplicates } = await readInventory(file)
+  const [missing, changed] = [new Set<string>(), new Set<string>()]
   for await (const { differences } of comparisons(api, records, mirror)) {
     for (const { id, field } of differences) (field === undefined ? missing : changed).add(id)
   }
-  const listed = new Set(records.map(({ id }) => id))
-  for await (const vms of vmPages(api)) for (const { id } of vms) if (!listed.has(id)) extra.add(id)
-  const first = (ids: ReadonlySet<string>): string[] => [...ids].slice(0, EXAMPLES_MAX)
+  const extra = await extraIds(api, records)
+  const first = (ids: Iterable<string>): string[] => [...ids].slice(0, EXAMPLES_MAX)
   return {
     records: records.length,
     modifiedMs: mtimeMs,
-    counts: { missing: missing.size, changed: changed.size, extra: extra.size },
+    counts: { missing: missing.size, changed: changed.size, extra: extra.length },
     examples: { missing: first(missing), changed: first(changed), extra: first(extra) },
+    duplicates: first(duplicates),
   }
 }

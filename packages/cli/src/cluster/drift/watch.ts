@@ -7,6 +7,7 @@ import { UsageError } from '../../failure.ts'
 import { hostApi, type QueryOptions } from '../../host-api.ts'
 import { createLog } from '../../log.ts'
 import { stopRequest } from '../../stop-request.ts'
+import { DUPLICATES } from '../inventory.ts'
 import { type DriftStatus, driftInstruments } from './instruments.ts'
 import { measureDrift } from './measure.ts'
 
@@ -76,7 +77,8 @@ class Rounds {
       const drift = await measureDrift(api, file, mirror)
       this.status.last = { ...drift, endedMs: this.#nowMs() }
       this.status.rounds.succeeded += 1
-      const { records, counts, examples } = drift
+      const { records, counts, examples, duplicates } = drift
+      if (duplicates.length > 0) this.#logger.warn({ duplicates }, DUPLICATES)
       this.#logger.info({ records, ...counts, examples }, mirror ? 'compared and mirrored' : 'compared')
     } catch (error) {
       // Stopping aborts the requests, which is not a failure.

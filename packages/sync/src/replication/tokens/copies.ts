@@ -1,12 +1,14 @@
-/** Looks up what a document alone does not tell: whether it is durable, and how its predecessors were deleted. */
+/** What tokens need beyond a document's content: its durability, earlier tombstones, and deleting a checked copy. */
 import type { SchemaDoc } from '@joinery/core'
+import { tombstoneOf } from '../documents/local-writes.ts'
 import { type EngineParts, engineParts } from '../engine-parts.ts'
 import type { NodeId } from '../messages/messages.ts'
 import type { NodeEngine } from '../node-engine.ts'
+import { PlacementError } from '../placement/errors.ts'
 import { tryOwners } from '../placement/owner-calls.ts'
 import { Site } from '../placement/site.ts'
 import { gather } from '../placement/tasks.ts'
-import { type Content, copy } from '../placement/wire.ts'
+import { type Content, copy, store } from '../placement/wire.ts'
 
 export interface Deletions {
   /** Durable tombstones, by incarnation. */
@@ -57,6 +59,18 @@ export class Copies {
     })
   }
 
+  /**
+   * Prepares the deletion of exactly this borrowed copy; an ordinary deletion would fetch another, possibly older one.
+   * The returned function starts it with the engine's next input. Returns undefined for the node's own copy.
+   */
+  prepareDeletion(document: string, doc: SchemaDoc): ((ticket: number) => void) | undefined {
+    const site = this.#parts.context.distribution
+    const key = { document, incarnation: doc.incarnation }
+    if (!(site instanceof Site) || this.#parts.documents.index.peek(key)?.document === doc) return undefined
+    const deletion = { key, ended: true, parts: [tombstoneOf(key, doc, site.options.signing)] }
+    return (ticket) => void this.#tasks.push(() => storeAtOwner(site, deletion, ticket))
+  }
+
   #load({ document, from, current, exists }: Query, then: Then): void {
     const { index, residents } = this.#parts.documents
     const first = Math.max(1, Math.min(from, current - 1))
@@ -71,6 +85,17 @@ export class Copies {
       (found) => then({ tombstones: new Map(found), next: exists ? undefined : current }),
     )
   }
+}
+
+function storeAtOwner(site: Site, deletion: Content, ticket: number): void {
+  const { document } = deletion.key
+  const admit = (): void => site.parts.context.emit({ type: 'admitted', ticket, headers: [] })
+  const message = `no owner has responded: read ${JSON.stringify(document)} to check whether it was deleted`
+  tryOwners(site, document, {
+    attempt: (owner, next) =>
+      site.caller.call(owner, store, deletion, (outcome) => (outcome === undefined ? next() : admit())),
+    giveUp: () => site.refuse(ticket, new PlacementError('PLACEMENT_UNCONFIRMED', message)),
+  })
 }
 
 function askOwners(site: Site, document: string, then: Then): void {

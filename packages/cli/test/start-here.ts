@@ -1,0 +1,31 @@
+import { randomBytes } from 'node:crypto'
+import { expect, onTestFinished, vi } from 'vitest'
+import { run } from '../src/program.ts'
+
+/** Runs a command in this process until it is stopped. */
+export function startHere(args: readonly string[], variables: Record<string, string> = {}) {
+  let text = ''
+  let signal = (_: NodeJS.Signals): void => {}
+  const output = {
+    write(data: unknown) {
+      text += data
+    },
+    drained: async () => {},
+    isTTY: false,
+  }
+  const onSignal = (handle: typeof signal): void => {
+    signal = handle
+  }
+  const platform = { random: randomBytes, nowMs: Date.now, exit: () => {}, version: '0' }
+  const exited = run(args, { ...platform, variables, stdout: output, stderr: output, onSignal })
+  const stop = (): Promise<number> => {
+    signal('SIGTERM')
+    return exited
+  }
+  onTestFinished(async () => void (await stop()))
+  const says = async (pattern: RegExp): Promise<string> => {
+    await vi.waitFor(() => expect(text).toMatch(pattern), 60_000)
+    return pattern.exec(text)?.[0] as string
+  }
+  return { stop, says, url: () => says(/http:\/\/127\.0\.0\.1:\d+/) }
+}
