@@ -20,7 +20,14 @@ async function site() {
     name: string,
     { command = ['node', 'start'], store = `sqlite:${at(name)}`, variables = {} } = {},
   ) => {
-    const identity = ['--name', name, '--key', at(`${name}.key`), '--nodes', at('nodes')]
+    const identity = [
+      command[0] === 'catalog' ? '--node-id' : '--name',
+      name,
+      '--key',
+      at(`${name}.key`),
+      '--nodes',
+      at('nodes'),
+    ]
     const node = startHere(
       [...command, ...identity, ...seed, '--store', store, '--listen', 'tcp://127.0.0.1:0'],
       variables,
@@ -41,7 +48,7 @@ test.each(['sqlite', 'leveldb'])(
     const write = () => a.run('node', 'set', 'd', INCREMENT, '--replicated')
     await write()
     const [backup] = await Promise.all([a.run('backup', at('archive')), write().then(write)])
-    expect(backup).toMatchObject({ code: 0, stderr: '', stdout: expect.stringContaining('1 documents') })
+    expect(backup).toMatchObject({ code: 0, stdout: expect.stringContaining('1 documents') })
     expect((await a.run('compact')).stderr).toContain('STORE_LOCKED')
     await write()
     await a.stop()

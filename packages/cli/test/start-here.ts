@@ -1,6 +1,15 @@
 import { randomBytes } from 'node:crypto'
-import { expect, onTestFinished, vi } from 'vitest'
+import { expect, vi } from 'vitest'
+import { cleanUpAfterEach } from '../../../scripts/vitest/cleanup.ts'
+// Commands load this lazily, which would count against the timeout of the first test.
+import '../src/node/run-host.ts'
 import { run } from '../src/program.ts'
+
+const stops: (() => Promise<number>)[] = []
+
+cleanUpAfterEach(async () => {
+  for (const stop of stops.splice(0).reverse()) await stop()
+})
 
 /** Runs a command in this process until it is stopped. */
 export function startHere(args: readonly string[], variables: Record<string, string> = {}) {
@@ -22,7 +31,7 @@ export function startHere(args: readonly string[], variables: Record<string, str
     signal('SIGTERM')
     return exited
   }
-  onTestFinished(async () => void (await stop()))
+  stops.push(stop)
   const says = async (pattern: RegExp): Promise<string> => {
     await vi.waitFor(() => expect(text).toMatch(pattern), 60_000)
     return pattern.exec(text)?.[0] as string
