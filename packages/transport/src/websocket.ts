@@ -9,7 +9,7 @@ export interface WebSocketLike {
   readonly readyState: number
   /** The bytes that are queued but not yet sent. */
   readonly bufferedAmount: number
-  /** Sends one binary message. */
+  /** Sends one binary message. On a parked connection, it is also called with the string `ping`, to send as text. */
   send(data: Uint8Array): void
   /** Starts the closing handshake, with an optional WebSocket status code. */
   close(code?: number): void
@@ -187,7 +187,8 @@ function linkOver(socket: WebSocketLike, { ended, failed }: LinkEnds): Link {
     send(frame) {
       if (socket.readyState !== OPEN) return
       try {
-        socket.send(frame)
+        // An empty frame stands for a text message, in both directions.
+        socket.send(frame.length > 0 ? frame : ('ping' as never))
       } catch (error) {
         socket.close(1000)
         failed(error)

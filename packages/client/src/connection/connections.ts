@@ -122,6 +122,7 @@ export class Connections {
         }
         connection.changed()
       },
+      onWake: () => connection.refreshKey(),
       onFault: (error) => connection.failed(error),
     })
     const connection: Connection = new Connection({

@@ -24,7 +24,7 @@ function blockSessions(): () => void {
   const { receive } = SyncSession.prototype
   function disconnect(this: SyncSession): void {
     // The link is private, but a session closes it on receiving an invalid frame.
-    receive.call(this, new Uint8Array())
+    receive.call(this, new Uint8Array(1))
     if (this.online) this.disconnected()
   }
   return override(SyncSession.prototype, {

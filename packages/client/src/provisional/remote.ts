@@ -40,10 +40,10 @@ export class WatchedRemote extends RemoteDocument {
     if (this.#session && this.followable) this.#hooks.onSynced(this.#session, this.handle)
   }
 
-  override suspend(): void {
+  override suspend(isWaking?: boolean): void {
     if (this.#session) this.#hooks.onSuspended()
     this.#session = undefined
-    super.suspend()
+    super.suspend(isWaking)
   }
 
   override send(): void {

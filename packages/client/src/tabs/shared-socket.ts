@@ -4,6 +4,7 @@
  */
 import { Writer } from '@joinery/core'
 import { decodeServerFrame, encodeFrame, features, kinds } from '@joinery/sync'
+import { parkKind, wakeKind } from '@joinery/sync/internal'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 
 /** One session's endpoint on the shared socket. */
@@ -43,6 +44,10 @@ export class SharedSocket {
   readonly #greeted = new Set<Port>()
   /** True if nothing was received since the socket was opened or since a session's `hello` or ping. */
   #silent = false
+  /** True from `park` until any session sends `hello`. */
+  #isParked = false
+  /** Sessions that have not sent `hello` since `park`. */
+  readonly #parked = new Set<Port>()
   /** The multipart batch being uploaded. The server accepts only one at a time. */
   #uploading: { readonly port: Port; readonly handle: number } | undefined
   #uploads: { readonly port: Port; readonly bytes: Uint8Array; readonly handle: number }[] = []
@@ -59,6 +64,8 @@ export class SharedSocket {
   /** @param isGuest the session has no credential, so it may only use a connection that the server has accepted. */
   attach(port: Port, url: string, isGuest?: boolean): void {
     if (isGuest && this.#welcome === undefined) {
+      // Wake the server, so that the next attempt finds a session.
+      if (this.#isParked) this.#unsubscribe(0)
       queueMicrotask(() => port.closed())
       return
     }
@@ -70,9 +77,7 @@ export class SharedSocket {
   /** Removes a session after it has ended or its tab has closed. */
   detach(port: Port): void {
     if (!this.#ports.delete(port)) return
-    this.#greeting.delete(port)
-    this.#greeted.delete(port)
-    this.#listing.delete(port)
+    for (const all of [this.#greeting, this.#greeted, this.#listing, this.#parked]) all.delete(port)
     this.#uploads = this.#uploads.filter((upload) => upload.port !== port)
     for (const [handle, owner] of this.#handles) if (owner === port) this.#unsubscribe(handle)
     if (this.#ports.size > 0 && !this.#silent) return
@@ -91,7 +96,8 @@ export class SharedSocket {
     })
     socket.addEventListener('message', ({ data }) => {
       // Not `instanceof ArrayBuffer`: a socket from another realm uses that realm's `ArrayBuffer` class.
-      if (typeof data === 'object' && this.#socket === socket) this.#received(new Uint8Array(data as ArrayBuffer))
+      const bytes = typeof data === 'object' ? new Uint8Array(data as ArrayBuffer) : new Uint8Array(0)
+      if (this.#socket === socket) this.#received(bytes)
     })
     socket.addEventListener('error', () => {
       // Treat any error as a close: browsers give no reason, and Node 22 emits no `close` after a failed handshake.
@@ -106,17 +112,31 @@ export class SharedSocket {
     this.#socket = undefined
     this.#hello = undefined
     this.#welcome = undefined
+    this.#silent = false
+    this.#ports.clear()
+    this.#parked.clear()
+    this.#forgetSession()
+    for (const port of ports) port.closed()
+  }
+
+  #forgetSession(): void {
+    this.#isParked = false
     this.#uploading = undefined
     this.#uploads = []
-    this.#silent = false
-    for (const all of [this.#ports, this.#greeting, this.#greeted, this.#listing, this.#requests, this.#handles])
-      all.clear()
-    for (const port of ports) port.closed()
+    for (const all of [this.#greeting, this.#greeted, this.#listing, this.#requests, this.#handles]) all.clear()
   }
 
   /** Handles an outgoing frame from a session. */
   send(port: Port, bytes: Uint8Array): void {
     if (!this.#ports.has(port)) return
+    if (bytes[0] === kinds.hello) this.#parked.delete(port)
+    if (this.#parked.has(port)) {
+      // A text ping, or a frame that crossed `park` and may have to wake the server. Neither is for the next session.
+      if (!this.#isParked) return
+      this.#silent ||= typeof bytes === 'string'
+      this.#send(bytes)
+      return
+    }
     const [number, at] = varint(bytes, 1)
     switch (bytes[0]) {
       case kinds.hello:
@@ -165,7 +185,8 @@ export class SharedSocket {
     const newest = hello[NEWEST_AT] as number
     const isLess = newest < this.#newest
     if (isLess) this.#newest = newest
-    if (this.#hello === undefined) {
+    if (this.#hello === undefined || this.#isParked) {
+      this.#forgetSession()
       this.#sponsor = port
       this.#hello = hello.slice()
       this.#hello[NEWEST_AT] = this.#newest
@@ -183,7 +204,17 @@ export class SharedSocket {
   #received(bytes: Uint8Array): void {
     const [number, at] = varint(bytes, 1)
     this.#silent = false
+    if (bytes[0] === parkKind) {
+      this.#isParked = true
+      this.#welcome = undefined
+      for (const port of this.#ports) this.#parked.add(port)
+    }
     switch (bytes[0]) {
+      case parkKind:
+      case wakeKind:
+      case undefined:
+        for (const port of this.#parked) port.frame(bytes)
+        break
       case kinds.welcome:
         this.#welcome = { frame: bytes, atMs: this.#nowMs() }
         for (const port of this.#greeting) port.frame(bytes)

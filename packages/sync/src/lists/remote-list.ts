@@ -77,9 +77,10 @@ export class RemoteList implements Followed {
     return true
   }
 
-  suspend(): void {
+  suspend(isWaking?: boolean): void {
     this.#session = undefined
     this.#handle = 0
+    if (isWaking) return
     // Clear the refusal: the next connection may accept the list, for example after a server upgrade.
     this.#refusal = undefined
     if (this.#state !== 'connecting') this.#become('connecting')

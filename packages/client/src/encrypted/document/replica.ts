@@ -35,7 +35,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   #membership: Membership | undefined
   /** Set from an offline edit until it is readable with the current key. It counts as unsaved meanwhile. */
   #lateEdits: 'unsent' | Promise<void> | undefined
-  #presence: Uint8Array | undefined
+  #presence: { state: Uint8Array; membership: Membership | undefined; sealed: Uint8Array } | undefined
 
   constructor(options: BridgeOptions<S>, keyring: Keyring, openCarrier: ClientContext['replica']) {
     const receivers: Pick<ReplicaOptions<S>, 'onPeers' | 'onEvent'> = {
@@ -187,8 +187,12 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   present(state: Uint8Array): void {
-    this.#presence = state
-    this.bridge.carrier.present(sealSignal(this.#membership, 'presence', state))
+    const membership = this.#membership
+    // A renewal repeats its ciphertext. New bytes would count as activity, and keep the server from sleeping.
+    if (this.#presence?.state !== state || this.#presence.membership !== membership) {
+      this.#presence = { state, membership, sealed: sealSignal(membership, 'presence', state) }
+    }
+    this.bridge.carrier.present(this.#presence.sealed)
   }
 
   broadcast(id: string, payload: Uint8Array): void {
@@ -288,7 +292,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (this.isLive && !wasLive) {
       bridge.compactSoon()
       bridge.inBackground(this.sharing.checkMembers())
-    } else if (this.isLive && this.#presence && before !== this.#membership) this.present(this.#presence)
+    } else if (this.isLive && this.#presence && before !== this.#membership) this.present(this.#presence.state)
     this.#watchLateEdits()
     bridge.options.onStatus()
   }

@@ -26,6 +26,7 @@ import type {
 } from './remote-types.ts'
 import type { Outgoing } from './send-window.ts'
 import { Sender } from './sender.ts'
+import { Signals } from './signals.ts'
 
 /** Default flow-control window, large enough for a 1 MB document without waiting for credit. */
 const WINDOW_BYTES = 2_097_152
@@ -39,6 +40,7 @@ export class RemoteDocument {
   readonly options: RemoteOptions
   readonly #events: FollowedEvents
   readonly #sender: Sender
+  readonly #signals: Signals
   readonly #receiver = new Receiver()
   #doc: LocalDocument | undefined
   readonly #partial = new PartialDocument()
@@ -63,6 +65,7 @@ export class RemoteDocument {
   constructor(options: RemoteOptions, events: FollowedEvents) {
     this.options = options
     this.#events = events
+    this.#signals = new Signals(events)
     this.#log = new LogPosition(options.position)
     this.#doc = options.doc
     this.#sender = new Sender({
@@ -139,16 +142,12 @@ export class RemoteDocument {
 
   /** Publishes this client's presence in the document. An empty state removes it. */
   present(state: Uint8Array): void {
-    if (this.#session !== undefined && this.#handle > 0) {
-      this.#session.send({ kind: 'presence', handle: this.#handle, state })
-    }
+    this.#signals.present(state)
   }
 
   /** Sends a one-off event if connected to a server that supports events. `onEvent` gets the response. */
   broadcast(id: string, payload: Uint8Array): void {
-    if (this.#handle > 0 && supports(this.#session?.welcome, 'events')) {
-      this.#session?.send({ kind: 'broadcast', handle: this.#handle, id, payload })
-    }
+    this.#signals.broadcast(id, payload)
   }
 
   /** Builds the `subscribe` frame for a new connection. */
@@ -191,6 +190,7 @@ export class RemoteDocument {
     if (this.#doc !== undefined && this.#log.wentBack(session.storeId, frame.version)) return false
     this.#session = session
     this.#handle = frame.handle
+    this.#signals.begin(session, frame.handle)
     // Servers before version 4 send no `access` frame.
     if (!supports(session.welcome, 'permitting')) this.#events.onAccess?.(everythingAllowed)
     this.#incarnationThere = frame.incarnation
@@ -251,13 +251,19 @@ export class RemoteDocument {
     }
   }
 
-  /** Called when the connection is lost or the subscription ends. */
-  suspend(): void {
+  /** Called when the connection is lost or the subscription ends. With `isWaking`, the document stays live. */
+  suspend(isWaking?: boolean): void {
     this.#session = undefined
     this.#handle = 0
     this.#synced = false
     this.#sender.suspend()
-    if (this.#state === 'live') this.#become('connecting')
+    this.#signals.suspend(isWaking)
+    if (this.#state === 'live' && !isWaking) this.#become('connecting')
+  }
+
+  /** Called regularly while the connection is parked. Passes the known presence to `onPeers` again. */
+  parked(): void {
+    this.#signals.renew()
   }
 
   /** Called by the session with an update from the server. */
@@ -350,11 +356,12 @@ export class RemoteDocument {
 
   /** Called by the session with presence updates, which are passed to `onPeers`. */
   peers(peers: Peers['peers']): void {
-    this.#events.onPeers?.(peers)
+    this.#signals.heard(peers)
   }
 
   /** Called by the session with a one-off event, which is passed to `onEvent`. */
   event(frame: EventFrame): void {
+    this.#signals.unanswered.delete(frame.id)
     this.#events.onEvent?.(frame)
   }
 

@@ -31,6 +31,8 @@ export interface DocumentSession {
   readonly shortens: boolean
   /** The server's `welcome` frame, which holds the negotiated protocol version. */
   readonly welcome?: { readonly version: number } | undefined
+  /** Whether the server has parked the connection. Sending a frame wakes it. */
+  readonly isParked?: boolean
   /** Encodes and sends a frame. */
   send(frame: Frame): void
   /** Sends a batch in parts, which may be interleaved with other frames. */
@@ -131,8 +133,10 @@ export interface Followed {
   request(number: number, storeId: string, version?: number): Subscribe
   /** Handles the `subscribed` frame. Returns false if the session must subscribe again. */
   begin(session: DocumentSession, frame: Subscribed): boolean
-  /** Called when the connection is lost or the subscription ends. */
-  suspend(): void
+  /** Called when the connection is lost or the subscription ends. With `isWaking`, the state must not change. */
+  suspend(isWaking?: boolean): void
+  /** Called regularly while the connection is parked. */
+  parked?(): void
   /** Clears a refusal. Returns false if the session must subscribe first. */
   retry(): boolean
   /** Called when the subscription was refused or has been ended. */

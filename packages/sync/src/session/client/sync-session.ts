@@ -37,6 +37,7 @@ import {
   welcomeMsMax,
 } from '../wire/limits.ts'
 import type { Link, Scheduler } from '../wire/link.ts'
+import { parkKind, wakeKind } from '../wire/parking.ts'
 import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
 import { protocolVersions, supports } from '../wire/versions.ts'
 import { LinkWatch } from './link-watch.ts'
@@ -70,6 +71,8 @@ export interface SyncSessionOptions {
   readonly subject?: string | ((named: string) => string | Promise<void> | undefined) | undefined
   /** Called with the documents that the client may open, after it has sent `list`. */
   readonly onListed?: (listed: Listed) => void
+  /** Called before a parked connection repeats its handshake, to refresh the credential. Rejecting disconnects. */
+  readonly onWake?: () => Promise<void>
   /** Called with the error caused by an invalid frame, before the connection is closed. */
   readonly onFault?: (error: unknown) => void
 }
@@ -104,7 +107,7 @@ export class SyncSession implements DocumentSession {
   readonly #packer: Packer | undefined
   #link: Link | undefined
   /** The newest protocol version that this client offers. */
-  #newest: number = protocolVersions.extensions
+  #newest: number = protocolVersions.parking
   #welcome: Welcome | undefined
   #goodbye: Goodbye | undefined
   #failures = 0
@@ -115,6 +118,10 @@ export class SyncSession implements DocumentSession {
   /** Number of consecutive subscribe retries per document, for backoff. */
   readonly #putOff = new WeakMap<Followed, number>()
   #watch: LinkWatch | undefined
+  /** Set from `park` to the next `welcome`. `waking` awaits the credential, and `greeting` the server. */
+  #sleep: 'parked' | 'waking' | 'greeting' | undefined
+  /** Whether `list` was sent on this connection. */
+  #isListing = false
 
   constructor(options: SyncSessionOptions) {
     this.#options = options
@@ -124,6 +131,11 @@ export class SyncSession implements DocumentSession {
   /** Whether the current connection has completed its handshake. */
   get online(): boolean {
     return this.#welcome !== undefined
+  }
+
+  /** Whether the server has parked the connection. The session stays online, and resumes on demand. */
+  get isParked(): boolean {
+    return this.#sleep === 'parked'
   }
 
   /** The maximum credential size on the current connection or, if disconnected, in the newest protocol version. */
@@ -212,9 +224,40 @@ export class SyncSession implements DocumentSession {
 
   /** Starts the handshake on a new connection. */
   connected(link: Link): void {
-    const { tenant, node, credential = '', agent, scheduler } = this.#options
     this.#link = link
     this.#goodbye = undefined
+    // Start the watch before sending `hello`, because a connection shared between tabs may respond immediately.
+    this.#awaitWelcome(link)
+    this.#hello()
+  }
+
+  #awaitWelcome(link: Link): void {
+    // The transport sends an empty frame as the text ping.
+    const ping = (): void => (this.#sleep ? link.send(new Uint8Array(0)) : this.send({ kind: 'ping', nonce: 0 }))
+    this.#watch?.stop()
+    this.#watch = new LinkWatch({ link, scheduler: this.#options.scheduler, ping }, welcomeMsMax)
+  }
+
+  #wake(): void {
+    const link = this.#link
+    if (!link || !this.isParked) return
+    this.#sleep = 'waking'
+    this.#awaitWelcome(link)
+    Promise.resolve()
+      .then(this.#options.onWake)
+      .then(() => {
+        if (this.#link !== link) return
+        this.#sleep = 'greeting'
+        this.#hello()
+      })
+      .catch((error: unknown) => {
+        this.#options.onFault?.(error)
+        link.drop()
+      })
+  }
+
+  #hello(): void {
+    const { tenant, node, credential = '', agent } = this.#options
     const key = typeof credential === 'string' ? credential : credential()
     const keyBytes = encodeUtf8(key).length
     // A long credential raises the minimum version, so old servers report a version mismatch, not a malformed frame.
@@ -222,30 +265,34 @@ export class SyncSession implements DocumentSession {
     const versions = [oldest, this.#newest] as const
     const hello: Hello = { kind: 'hello', versions, features: features.none, tenant, node, credential: key, agent }
     const isLong = keyBytes > textBytesMax
-    // Start the watch before sending `hello`, because a connection shared between tabs may respond immediately.
-    const ping = (): void => this.send({ kind: 'ping', nonce: 0 })
-    this.#watch = new LinkWatch({ link, scheduler, ping }, welcomeMsMax)
     this.send(isLong ? { ...hello, features: features.auth, credential: '' } : hello)
     if (isLong) this.send({ kind: 'auth', credential: key })
   }
 
   /** Pings the server, and drops the connection if there is no prompt reply. */
   probe(): void {
-    if (this.online) this.#watch?.probe()
+    if (this.#sleep ? this.isParked : this.online) this.#watch?.probe()
   }
 
   /** Called when the connection is lost or could not be established. */
   disconnected(): void {
     this.#link = undefined
     this.#welcome = undefined
+    this.#isListing = false
     this.#failures += 1
     this.#watch?.stop()
+    this.#suspend()
+    this.#options.onStatus?.()
+  }
+
+  #suspend(isWaking?: boolean): void {
     this.#byHandle.clear()
+    for (const document of this.#documents) document.suspend(isWaking)
+    // Cleared last, so that listeners cannot send frames with the old handles.
+    this.#sleep = undefined
     this.#requests.clear()
     this.#behind.clear()
     this.#uploads = []
-    for (const document of this.#documents) document.suspend()
-    this.#options.onStatus?.()
   }
 
   /** Handles a frame from the server. If that fails, reports to `onFault` and closes the connection. */
@@ -253,11 +300,20 @@ export class SyncSession implements DocumentSession {
     if (this.#link === undefined) return
     this.#watch?.heard()
     try {
-      this.#take(decodeAnyServerFrame(bytes), bytes.length)
+      if (bytes[0] === wakeKind) this.#wake()
+      else if (bytes[0] === parkKind || (this.#sleep && bytes.length === 0)) this.#parked()
+      else this.#take(decodeAnyServerFrame(bytes), bytes.length)
     } catch (error) {
       this.#options.onFault?.(error)
       this.#link?.close(1002)
     }
+  }
+
+  /** Handles `park`, and the reply to a text ping. */
+  #parked(): void {
+    if (!this.online) throw new SessionRefusal('malformed', 'unexpected park frame')
+    this.#sleep ??= 'parked'
+    for (const document of this.#documents) document.parked?.()
   }
 
   #take(frame: ServerFrame | LaterServerFrame | EventFrame | ExtensionFrame, size: number): void {
@@ -313,19 +369,21 @@ export class SyncSession implements DocumentSession {
     this.#requests.delete(request)
     if (document === undefined) return
     this.#subscribeBehind(document)
+    // A document that was waking still counts as live.
+    if (document.handle === 0) document.suspend()
     if (retryAfterMs === 0) document.fail(code as RefusalCode, message)
     else this.#subscribeLater(document, retryAfterMs)
   }
 
   /** Resubscribes with exponential backoff and jitter, since many clients were probably refused at once. */
   #subscribeLater(document: Followed, afterMs: number): void {
-    const link = this.#link
+    const welcome = this.#welcome
     const { random, retry = RETRY } = this.#options
     const times = this.#putOff.get(document) ?? 0
     this.#putOff.set(document, times + 1)
     const waitMs = backoffMs(times, { minMs: afterMs, maxMs: Math.max(afterMs, retry.maxMs) })
     this.after(waitMs + random() * SUBSCRIBE_SPREAD_MS, () => {
-      if (this.#link === link && this.#documents.has(document)) this.#subscribe(document)
+      if (this.#welcome === welcome && this.#documents.has(document)) this.#subscribe(document)
     })
   }
 
@@ -376,7 +434,14 @@ export class SyncSession implements DocumentSession {
   }
 
   #greeted(welcome: Welcome): void {
-    if (this.#welcome !== undefined) throw new SessionRefusal('malformed', 'duplicate welcome frame')
+    if (this.#sleep) {
+      // Only a new connection may change the user or the store.
+      if (welcome.subject !== this.#welcome?.subject || welcome.storeId !== this.storeId) {
+        this.#link?.drop()
+        return
+      }
+      this.#suspend(true)
+    } else if (this.online) throw new SessionRefusal('malformed', 'duplicate welcome frame')
     if (welcome.version > this.#newest) throw new SessionRefusal('unsupported_version', 'unsupported protocol version')
     if (welcome.version === protocolVersions.deflating && this.#packer === undefined) {
       // Version 2 requires compression, which this client lacks. Reconnect and offer only version 1.
@@ -401,6 +466,7 @@ export class SyncSession implements DocumentSession {
     this.#welcome = welcome
     this.#failures = 0
     this.#watch?.begin(welcome.heartbeatMs)
+    if (this.#isListing) this.send({ kind: 'list' })
     for (const document of this.#documents) if (document.followable) this.#subscribe(document)
     this.#options.onStatus?.()
   }
@@ -434,8 +500,15 @@ export class SyncSession implements DocumentSession {
     })
   }
 
-  /** Encodes and sends a frame. Without a connection, the frame is dropped. */
+  /** Encodes and sends a frame. Without a connection, the frame is dropped. A parked connection wakes instead. */
   send(frame: Frame): void {
+    const { kind } = frame
+    if (kind === 'list') this.#isListing = this.online
+    if (this.#sleep && kind !== 'hello') {
+      // Resubscribing repeats whatever the frame was for.
+      if (kind !== 'auth') this.#wake()
+      if (kind !== 'auth' || this.#sleep !== 'greeting') return
+    }
     const bytes = encodeFrame(frame)
     this.#watch?.sent(bytes.length)
     this.#link?.send(bytes)

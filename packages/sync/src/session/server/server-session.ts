@@ -112,8 +112,8 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.pending = pending
     this.following = subscriptions
     this.#heardMs = scheduler.nowMs()
-    const { oldest, extensions } = protocolVersions
-    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : extensions)
+    const { oldest, parking } = protocolVersions
+    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : parking)
     this.#subscriptions = new Subscriptions(this, this.#batches)
     this.#frames = new TokenBucket(limits.framesPerSecondMax, limits.framesBurstMax, this.#heardMs)
     this.#timer = scheduler.after(limits.helloMsMax, () =>
