@@ -117,8 +117,8 @@ export class Subscriptions implements ChannelOwner {
   /** Whether every subscription is open, and has been sent all stored changes. */
   isCaughtUp(): boolean {
     const channels = Array.from(this.#open.values(), ({ channel }) => channel)
-    for (const { document } of channels) document.feed.flush()
-    return this.#opening.size + this.#ready.size === 0 && channels.every(({ isCaughtUp }) => isCaughtUp)
+    const hasAll = (channel: Channel): boolean => channel.isCaughtUp && channel.needsAfter >= channel.document.feed.head
+    return this.#opening.size === 0 && channels.every(hasAll)
   }
 
   channel(handle: number): Channel | undefined {
