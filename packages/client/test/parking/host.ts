@@ -39,7 +39,7 @@ export class Host {
     onTestFinished(async () => {
       for (const { up } of this.wires) up.isHeld = true
       await this.#run(() => this.#stop())
-      vi.useRealTimers()
+      vi.useRealTimers().restoreAllMocks()
     })
   }
 
@@ -55,7 +55,7 @@ export class Host {
     return {
       auth: user,
       openSocket: () => this.#connect().client,
-      fetch: (url, init) => this.awake((server) => server.fetch(new Request(url, init))),
+      fetch: (url, init) => this.awake((server) => server.fetch(new Request(url, init)), init.method !== 'GET'),
     }
   }
 
@@ -92,8 +92,12 @@ export class Host {
     }
   }
 
-  awake<T>(use: (server: SyncServer) => T | Promise<T>): Promise<T> {
-    return this.#run(async () => use(this.#server ?? (await this.#start())))
+  awake<T>(use: (server: SyncServer) => T | Promise<T>, wakesClients = true): Promise<T> {
+    return this.#run(async () => {
+      this.#server ??= await this.#start()
+      if (wakesClients) this.sockets.attach(vi.mocked(sessions.liveSessions).mock.results.at(-1)?.value)
+      return use(this.#server)
+    })
   }
 
   #run<T>(task: () => Promise<T>): Promise<T> {
@@ -102,15 +106,13 @@ export class Host {
     return result
   }
 
-  async #start(): Promise<SyncServer> {
+  #start(): Promise<SyncServer> {
     this.starts += 1
-    this.#server = await createSyncServer({
+    return createSyncServer({
       store: this.#store,
       authenticate: ({ headers }, { key = '' }) =>
         !this.revoked.has(key) && !this.revoked.has(headers.get('cookie') ?? '') && identityOf(key),
     })
-    this.sockets.attach(vi.mocked(sessions.liveSessions).mock.results.at(-1)?.value)
-    return this.#server
   }
 
   async #stop(): Promise<void> {

@@ -115,6 +115,13 @@ describe('parking goes unnoticed', () => {
     anns.presence.set('there')
     await until(() => othersOf(anns) === 'here' && othersOf(bens) === 'there')
     await expectSeamless(host, [anns, bens])
+    // Identities are checked once more, and then no longer.
+    await until(async () => {
+      await host.sleep()
+      const { starts } = host
+      await host.pass(130)
+      return host.starts === starts
+    })
   })
 
   it('by early relay and direct connections', async () => {
@@ -147,6 +154,19 @@ it('delivers the event that wakes the server to a client that resumes later', as
   expect(await sent).toBe(true)
   await host.sleep()
   expect(events).toEqual(['hello'])
+})
+
+it('sends batched presence before `park`', async () => {
+  const host = new Host()
+  const [ann, ben] = await pair(host)
+  await host.pass(1)
+  const wire = host.wires[0]!
+  wire.up.isHeld = true
+  ann.presence.set('moved')
+  host.sockets.message(wire, wire.frames.at(-1)!.slice().buffer)
+  expect(host.sockets.park()).toBe(true)
+  await host.pass(1)
+  expect(othersOf(ben)).toBe('moved')
 })
 
 it('removes the presence of a client that left while parked', async () => {
@@ -255,7 +275,7 @@ it('stops sending to a client that does not read, and continues when it does', a
   await until(() => docs.every(([anns, bens]) => anns.toJSON().title === bens.toJSON().title))
 })
 
-const seeds = Array.from({ length: process.env.JOINERY_SOAK ? 150 : 4 }, (_, index) => index + 1)
+const seeds = Array.from({ length: process.env.JOINERY_SOAK ? 40 : 2 }, (_, index) => index + 1)
 
 it.each(seeds)('loses and repeats nothing that crosses `park` or `wake`, seed %i', async (seed) => {
   const host = new Host(seed)

@@ -108,7 +108,8 @@ export class HibernatingSockets {
   park(): boolean {
     if (this.#sessions === undefined) return true
     const open = this.#sessions.open().map(({ session }) => session)
-    if (open.length > this.#live.size || !this.#held.isEmpty || !open.every(({ mayPark }) => mayPark)) return false
+    if (open.length > this.#live.size || !this.#held.isEmpty) return false
+    if (!open.every((session) => session.prepareToPark())) return false
     if (Date.now() - this.#attachedMs >= GREETING_MS_MAX) {
       for (const socket of this.#open()) if (!this.#live.has(socket)) askToReconnect(socket)
     }

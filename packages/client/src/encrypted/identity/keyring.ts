@@ -128,7 +128,8 @@ export class Keyring {
   }
 
   async #check(): Promise<void> {
-    const { context, limits } = this.options
+    const { limits } = this.options
+    const parked = this.#parked
     this.#isDue = true
     try {
       await this.#serial.run(async () => {
@@ -147,8 +148,20 @@ export class Keyring {
     // The interval grows slowly, because somebody may be typing the approval code on another device.
     const retryMs = Math.min(limits.identityRetryMs * 1.02 ** this.#retries++, limits.identityCheckMs)
     const waitMs = this.error || this.state === 'locked' ? retryMs : limits.identityCheckMs
-    this.#cancel = context.host.setTimer(waitMs, () => {
-      this.#lastCheck = this.#check()
+    this.#checkAfter(waitMs, this.error ? undefined : parked)
+  }
+
+  /** Identifies the period for which the connection has been parked, if it is. */
+  get #parked(): object | undefined {
+    const { isParked, welcome } = this.options.context.session
+    return isParked ? welcome : undefined
+  }
+
+  /** One check per parked period is enough, because a change of an identity wakes the connection. */
+  #checkAfter(waitMs: number, parked: object | undefined): void {
+    this.#cancel = this.options.context.host.setTimer(waitMs, () => {
+      if (parked && parked === this.#parked) this.#checkAfter(waitMs, parked)
+      else this.#lastCheck = this.#check()
     })
   }
 

@@ -102,6 +102,11 @@ export class PresenceBoard {
     return 0
   }
 
+  /** Sends the batched updates now. Static for the same reason as `broadcast`. */
+  static flush(board: PresenceBoard): void {
+    if (board.#news.size > 0) board.#tell()
+  }
+
   #keep(session: string, node: string, state: Uint8Array): Uint8Array | undefined {
     const { limits, scheduler, tenant, budget } = this.#options
     const release = budget.take(tenant, state.length + peerBytes)

@@ -154,9 +154,9 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     return this.#hasEnded
   }
 
-  /** Whether the client supports parking, and is owed no response or update. */
-  get mayPark(): boolean {
-    const isQuiet = this.#subscriptions.isCaughtUp() && !this.#scheduled && !this.#renewal && this.pending.used === 0
+  /** Sends batched presence. Returns whether the client supports parking, and is owed no response or update. */
+  prepareToPark(): boolean {
+    const isQuiet = this.#subscriptions.settle() && !this.#scheduled && !this.#renewal && this.pending.used === 0
     return isQuiet && this.principal !== undefined && supports(this.#greeting, 'parking')
   }
 

@@ -15,7 +15,7 @@ import { Channel, type ChannelOwner } from './channel.ts'
 import type { ServedExtension, ServeExtension } from './extensions.ts'
 import { peersFrames } from './peers-frames.ts'
 import type { Opened, Principal, SessionHost } from './ports.ts'
-import type { PresenceWatcher } from './presence-board.ts'
+import { PresenceBoard, type PresenceWatcher } from './presence-board.ts'
 import { SessionEvents } from './session-events.ts'
 import { TokenBucket } from './token-bucket.ts'
 
@@ -114,9 +114,10 @@ export class Subscriptions implements ChannelOwner {
     return [...this.#opening.keys(), ...[...this.#open.values()].map(({ channel }) => channel.request)]
   }
 
-  /** Whether every subscription is open, and has been sent all stored changes. */
-  isCaughtUp(): boolean {
+  /** Sends batched presence. Returns whether every subscription is open, and has been sent all stored changes. */
+  settle(): boolean {
     const channels = Array.from(this.#open.values(), ({ channel }) => channel)
+    for (const { document } of channels) PresenceBoard.flush(document.presence)
     const hasAll = (channel: Channel): boolean => channel.isCaughtUp && channel.needsAfter >= channel.document.feed.head
     return this.#opening.size === 0 && channels.every(hasAll)
   }

@@ -1,0 +1,9 @@
+/** A Worker that logs each time its object is loaded into memory. */
+import { syncObject } from '../../src/cloudflare/index.ts'
+
+export { default } from './tenant-worker.ts'
+
+export class Tenant extends syncObject((env: { ADMIN_KEY: string; IDLE_MS: string }) => {
+  console.log('object loaded')
+  return { adminKey: env.ADMIN_KEY, idleMs: Number(env.IDLE_MS), logLevel: 'info' }
+}) {}
