@@ -66,11 +66,11 @@ export type {
   StoredThere,
 } from './session/client/remote-types.ts'
 export type { Outgoing, PendingChange } from './session/client/send-window.ts'
-export {
-  SyncSession,
-  type SyncSessionOptions,
-  type SyncSessionOptions as ClientSessionOptions,
-} from './session/client/sync-session.ts'
+export type {
+  SyncSessionOptions,
+  SyncSessionOptions as ClientSessionOptions,
+} from './session/client/session-options.ts'
+export { SyncSession } from './session/client/sync-session.ts'
 export { AuthorBoard } from './session/server/author-board.ts'
 export { Budget } from './session/server/budget.ts'
 export { Channel } from './session/server/channel.ts'

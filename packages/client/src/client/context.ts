@@ -25,7 +25,8 @@ export interface EditObserver {
 }
 
 /** The part of a sync session that documents and features use. */
-export type Session = Pick<SyncSession, 'online' | 'welcome' | 'storeId' | 'add' | 'unfollow' | 'retry' | 'send'> & Partial<Pick<SyncSession, 'isParked'>>
+export type Session = Pick<SyncSession, 'online' | 'welcome' | 'storeId' | 'add' | 'unfollow' | 'retry' | 'send'> &
+  Partial<Pick<SyncSession, 'isParked'>>
 
 export interface ClientContext {
   readonly observers: Set<EditObserver>

@@ -195,16 +195,16 @@ export class Connection {
   /** Obtains the key with which a parked connection resumes. */
   async refreshKey(): Promise<void> {
     const { auth } = this.#options
-    if (typeof auth === 'function') this.#useKey(await auth())
+    if (typeof auth === 'function') this.#setKey(await auth())
   }
 
-  #useKey(key: string): void {
+  #setKey(key: string): void {
     const { session, onKey } = this.#options
-      // Some authentication libraries return null while nobody is signed in.
-      if (key === null || key === undefined) throw new TypeError('`auth` did not return a string')
-      const limit = session.credentialBytesMax
-      if (bytesOf(key) > limit) throw new RangeError(`expected at most ${limit} bytes, got ${bytesOf(key)}`)
-      onKey(key)
+    // Some authentication libraries return null while nobody is signed in.
+    if (key === null || key === undefined) throw new TypeError('`auth` did not return a string')
+    const limit = session.credentialBytesMax
+    if (bytesOf(key) > limit) throw new RangeError(`expected at most ${limit} bytes, got ${bytesOf(key)}`)
+    onKey(key)
   }
 
   async #connect(): Promise<void> {
@@ -212,7 +212,7 @@ export class Connection {
     if (this.#asking || this.#closed) return
     this.#asking = true
     try {
-      this.#useKey(typeof auth === 'function' ? await auth() : (auth ?? ''))
+      this.#setKey(typeof auth === 'function' ? await auth() : (auth ?? ''))
       this.#named.clear()
       if (!this.#closed) this.#socket = this.#open()
     } catch (cause) {

@@ -105,7 +105,9 @@ describe('parking goes unnoticed', () => {
   it('by encrypted documents', async () => {
     const host = new Host()
     const [ann, ben] = ['ann', 'ben'].map((user) => host.client(user, { storage: memoryStore() })) as [Client, Client]
-    await Promise.all([ann, ben].map((each) => openEncryption(each, { documents: 'private/', deviceKey: randomBytes(32) }).loaded))
+    await Promise.all(
+      [ann, ben].map((each) => openEncryption(each, { documents: 'private/', deviceKey: randomBytes(32) }).loaded),
+    )
     const anns = await join(ann, 'private/note')
     await documentEncryption(anns).share('user:ben')
     const bens = ben.open('private/note', schema)

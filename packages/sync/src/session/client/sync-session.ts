@@ -2,80 +2,38 @@
  * The client side of the sync protocol: many documents over one connection, across reconnects. It does no I/O: the
  * transport calls `connected`, `receive` and `disconnected`, and reads the reconnect delay from `retryInMs`.
  */
-import { encodeUtf8 } from '@joinery/core'
 import { type BackoffRange, backoffMs, equalJitter } from '../../backoff.ts'
 import type { Packer } from '../wire/compression.ts'
 import type { EventFrame } from '../wire/event-frames.ts'
 import type { ExtensionFrame } from '../wire/extension-frames.ts'
 import { decodeAnyServerFrame, encodeFrame } from '../wire/frame-codec.ts'
-import {
-  type Access,
-  type Ack,
-  type Authors,
-  type Changes,
-  type Chunk,
-  type Closed,
-  type Frame,
-  features,
-  type Goodbye,
-  type Hello,
-  type LaterServerFrame,
-  type Listed,
-  type Peers,
-  type Refused,
-  type ServerFrame,
-  type Subscribed,
-  type Synced,
-  type Update,
-  type Welcome,
+import type {
+  Access,
+  Ack,
+  Authors,
+  Changes,
+  Chunk,
+  Closed,
+  Frame,
+  Goodbye,
+  LaterServerFrame,
+  Peers,
+  Refused,
+  ServerFrame,
+  Subscribed,
+  Synced,
+  Update,
+  Welcome,
 } from '../wire/frames.ts'
-import {
-  credentialBytesMax,
-  frameOverheadBytes,
-  longCredentialBytesMax,
-  textBytesMax,
-  welcomeMsMax,
-} from '../wire/limits.ts'
-import type { Link, Scheduler } from '../wire/link.ts'
+import { credentialBytesMax, frameOverheadBytes, longCredentialBytesMax, welcomeMsMax } from '../wire/limits.ts'
+import type { Link } from '../wire/link.ts'
 import { parkKind, wakeKind } from '../wire/parking.ts'
 import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
 import { protocolVersions, supports } from '../wire/versions.ts'
+import { helloFrames } from './hello.ts'
 import { LinkWatch } from './link-watch.ts'
 import type { DocumentSession, Followed } from './remote-types.ts'
-
-/** The identity, credentials and timing of a client's sync session. */
-export interface SyncSessionOptions {
-  /** The tenant whose documents the client accesses. Tenants share no documents. */
-  readonly tenant: string
-  /** The name of the client's device. */
-  readonly node: string
-  /** An API key or token, or a function that returns one for each new connection. */
-  readonly credential?: string | (() => string)
-  /** The name and version of the client software, for the server's log. */
-  readonly agent: string
-  /** Supplies the clock and timers. */
-  readonly scheduler: Scheduler
-  /** Returns a number in [0, 1), used as jitter so that clients do not all reconnect at once. */
-  readonly random: () => number
-  /** Enables payload compression. */
-  readonly packer?: Packer
-  /** The range of the exponential backoff between attempts. Default: 250 ms to 30 seconds. */
-  readonly retry?: { readonly minMs: number; readonly maxMs: number }
-  /** Called when the connection is established, lost or refused. */
-  readonly onStatus?: () => void
-  /**
-   * Restricts the session to one subject. A `welcome` for any other subject is treated as a rejected credential. If
-   * this option is a function, it is called with the subject in `welcome`, before any subscription starts. If it
-   * returns a promise, which must not reject, the session awaits the promise and calls the function again.
-   */
-  readonly subject?: string | ((named: string) => string | Promise<void> | undefined) | undefined
-  /** Called with the documents that the client may open, after it has sent `list`. */
-  readonly onListed?: (listed: Listed) => void
-  /** Called before a parked connection repeats its handshake, to refresh the credential. Rejecting disconnects. */
-  readonly onWake?: () => Promise<void>
-  /** Called with the error caused by an invalid frame, before the connection is closed. */
-  readonly onFault?: (error: unknown) => void
-}
+import type { SyncSessionOptions } from './session-options.ts'
 
 const RETRY: BackoffRange = { minMs: 250, maxMs: 30_000 }
 
@@ -257,16 +215,7 @@ export class SyncSession implements DocumentSession {
   }
 
   #hello(): void {
-    const { tenant, node, credential = '', agent } = this.#options
-    const key = typeof credential === 'string' ? credential : credential()
-    const keyBytes = encodeUtf8(key).length
-    // A long credential raises the minimum version, so old servers report a version mismatch, not a malformed frame.
-    const oldest = keyBytes > credentialBytesMax ? protocolVersions.longCredentials : protocolVersions.oldest
-    const versions = [oldest, this.#newest] as const
-    const hello: Hello = { kind: 'hello', versions, features: features.none, tenant, node, credential: key, agent }
-    const isLong = keyBytes > textBytesMax
-    this.send(isLong ? { ...hello, features: features.auth, credential: '' } : hello)
-    if (isLong) this.send({ kind: 'auth', credential: key })
+    for (const frame of helloFrames(this.#options, this.#newest)) this.send(frame)
   }
 
   /** Pings the server, and drops the connection if there is no prompt reply. */
