@@ -1,4 +1,5 @@
 /** The suite `placement`: the load on a node with three copies and with full replication. See README.md. */
+import { Layout } from '../../packages/sync/dist/replication/placement/layout.js'
 import { runRows } from '../lib/rows.mjs'
 import { compression } from '../replication/cluster.mjs'
 import { Stage } from './stage.mjs'
@@ -65,6 +66,19 @@ function index(documents) {
   return [row('memory', (more - less) / documents, 'bytes per stored document')]
 }
 
+/** The CPU time to compute all owners, which each node spends when it starts and when the placement changes. */
+function layout(nodeCount, ruleCount) {
+  const names = Array.from({ length: nodeCount }, (_, i) => `node-${i}`).sort()
+  const nodes = names.map((node, i) => ({ node, region: `r${i % 3}`, isRetired: false }))
+  const rules = Array.from({ length: ruleCount }, (_, i) => ({ pattern: `${i}/*`, copies: COPIES }))
+  const before = process.cpuUsage()
+  const { shards } = new Layout({ rules, removed: [], nodes }, '')
+  const { user, system } = process.cpuUsage(before)
+  const owned = new Map()
+  for (const node of shards.flatMap(({ owners }) => owners)) owned.set(node, (owned.get(node) ?? 0) + 1)
+  return [row('time', (user + system) / 1e3, 'ms'), row('fullest', Math.max(...owned.values()), 'shards')]
+}
+
 const cases = [
   ...[12, 48].flatMap((nodes) => [
     {
@@ -75,6 +89,7 @@ const cases = [
   ]),
   { name: 'join.empty', run: () => join(48, 0).filter(({ metric }) => metric === 'traffic') },
   { name: 'join.large', run: (quick) => join(48, quick ? 1_000 : 5_000, 10 * LETTERS) },
+  { name: 'layout', run: () => layout(1_000, 32) },
   { name: 'index', run: (quick) => index(quick ? 2_000 : 10_000) },
 ]
 

@@ -1,5 +1,5 @@
 /** Maps document names to their current incarnations, and notifies listeners of changes. */
-import { Doc, type SchemaDoc } from '@joinery/core'
+import { type Actor, Doc, type SchemaDoc } from '@joinery/core'
 import type { ActorChoice, IncarnationKey, IncarnationWrite, NodeEngine } from '@joinery/sync/replication'
 import { CurrentIncarnations, checkDocumentName } from './current-incarnations.ts'
 import { NodeError } from './errors.ts'
@@ -9,6 +9,8 @@ import { type DocumentListener, WatchedDocuments } from './watched-documents.ts'
 
 export class NodeDocuments {
   readonly incarnations: CurrentIncarnations = new CurrentIncarnations()
+  /** Returns the actor to write to a document with. Placement replaces the node's own in shards that it has dropped. */
+  actorFor: (document: string, own: Actor) => Actor = (_, own) => own
   readonly #engine: () => NodeEngine | undefined
   readonly #listeners = new Set<(news: DocumentNews) => void>()
   readonly #watched = new WatchedDocuments()
@@ -46,7 +48,7 @@ export class NodeDocuments {
     // If there is no stored data, either the document is new or its content was lost.
     const isLost = choice === 'new' && parts.length === 0
     const name = nameOf(key)
-    const actor = isLost ? own.forRepair(name) : own.forIncarnation(name, choice)
+    const actor = this.actorFor(document, isLost ? own.forRepair(name) : own.forIncarnation(name, choice))
     const doc = parts.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(parts, { actor })
     // Listeners only see the current incarnation, not deleted ones or later ones that arrive out of order.
     const isCurrent = this.incarnations.toWrite(document).incarnation === incarnation

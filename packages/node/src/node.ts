@@ -244,7 +244,8 @@ class RunningNode implements JoineryNode {
   }
 
   actorOf(document: string): ActorId {
-    return this.#require().actor.ofIncarnation(nameOf(this.#documents.incarnations.toWrite(document))).id
+    const own = this.#require().actor.ofIncarnation(nameOf(this.#documents.incarnations.toWrite(document)))
+    return this.#documents.actorFor(document, own).id
   }
 
   subscribe(listener: (news: DocumentNews) => void): () => void {

@@ -1,11 +1,12 @@
 /** Performs the I/O that placement adds to a node: dropping documents, erasing them, and reporting progress. */
 import { Doc } from '@joinery/core'
-import { isPlacementKey, PlacedEngine, type PlacedOutput } from '@joinery/sync/placement'
+import { type DropRecord, isPlacementKey, PlacedEngine, type PlacedOutput } from '@joinery/sync/placement'
 import type { NodeOptions as EngineOptions, IncarnationKey, Output } from '@joinery/sync/replication'
 import { successorOf } from '../current-incarnations.ts'
 import type { NodeParts } from '../node-parts.ts'
 import { Checkpoint } from './checkpoint.ts'
 import { Controls } from './controls.ts'
+import { loadDropRecords, saveDropRecords } from './drop-records.ts'
 import { Dropper } from './dropper.ts'
 import { Marker } from './marker.ts'
 import { Reporter } from './reporter.ts'
@@ -17,7 +18,10 @@ const CHECK_MS = 1_000
 /** The same while nothing is leaving this node. A check takes time in proportion to the number of shards. */
 const IDLE_CHECK_MS = 5_000
 
+type Drop = Extract<PlacedOutput, { type: 'drop' }>
+
 interface StoredState {
+  readonly drops: readonly DropRecord[]
   readonly hasPlacement: boolean
   readonly unerased: Marker
   readonly leaving: Marker
@@ -34,6 +38,7 @@ export async function preparePlacement(
   transports.setPlacement(hasPlacement)
   return {
     hasPlacement,
+    drops: await loadDropRecords(store),
     checkpoint: await Checkpoint.open(store),
     unerased: await Marker.open(store, 'unerased'),
     leaving: await Marker.open(store, 'leaving'),
@@ -52,7 +57,7 @@ export class PlacementHost {
   readonly #reporter: Reporter
   readonly #checkpoint: Checkpoint
   #saving: Promise<void> | undefined
-  #toDrop: readonly IncarnationKey[] | undefined
+  #toDrop: Drop | undefined
   #work: Promise<void> | undefined
   #isStopped = false
   #cancelCheck: () => void = () => {}
@@ -68,6 +73,7 @@ export class PlacementHost {
     this.placed = new PlacedEngine({
       ...engine,
       checkpoint: stored.checkpoint.value,
+      drops: stored.drops,
       firstIncarnation: '1',
       successor: successorOf,
       newActor: () => node.actor.temporary(),
@@ -75,6 +81,7 @@ export class PlacementHost {
         parts.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(parts, { actor }),
     })
     this.#routed = new RoutedDocuments(node, this.placed)
+    node.documents.actorFor = (document, own) => this.placed.actorFor(document, own)
     this.#dropper = new Dropper(node.options.store, node.store, stored.unerased)
     this.#reporter = new Reporter((event) => node.options.observer?.placement?.(event))
     this.controls = new Controls(node, this.placed, this.#dropper)
@@ -89,9 +96,8 @@ export class PlacementHost {
   perform(output: Exclude<PlacedOutput, Output>): void {
     if (output.type === 'listed') this.controls.listed(output)
     else if (output.type === 'drop') {
-      if (output.renew) this.#node.actor.renew()
       for (const { document } of output.lives) this.#node.documents.forget(document)
-      this.#toDrop = output.lives
+      this.#toDrop = output
       this.#beginWork()
     } else {
       this.#node.transports.setPlacement(this.placed.hasRules)
@@ -147,9 +153,9 @@ export class PlacementHost {
     )
   }
 
-  async #drop(incarnations: readonly IncarnationKey[]): Promise<void> {
-    await this.#node.actor.durable()
-    await this.#dropper.drop(incarnations)
+  async #drop({ lives, records }: Drop): Promise<void> {
+    await saveDropRecords(this.#node.options.store, records)
+    await this.#dropper.drop(lives)
     this.#toDrop = undefined
     this.#node.take({ type: 'dropped' })
   }

@@ -1,3 +1,4 @@
+import { boundedCounter, type Doc } from '@joinery/core'
 import { type DocumentKey, StoreError } from '@joinery/sync'
 import { expect, it, vi } from 'vitest'
 import { metricsSection, registered } from '../../../server/test/registered-metrics.ts'
@@ -38,7 +39,7 @@ it.each([true, false])('gets a document back without a fork (store can forget: %
   await until(() => !placementOf(tokyo).status()?.isErasing)
   expect(placementOf(tokyo).status()?.residue).toEqual(canForget ? undefined : expect.stringContaining('keeps'))
   expect(tokyo.documents()).toEqual([])
-  expect(tokyo.status().actor).not.toBe(actor)
+  expect(tokyo.actorOf('eu/a')).not.toBe(actor)
   await confirmed(paris, 'eu/a', increment('n'))
   await placementOf(tokyo).unplace('eu/*')
   await set(tokyo, 'eu/a', increment('n'))
@@ -47,6 +48,24 @@ it.each([true, false])('gets a document back without a fork (store can forget: %
   for (const node of all.slice(0, 2)) node.isIsolated = true
   await tokyo.stop()
   expect(await read(await startTokyo(), 'eu/a')).toEqual({ n: 3 })
+})
+
+it('keeps the credits of the documents that stay, also after a restart', async () => {
+  const store = storeWith(({ identity }) => ({ identity: { ...identity, continuous: true } }))
+  const { tokyo, all, startTokyo } = await threeNodes({ store })
+  const stock = (doc: Doc) => doc.field('stock', boundedCounter())
+  const staying = ['common', 'eu/embassy/a']
+  for (const name of [...staying, 'eu/a']) await tokyo.edit(name, (doc) => stock(doc).increment(5))
+  await placementOf(tokyo).place({ pattern: 'eu/embassy/*', nodes: ['tokyo'] })
+  await placementOf(tokyo).place({ pattern: 'eu/*', nodes: ['paris'] })
+  await settled(all)
+  await until(() => !placementOf(tokyo).status()?.isErasing)
+  const replacement = tokyo.actorOf('eu/a')
+  await tokyo.stop()
+  const again = await startTokyo()
+  for (const name of staying) expect(await again.read(name, (doc) => stock(doc).rights())).toBe(5)
+  expect(again.actorOf('eu/a')).toBe(replacement)
+  expect(replacement).not.toBe(again.status().actor)
 })
 
 it('retries a failed drop, and erases after a restart if it could not before', async () => {

@@ -1,4 +1,5 @@
 /** The components of an engine, for features that build on it. A member would break custom implementations. */
+import type { ComparisonFigures } from './anti-entropy/figures.ts'
 import type { Repair } from './anti-entropy/repair.ts'
 import type { Context } from './context.ts'
 import type { Documents } from './documents/documents.ts'
@@ -21,6 +22,7 @@ export interface EngineParts {
   readonly choice: PeerChoice
   readonly receiver: Receiver
   readonly repair: Repair
+  readonly figures: ComparisonFigures
   /** The components that are woken after each input. A feature may add its own. */
   readonly timed: Timed[]
   /** Runs a task as if it were an input: advances the time before it, and runs the due timers after it. */

@@ -152,6 +152,7 @@ export class NodeEngine {
       membership: this.#membership,
       receiver: this.#receiver,
       repair: this.#repair,
+      figures: this.#rounds.figures,
       timed: this.#timed,
       run: (nowMs, task) => this.#run(nowMs, task),
     })

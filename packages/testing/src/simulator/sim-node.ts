@@ -76,13 +76,13 @@ export class SimNode {
   restore(image: DiskImage): void {
     this.crash()
     this.disk.restore(image)
-    this.renewActors()
+    this.actorId = this.#options.newActorId()
+    this.#actors.clear()
     this.start()
   }
 
-  protected renewActors(): void {
-    this.actorId = this.#options.newActorId()
-    this.#actors.clear()
+  protected actorFor(_document: string, own: Actor): Actor {
+    return own
   }
 
   protected createEngine(options: NodeOptions): NodeEngine {
@@ -153,7 +153,7 @@ export class SimNode {
   #open(incarnation: IncarnationKey, parts: readonly Uint8Array[], isNew: boolean): Doc<SimFields> {
     const name = `${incarnation.incarnation}\n${incarnation.document}`
     if (isNew) this.#actors.set(name, this.#options.newActorId())
-    return openDocument(incarnation, parts, this.#actor(this.#actors.get(name)))
+    return openDocument(incarnation, parts, this.actorFor(incarnation.document, this.#actor(this.#actors.get(name))))
   }
 
   #actor(id: ActorId = this.actorId): Actor {

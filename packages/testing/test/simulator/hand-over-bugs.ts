@@ -20,17 +20,18 @@ export const handOverBugs: readonly HandOverBug[] = [
   {
     name: 'forgotten deletion',
     what: 'Tombstones are dropped without being handed over (compare Riak KV #1850).',
-    file: `${placement}/take-over.ts`,
-    find: 'done(includes(replica, each))',
-    replace: 'done(each.tombstone.length > 0 || includes(replica, each))',
+    file: `${placement}/hand-over.ts`,
+    find: 'offers.make(offered, done)',
+    replace:
+      'offers.make(offered.filter((s) => !s.tombstone.length), (c) => done([...c, ...offered.filter((s) => s.tombstone.length)]))',
     symptom: 'resurrected',
   },
   {
     name: 'returning actor',
     what: 'A node keeps its actor after dropping a document, and uses it again when the document returns.',
     file: `${placement}/hand-over.ts`,
-    find: 'renew: !this.#hasRenewed',
-    replace: 'renew: false',
+    find: 'drops.recordsFor(layout, dropping)',
+    replace: '[]',
     symptom: 'fork',
   },
   {

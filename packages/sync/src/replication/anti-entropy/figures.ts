@@ -25,7 +25,8 @@ export class ComparisonFigures {
   #failed = 0
   #syncs = 0
   #syncMs = 0
-  #differsSinceMs: number | undefined
+  /** When each unresolved difference was found: in the shards shared with a peer, or else in the common documents. */
+  readonly #differences = new Map<NodeId | undefined, number>()
   /** The start time of each peer's oldest unanswered comparison. */
   readonly #open = new Map<NodeId, number>()
 
@@ -47,15 +48,21 @@ export class ComparisonFigures {
     }
   }
 
-  differs(nowMs: number): void {
-    this.#differsSinceMs ??= nowMs
+  differs(nowMs: number, peer?: NodeId): void {
+    if (!this.#differences.has(peer)) this.#differences.set(peer, nowMs)
   }
 
-  equal(nowMs: number): void {
-    if (this.#differsSinceMs === undefined) return
+  equal(nowMs: number, peer?: NodeId): void {
+    const sinceMs = this.#differences.get(peer)
+    if (sinceMs === undefined) return
     this.#syncs += 1
-    this.#syncMs += nowMs - this.#differsSinceMs
-    this.#differsSinceMs = undefined
+    this.#syncMs += nowMs - sinceMs
+    this.#differences.delete(peer)
+  }
+
+  /** Forgets the difference from a peer that is down or no longer shares a shard. */
+  abandon(peer: NodeId): void {
+    this.#differences.delete(peer)
   }
 
   figures(nowMs: number): AntiEntropyFigures {
@@ -66,7 +73,7 @@ export class ComparisonFigures {
       failed: this.#failed,
       syncs: this.#syncs,
       syncMs: this.#syncMs,
-      differsMs: this.#differsSinceMs === undefined ? 0 : nowMs - this.#differsSinceMs,
+      differsMs: nowMs - Math.min(nowMs, ...this.#differences.values()),
     }
   }
 }

@@ -16,6 +16,8 @@ interface Served {
   readonly call: number
   readonly total: number
   readonly argument: Writer
+  /** The latest turn of the caller. */
+  turn: number
   result?: Uint8Array
   cancelExpiry?: () => void
 }
@@ -46,11 +48,11 @@ export class Callee {
   }
 
   receive(from: NodeId, request: Request): void {
-    const { call, procedure, offset, bytes, received } = request
+    const { call, turn, procedure, offset, bytes, received } = request
     const handler = this.#handlers.get(procedure)
     const served = handler && this.#find(from, request)
     if (handler === undefined || served === undefined) {
-      this.#send(from, { ...EMPTY, call, state: 'declined' })
+      this.#send(from, { ...EMPTY, call, turn, state: 'declined' })
       return
     }
     const { argument, total, result } = served
@@ -59,10 +61,19 @@ export class Callee {
     served.cancelExpiry = this.#delays.after(isLast ? silenceMsMax : ownerMsMax, () => this.#forget(served))
     const isNext =
       offset === argument.length && offset < total && bytes.length === Math.min(PIECE_BYTES, total - offset)
+    const isRepeated = turn <= served.turn
+    served.turn = Math.max(served.turn, turn)
     if (isNext) argument.append(bytes)
     if (isNext && argument.length === total) handler(from, argument.finish(), (value) => this.#complete(served, value))
-    else if (result === undefined) this.#send(from, { ...EMPTY, call, state: 'pending', offset: argument.length })
-    else this.#sendResult(served, result, received)
+    else this.#answer(served, request, isRepeated)
+  }
+
+  /** If an earlier response arrives after all, the caller has moved on to another turn and ignores `lost`. */
+  #answer(served: Served, { call, turn, offset, received }: Request, isRepeated: boolean): void {
+    const { from, argument, total, result } = served
+    const isLost = result ? isRepeated && result.length > PIECE_BYTES : offset === argument.length && offset < total
+    if (result !== undefined && !isLost) this.#sendResult(served, result, received)
+    else this.#send(from, { ...EMPTY, call, turn, state: isLost ? 'lost' : 'pending', offset: argument.length })
   }
 
   /** Returns the state of a call, creating it for the first piece if there is room. */
@@ -70,7 +81,7 @@ export class Callee {
     const name = `${call} ${from}`
     const known = this.#served.get(name)
     if (known !== undefined || offset > 0 || this.#served.size >= servedCallsMax || !this.#hasRoom(total)) return known
-    const served = { name, from, call, total, argument: new Writer(64) }
+    const served = { name, from, call, turn: 0, total, argument: new Writer(64) }
     this.#served.set(name, served)
     this.#bytes += total
     return served
@@ -85,7 +96,7 @@ export class Callee {
     if (this.#served.get(served.name) !== served) return
     if (result === undefined || !this.#hasRoom(result.length)) {
       this.#forget(served)
-      this.#send(served.from, { ...EMPTY, call: served.call, state: 'declined' })
+      this.#send(served.from, { ...EMPTY, call: served.call, turn: served.turn, state: 'declined' })
       return
     }
     served.result = result
@@ -95,9 +106,9 @@ export class Callee {
     if (Math.max(served.total, result.length) <= PIECE_BYTES) this.#forget(served)
   }
 
-  #sendResult({ from, call }: Served, result: Uint8Array, offset: number): void {
+  #sendResult({ from, call, turn }: Served, result: Uint8Array, offset: number): void {
     const bytes = result.subarray(offset, offset + PIECE_BYTES)
-    this.#send(from, { call, state: 'result', total: result.length, offset, bytes })
+    this.#send(from, { call, turn, state: 'result', total: result.length, offset, bytes })
   }
 
   #forget({ name, total, result, cancelExpiry }: Served): void {

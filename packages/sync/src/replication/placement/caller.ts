@@ -1,6 +1,7 @@
 /**
  * Calls procedures of other nodes over a transport that loses, repeats and reorders messages. The caller drives the
  * exchange: it sends the argument and requests the result piece by piece, and repeats its last request until answered.
+ * A full piece is sent again only once it is known to be lost: on a slow link, duplicates would cause more timeouts.
  */
 import { Writer } from '@joinery/core'
 import type { Context } from '../context.ts'
@@ -21,6 +22,7 @@ interface Call {
   readonly finish: (result?: Uint8Array) => void
   /** The number of bytes of the argument that the callee has confirmed. */
   sent: number
+  turn: number
   heardMs: number
   /** The number of requests that have timed out since the last response. */
   unanswered: number
@@ -41,8 +43,11 @@ export class Caller {
     this.#delays = delays
   }
 
-  /** Calls `then` once: with the result, or with undefined if the callee declined or did not respond. */
-  call<A, R>(to: NodeId, procedure: Procedure<A, R>, argument: A, then: (result: R | undefined) => void): void {
+  /**
+   * Calls `then` once: with the result, or with undefined if the callee declined or did not respond. Returns a function
+   * that gives up early.
+   */
+  call<A, R>(to: NodeId, procedure: Procedure<A, R>, argument: A, then: (result: R | undefined) => void): () => void {
     const { nowMs, options } = this.#context
     // Start at random, so that a late response from before a restart matches no call.
     const id = (this.#lastId ?? 2 ** 14 * options.random(2 ** 28)) + 1
@@ -54,6 +59,7 @@ export class Caller {
       argument: encode(procedure.argument, argument),
       result: new Writer(64),
       sent: 0,
+      turn: 0,
       unanswered: 0,
       heardMs: nowMs,
       progressMs: nowMs,
@@ -67,15 +73,24 @@ export class Caller {
     }
     this.#calls.set(id, call)
     this.#send(call)
+    return () => this.#calls.get(id)?.finish()
   }
 
-  receive(from: NodeId, { call: id, state, total, offset, bytes }: Response): void {
+  /** Notes any message from a peer. A peer that sends large ones is not silent: its responses queue behind them. */
+  heard(from: NodeId, bytes: number): void {
+    if (bytes < PIECE_BYTES / 4) return
+    for (const call of this.#calls.values()) if (call.to === from) call.heardMs = this.#context.nowMs
+  }
+
+  receive(from: NodeId, { call: id, turn, state, total, offset, bytes }: Response): void {
     const call = this.#calls.get(id)
     if (call?.to !== from) return
     call.heardMs = this.#context.nowMs
     call.unanswered = 0
     if (state === 'declined') call.finish()
-    else if (state === 'pending') {
+    else if (state === 'lost') {
+      if (turn === call.turn) this.#send(call)
+    } else if (state === 'pending') {
       if (offset > call.sent && offset < call.argument.length) this.#advance(call, offset)
     } else if (offset === call.result.length && bytes.length === Math.min(PIECE_BYTES, total - offset)) {
       call.result.append(bytes)
@@ -91,8 +106,19 @@ export class Caller {
   }
 
   #send(call: Call): void {
-    const { id, to, procedure, argument, sent: offset, result } = call
-    const piece = { call: id, total: argument.length, offset, bytes: argument.subarray(offset, offset + PIECE_BYTES) }
+    call.turn += 1
+    this.#request(call, PIECE_BYTES)
+  }
+
+  #request(call: Call, bytesMax: number): void {
+    const { id, turn, to, procedure, argument, sent: offset, result } = call
+    const piece = {
+      call: id,
+      turn,
+      total: argument.length,
+      offset,
+      bytes: argument.subarray(offset, offset + bytesMax),
+    }
     const bytes = encode(request, { procedure, received: result.length, ...piece }, REQUEST)
     this.#context.emit({ type: 'send', to, bytes, cause: 'control' })
     call.cancelRetry?.()
@@ -107,6 +133,6 @@ export class Caller {
     const isSilent = call.unanswered >= UNANSWERED_MIN && nowMs >= call.heardMs + silenceMsMax
     if (isSilent) this.silent.add(call.to)
     if (isSilent || nowMs >= call.progressMs + ownerMsMax) call.finish()
-    else this.#send(call)
+    else this.#request(call, call.argument.length > PIECE_BYTES ? 0 : PIECE_BYTES)
   }
 }

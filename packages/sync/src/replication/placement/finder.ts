@@ -4,6 +4,7 @@ import { type IncarnationKey, type NodeId, repairMessage } from '../messages/mes
 import type { Respond } from './callee.ts'
 import { PlacementError } from './errors.ts'
 import { isStranded } from './former-owners.ts'
+import { silenceMsMax } from './limits.ts'
 import { type Current, currentOf, firstOf, incarnationsFrom, whenStored } from './replicas.ts'
 import type { Reports } from './reports.ts'
 import type { Site } from './site.ts'
@@ -81,30 +82,29 @@ export class Finder {
       const silent = layout === this.#site.layout ? sources.filter((_, i) => !answered[i]) : undefined
       for (const each of waiting) this.find(document, each, silent)
     }
-    gather<NodeId, boolean>(
-      sources,
-      (node, done) => this.#fetch(node, document, done),
-      (answered) => delays.after(0, () => finish(answered)),
-    )
+    this.#fetchAll(sources, document, (answered) => delays.after(0, () => finish(answered)))
   }
 
-  /** Stores what a node has of a document, and reports whether that succeeded. */
-  #fetch(node: NodeId, document: string, done: (isStored: boolean) => void): void {
-    const { caller, parts } = this.#site
-    const take = (contents: readonly Content[] | undefined): void => {
-      if (contents === undefined || contents.length === 0) done(contents !== undefined)
-      else
-        parts.receiver.receive(
-          node,
-          repairMessage(
-            contents.map(({ key, ...rest }) => ({ ...key, ...rest })),
-            false,
-          ),
-          done,
-        )
+  /** Once one node has delivered the document, the others get little more time, or the slowest link would decide. */
+  #fetchAll(sources: readonly NodeId[], document: string, then: (answered: boolean[]) => void): void {
+    const { caller, delays, parts } = this.#site
+    const calls: (() => void)[] = []
+    const giveUp = (): void => {
+      if (currentOf(this.#site, document).exists) for (const cancel of calls) cancel()
     }
-    if (this.#site.isResponsive(node)) caller.call(node, copy, document, take)
-    else done(false)
+    const fetch = (node: NodeId, done: (isStored: boolean) => void): void => {
+      const take = (contents: readonly Content[] | undefined): void => {
+        if (contents === undefined || contents.length === 0) done(contents !== undefined)
+        else {
+          const lives = contents.map(({ key, ...rest }) => ({ ...key, ...rest }))
+          parts.receiver.receive(node, repairMessage(lives, false), done)
+          delays.after(silenceMsMax, giveUp)
+        }
+      }
+      if (this.#site.isResponsive(node)) calls.push(caller.call(node, copy, document, take))
+      else done(false)
+    }
+    gather(sources, fetch, then)
   }
 
   #copy(from: NodeId, document: string, respond: Respond<readonly Content[]>): void {

@@ -5,14 +5,15 @@
 import { pushTo } from '@joinery/core/internal'
 import { backoffMs } from '../../backoff.ts'
 import type { DocumentReplica } from '../documents/replica.ts'
-import { type Hash64, sameHash, ZERO } from '../hash64.ts'
+import { sameHash, ZERO } from '../hash64.ts'
 import type { IncarnationKey } from '../messages/messages.ts'
 import type { Shard } from './layout.ts'
-import type { HandOverStatus } from './ports.ts'
+import { Offers, type State } from './offers.ts'
+import type { DropRecord, HandOverStatus } from './ports.ts'
 import { incarnationsFrom, whenStored } from './replicas.ts'
+import type { ShardDigests } from './shard-digests.ts'
 import type { Site } from './site.ts'
 import { gather } from './tasks.ts'
-import { type Offered, offer } from './wire.ts'
 
 /** The number of offers under way, and of documents in each. */
 const OFFERS_MAX = 16
@@ -23,14 +24,12 @@ const PAUSE = { minMs: 400, maxMs: 5_000 }
 /** A shard that is leaving. */
 interface Move {
   readonly shard: Shard
+  /** One for each owner. */
+  readonly offers: readonly Offers[]
   /** The incarnations of each document, in the order of the next offers. */
   readonly documents: Map<string, IncarnationKey[]>
   /** The number of documents offered since one was last confirmed. */
   unconfirmed: number
-}
-
-interface State extends Offered {
-  readonly item: Hash64
 }
 
 interface Confirmed {
@@ -40,6 +39,7 @@ interface Confirmed {
 
 export class HandOver {
   readonly #site: Site
+  readonly #digests: ShardDigests
   readonly #moves = new Map<Shard, Move>()
   /** The moves that wait for their turn to make an offer. */
   #ready: Move[] = []
@@ -47,10 +47,12 @@ export class HandOver {
   /** The documents that wait to be dropped. */
   readonly #confirmed = new Map<string, Confirmed>()
   #done = 0
-  #hasRenewed = false
+  /** The records of the pending drop. */
+  #records: readonly DropRecord[] = []
 
-  constructor(site: Site) {
+  constructor(site: Site, digests: ShardDigests) {
     this.#site = site
+    this.#digests = digests
   }
 
   get shards(): Shard[] {
@@ -72,8 +74,8 @@ export class HandOver {
     this.#moves.clear()
     this.#confirmed.clear()
     this.#done = 0
-    this.#hasRenewed = false
-    for (const key of index.keys()) this.#consider(key)
+    const isLeaving = (shard: Shard): boolean => this.#digests.of(shard).count > 0 && !this.#site.owns(shard)
+    if (this.#site.layout.shards.some(isLeaving)) for (const key of index.keys()) this.#consider(key)
     for (const { key, digestItem } of index.all()) if (digestItem === undefined) this.#consider(key)
     this.#ready = [...this.#moves.values()]
     this.#next()
@@ -82,7 +84,12 @@ export class HandOver {
   #consider(key: IncarnationKey): void {
     const shard = this.#site.shardOf(key)
     if (this.#site.owns(shard)) return
-    const move = this.#moves.get(shard) ?? { shard, documents: new Map(), unconfirmed: 0 }
+    const move = this.#moves.get(shard) ?? {
+      shard,
+      offers: shard.owners.map((owner) => new Offers(this.#site, shard, owner)),
+      documents: new Map(),
+      unconfirmed: 0,
+    }
     this.#moves.set(shard, move)
     pushTo(move.documents, key.document, key)
   }
@@ -113,7 +120,6 @@ export class HandOver {
   }
 
   #offer(move: Move, then: () => void): void {
-    const { caller, layout } = this.#site
     const { owners } = move.shard
     const documents = owners.some((node) => this.#site.isResponsive(node)) ? this.#nextDocuments(move) : []
     move.unconfirmed += Math.max(1, documents.length)
@@ -123,17 +129,10 @@ export class HandOver {
       (key, done) => whenStored(this.#site, key, (replica) => done(replica ? [stateOf(replica)] : [])),
       (states) => {
         const offered = states.flat()
-        const ask = (node: string, done: (answer: readonly boolean[] | undefined) => void): void => {
-          if (offered.length === 0 || !this.#site.isResponsive(node)) done(undefined)
-          else caller.call(node, offer, { version: layout.version, offered }, done)
-        }
-        gather(owners, ask, (answers) => {
-          if (this.#isCurrent(move))
-            this.#note(
-              move,
-              documents,
-              offered.filter((_, i) => answers.every((answer) => answer?.[i])),
-            )
+        const ask = (offers: Offers, done: (confirmed: readonly State[]) => void): void => offers.make(offered, done)
+        gather(move.offers, ask, (answers) => {
+          const confirmed = offered.filter((state) => answers.every((answer) => answer.includes(state)))
+          if (this.#isCurrent(move)) this.#note(move, documents, confirmed)
           then()
         })
       },
@@ -183,7 +182,7 @@ export class HandOver {
   }
 
   #drop(): void {
-    const { dropping, outputs } = this.#site
+    const { dropping, drops, layout, outputs } = this.#site
     if (dropping.size > 0) return
     const lives = [...this.#confirmed].flatMap(([document, each]) =>
       this.#isDroppable(document, each) ? this.#forget(document, each) : [],
@@ -191,9 +190,8 @@ export class HandOver {
     this.#confirmed.clear()
     if (lives.length === 0) return
     for (const { document } of lives) dropping.add(document)
-    // The new actor writes only to owned documents, so it can stay until the layout changes.
-    outputs.push({ type: 'drop', lives, renew: !this.#hasRenewed })
-    this.#hasRenewed = true
+    this.#records = drops.recordsFor(layout, dropping)
+    outputs.push({ type: 'drop', lives, records: this.#records })
   }
 
   /** Removes a document from memory, and returns its stored incarnations. */
@@ -210,6 +208,7 @@ export class HandOver {
   }
 
   dropped(): void {
+    this.#site.drops.add(this.#records)
     this.#done += this.#site.dropping.size
     this.#site.dropping.clear()
     this.#drop()

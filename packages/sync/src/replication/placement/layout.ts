@@ -3,16 +3,13 @@
  * nodes with the same placement agree. Owners do not depend on which nodes are up, or every restart would move data.
  */
 
-import { Writer } from '@joinery/core'
-import { hash64, hashKey } from '../hash64.ts'
 import type { NodeId } from '../messages/messages.ts'
 import type { Peer } from '../roster.ts'
+import { hashName, ownerChoice } from './owners.ts'
 import type { PlacementRule } from './ports.ts'
 
 const SHARDS_PER_RULE = 256
 const COPIES = 3
-/** A fixed key, because a new cluster secret must not move any data. */
-const PLACING = hashKey(new Uint8Array(16))
 
 export interface DeclaredNode extends Peer {
   readonly isRetired: boolean
@@ -53,14 +50,19 @@ export class Layout {
   }
 
   #add(rule: PlacementRule): void {
-    const nodes = eligible(rule, this.placement.nodes)
+    const ownersOf = ownerChoice(eligible(rule, this.placement.nodes), copiesOf(rule))
     const length = shardCount(rule)
     const shards = Array.from({ length }, (_, number): Shard => {
       const name = shardName(rule, number)
-      return { index: this.shards.length + number, name, rule, owners: ownersOf(name, nodes, copiesOf(rule)) }
+      return { index: this.shards.length + number, name, rule, owners: ownersOf(name) }
     })
     this.shards.push(...shards)
     this.#byPattern.set(rule.pattern, shards)
+  }
+
+  /** Whether another layout divides the documents in the same way, whoever owns them. */
+  hasShardsOf({ shards }: Layout): boolean {
+    return shards.length === this.shards.length && shards.every(({ name }, i) => name === this.shards[i]?.name)
   }
 
   shardsOf(pattern: string): readonly Shard[] {
@@ -71,7 +73,7 @@ export class Layout {
     const pattern = this.#current.find(document)
     if (pattern === undefined) return this.common
     const shards = this.shardsOf(pattern)
-    return shards[hashOf(document) % shards.length] as Shard
+    return shards[hashName(document).low % shards.length] as Shard
   }
 
   /** Whether a current or a removed rule matches a document. */
@@ -111,7 +113,12 @@ export function ownersUnder({ rules, nodes }: Placement, document: string): Node
   const found = new Patterns(rules.map(({ pattern }) => pattern)).find(document)
   const rule = rules.find(({ pattern }) => pattern === found)
   if (rule === undefined) return []
-  return ownersOf(shardName(rule, hashOf(document) % shardCount(rule)), eligible(rule, nodes), copiesOf(rule))
+  const ownersOf = ownerChoice(eligible(rule, nodes), copiesOf(rule))
+  return ownersOf(shardName(rule, hashName(document).low % shardCount(rule)))
+}
+
+export function matches(pattern: string, name: string): boolean {
+  return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern
 }
 
 export function isOwner(node: NodeId, { rule, owners }: Shard): boolean {
@@ -133,25 +140,4 @@ export function allows({ regions, nodes }: PlacementRule, { node, region }: Peer
 
 export function eligible(rule: PlacementRule, nodes: readonly DeclaredNode[]): DeclaredNode[] {
   return nodes.filter((node) => !node.isRetired && allows(rule, node))
-}
-
-/** Rendezvous hashing, in which no region gets a further copy before all others have as many. */
-function ownersOf(shard: string, nodes: readonly Peer[], copies: number): NodeId[] {
-  const ranked = nodes.map(({ node, region }) => ({ node, region, weight: hashOf(`${shard}\n${node}`), turn: 0 }))
-  ranked.sort((a, b) => b.weight - a.weight)
-  const turns = new Map<string, number>()
-  for (const each of ranked) {
-    each.turn = turns.get(each.region) ?? 0
-    turns.set(each.region, each.turn + 1)
-  }
-  ranked.sort((a, b) => a.turn - b.turn)
-  return ranked.slice(0, copies).map(({ node }) => node)
-}
-
-function hashOf(text: string): number {
-  const writer = Writer.take()
-  writer.string(text)
-  const { low } = hash64(PLACING, writer.bytes, writer.length)
-  writer.release()
-  return low
 }

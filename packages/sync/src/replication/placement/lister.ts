@@ -8,6 +8,10 @@ import type { Site } from './site.ts'
 import { gather } from './tasks.ts'
 import { type Names, names } from './wire.ts'
 
+/** How often a listing is repeated, and after what pause, while the owners catch up with a departure. */
+const RETRIES = 3
+const RETRY_MS = 1_000
+
 export class Lister {
   readonly #site: Site
   readonly #reports: Reports
@@ -20,16 +24,30 @@ export class Lister {
     )
   }
 
-  list(ticket: number): void {
+  list(ticket: number, retries: number = RETRIES): void {
     const site = this.#site
     const { layout, options } = site
     const nodes = [options.node, ...site.others()]
     const ask = (node: NodeId, done: (answer: Names | undefined) => void): void => {
-      if (site.isUp(node)) site.caller.call(node, names, layout.version, done)
+      if (retries === RETRIES ? site.isUp(node) : site.isResponsive(node))
+        site.caller.call(node, names, layout.version, done)
       else done(undefined)
     }
-    gather(nodes, ask, (answers) =>
-      site.outputs.push({ type: 'listed', ticket, ...this.#merge(layout, nodes, answers) }),
+    gather(nodes, ask, (answers) => {
+      const listing = this.#merge(layout, nodes, answers)
+      const isOutdated = layout !== site.layout || nodes.some((node, i) => !answers[i] && this.#hasDeparted(node))
+      if (listing.unanswered.length > 0 && isOutdated && retries > 0) {
+        site.delays.after(RETRY_MS, () => this.list(ticket, retries - 1))
+      } else site.outputs.push({ type: 'listed', ticket, ...listing })
+    })
+  }
+
+  /** The retirement of a node and the news that it has left can arrive in either order. */
+  #hasDeparted(name: NodeId): boolean {
+    const { layout, parts } = this.#site
+    return (
+      layout.placement.nodes.some(({ node, isRetired }) => node === name && isRetired) ||
+      parts.membership.members.some(({ node, state }) => node === name && state === 'left')
     )
   }
 

@@ -1,8 +1,9 @@
 /** A `NodeEngine` that follows placement rules. Until a cluster has its first rule, it behaves like the plain one. */
-import { CoreError, type SchemaDoc } from '@joinery/core'
+import { type Actor, CoreError, type SchemaDoc } from '@joinery/core'
 import { type EngineParts, engineParts } from '../engine-parts.ts'
 import { ReplicationError } from '../errors.ts'
 import { hashText } from '../hash64.ts'
+import { hash } from '../messages/codecs.ts'
 import { type IncarnationKey, MESSAGE_VERSION, type NodeId } from '../messages/messages.ts'
 import { NodeEngine } from '../node-engine.ts'
 import type { ActorChoice } from '../ports.ts'
@@ -28,8 +29,8 @@ import { Router } from './router.ts'
 import { ShardDigests } from './shard-digests.ts'
 import { Site } from './site.ts'
 import { statusOf } from './status.ts'
-import { serveOffers } from './take-over.ts'
-import { decode, REQUEST, RESPONSE, request, response, SHARD, shardMessage } from './wire.ts'
+import { serveMatches, serveOffers } from './take-over.ts'
+import { decode, HANDED_OVER, REQUEST, RESPONSE, request, response, SHARD, shardMessage } from './wire.ts'
 
 /** The ticket of the write by which a node declares itself. Its outcome is not passed to the host. */
 const OWN_TICKET = -1
@@ -51,11 +52,12 @@ export class PlacedEngine {
     this.#site = site
     this.#borrowed = new Borrowed(site)
     this.#digests = new ShardDigests(site)
-    this.#handOver = new HandOver(site)
+    this.#handOver = new HandOver(site, this.#digests)
     this.#reports = new Reports(site, this.#digests, this.#handOver)
     const finder = new Finder(site, this.#reports)
     this.#router = new Router(site, finder, new Borrower(site, this.#borrowed))
     this.#lister = new Lister(site, this.#reports)
+    serveMatches(site, this.#digests)
     serveOffers(site, this.#digests)
     serveBorrowers(site, finder)
     site.parts.context.distribution = site
@@ -75,6 +77,11 @@ export class PlacedEngine {
   ownersOf(document: string): readonly NodeId[] | undefined {
     const { rule, owners } = this.#site.layout.shardOf(document)
     return rule && owners
+  }
+
+  /** Returns the actor for a stored document: the node's own, unless it has dropped documents of the same shard. */
+  actorFor(document: string, own: Actor): Actor {
+    return this.#site.drops.actorFor(document, own)
   }
 
   /** Returns undefined if the cluster has never had a rule. */
@@ -121,8 +128,12 @@ export class PlacedEngine {
       case 'change-placement':
         return this.#run(nowMs, () => this.#change(input.ticket, input.change))
       case 'dropped':
-        return this.#run(nowMs, () => this.#handOver.dropped())
+        return this.#run(nowMs, () => {
+          this.#handOver.dropped()
+          this.#reports.announceIfDone()
+        })
       case 'message':
+        this.#site.caller.heard(input.from, input.bytes.length)
         if (this.#site.caller.silent.delete(input.from)) this.#reports.reached(input.from)
         if (isOwnKind(input.bytes)) return this.#run(nowMs, () => this.#receive(input.from, input.bytes))
         break
@@ -146,9 +157,11 @@ export class PlacedEngine {
   #receive(from: NodeId, bytes: Uint8Array): void {
     const { caller, callee, parts } = this.#site
     const body = bytes.subarray(2)
+    parts.figures.heard(from)
     try {
       if (bytes[1] === REQUEST) callee.receive(from, decode(request, body))
       else if (bytes[1] === RESPONSE) caller.receive(from, decode(response, body))
+      else if (bytes[1] === HANDED_OVER) this.#reports.handedOver(from, hashText(decode(hash, body)))
       else this.#digests.receive(from, decode(shardMessage, body))
     } catch (error) {
       if (!(error instanceof CoreError || error instanceof ReplicationError)) throw error
@@ -203,9 +216,10 @@ export class PlacedEngine {
     const before = site.layout
     site.layout = layout
     site.isBlind = false
-    this.#digests.reset()
+    this.#digests.reset(before)
     this.#reports.reset(before)
     this.#handOver.reset()
+    this.#reports.announceIfDone()
     site.outputs.push({ type: 'placement' })
     this.#introduce()
   }
@@ -218,5 +232,5 @@ export class PlacedEngine {
 }
 
 function isOwnKind([version, kind = 0]: Uint8Array): boolean {
-  return version === MESSAGE_VERSION && kind >= REQUEST && kind <= SHARD
+  return version === MESSAGE_VERSION && ((kind >= REQUEST && kind <= SHARD) || kind === HANDED_OVER)
 }

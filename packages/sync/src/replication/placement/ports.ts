@@ -58,12 +58,18 @@ export type PlacedOutput =
    * Remove these incarnations from the store atomically and without tombstones, retry until that succeeds, and respond
    * with `dropped`. They are all incarnations of their documents. Only one drop is pending at a time.
    *
-   * With `renew`, first replace the node's actors durably: if a document returns, its old dots must not be used again.
+   * First store `records` durably: if a document returns, its old dots must not be used again.
    */
-  | { readonly type: 'drop'; readonly lives: readonly IncarnationKey[]; readonly renew: boolean }
+  | { readonly type: 'drop'; readonly lives: readonly IncarnationKey[]; readonly records: readonly DropRecord[] }
   | ({ readonly type: 'listed'; readonly ticket: number } & Listing)
   /** The rules or the declared nodes have changed, or were loaded at the start. */
   | { readonly type: 'placement' }
+
+/** Tells from which shards a node has dropped documents. It replaces an earlier record with the same name. */
+export interface DropRecord {
+  readonly name: string
+  readonly value: string
+}
 
 /** The documents of a cluster. */
 export interface Listing {
@@ -79,6 +85,8 @@ export interface PlacedOptions extends NodeOptions {
   readonly successor: (key: IncarnationKey) => IncarnationKey | undefined
   /** The last stored result of `PlacedEngine.checkpoint`. */
   readonly checkpoint?: string | undefined
+  /** The stored records of all drops. `open` must pass its actor through `PlacedEngine.actorFor`. */
+  readonly drops: readonly DropRecord[]
   /** Returns an actor of this node that was never used. It need not be stored. */
   readonly newActor: () => Actor
   /** Like `open`, for a document that other nodes store. Must not write anything to the disk. */

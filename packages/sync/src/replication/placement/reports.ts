@@ -3,17 +3,20 @@
  * tells when a shard is complete: until then, a document that is absent here may merely not have arrived.
  */
 import { pushTo } from '@joinery/core/internal'
-import { addHash, type Hash64, sameHash, ZERO } from '../hash64.ts'
+import { addHash, type Hash64, readHash, sameHash, ZERO } from '../hash64.ts'
+import { hash } from '../messages/codecs.ts'
 import type { NodeId } from '../messages/messages.ts'
 import type { HandOver } from './hand-over.ts'
 import { isOwner, type Layout, type Shard } from './layout.ts'
 import { placementKey } from './placement-document.ts'
 import type { ShardDigests } from './shard-digests.ts'
 import type { Site } from './site.ts'
-import { type Report, type ReportRequest, report, type ShardReport } from './wire.ts'
+import { encode, HANDED_OVER, type Report, type ReportRequest, report, type ShardReport } from './wire.ts'
 
 /** After a change of the placement, the first requests are spread over this time per node. */
 const SPREAD_MS = 20
+/** The time per node for which a bystander waits for the end of a hand-over, before it asks for the progress. */
+const PATIENCE_MS = 200
 /** Nodes that share no shard are asked this many times less often. */
 const STRANGER_FACTOR = 10
 /** The number of nodes with unfinished work that are asked again per shortest anti-entropy interval. */
@@ -25,7 +28,7 @@ interface Reporter {
   readonly shared: readonly Shard[]
   /** The shards of which this node once had everything that the reporter had. */
   readonly matched: Set<Shard>
-  last?: { readonly handingOver: number; readonly leaving: ReadonlySet<number> }
+  last?: { readonly handingOver: number; readonly leaving: ReadonlySet<number> } | undefined
   /** Whether the last report left nothing to do. */
   isCalm?: boolean
   /** Cancels the next request. Undefined while one is under way. */
@@ -41,6 +44,9 @@ export class Reports {
   #complete = new Set<string>()
   /** The last reserved turn. Turns keep the rate of requests independent of the size of the cluster. */
   #turnMs = 0
+  /** The version under which each node last announced the end of its hand-over. It may be ahead of this node's. */
+  readonly #announced = new Map<NodeId, string>()
+  #mustAnnounce = false
 
   constructor(site: Site, digests: ShardDigests, handOver: HandOver) {
     this.#site = site
@@ -56,32 +62,67 @@ export class Reports {
     const shared = new Map<NodeId, Shard[]>()
     for (const shard of owned) for (const node of shard.owners) pushTo(shared, node, shard)
     const unaffected = this.#unaffected(before, owned)
-    for (const { cancel } of this.#reporters.values()) cancel?.()
+    const givers = giversOf(before, layout)
+    this.#mustAnnounce = givers.has(options.node)
+    for (const { node, cancel } of this.#reporters.values()) {
+      cancel?.()
+      if (!shared.has(node)) this.#site.parts.figures.abandon(node)
+    }
     this.#reporters.clear()
     this.#turnMs = 0
     for (const { node } of layout.placement.nodes) {
       if (node === options.node) continue
       const reporter = { ...unaffected.get(node), node, shared: shared.get(node) ?? [], matched: new Set<Shard>() }
       this.#reporters.set(node, reporter)
-      const withinMs = reporter.isCalm ? Math.ceil(this.#calmMs(reporter)) : SPREAD_MS * layout.placement.nodes.length
-      this.#schedule(reporter, options.random(withinMs))
+      if (givers.has(node)) reporter.last = undefined
+      this.#schedule(reporter, this.#firstMs(reporter))
+      this.#takeAnnouncement(reporter)
     }
   }
 
+  /** Returns the time until the first request under a new layout. */
+  #firstMs(reporter: Reporter): number {
+    const { layout, options } = this.#site
+    const { length } = layout.placement.nodes
+    if (!reporter.isCalm) return options.random(SPREAD_MS * length)
+    const calmMs = Math.ceil(this.#calmMs(reporter))
+    return reporter.last === undefined ? Math.min(PATIENCE_MS * length, calmMs) : options.random(calmMs)
+  }
+
+  /** Tells all nodes once that this one has handed over the shards that it lost. A node that misses this asks. */
+  announceIfDone(): void {
+    if (!this.#mustAnnounce || this.#handOver.remaining > 0) return
+    this.#mustAnnounce = false
+    const { layout, parts } = this.#site
+    const bytes = encode(hash, readHash(layout.version), HANDED_OVER)
+    for (const to of this.#reporters.keys()) {
+      if (this.#site.isUp(to)) parts.context.emit({ type: 'send', to, bytes, cause: 'control' })
+    }
+  }
+
+  handedOver(node: NodeId, version: string): void {
+    const reporter = this.#reporters.get(node)
+    if (reporter === undefined) return
+    this.#announced.set(node, version)
+    this.#takeAnnouncement(reporter)
+  }
+
+  #takeAnnouncement(reporter: Reporter): void {
+    if (this.#announced.get(reporter.node) !== this.#site.layout.version) return
+    const wasAwaited = reporter.isCalm && reporter.last === undefined && reporter.cancel !== undefined
+    reporter.last = { handingOver: 0, leaving: new Set() }
+    if (wasAwaited) this.#schedule(reporter, this.#firstMs(reporter))
+  }
+
   /**
-   * Returns the reporters that a new layout gives no reason to ask early: this node awaits nothing, and they have lost
-   * no shard. Otherwise each new node would make all pairs of nodes exchange reports.
+   * Returns the reporters that a new layout gives no reason to ask at once, because this node awaits nothing. Otherwise
+   * each new node would make all pairs of nodes exchange reports.
    */
   #unaffected(before: Layout, owned: readonly Shard[]): ReadonlyMap<NodeId, Reporter> {
-    const { shards } = this.#site.layout
-    const hasSameShards =
-      shards.length === before.shards.length && shards.every(({ name }, i) => name === before.shards[i]?.name)
+    const hasSameShards = this.#site.layout.hasShardsOf(before)
     const awaited = this.#reported(owned.filter(({ rule }) => rule !== undefined))
     if (!hasSameShards || awaited.some(({ name }) => !this.#complete.has(name))) return new Map()
-    const givers = new Set(
-      before.shards.flatMap(({ owners }, i) => owners.filter((node) => !shards[i]?.owners.includes(node))),
-    )
-    return new Map([...this.#reporters].filter(([node, { isCalm }]) => isCalm && !givers.has(node)))
+    return new Map([...this.#reporters].filter(([, { isCalm }]) => isCalm))
   }
 
   #stillComplete(before: Layout, owned: readonly Shard[]): Set<string> {
@@ -138,10 +179,12 @@ export class Reports {
     const { antiEntropyMaxMs } = parts.context.limits
     const { node, shared } = reporter
     if (!this.#site.isUp(node)) {
+      parts.figures.abandon(node)
       this.#schedule(reporter, antiEntropyMaxMs)
       return
     }
     reporter.cancel = undefined
+    if (shared.length > 0) parts.figures.begun(node, parts.context.nowMs)
     const isFull = this.#reported(shared).some((shard) => !this.isComplete(shard))
     caller.call(node, report, { version: layout.version, sum: this.#sumOf(shared), isFull }, (result) => {
       if (this.#site.layout !== layout) return
@@ -174,6 +217,10 @@ export class Reports {
   #take(reporter: Reporter, { handingOver, leaving, shared }: Report): boolean {
     reporter.last = { handingOver, leaving: new Set(leaving) }
     const differing = shared.filter((each) => !this.#takeShard(reporter, each))
+    const { figures, context } = this.#site.parts
+    if (differing.some(({ shard }) => shard !== this.#site.layout.common.index))
+      figures.differs(context.nowMs, reporter.node)
+    else figures.equal(context.nowMs, reporter.node)
     return differing.length === 0 && handingOver === 0
   }
 
@@ -214,4 +261,10 @@ export class Reports {
   #sumOf(shards: readonly Shard[]): Hash64 {
     return shards.reduce((sum, shard) => addHash(sum, this.#digests.of(shard).root), ZERO)
   }
+}
+
+/** Returns the nodes that have lost a shard, if both layouts have the same shards. */
+function giversOf(before: Layout, after: Layout): Set<NodeId> {
+  const shards = after.hasShardsOf(before) ? before.shards : []
+  return new Set(shards.flatMap(({ owners }, i) => owners.filter((node) => !after.shards[i]?.owners.includes(node))))
 }

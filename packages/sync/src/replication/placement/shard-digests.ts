@@ -4,7 +4,7 @@ import { Digest } from '../digest/digest.ts'
 import { type Hash64, hashText, readHash, ZERO } from '../hash64.ts'
 import { decodeMessage } from '../messages/codec.ts'
 import type { EngineMessage, NodeId } from '../messages/messages.ts'
-import { isOwner, type Shard } from './layout.ts'
+import { isOwner, type Layout, type Shard } from './layout.ts'
 import type { Site } from './site.ts'
 import { encode, SHARD, type ShardMessage, type ShardReport, shardMessage } from './wire.ts'
 
@@ -33,7 +33,10 @@ class ShardDigest extends Digest {
 
 export class ShardDigests {
   readonly #site: Site
-  readonly #digests = new Map<Shard, Digest>()
+  /** By the index of the shard. */
+  readonly #digests = new Map<number, Digest>()
+  /** The node that began to fill each empty shard. */
+  readonly #fillers = new Map<Shard, NodeId>()
   readonly #rounds = new Map<Shard, Rounds>()
   readonly #sources = new Map<Shard, { readonly node: NodeId; readonly untilMs: number }>()
 
@@ -42,19 +45,21 @@ export class ShardDigests {
   }
 
   /** Divides the documents according to a new layout. */
-  reset(): void {
+  reset(before: Layout): void {
     const site = this.#site
-    for (const map of [this.#digests, this.#rounds, this.#sources]) map.clear()
+    for (const map of [this.#fillers, this.#rounds, this.#sources]) map.clear()
+    if (before.version !== '' && site.layout.hasShardsOf(before)) return
+    this.#digests.clear()
     site.parts.documents.index.divide(this.#digest(site.layout.common), (key) => this.#digest(site.shardOf(key)))
   }
 
   of(shard: Shard): Pick<Digest, 'root' | 'count'> {
-    return this.#digests.get(shard) ?? { root: ZERO, count: 0 }
+    return this.#digests.get(shard.index) ?? { root: ZERO, count: 0 }
   }
 
   #digest(shard: Shard): Digest {
-    const digest = this.#digests.get(shard) ?? new ShardDigest()
-    this.#digests.set(shard, digest)
+    const digest = this.#digests.get(shard.index) ?? new ShardDigest()
+    this.#digests.set(shard.index, digest)
     return digest
   }
 
@@ -65,6 +70,13 @@ export class ShardDigests {
     if (source !== undefined && source.untilMs > nowMs) return source.node === node
     this.#sources.set(shard, { node, untilMs: nowMs + SOURCE_MS })
     return true
+  }
+
+  /** Like `drawFrom`, but succeeds only for the node that found the shard empty. */
+  fillFrom(node: NodeId, shard: Shard): boolean {
+    const isFiller = (this.of(shard).count === 0 || this.#fillers.get(shard) === node) && this.drawFrom(node, shard)
+    if (isFiller) this.#fillers.set(shard, node)
+    return isFiller
   }
 
   /** Starts to repair a shard that differs. The node with fewer documents leads, as it knows its other sources. */

@@ -4,6 +4,7 @@ import type { EngineParts } from '../engine-parts.ts'
 import type { IncarnationKey, NodeId } from '../messages/messages.ts'
 import { Callee } from './callee.ts'
 import { Caller } from './caller.ts'
+import { DropHistory } from './drop-history.ts'
 import { allows, isOwner, Layout, type Shard } from './layout.ts'
 import { isPlacementKey } from './placement-document.ts'
 import type { PlacedOptions, PlacedOutput } from './ports.ts'
@@ -21,6 +22,7 @@ export class Site implements Distribution {
   isBlind = false
   /** The documents that are being removed from the store. */
   readonly dropping: Set<string> = new Set()
+  readonly drops: DropHistory = new DropHistory()
   /** The tickets of writes under a lazy rule whose callers wait for a second copy. */
   readonly urgent: Set<number> = new Set()
   /** The outputs that `NodeEngine` does not know. */
@@ -29,6 +31,7 @@ export class Site implements Distribution {
   constructor(options: PlacedOptions, parts: EngineParts) {
     this.options = options
     this.parts = parts
+    this.drops.add(options.drops)
     this.delays = new Delays(parts.context)
     this.caller = new Caller(parts.context, this.delays)
     this.callee = new Callee(parts.context, this.delays)

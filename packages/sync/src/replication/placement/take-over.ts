@@ -1,12 +1,34 @@
 /** The owner's side of a hand-over: confirms the offered states that it has stored, and requests the others. */
 import type { DocumentReplica } from '../documents/replica.ts'
 import { joinTombstones } from '../documents/tombstone.ts'
+import { type Hash64, sameHash } from '../hash64.ts'
 import type { NodeId } from '../messages/messages.ts'
 import { covers, whenStored } from './replicas.ts'
 import type { ShardDigests } from './shard-digests.ts'
 import type { Site } from './site.ts'
 import { gather } from './tasks.ts'
-import { type Offered, offer } from './wire.ts'
+import { match, type Offered, offer } from './wire.ts'
+
+export function serveMatches(site: Site, digests: ShardDigests): void {
+  site.callee.serve(match, (from, { version, shard: index, items }, respond) => {
+    const { layout } = site
+    const shard = layout.shards[index]
+    if (version !== layout.version || shard === undefined || !site.owns(shard)) return respond()
+    const check = (item: Hash64, done: (has: boolean) => void): void => {
+      const key = site.parts.documents.index.ofItem(item)?.key
+      if (key === undefined) done(false)
+      else whenStored(site, key, (replica) => done(equals(replica, item)))
+    }
+    gather(items, check, (equal) => {
+      if (site.layout !== layout) return respond()
+      respond({ equal, wantsContent: equal.includes(false) && digests.fillFrom(from, shard) })
+    })
+  })
+}
+
+function equals(replica: DocumentReplica | undefined, item: Hash64): boolean {
+  return replica?.digestItem !== undefined && !replica.damaged && sameHash(replica.digestItem, item)
+}
 
 export function serveOffers(site: Site, digests: ShardDigests): void {
   site.callee.serve(offer, (from, { version, offered }, respond) => {

@@ -9,6 +9,7 @@ import { type FrontierEntry, type IncarnationKey, MESSAGE_VERSION } from '../mes
 export const REQUEST = 19
 export const RESPONSE = 20
 export const SHARD = 21
+export const HANDED_OVER = 23
 /** The size of all but the last piece of an argument or result. */
 export const PIECE_BYTES = 131_072
 
@@ -47,6 +48,8 @@ export function decode<T>(codec: Codec<T>, input: Uint8Array): T {
 /** A piece of a call's argument or result. */
 interface Piece {
   readonly call: number
+  /** Counts the requests of a call, except those repeated after a timeout. A response has that of its request. */
+  readonly turn: number
   readonly total: number
   readonly offset: number
   readonly bytes: Uint8Array
@@ -60,12 +63,15 @@ export interface Request extends Piece {
 
 export interface Response extends Piece {
   /** With `pending`, `offset` is the number of bytes of the argument that have arrived. */
-  readonly state: 'pending' | 'result' | 'declined'
+  readonly state: 'pending' | 'result' | 'declined' | 'lost'
 }
 
-const piece = { call: varint(), total: size, offset: size, bytes: chunk }
+const piece = { call: varint(), turn: varint(), total: size, offset: size, bytes: chunk }
 export const request: Codec<Request> = record<Request>({ procedure: varint(), received: size, ...piece })
-export const response: Codec<Response> = record<Response>({ state: oneOf('pending', 'result', 'declined'), ...piece })
+export const response: Codec<Response> = record<Response>({
+  state: oneOf('pending', 'result', 'declined', 'lost'),
+  ...piece,
+})
 
 /** A message of the comparison of one shard. */
 export interface ShardMessage {
@@ -131,6 +137,25 @@ export const offer: Procedure<Offer, readonly boolean[]> = {
   code: 2,
   argument: record({ version, offered: many(record({ key, entries, tombstone: chunk }), 5) }),
   result: many(flag, 1),
+}
+
+interface MatchRequest {
+  readonly version: string
+  readonly shard: number
+  readonly items: readonly Hash64[]
+}
+
+interface Matches {
+  /** For each digest item, whether the callee owns and has stored exactly that state. */
+  readonly equal: readonly boolean[]
+  /** Whether the callee probably has nothing of the others, so that an offer would be a detour. */
+  readonly wantsContent: boolean
+}
+
+export const match: Procedure<MatchRequest, Matches> = {
+  code: 7,
+  argument: record({ version, shard: varint(), items: many(hash, 8) }),
+  result: record({ equal: many(flag, 1), wantsContent: flag }),
 }
 
 export interface Content {

@@ -2,6 +2,7 @@
 import { type Actor, Doc, type SchemaDoc } from '@joinery/core'
 import {
   type Access,
+  type DropRecord,
   isPlacementKey,
   type Listing,
   PlacedEngine,
@@ -33,8 +34,12 @@ export class Cluster {
   readonly engines = new Map<string, PlacedEngine>()
   readonly disks = new Map<string, Map<string, IncarnationWrite>>()
   readonly outputs: PlacedOutput[] = []
+  /** The bandwidth of each link. Messages queue behind each other. */
+  bytesPerMs = Number.POSITIVE_INFINITY
+  readonly #busyUntil = new Map<string, number>()
   readonly #outcomes = new Map<number, PlacedOutput>()
   readonly #actors = new Map<string, Actor>()
+  readonly #drops = new Map<string, readonly DropRecord[]>()
   readonly #wakes = new Map<string, PlacedOutput>()
   readonly #random = seededRandom(2)
   readonly #options: (node: string) => Partial<PlacedOptions>
@@ -54,14 +59,16 @@ export class Cluster {
     const disk = this.disks.get(node) ?? new Map<string, IncarnationWrite>()
     this.disks.set(node, disk)
     this.#actors.set(node, this.#actors.get(node) ?? newActor(node))
-    const engine = new PlacedEngine({
+    const engine: PlacedEngine = new PlacedEngine({
       node,
       region: node.slice(0, 2),
       digestKey: new Uint8Array(16),
+      drops: this.#drops.get(node) ?? [],
       firstIncarnation: '1',
       random: (bound) => this.#random.below(bound),
       successor: ({ document, incarnation }) => ({ document, incarnation: String(Number(incarnation) + 1) }),
-      open: (key, parts, choice) => open(key, parts, choice === 'own' ? this.#actors.get(node)! : newActor(node)),
+      open: (key, parts, choice) =>
+        open(key, parts, choice === 'own' ? engine.actorFor(key.document, this.#actors.get(node)!) : newActor(node)),
       openBorrowed: open,
       newActor: () => newActor(node),
       ...this.#options(node),
@@ -142,7 +149,7 @@ export class Cluster {
     for (const output of engine?.handle(input, this.schedule.nowMs) ?? []) {
       this.outputs.push(output)
       if ('ticket' in output) this.#outcomes.set(output.ticket, output)
-      else if (output.type === 'send') this.network.send(node, output.to, output.bytes)
+      else if (output.type === 'send') this.#send(node, output.to, output.bytes)
       else if (output.type === 'wake') {
         this.#wakes.set(node, output)
         later(
@@ -153,12 +160,21 @@ export class Cluster {
     }
   }
 
+  #send(from: string, to: string, bytes: Uint8Array): void {
+    const { nowMs } = this.schedule
+    const link = `${from} ${to}`
+    const sentMs = Math.max(nowMs, this.#busyUntil.get(link) ?? 0) + Math.floor(bytes.length / this.bytesPerMs)
+    this.#busyUntil.set(link, sentMs)
+    if (sentMs === nowMs) this.network.send(from, to, bytes)
+    else this.schedule.after(sentMs - nowMs, () => this.network.send(from, to, bytes))
+  }
+
   #useDisk(node: string, output: PlacedOutput): PlacedInput | false {
     const disk = this.disks.get(node)!
     if (output.type === 'load')
       return { type: 'loaded', life: output.life, parts: disk.get(nameOf(output.life))?.parts ?? [] }
     if (output.type === 'drop') {
-      if (output.renew) this.#actors.set(node, newActor(node))
+      this.#drops.set(node, [...(this.#drops.get(node) ?? []), ...output.records])
       for (const key of output.lives) disk.delete(nameOf(key))
       return { type: 'dropped' }
     }

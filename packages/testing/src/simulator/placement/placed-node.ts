@@ -1,6 +1,12 @@
 /** A simulated node that stores only its share of the documents. */
-import { KIND_CHANGE } from '@joinery/core'
-import { PlacedEngine, type PlacedInput, type PlacedOutput, type PlacementRule } from '@joinery/sync/placement'
+import { type Actor, KIND_CHANGE } from '@joinery/core'
+import {
+  type DropRecord,
+  PlacedEngine,
+  type PlacedInput,
+  type PlacedOutput,
+  type PlacementRule,
+} from '@joinery/sync/placement'
 import type { IncarnationWrite, NodeEngine, NodeOptions } from '@joinery/sync/replication'
 import { nextIncarnation, openDocument, SimNode, type SimNodeOptions } from '../sim-node.ts'
 
@@ -24,6 +30,7 @@ export class PlacedSimNode extends SimNode {
   #announcedMs = 0
   /** The documents that the node has begun to write, and not dropped since. */
   readonly #held = new Set<string>()
+  readonly #drops = new Map<string, DropRecord>()
   readonly #options: PlacedNodeOptions
 
   constructor(options: PlacedNodeOptions) {
@@ -91,9 +98,14 @@ export class PlacedSimNode extends SimNode {
     this.#announcedMs = this.#options.schedule.nowMs
   }
 
+  protected override actorFor(document: string, own: Actor): Actor {
+    return (this.placed as PlacedEngine).actorFor(document, own)
+  }
+
   protected override createEngine(options: NodeOptions): NodeEngine {
     this.placed = new PlacedEngine({
       ...options,
+      drops: [...this.#drops.values()],
       firstIncarnation: FIRST_INCARNATION,
       successor: nextIncarnation,
       newActor: () => this.newActor(),
@@ -107,7 +119,7 @@ export class PlacedSimNode extends SimNode {
     const { random, observe } = this.#options
     observe(this, drop)
     this.later(random.below(DROP_MS), () => {
-      if (drop.renew) this.renewActors()
+      for (const record of drop.records) this.#drops.set(record.name, record)
       for (const key of drop.lives) {
         this.disk.drop(key)
         this.#held.delete(key.document)
