@@ -36,9 +36,9 @@ function load(nodes, documents, copies) {
 }
 
 /** Adds a node to each region in turn. A share is an equal part of all copies. Nothing is compressed. */
-function join(nodes, documents, letters = LETTERS) {
+function join(nodes, documents) {
   const stage = new Stage(nodes, COPIES)
-  stage.write(documents, letters)
+  stage.write(documents, LETTERS)
   return Array.from({ length: JOINS }, () => {
     const idle = idleTraffic(stage)
     stage.dropped = 0
@@ -88,7 +88,6 @@ const cases = [
     { name: `join.${nodes}`, run: (quick) => join(nodes, quick ? 1_000 : 5_000) },
   ]),
   { name: 'join.empty', run: () => join(48, 0).filter(({ metric }) => metric === 'traffic') },
-  { name: 'join.large', run: (quick) => join(48, quick ? 1_000 : 5_000, 10 * LETTERS) },
   { name: 'layout', run: () => layout(1_000, 32) },
   { name: 'index', run: (quick) => index(quick ? 2_000 : 10_000) },
 ]
