@@ -5,14 +5,15 @@ import { bundleWorker, startWorkerd } from '../../../test-servers/src/workerd.ts
 import { openSocket } from '../live/harness.ts'
 
 export const ADMIN_KEY = 'a'.repeat(32)
-let bundle: Promise<string> | undefined
+const bundles = new Map<string, string>()
 
 /** `options` are those of `syncObject`, by tenant. */
-export async function startTenants(options: Record<string, object> = {}) {
-  bundle ??= bundleWorker(new URL('tenant-worker.ts', import.meta.url))
+export async function startTenants(options: Record<string, object> = {}, entry = 'tenant-worker.ts') {
+  const bundle = bundles.get(entry) ?? (await bundleWorker(new URL(entry, import.meta.url)))
+  bundles.set(entry, bundle)
   const bindings = { ADMIN_KEY, OPTIONS: JSON.stringify(options) }
   const objects = { TENANTS: 'Tenant' }
-  const workerd = await startWorkerd({ bundle: await bundle, objects, buckets: ['FILES'], bindings })
+  const workerd = await startWorkerd({ bundle, objects, buckets: ['FILES'], bindings })
   onTestFinished(() => workerd.stop())
   return {
     workerd,
