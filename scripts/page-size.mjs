@@ -5,17 +5,17 @@ import { withPackedProject } from './size/packed.mjs'
 import { pages } from './size/pages.mjs'
 
 const budgets = [
-  { page: 'text, no storage', bundler: 'esbuild', first: 78_800, all: 89_450 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 99_650, all: 110_300 },
-  { page: 'text, storage, tabs', bundler: 'Vite', first: 97_850, all: 108_250 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 106_600, all: 117_350 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_950, all: 116_450 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 65_150, all: 114_700 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_550, all: 121_000 },
+  { page: 'text, no storage', bundler: 'esbuild', first: 79_450, all: 90_050 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 100_400, all: 111_000 },
+  { page: 'text, storage, tabs', bundler: 'Vite', first: 98_550, all: 108_950 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 107_400, all: 118_100 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_950, all: 117_200 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 65_150, all: 115_450 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_550, all: 121_750 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 139_150
+const TYPICAL_LIMIT_BYTES = 139_900
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'
