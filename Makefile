@@ -93,6 +93,8 @@ test-tools: basic-tools
 	$(call unpack,serf,serf,JOINERY_SERF)
 	$(call unpack,nginx,nginx,JOINERY_NGINX)
 	$(call unpack,caddy,caddy,JOINERY_CADDY)
+	@[ -x .joinery-tools/node22/bin/node ] || \
+	if command -v micromamba >/dev/null; then micromamba create -yq -p .joinery-tools/node22 -c conda-forge 'nodejs>=22.19,<23'; fi
 	$(call runtime,bun,1.5.0,@oven/*/bin/bun,JOINERY_BUN)
 	$(call runtime,deno,2.9.6,@deno/*/deno,JOINERY_DENO)
 

@@ -14,7 +14,7 @@ const init = (folder: string, ...flags: string[]) => joineryHere(['init', folder
 const manifestOf = (folder: string) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
 
 describe('the folder', () => {
-  test.each(['react', 'next', 'vue', 'svelte', 'vanilla', 'node'])(
+  test.each(['react', 'next', 'vue', 'svelte', 'vanilla', 'node', 'cloudflare'])(
     'gives %s its name, and gets all files',
     async (template) => {
       const folder = join(temporaryDirectory(), 'our-list')
@@ -27,6 +27,12 @@ describe('the folder', () => {
       expect(texts.join('\n')).not.toContain('my-app')
     },
   )
+
+  test.each(['our.list', 'our_list', 'list-', 'a'.repeat(55)])('cannot be named %s for Cloudflare', async (name) => {
+    const parent = temporaryDirectory()
+    const { code, stderr } = await init(join(parent, name), '--template', 'cloudflare')
+    expect([code, stderr, readdirSync(parent)]).toEqual([2, expect.stringContaining('up to 54'), []])
+  })
 
   test('may be a new repository', async () => {
     const folder = join(temporaryDirectory(), 'list')

@@ -3,14 +3,16 @@
  * Creates applications with `joinery init`, installs, checks and builds them, and uses them as two people, also
  * offline. Tests one template per framework, unless `JOINERY_SOAK` is set.
  */
-import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { parseEnv } from 'node:util'
 import { freePort } from '@joinery/test-servers'
 import type { BrowserContext, Page } from 'playwright-core'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../scripts/browser/chromium.ts'
 import { codeBlocks } from '../../../scripts/vitest/guides.ts'
 import { type Application, interrupt, newApplication, printed } from './application.ts'
+import { offlineWrangler } from './wrangler.ts'
 
 const APPLICATION_MS = 600_000
 const isSoak = process.env.JOINERY_SOAK !== undefined
@@ -149,6 +151,71 @@ test.each(['react', 'vue', 'svelte', ...(isSoak ? ['next', 'vanilla'] : [])])(
     await interrupt(second)
     if (template === 'react') await tryReadme(application)
     if (template === 'vue' || template === 'svelte') await buildGuide(application, template)
+  },
+  APPLICATION_MS,
+)
+
+async function signIn(page: Page, code: string): Promise<void> {
+  await page.getByLabel('Access code').fill(code)
+  await page.getByRole('button', { name: 'Sign in' }).click()
+}
+
+async function keepsSecrets(application: Application, url: string): Promise<void> {
+  const files = ['.dev.vars', '.env.deploy']
+  const secrets = files.flatMap((file) => Object.values(parseEnv(readFileSync(join(application.folder, file), 'utf8'))))
+  expect(new Set(secrets).size).toBe(6)
+  const scripts = builtScripts(application, 'cloudflare')
+  expect(secrets.filter((secret) => scripts.includes(secret))).toEqual([])
+  await application.run('git', 'init')
+  for (const file of [...files, '.wrangler']) await application.run('git', 'check-ignore', file)
+  const status = async (path: string, method = 'GET') => (await fetch(url + path, { method })).status
+  expect(await status('/api/token', 'POST')).toBe(401)
+  expect(await status('/sync/my-app/v1/docs/list')).toBe(401)
+  expect(await status('/sync/other/v1/docs/list')).toBe(404)
+}
+
+test(
+  'cloudflare: two people sign in, share a list, and keep their edits when the secrets change',
+  async () => {
+    const application = await newApplication('cloudflare')
+    const npmRun = [...offlineWrangler(), 'npm', 'run']
+    await application.run(...npmRun, 'secrets')
+    await application.run(...npmRun, 'build', '--', '--secrets-file', '.env.deploy')
+    expect(builtScripts(application, 'cloudflare').includes('joinery-inspector')).toBe(false)
+    const ports = ['--ip', '127.0.0.1', '--port', `${await freePort()}`, '--inspector-port', `${await freePort()}`]
+    const dev = async () => {
+      const program = application.start(...npmRun, 'dev', '--', ...ports)
+      const code = await printed(program, /Access code: (\w+)\n/)
+      return { program, code, url: await printed(program, /Ready on (http:\S+)/) }
+    }
+    const { program, code, url } = await dev()
+    const ann = await open(url, browser.context)
+    const bo = await open(url, await browser.browser.newContext())
+    await signIn(bo, 'wrong ✗')
+    await bo.getByText('The access code is wrong.').waitFor()
+    for (const page of [ann, bo]) {
+      await signIn(page, code)
+      await statusIs(page, 'Saved')
+    }
+    await add(ann, 'milk')
+    await showsItems(bo, ['milk'])
+    await expect.poll(() => bo.getByRole('list', { name: 'Who is here' }).getByRole('listitem').count()).toBe(2)
+    await keepsSecrets(application, url)
+    await bo.reload()
+    await tryInspector(bo)
+
+    await ann.close()
+    await interrupt(program)
+    await add(bo, 'bread')
+    await statusIs(bo, 'Offline, 1 unsent')
+    rmSync(join(application.folder, '.dev.vars'))
+    const second = await dev()
+    const cy = await open(url, await browser.browser.newContext())
+    await signIn(cy, second.code)
+    await showsItems(cy, ['milk'])
+    await signIn(bo, second.code)
+    await showsItems(cy, ['milk', 'bread'])
+    await interrupt(second.program)
   },
   APPLICATION_MS,
 )

@@ -6,7 +6,7 @@ import { UsageError } from '../failure.ts'
 import { findRunningPackage, vendor } from './joinery-dependency.ts'
 import { type PackageManager, packageManagerOf } from './package-manager.ts'
 import { checkTarget } from './target.ts'
-import { type TemplateName, templates, writeTemplate } from './templates.ts'
+import { checkNameFor, type TemplateName, templates, writeTemplate } from './templates.ts'
 
 export interface InitOptions {
   readonly folder: string
@@ -19,6 +19,7 @@ export async function init({ folder, template, joinery }: InitOptions, environme
   const { variables, stdout } = environment
   const target = resolve(folder)
   await checkTarget(target)
+  checkNameFor(template, basename(target))
   const running = joinery === undefined ? findRunningPackage() : undefined
   const isVendored = running?.isFromRegistry === false
   const manager = packageManagerOf(variables.npm_config_user_agent ?? '')

@@ -12,6 +12,7 @@ const PNPM = `allowBuilds:
   classic-level: false
   esbuild: false
   sharp: false
+  workerd: false
 `
 
 /** Disables Plug'n'Play, because TypeScript 7 resolves packages only from `node_modules`. */
