@@ -5,7 +5,6 @@
  */
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseEnv } from 'node:util'
 import { freePort } from '@joinery/test-servers'
 import type { BrowserContext, Page } from 'playwright-core'
 import { afterEach, beforeEach, expect, test } from 'vitest'
@@ -161,8 +160,8 @@ async function signIn(page: Page, code: string): Promise<void> {
 }
 
 async function keepsSecrets(application: Application, url: string): Promise<void> {
-  const files = ['.dev.vars', '.env.deploy']
-  const secrets = files.flatMap((file) => Object.values(parseEnv(readFileSync(join(application.folder, file), 'utf8'))))
+  const files = ['.dev.vars', '.secrets.json']
+  const secrets = files.flatMap((file) => readFileSync(join(application.folder, file), 'utf8').match(/\w{32,}/g) ?? [])
   expect(new Set(secrets).size).toBe(6)
   const scripts = builtScripts(application, 'cloudflare')
   expect(secrets.filter((secret) => scripts.includes(secret))).toEqual([])
@@ -180,11 +179,12 @@ test(
     const application = await newApplication('cloudflare')
     const npmRun = [...offlineWrangler(), 'npm', 'run']
     await application.run(...npmRun, 'secrets')
-    await application.run(...npmRun, 'build', '--', '--secrets-file', '.env.deploy')
+    await application.run(...npmRun, 'build', '--', '--secrets-file', '.secrets.json')
     expect(builtScripts(application, 'cloudflare').includes('joinery-inspector')).toBe(false)
     const ports = ['--ip', '127.0.0.1', '--port', `${await freePort()}`, '--inspector-port', `${await freePort()}`]
     const dev = async () => {
-      const program = application.start(...npmRun, 'dev', '--', ...ports)
+      // A reload after the restart could interrupt the sign-in.
+      const program = application.start(...npmRun, 'dev', '--', '--no-live-reload', ...ports)
       const code = await printed(program, /Access code: (\w+)\n/)
       return { program, code, url: await printed(program, /Ready on (http:\S+)/) }
     }

@@ -1,14 +1,20 @@
-/** Writes random secrets to the given file unless it exists, and prints its access code. */
+/**
+ * Writes random secrets to the given file unless it exists, and prints its access code. Deployments use JSON, because
+ * Wrangler lets environment variables override the values of a dotenv file.
+ */
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseEnv } from 'node:util'
 
 const file = process.argv[2]
-const secret = (name, bytes) => `${name}=${randomBytes(bytes).toString('hex')}\n`
+const isJson = file.endsWith('.json')
+const random = (bytes) => randomBytes(bytes).toString('hex')
 
 if (!existsSync(file)) {
-  const secrets = secret('ACCESS_CODE', 16) + secret('JOINERY_ADMIN_KEY', 32) + secret('TOKEN_SECRET', 32)
-  writeFileSync(file, secrets, { flag: 'wx', mode: 0o600 })
+  const secrets = { ACCESS_CODE: random(16), JOINERY_ADMIN_KEY: random(32), TOKEN_SECRET: random(32) }
+  const lines = Object.entries(secrets).map(([name, value]) => `${name}=${value}\n`)
+  writeFileSync(file, isJson ? JSON.stringify(secrets, null, 2) : lines.join(''), { flag: 'wx', mode: 0o600 })
 }
-const { ACCESS_CODE = 'missing' } = parseEnv(readFileSync(file, 'utf8'))
+const text = readFileSync(file, 'utf8')
+const { ACCESS_CODE = '(not set)' } = isJson ? JSON.parse(text) : parseEnv(text)
 process.stdout.write(`The secrets are in ${file}.\nAccess code: ${ACCESS_CODE}\n`)
