@@ -20,6 +20,7 @@ const suites = {
   bundle: './bundle/suite.mjs',
   catalog: './catalog/suite.mjs',
   client: './client/suite.mjs',
+  cloudflare: './cloudflare/suite.mjs',
   cluster: './cluster/suite.mjs',
   core: './core/suite.mjs',
   encrypted: './encrypted/suite.mjs',

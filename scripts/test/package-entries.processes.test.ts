@@ -1,9 +1,11 @@
 // Release test: starts many processes.
 /** The built package in a project that links it and its dependencies, as some package managers do. */
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { type BuildOptions, build, buildSync, type Platform } from 'esbuild'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { entries } from '../package/entries.mjs'
@@ -153,4 +155,30 @@ test('a page gets the same modules from it as from the packages, whose size is c
 test('a bundle keeps the modules that turn off the native parts of ws', async () => {
   const modules = await bundledModules("export { WebSocket } from 'joinery/transport/ws'", app, 'node')
   expect(modules).toEqual(['transport/dist/plain-ws.js', 'transport/dist/ws.js'])
+})
+
+test('a Worker needs only portable dependencies, and keeps its size', async () => {
+  const { metafile, outputFiles } = await build({
+    stdin: { contents: "export * from 'joinery/cloudflare'", resolveDir: app },
+    bundle: true,
+    minify: true,
+    write: false,
+    metafile: true,
+    format: 'esm',
+    conditions: ['workerd', 'worker', 'browser'],
+    external: ['node:*'],
+  })
+  const packagesOf = (paths: string[]) =>
+    [...new Set(paths.flatMap((path) => /.*node_modules\/((@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []))].sort()
+  // A bundler must resolve every module that it reaches, even if it uses none of its code.
+  const reached = Object.keys(metafile.inputs)
+  const { optionalDependencies, peerDependencies } = readManifest(root)
+  const banned = [...Object.keys({ ...optionalDependencies, ...peerDependencies }), 'pg', 'pino', 'prom-client', 'ws']
+  expect(packagesOf(reached).filter((name) => banned.includes(name))).toEqual([])
+  expect(reached.filter((path) => path.includes('/dist/console/'))).toEqual([])
+
+  const { inputs, imports } = Object.values(metafile.outputs)[0]!
+  expect(packagesOf(Object.keys(inputs))).toEqual(['hono', 'joinery', 'jose', 'lossless-json', 'zod'])
+  expect(imports.filter(({ path }) => /^node:(fs|http|os|v8|worker_threads|child_process)/.test(path))).toEqual([])
+  expect(gzipSync(outputFiles[0]!.contents).length).toBeLessThan(440_000)
 })

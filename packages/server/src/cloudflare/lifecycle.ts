@@ -73,8 +73,8 @@ export class Lifecycle implements AdminHost {
     this.sockets.attach(this.#server.app.sessions)
   }
 
-  disconnectClients(): void {
-    this.sockets.closeAll()
+  disconnectClients(windowMs?: number): void {
+    this.sockets.closeAll(windowMs)
     this.#isAttached = false
   }
 
@@ -93,9 +93,11 @@ export class Lifecycle implements AdminHost {
   }
 
   stopped<T>(task: (store: Store) => Promise<T>): Promise<T> {
+    // A new tenant has few clients, so they need not spread out their return. A window of 0 would mean backoff.
+    const windowMs = this.#exists ? undefined : 1
     this.#exists = true
     return this.#mutex.run(TRANSITIONS, async () => {
-      this.disconnectClients()
+      this.disconnectClients(windowMs)
       await this.#stop()
       const store = await this.#openStore()
       return task(store).finally(() => store.close())

@@ -120,9 +120,9 @@ export class HibernatingSockets {
     return true
   }
 
-  /** Asks all clients to reconnect, and detaches. */
-  closeAll(): void {
-    for (const socket of this.#open()) askToReconnect(socket)
+  /** Asks all clients to reconnect at a random time within `windowMs`, and detaches. */
+  closeAll(windowMs?: number): void {
+    for (const socket of this.#open()) askToReconnect(socket, windowMs)
     this.#detach()
   }
 
@@ -161,8 +161,8 @@ function parkedCaller(socket: ObjectSocket): Caller | null {
   return (socket.deserializeAttachment() ?? null) as Caller | null
 }
 
-function askToReconnect(socket: ObjectSocket): void {
-  const retry = { retryAfterMs: 0, windowMs: RECONNECT_WINDOW_MS }
+function askToReconnect(socket: ObjectSocket, windowMs = RECONNECT_WINDOW_MS): void {
+  const retry = { retryAfterMs: 0, windowMs }
   sendTo(socket, encodeFrame({ kind: 'goodbye', code: 'shutting_down', message: 'server restarting', ...retry }))
   closeSocket(socket, 1001)
 }
