@@ -18,7 +18,7 @@ import { startTenantServer, type TenantServer } from './tenant-server.ts'
 
 const IDLE_MS = 60_000
 /** Bounds on the time between the alarms of an object that is awake. Each alarm is billed as a request and a row. */
-const CHECK_MS = { min: 1_000, max: 30_000 }
+const CHECK_MS = { min: 1_000, first: 5_000, max: 30_000 }
 const AFTER_FAILURE_MS = 600_000
 const TRANSITIONS = 'transitions'
 
@@ -78,12 +78,12 @@ export class Lifecycle implements AdminHost {
     this.#isAttached = false
   }
 
-  /** Keeps the server running until the returned function is called, and for `idleMs` after that. */
-  beginRequest(): () => void {
+  /** Keeps the server running until the returned function is called, and then for `idleMs` if it was in use. */
+  beginRequest(): (wasUse: boolean) => void {
     this.#requests += 1
-    return () => {
+    return (wasUse) => {
       this.#requests -= 1
-      this.#requestedMs = Date.now()
+      if (wasUse) this.#requestedMs = Date.now()
     }
   }
 
@@ -159,7 +159,7 @@ export class Lifecycle implements AdminHost {
     const onAdmitted = exists ? () => {} : () => this.#onFirstClient()
     this.#server = await startTenantServer({ tenant, options, logger, store, files, tokens: this.#tokens, onAdmitted })
     if (exists) this.#server.service.files?.check?.()
-    await this.#checkIn(this.#idleMs)
+    await this.#checkIn(Math.min(this.#idleMs, CHECK_MS.first))
     logger.info('the server started')
     return this.#server
   }

@@ -1,4 +1,4 @@
-/** Adapts requests to what the HTTP application expects. */
+/** Classifies requests, and adapts them to what the HTTP application expects. */
 
 /** Headers with ids. Workers decode them as UTF-8, while the application expects one character per byte. */
 const ID_HEADERS = ['X-Tenant-ID', 'X-Node-ID', 'Idempotency-Key']
@@ -14,4 +14,13 @@ export function asServed(request: Request, tenant: string, path: string): Reques
     if (value !== null) headers.set(name, Buffer.from(value).toString('latin1'))
   }
   return served
+}
+
+/** What is requested periodically: health checks, and the identity checks of clients with encryption. */
+const POLLED = /^\/sync\/[^/]+\/(healthz$|readyz$|v1\/identities\/)/
+
+/** Whether a request should keep the object awake for `idleMs`. Sockets report their own activity. */
+export function isUse({ method, url }: Request, { status }: Response): boolean {
+  if (method === 'OPTIONS' || [101, 401, 403].includes(status)) return false
+  return !(['GET', 'HEAD'].includes(method) && POLLED.test(new URL(url).pathname))
 }

@@ -1,4 +1,4 @@
-/** Routes `/sync/TENANT/…` to the tenant's object. The tenant is in the URL, because a socket is routed before `hello`. */
+/** Routes `/sync/TENANT/…` to the tenant's object. A socket's `hello` comes too late to name the tenant. */
 import { segmentText } from '@joinery/http'
 import { ServerError } from '../errors.ts'
 import { defaultServerLimits } from '../limits.ts'

@@ -4,6 +4,7 @@ import { Lifecycle } from './lifecycle.ts'
 import { consoleLogger } from './logger.ts'
 import { checkOptions, type SyncObjectOptions } from './options.ts'
 import type { ObjectState } from './platform.ts'
+import { isUse } from './requests.ts'
 import { failureResponse, observeBody } from './responses.ts'
 import { serve } from './serve.ts'
 import type { ObjectSocket } from './sockets/platform.ts'
@@ -46,7 +47,8 @@ export function syncObject<Env>(configure: (env: Env, tenant: string) => SyncObj
     async fetch(request: Request): Promise<Response> {
       const life = this.#life
       const end = life.beginRequest()
-      return observeBody(await serve(request, life).catch((error: unknown) => failureResponse(error, life.logger)), end)
+      const response = await serve(request, life).catch((error: unknown) => failureResponse(error, life.logger))
+      return observeBody(response, () => end(isUse(request, response)))
     }
 
     alarm(): Promise<void> {

@@ -62,3 +62,15 @@ test('an unused file is removed while nobody is connected', async () => {
   await expect.poll(workerd.log).toMatch(/removed\W+1/)
   expect((await call('GET', path)).status).toBe(404)
 })
+
+test('polling and unauthenticated requests do not keep the server running', async () => {
+  const { call, logged } = await startTenants({ acme: { idleMs: 2_000 } })
+  await call('PUT', 'acme/v1/docs/a', SET)
+  const poll = async (): Promise<number> => {
+    for (const path of ['healthz', 'v1/identities/user:ann']) await call('GET', `acme/${path}`)
+    await call('GET', 'acme/v1/docs', undefined, { 'X-API-Key': 'guess' })
+    return logged('the server stopped')
+  }
+  // The first stop is that of the server which created the tenant.
+  await expect.poll(poll, { interval: 300 }).toBeGreaterThan(1)
+})
