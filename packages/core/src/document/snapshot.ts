@@ -94,7 +94,7 @@ interface Preamble {
   readonly reader: Reader
 }
 
-function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
+export function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   const reader = new Reader(bytes)
   if (readKind(reader) !== KIND_SNAPSHOT) reader.invalid('unexpected type')
   if (reader.varint() !== 0) reader.invalid('unknown flags')

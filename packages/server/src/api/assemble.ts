@@ -119,7 +119,7 @@ export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadCon
       newDocument,
       previews,
       late: new ForwardedEdits(new LateChanges({ store, pasts, nowMs, onWarning }), { store, nowMs, onWarning }),
-      commit: (key, write) => committer.commit(key, write),
+      commit: (key, write, bytes) => committer.commit(key, write, bytes),
       paceOfDocument: commitPaces(store),
       isDraining: () => live.draining,
       remainsOf: async (key, copy) =>

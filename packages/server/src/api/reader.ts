@@ -5,6 +5,7 @@ import { unlessDamaged } from '../damage/watched-store.ts'
 import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../documents/attributes.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import type { DocumentLoader, ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
+import { isFullPage } from '../documents/log-page.ts'
 import type { PastStates } from '../documents/past-states.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
 import { checkSince, refuseSince, requireExisting } from '../documents/since.ts'
@@ -177,7 +178,8 @@ export class Reader {
     }))
     const storeId = this.#storeId
     const last = entries.at(-1)
-    return last !== undefined && entries.length === options.limit
+    const isCut = this.#options.hooks.sizeGuard !== undefined && isFullPage(entries)
+    return last !== undefined && (isCut || entries.length === options.limit)
       ? { storeId, ops, next: last.position }
       : { storeId, ops }
   }

@@ -62,7 +62,8 @@ export class Writer {
       await this.#put(caller, doc, request)
       return { created: false, ...before, value: documentValue(doc, type) }
     }
-    return this.#options.committer.commitRequest({ caller, id, idempotency, again }, async (loaded) => {
+    const write = { caller, id, idempotency, again, input: request.value }
+    return this.#options.committer.commitRequest(write, async (loaded) => {
       const rights = this.#rights(id, loaded)
       requireNone(writeDenial(rights.of(caller), 'all'))
       rights.applied(caller)
@@ -76,6 +77,7 @@ export class Writer {
       const doc = loaded?.doc ?? this.#newDocument()
       const entries = [await this.#put(caller, doc, request)]
       this.#options.hooks.checkContent(doc)
+      this.#options.hooks.sizeGuard?.checkEdited({ tenant: caller.tenant, id }, doc, entries)
       await this.#requireRoom(caller, id, created, entries)
       const value = documentValue(doc, type)
       const answer = (head: DocumentHead): PutAnswer => ({ ...this.#state(head), value, created })
@@ -96,7 +98,8 @@ export class Writer {
   ): Promise<DocumentState> {
     await this.#options.gate.require({ action: 'delete', principal: caller, document: id, door: 'http' })
     const again = async (before: ShortAnswer): Promise<DocumentState> => before
-    return this.#options.committer.commitRequest({ caller, id, idempotency, again }, async (loaded) => {
+    const standIn = (): Doc => this.#newDocument()
+    return this.#options.committer.commitRequest({ caller, id, idempotency, again, standIn }, async (loaded) => {
       requireNone(denial(this.#rights(id, loaded).of(caller), 'owner'))
       const { head, doc } = requireExisting(loaded, id, this.#storeId)
       precondition?.(this.#state(head))
@@ -132,7 +135,8 @@ export class Writer {
       const others = await this.#others(caller, { ...loaded, doc: loaded.doc }, since.version)
       return { ...before, ...this.#state(loaded.head), ...shown(loaded.doc, request), ...others }
     }
-    return this.#options.committer.commitRequest({ caller, id, idempotency, again }, async (loaded) => {
+    const write = { caller, id, idempotency, again, input: request.ops }
+    return this.#options.committer.commitRequest(write, async (loaded) => {
       const rights = this.#rights(id, loaded)
       requireNone(writeDenial(rights.of(caller), fieldsOf(type, request.ops)))
       rights.applied(caller)
@@ -162,6 +166,7 @@ export class Writer {
         entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => {}))
       }
       this.#options.hooks.checkContent(doc)
+      this.#options.hooks.sizeGuard?.checkEdited({ tenant: caller.tenant, id }, doc, entries)
       await this.#requireRoom(caller, id, loaded === undefined, entries)
       const answer = (head: DocumentHead): OpsAnswer => ({
         ...this.#state(head),

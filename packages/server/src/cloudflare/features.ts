@@ -1,7 +1,9 @@
 /** The features of the server in a Durable Object, in the order of `builtInFeatures`. */
+
 import type { DocumentService, DocumentServiceOptions } from '../document-service.ts'
 import { ServerError } from '../errors.ts'
 import type { Feature } from '../feature.ts'
+import { bodySizeFeature } from '../features/document-size/feature.ts'
 import { encryptionFeature } from '../features/encryption/feature.ts'
 import { filesFeature } from '../features/files/feature.ts'
 import { historyFeature } from '../features/history/feature.ts'
@@ -39,5 +41,6 @@ export const objectFeatures: readonly ObjectFeature[] = [
   webhooksFeature,
   quotasFeature,
   signallingFeature,
+  bodySizeFeature,
   absentRoutes,
 ]

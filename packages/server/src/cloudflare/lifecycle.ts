@@ -1,4 +1,5 @@
 /** Starts a tenant's server on demand, and stops it when it is idle so that the object can hibernate. */
+
 import { shownFailure } from '@joinery/http'
 import { durableObjectStore, hasStore, r2Files } from '@joinery/storage/durable-object'
 import { memoryStore } from '@joinery/storage/memory'
@@ -10,6 +11,7 @@ import type { Tokens } from '../access/tokens.ts'
 import { ServerError } from '../errors.ts'
 import { sha256 } from '../sha256.ts'
 import type { AdminHost } from './admin/admin.ts'
+import { storeLimits } from './limits.ts'
 import { consoleLogger } from './logger.ts'
 import type { SyncObjectOptions } from './options.ts'
 import type { ObjectState } from './platform.ts'
@@ -135,7 +137,7 @@ export class Lifecycle implements AdminHost {
   }
 
   #openStore(): Promise<Store> {
-    return durableObjectStore(this.storage, { epoch: this.options.epoch })
+    return durableObjectStore(this.storage, { epoch: this.options.epoch, limits: storeLimits(this.options) })
   }
 
   async #create(): Promise<void> {

@@ -1,7 +1,15 @@
 /** The limits that are lower than on Node.js, so that an object fits into 128 MB of memory. */
+import type { DurableObjectLimits } from '@joinery/storage/durable-object'
 import type { SyncObjectOptions } from './options.ts'
 
 const MiB = 1_048_576
+
+export const documentBytesMax: number = 12 * MiB
+
+/** A read can return any document that a restore accepts, so that it can be backed up again. */
+export function storeLimits({ databaseBytesMax }: SyncObjectOptions): Partial<DurableObjectLimits> {
+  return { readBytesMax: 33 * MiB, ...(databaseBytesMax !== undefined && { databaseBytesMax }) }
+}
 
 export const objectLimits: SyncObjectOptions = {
   limits: {

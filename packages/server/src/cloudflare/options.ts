@@ -34,6 +34,10 @@ export interface SyncObjectOptions
   readonly markup?: Markup | undefined
   /** Set this to a new text before a point-in-time recovery, so that clients notice that the store was set back. */
   readonly epoch?: string | undefined
+  /** The maximum size of a document, including an allowance for its structure. Default: 12 MiB. */
+  readonly documentBytesMax?: number | undefined
+  /** The database size at which changes are refused. Default: 9.9 GB. */
+  readonly databaseBytesMax?: number | undefined
   /** How long the object stays awake after the last request or edit. Default: 60,000. */
   readonly idleMs?: number | undefined
   /** The lowest level that is logged. Default: `warn`. */
@@ -46,6 +50,7 @@ type Check = readonly [expected: string, isValid: (value: unknown) => boolean]
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null
 const isAmount = (value: unknown): boolean => typeof value === 'number' && value >= 0
 const callback: Check = ['a function', (value) => typeof value === 'function']
+const bytes: Check = ['a positive number of bytes', (value) => Number.isSafeInteger(value) && Number(value) > 0]
 const limits: Check = ['an object of numbers', (value) => isObject(value) && Object.values(value).every(isAmount)]
 
 const checks: Readonly<Record<string, Check>> = {
@@ -59,6 +64,8 @@ const checks: Readonly<Record<string, Check>> = {
   epoch: ['a string', (value) => typeof value === 'string'],
   idleMs: ['a number of milliseconds', (value) => isAmount(value) && Number.isFinite(value)],
   logLevel: ['debug, info, warn or error', (value) => logLevels.some((level) => level === value)],
+  documentBytesMax: bytes,
+  databaseBytesMax: bytes,
   authenticate: callback,
   policy: callback,
   allowOrigins: ['an array of origins', Array.isArray],

@@ -12,6 +12,7 @@ import { createService } from '../api/service.ts'
 import type { KeptVersions } from '../documents/kept-versions.ts'
 import { serviceLimits } from '../documents/limits.ts'
 import type { Feature } from '../feature.ts'
+import { limitDocumentSize } from '../features/document-size/feature.ts'
 import { type App, createAppWith } from '../http/app.ts'
 import { defaultServerLimits } from '../limits.ts'
 import { Resources } from '../resources.ts'
@@ -23,7 +24,7 @@ import { objectHost } from './app-host.ts'
 import { cleanUpPeriodMs, whenDue } from './clean-up.ts'
 import { fetchCourier } from './courier.ts'
 import { objectFeatures } from './features.ts'
-import { objectLimits } from './limits.ts'
+import { documentBytesMax, objectLimits } from './limits.ts'
 import type { SyncObjectOptions } from './options.ts'
 import { mountPathOf } from './route.ts'
 import { closableScheduler } from './scheduler.ts'
@@ -65,7 +66,8 @@ export async function startTenantServer(parts: TenantParts): Promise<TenantServe
 }
 
 async function backendOf({ options, store, files, logger }: TenantParts, scheduler: Scheduler) {
-  const common = { store, files, logger, random, nowMs: Date.now }
+  const sized = limitDocumentSize(store, options.documentBytesMax ?? documentBytesMax)
+  const common = { store: sized.store, files, logger, random, nowMs: Date.now }
   let versions: KeptVersions | undefined
   const findVersions: Feature = {
     attach({ hooks }) {
@@ -84,7 +86,7 @@ async function backendOf({ options, store, files, logger }: TenantParts, schedul
     },
     {
       createService: (given) =>
-        createService({ ...given, scheduler }, [...objectFeatures, findVersions], { loadConverters }),
+        createService({ ...given, scheduler }, [...objectFeatures, sized.feature, findVersions], { loadConverters }),
       openCourier: fetchCourier,
     },
   )

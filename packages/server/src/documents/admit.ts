@@ -110,7 +110,7 @@ export function admitAll(
       isReservedActor(actor) ? writeEntryAttributes({ ...by, op, by: principal.subject }) : attributes
     const recoveryOf = (arrived: readonly Arrived[]): string =>
       writeEntryAttributes({ ...by, op: { type: 'recovery' }, arrived })
-    const rules = { principal, type, nowMs, driftMsMax, arrivals, rights, full, hooks: options.hooks }
+    const rules = { document, principal, type, nowMs, driftMsMax, arrivals, rights, full, hooks: options.hooks }
     return admitBatch(doc, { changes, judgement, rules }, (change, applied) => {
       const isChange = 'actor' in applied
       // A client can also restore a lost document by sending individual changes instead of a snapshot.
@@ -178,6 +178,8 @@ function incarnationOf(bytes: Uint8Array): string | undefined {
   }
 }
 
+type Target = Pick<AdmitOptions, 'document'>
+
 interface Rules {
   readonly principal: Principal
   readonly type: DocumentType
@@ -194,7 +196,7 @@ type Applied = ChangeHeader | readonly Arrived[]
 
 function admitBatch(
   doc: Doc | undefined,
-  { changes, judgement, rules }: Pick<Batch, 'changes' | 'judgement'> & { readonly rules: Rules },
+  { changes, judgement, rules }: Pick<Batch, 'changes' | 'judgement'> & { readonly rules: Rules & Target },
   onApplied: (change: Uint8Array, applied: Applied) => void,
 ): Decision {
   let accepted = 0
@@ -218,7 +220,7 @@ interface ChangeRules extends Rules {
 }
 
 /** Applies a permitted change. Returns undefined for a duplicate. Throws `SessionRefusal` without side effects. */
-function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undefined {
+function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules & Target): Applied | undefined {
   const timeMaxMicros = timeMaxOf(rules)
   try {
     if (isSnapshot(bytes)) {
@@ -226,7 +228,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
       // A snapshot contains other authors' changes, which the server cannot verify, so check the sender's role.
       refuse(denial(rules.rights.of(rules.principal), roleToRecover(rules.rights.exists)))
       rules.hooks.beforeApply(doc, { fields: openSnapshot(bytes).fields, isRecovery: true })
-      const arrived = recover(doc, bytes, { type: rules.type, timeMaxMicros })
+      const arrived = guarded(doc, bytes, rules, () => recover(doc, bytes, { type: rules.type, timeMaxMicros }))
       return arrived.length === 0 ? undefined : arrived
     }
     const change = readChangeRecord(bytes)
@@ -243,7 +245,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     checkMigration(change, doc)
     // Checked after the duplicate test, so that a previously admitted change is never refused.
     checkNew(doc, change, rules)
-    if (!applyRecords(doc, [change], { timeMaxMicros }).changed) return undefined
+    if (!guarded(doc, bytes, rules, () => applyRecords(doc, [change], { timeMaxMicros })).changed) return undefined
     // Bind the actor immediately, because the next batch in this commit may come from someone else.
     bindAuthor(change, rules.principal, rules.arrivals)
     return header
@@ -251,6 +253,11 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     if (error instanceof CoreError && error.code === 'CORE_TIME_AHEAD') tooFarAhead(rules)
     throw error instanceof CoreError ? refusalOf(error) : error
   }
+}
+
+function guarded<A>(doc: Doc, bytes: Uint8Array, { hooks, principal, document }: Rules & Target, apply: () => A): A {
+  const { sizeGuard } = hooks
+  return sizeGuard ? sizeGuard.admit({ tenant: principal.tenant, id: document }, doc, bytes, apply) : apply()
 }
 
 /** Checks a change that is not in `version`, as far as possible without applying it. Throws `SessionRefusal`. */

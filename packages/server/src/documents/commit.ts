@@ -3,6 +3,8 @@
  * are sent only after the commit. A write is retried if another server committed first. If a commit fails, the document
  * is evicted from memory.
  */
+
+import type { Doc } from '@joinery/core'
 import { Refusal } from '@joinery/http'
 import {
   type DocumentHead,
@@ -29,6 +31,7 @@ import type { DocumentRegistry } from './registry.ts'
 import { revisionOf } from './revision.ts'
 import { StoredActorNeeded } from './run-actor.ts'
 import { snapshotOf } from './since.ts'
+import { isUnloadable } from './size-guard.ts'
 import type { Turns } from './turns.ts'
 
 export interface CommitterOptions extends ServiceContext {
@@ -50,7 +53,13 @@ export interface WriteRequest<A> {
   readonly again: Again<A>
   /** Checks access before locking the document. Skipped on a retry: the first request may have revoked the role. */
   readonly authorize?: () => Promise<void>
+  /** The value or operations to write, for estimating the size of the changes. */
+  readonly input?: unknown
+  readonly standIn?: StandIn
 }
+
+/** Creates the content that a deletion uses in place of a document that is too large to load. */
+type StandIn = () => Doc
 
 /** A request with an idempotency key. */
 interface Repeatable<A> {
@@ -71,15 +80,20 @@ export class Committer {
   }
 
   /** Runs a write and commits it under the document's lock. */
-  commit<A>(key: DocumentKey, write: WriteTask<A>): Promise<A> {
-    return this.#options.registry.locked(key, () => this.#commit(key, write))
+  commit<A>(key: DocumentKey, write: WriteTask<A>, incomingBytes = 0): Promise<A> {
+    return this.#locked(key, () => this.#commit(key, write), incomingBytes)
+  }
+
+  #locked<A>(key: DocumentKey, task: () => Promise<A>, incomingBytes: number): Promise<A> {
+    const { registry, hooks } = this.#options
+    return hooks.sizeGuard?.write(key, () => registry.locked(key, task), incomingBytes) ?? registry.locked(key, task)
   }
 
   /** Commits an HTTP request's write. A retry with the same idempotency key gets the original response. */
   async commitRequest<A extends DocumentState>(request: WriteRequest<A>, task: WriteTask<A>): Promise<A> {
     if (this.draining) throw new ServerError('SHUTTING_DOWN', 'the server is stopping')
     const { caller, id } = request
-    const { mutex, registry } = this.#options
+    const { mutex, registry, hooks } = this.#options
     const key = { tenant: caller.tenant, id }
     const write: WriteTask<A> = (loaded) => {
       requireAdmitted(caller)
@@ -88,7 +102,8 @@ export class Committer {
     const repeatable = this.#repeatable(request)
     const execute = async (): Promise<A> => {
       if (request.authorize !== undefined) await request.authorize()
-      return registry.locked(key, () => this.#commit(key, write, repeatable))
+      const bytes = hooks.sizeGuard && request.input !== undefined ? JSON.stringify(request.input).length : 0
+      return this.#locked(key, () => this.#commit(key, write, repeatable, request.standIn), bytes)
     }
     if (repeatable === undefined) return execute()
     return mutex.run(repeatable.lock, async () => {
@@ -116,7 +131,7 @@ export class Committer {
   }
 
   /** Commits, retrying on conflicts. A retry appends client changes, unmodified, after the other server's changes. */
-  async #commit<A>(key: DocumentKey, write: WriteTask<A>, request?: Repeatable<A>): Promise<A> {
+  async #commit<A>(key: DocumentKey, write: WriteTask<A>, request?: Repeatable<A>, standIn?: StandIn): Promise<A> {
     const { turns, registry, observer } = this.#options
     let made: Outcome<A> | undefined
     for (let losses = 0; ; losses += 1) {
@@ -129,7 +144,7 @@ export class Committer {
           made = before ?? (await write(loaded))
           return made
         }
-        return await this.#attempt(key, make, request)
+        return await this.#attempt(key, make, request, standIn)
       } catch (error) {
         if (error instanceof StoredActorNeeded) {
           registry.useStoredActor(key)
@@ -164,9 +179,19 @@ export class Committer {
     return undefined
   }
 
-  async #attempt<A>(key: DocumentKey, write: WriteTask<A>, request: Repeatable<A> | undefined): Promise<A> {
+  async #loadOr(key: DocumentKey, standIn: StandIn): Promise<LoadedDocument | undefined> {
+    try {
+      return await this.#options.registry.load(key)
+    } catch (error) {
+      if (!isUnloadable(error)) throw error
+      const head = await this.#options.store.head(key)
+      return head && { head, doc: standIn(), arrivals: new Arrivals(), bytes: 0 }
+    }
+  }
+
+  async #attempt<A>(key: DocumentKey, write: WriteTask<A>, request?: Repeatable<A>, standIn?: StandIn): Promise<A> {
     const { store, registry, audit, hooks } = this.#options
-    const loaded = await registry.load(key)
+    const loaded = await (standIn ? this.#loadOr(key, standIn) : registry.load(key))
     // Another server may have stored this request. If that happened before the document was loaded, the request's
     // receipt is found here. If it happened afterwards, this commit fails with a conflict.
     const before = store.watch === undefined ? undefined : await request?.before()
@@ -250,7 +275,7 @@ export class Committer {
     const added = stored.reduce((sum, { change }) => sum + change.length, 0)
     hooks.notify('afterResize', tenant, { documents: before === undefined ? 1 : 0, bytes: added })
     registry.committed({ head, doc, arrivals, bytes: added + (before?.bytes ?? 0), baseBytes: before?.baseBytes })
-    compactor.consider(head)
+    if (!hooks.sizeGuard?.compacts(head.key)) compactor.consider(head)
   }
 
   /** Throws `STORE_CONFLICT`, which triggers a retry, if another server has written since the document was loaded. */

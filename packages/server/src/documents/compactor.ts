@@ -44,6 +44,8 @@ type Kept = number | 'all'
 /** The reason for a compaction. All fields are absent if an operator requested it. */
 interface Cause {
   readonly isBackground?: boolean
+  /** Whether the log has too many bytes, regardless of its number of versions. */
+  readonly isOversized?: boolean
   readonly erased?: string
   readonly allowOverlap?: () => void
 }
@@ -132,6 +134,11 @@ export class Compactor {
     return this.#queue.run(nameOf(key), () => this.#foldNow(key, kept))
   }
 
+  /** Like `fold`, but counts as routine compaction, which takes checkpoints. */
+  shorten(key: DocumentKey, kept: number): Promise<boolean> {
+    return this.#queue.run(nameOf(key), () => this.#foldNow(key, kept, { isBackground: true, isOversized: true }))
+  }
+
   /** Compacts a document's entire history and removes `subject` from its recorded authors. */
   forget(key: DocumentKey, subject: string): Promise<boolean> {
     return this.#queue.run(nameOf(key), () => this.#foldNow(key, 0, { erased: subject }))
@@ -142,7 +149,7 @@ export class Compactor {
       const head = await this.#options.store.head(key)
       if (head === undefined || head.deleted) return false
       // Recheck the log length: this compaction may have been queued before the previous one truncated the log.
-      if (cause.isBackground && !this.#hasReached(head, 2)) return false
+      if (cause.isBackground && !cause.isOversized && !this.#hasReached(head, 2)) return false
       try {
         return await this.#fold(head, kept, cause)
       } catch (error) {

@@ -1,8 +1,10 @@
 /** Hooks that let optional server features take part in reading and writing documents. */
+
 import type { Doc } from '@joinery/core'
 import type { DocumentHead, DocumentKey, LogEntry, SessionRefusal, StoredUse, Verdict } from '@joinery/sync'
 import type { Excess } from './excess.ts'
 import type { KeptVersions } from './kept-versions.ts'
+import type { SizeGuard } from './size-guard.ts'
 
 type MaybePromise<T> = T | Promise<T>
 
@@ -57,6 +59,8 @@ export interface DocumentHooks extends Listeners {
   followedLogs?(): Promise<ReadonlySet<string>>
   /** Gives access to the versions that the feature keeps beyond log compaction. */
   readonly keptVersions?: KeptVersions
+  /** Limits the size of documents. */
+  readonly sizeGuard?: SizeGuard
   /** Cancels timers when the service begins to drain. */
   stop?(): void
   /** Finishes background work after the last commit. May be called more than once. */
@@ -65,6 +69,7 @@ export interface DocumentHooks extends Listeners {
 
 /** Calls the hooks of all features in the order in which they were added. The first refusal wins. */
 export class Hooks {
+  sizeGuard: SizeGuard | undefined
   readonly #all: DocumentHooks[] = []
   readonly #onWarning: ((message: string, cause: unknown) => void) | undefined
 
@@ -74,6 +79,7 @@ export class Hooks {
 
   add(hooks: DocumentHooks): void {
     this.#all.push(hooks)
+    this.sizeGuard ??= hooks.sizeGuard
   }
 
   get keptVersions(): KeptVersions | undefined {

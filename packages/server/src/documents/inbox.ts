@@ -294,7 +294,7 @@ export class Inbox {
       return excess instanceof Promise ? excess.then(merge) : merge(excess)
     }
     try {
-      const version = await commit(key, write)
+      const version = await commit(key, write, bytesOf(batches))
       if (hasSnapshot) recovery.end()
       if (isClosed) this.#warnOfClosing()
       return decisions.map((decision) => ({ version, ...decision }))

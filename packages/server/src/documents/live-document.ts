@@ -72,7 +72,7 @@ export class LiveDocument implements HostedDocument {
   readonly submit: HostedDocument['submit']
   readonly #inbox: Inbox
   readonly #transfers: Transfers
-  readonly #options: Pick<LiveDocumentOptions, 'find' | 'onIdle' | 'limits'>
+  readonly #options: Pick<LiveDocumentOptions, 'find' | 'onIdle' | 'limits' | 'hooks'>
   #users = 0
 
   constructor(options: LiveDocumentOptions) {
@@ -120,6 +120,12 @@ export class LiveDocument implements HostedDocument {
   }
 
   catchUp(from: From, resume: string | undefined): Promise<CatchUp> {
+    const downloads = this.#options.hooks.sizeGuard?.downloads
+    const found = this.#catchUp(from, resume)
+    return downloads ? found.then((catchUp) => downloads.begin(catchUp)) : found
+  }
+
+  #catchUp(from: From, resume: string | undefined): Promise<CatchUp> {
     const known = resume?.startsWith(`${this.incarnation}/`) ? this.catchUps.resumed(resume, from) : undefined
     if (known !== undefined) return Promise.resolve(known)
     return this.#options

@@ -58,7 +58,7 @@ export interface Outcome<A> {
 export type WriteTask<A> = (loaded: LoadedDocument | undefined) => Promise<Outcome<A>> | Outcome<A>
 
 /** Runs a write under the document's lock. Resolves when the write is durable. */
-export type Commit = <A>(key: DocumentKey, write: WriteTask<A>) => Promise<A>
+export type Commit = <A>(key: DocumentKey, write: WriteTask<A>, incomingBytes?: number) => Promise<A>
 
 interface HeadAfter {
   readonly kind: StoreCommit['kind']

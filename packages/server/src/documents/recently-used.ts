@@ -79,7 +79,15 @@ export class RecentlyUsed<Value> {
 
   /** Evicts the least recently used values that make up a fraction of the total size. */
   evict(fraction: number): void {
-    const bytesMax = (1 - fraction) * this.#bytes
+    this.#shrinkTo((1 - fraction) * this.#bytes)
+  }
+
+  /** Evicts values before another is built, so that they are not in memory together. */
+  makeRoom(bytes: number): void {
+    this.#shrinkTo(this.#options.bytesMax - bytes)
+  }
+
+  #shrinkTo(bytesMax: number): void {
     for (const oldest of this.#entries.keys()) {
       if (this.#bytes <= bytesMax) break
       this.delete(oldest)

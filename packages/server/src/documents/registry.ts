@@ -103,6 +103,8 @@ export class DocumentRegistry {
   async load(key: DocumentKey): Promise<LoadedDocument | undefined> {
     const used = this.#loaded.get(nameOf(key))
     if (used !== undefined) return used
+    const { sizeGuard } = this.#options.hooks
+    if (sizeGuard) this.#loaded.makeRoom(await sizeGuard.bytesToLoad(key))
     const loaded = await this.#options.loader.load(key)
     this.isSetBack(key, loaded?.head)
     if (loaded !== undefined) this.keep(loaded)
@@ -180,7 +182,8 @@ export class DocumentRegistry {
     if (loaded !== undefined) this.keep(loaded)
   }
 
-  #bytesOf({ doc, bytes }: LoadedDocument): number {
+  #bytesOf({ head, doc, bytes: encoded }: LoadedDocument): number {
+    const bytes = Math.max(encoded, this.#options.hooks.sizeGuard?.residentBytes(head.key) ?? 0)
     return doc !== undefined && this.#rendered.has(doc) ? RENDERED_WEIGHT * bytes : bytes
   }
 

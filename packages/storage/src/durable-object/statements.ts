@@ -84,6 +84,7 @@ function readRows(sql: ObjectSql, cursor: ReturnType<ObjectSql['exec']>, bytesMa
     throw new StoreError(
       'STORE_IO',
       `the result exceeds readBytesMax (${bytesMax} bytes); read fewer entries at a time`,
+      { cause: new RangeError(`${bytes} bytes or more`) },
     )
   })
   for (const row of rows) {

@@ -13,7 +13,7 @@ import type { Directory, Known } from './directory.ts'
 import { type Row, SharedQuery } from './shared-query.ts'
 
 export interface CollectionOptions
-  extends Pick<ServiceParts, 'store' | 'registry' | 'loader' | 'limits' | 'scheduler' | 'onWarning'> {
+  extends Pick<ServiceParts, 'store' | 'registry' | 'loader' | 'limits' | 'scheduler' | 'onWarning' | 'hooks'> {
   readonly directories: Directories
   readonly tenant: string
   readonly prefix: string
@@ -195,7 +195,8 @@ export class Collection {
       // Another list may have loaded these fields in the meantime.
       if (!this.#isMissing(id)) return
       const key = { tenant: this.#options.tenant, id }
-      await this.#describe(key).catch((error: unknown) => {
+      const task = (): Promise<void> => this.#describe(key)
+      await (this.#options.hooks.sizeGuard?.write(key, task, 0) ?? task()).catch((error: unknown) => {
         // Only warn: the next list request or edit triggers a retry.
         this.#options.onWarning?.(`the fields of ${labelOf(key)} are missing from lists`, error)
       })

@@ -59,6 +59,7 @@ export class Channel implements Follower {
   /** The document version at subscription time. `synced` is sent once the client reaches it. */
   #wanted = 0
   #synced = false
+  #isStopped = false
   /** Number of author names already sent to the client. */
   #named = 0
   /** Flow-control window: the maximum number of bytes in flight. */
@@ -117,6 +118,8 @@ export class Channel implements Follower {
 
   /** Stops following the feed, and releases the document. */
   stop(): void {
+    this.#isStopped = true
+    this.#transfer?.release?.()
     this.#unfollow()
     this.document.release()
   }
@@ -168,6 +171,7 @@ export class Channel implements Follower {
         const offset = isSame ? (this.request.resume?.offset ?? 0) : 0
         if (offset < catchUp.payload.length) this.#transfer = { offset, ...catchUp }
         else this.#reach(catchUp.version)
+        if (this.#isStopped || this.#transfer === undefined) plain.release?.()
         this.wake()
       },
       (error: unknown) => this.#owner.failed(this, error),
@@ -269,6 +273,7 @@ export class Channel implements Follower {
     const part = payload.subarray(offset, to)
     transfer.offset = to
     if (to === total) {
+      transfer.release?.()
       this.#transfer = undefined
       this.#reach(version)
     }

@@ -33,6 +33,8 @@ export interface Principal {
 
 /** The changes that a replica is missing. */
 export interface CatchUp {
+  /** Called at least once when the payload has been sent or is no longer needed. */
+  readonly release?: () => void
   /** A bundle or a snapshot; empty if nothing is missing. */
   readonly payload: Uint8Array
   /** The log version reached after applying the payload. */
