@@ -96,7 +96,7 @@ export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadCon
   const context = { store, mutex, limits, nowMs, permissions, hooks, peers, observer, audit, onWarning }
   const { policyMsMax, retryAfterMs } = { ...limits, ...sessions }
   const gate = new Gate({ policy: options.policy, scheduler, policyMsMax, retryAfterMs, onWarning })
-  const loader = new DocumentLoader(store, actor, options.servers)
+  const loader = new DocumentLoader(store, actor, options.servers, (key) => registry.makeRoomFor(key))
   const { pastBytesMax: bytesMax, residentIdleMsMax: idleMsMax } = limits
   const pastStates = new RecentlyUsed<LoadedDocument>({ bytesMax, idleMsMax, nowMs })
   const pasts = new PastStates(loader, pastStates)
@@ -158,6 +158,8 @@ function compactorOf(context: ServiceContext, registry: DocumentRegistry, builde
     limits,
     nowMs,
     keptVersions: { beforeCut: async (cut) => hooks.keptVersions?.beforeCut(cut) },
+    isExempt: (key) => hooks.sizeGuard?.compacts(key),
+makeRoom: (key) => registry.makeRoomFor(key),
     hasLogReaders: (tenant) => hooks.followsLog(tenant),
     onDone(key, snapshot, keepAfter) {
       observer?.compacted()

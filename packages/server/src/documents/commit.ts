@@ -275,7 +275,7 @@ export class Committer {
     const added = stored.reduce((sum, { change }) => sum + change.length, 0)
     hooks.notify('afterResize', tenant, { documents: before === undefined ? 1 : 0, bytes: added })
     registry.committed({ head, doc, arrivals, bytes: added + (before?.bytes ?? 0), baseBytes: before?.baseBytes })
-    if (!hooks.sizeGuard?.compacts(head.key)) compactor.consider(head)
+    compactor.consider(head)
   }
 
   /** Throws `STORE_CONFLICT`, which triggers a retry, if another server has written since the document was loaded. */

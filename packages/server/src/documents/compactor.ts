@@ -1,4 +1,5 @@
 /** Compacts old history into snapshots in the background. Durability does not depend on compaction. */
+import type { MakeRoom } from './loaded-document.ts'
 import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
 import { CompactionQueue } from '../compaction/queue.ts'
 import { rememberedLog } from '../compaction/remembered-log.ts'
@@ -16,6 +17,9 @@ export interface CompactorOptions {
   readonly snapshotBuilder?: SnapshotBuilder | undefined
   /** Returns whether a tenant's log has consumers that may be lagging. */
   readonly hasLogReaders?: ((tenant: string) => boolean) | undefined
+  /** Returns whether a feature takes over the routine compaction of a document. */
+  readonly isExempt?: (key: DocumentKey) => boolean | undefined
+  readonly makeRoom?: MakeRoom
   readonly keptVersions?: Pick<KeptVersions, 'beforeCut'> | undefined
   /** Called after a new snapshot has been stored and the log has been truncated up to `keepAfter`. */
   readonly onDone: (key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number) => void
@@ -86,7 +90,7 @@ export class Compactor {
   /** Compacts a document in the background if its history is long enough. */
   consider(head: DocumentHead): void {
     const { key } = head
-    if (!this.#hasReached(head, 2)) return
+    if (!this.#hasReached(head, 2) || this.#options.isExempt?.(key)) return
     const name = nameOf(key)
     if (this.#queued.has(name)) return
     const dueMs = this.#dueMs.get(name)
@@ -182,6 +186,7 @@ export class Compactor {
     const isDone = version <= Math.max(beginOf(head), kept === 'all' ? head.snapshotVersion : 0)
     // The snapshot may contain an erased user's name, so an erasure rewrites it even if there is nothing to compact.
     if (isDone && erased === undefined) return false
+await this.#options.makeRoom?.(key)
     const stored = await store.snapshot(key)
     if (inputBytes({ head, stored, version }) <= OVERLAP_BYTES_MAX) allowOverlap?.()
     const log = rememberedLog(store, version)

@@ -32,7 +32,7 @@ import type { DocumentRegistry } from './registry.ts'
 import { actorOf, asSessionRefusal } from './session-refusal.ts'
 import type { TransferCache } from './transfer-cache.ts'
 
-export interface LiveDocumentsOptions extends Pick<ServiceContext, 'permissions' | 'observer' | 'onWarning'> {
+export interface LiveDocumentsOptions extends Pick<ServiceContext, 'permissions' | 'observer' | 'onWarning' | 'hooks'> {
   readonly registry: DocumentRegistry
   readonly compactor: Pick<Compactor, 'consider'>
   readonly transfers: TransferCache
@@ -119,6 +119,7 @@ export class LiveDocuments implements SessionDocuments {
           await this.#reportShutOut(caller, key, found, wanted.from)
           throw new SessionRefusal('permission_denied', reason)
         }
+        if (wanted.from.by === 'nothing') this.#options.hooks.sizeGuard?.downloads.requireRoom(key)
         const mayRecover = denial(permission, roleToRecover(found !== undefined)) === undefined
         return this.#follow(key, found, Object.assign({}, wanted, { mayRecover, principal: caller }))
       })

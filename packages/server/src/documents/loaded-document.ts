@@ -121,20 +121,25 @@ export class PastLoader {
   }
 }
 
+/** Frees memory before a document is decoded. */
+export type MakeRoom = (key: DocumentKey) => Promise<void> | undefined
+
 export class DocumentLoader extends PastLoader {
   readonly actors: RunActors
   readonly #store: Store
   readonly #servers: readonly ActorId[]
+  readonly #makeRoom: MakeRoom | undefined
 
   /**
    * @param actor the author of the changes that this server makes to loaded documents.
    * @param servers the actors of all servers on the store. Older snapshots do not mark them as server actors.
    */
-  constructor(store: Store, actor: Actor, servers: readonly ActorId[] = []) {
+  constructor(store: Store, actor: Actor, servers: readonly ActorId[] = [], makeRoom?: MakeRoom) {
     super(store, actor.clock)
     this.#store = store
     this.actors = new RunActors(actor, store.identity)
     this.#servers = servers
+this.#makeRoom = makeRoom
   }
 
   /** Loads the current state, or undefined if the document never existed. Retries after a concurrent compaction. */
@@ -145,6 +150,7 @@ export class DocumentLoader extends PastLoader {
   }
 
   async #current(head: DocumentHead): Promise<LoadedDocument | undefined> {
+await this.#makeRoom?.(head.key)
     const content = await readContent(this.#store, head)
     if (content === undefined) return undefined
     const { snapshot, log } = content

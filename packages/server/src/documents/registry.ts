@@ -103,12 +103,15 @@ export class DocumentRegistry {
   async load(key: DocumentKey): Promise<LoadedDocument | undefined> {
     const used = this.#loaded.get(nameOf(key))
     if (used !== undefined) return used
-    const { sizeGuard } = this.#options.hooks
-    if (sizeGuard) this.#loaded.makeRoom(await sizeGuard.bytesToLoad(key))
     const loaded = await this.#options.loader.load(key)
     this.isSetBack(key, loaded?.head)
     if (loaded !== undefined) this.keep(loaded)
     return loaded
+  }
+
+  /** With a size guard, evicts documents to make room for a new copy of one. Needs no lock. */
+  makeRoomFor(key: DocumentKey): Promise<void> | undefined {
+    return this.#options.hooks.sizeGuard?.bytesToLoad(key).then((bytes) => this.#loaded.makeRoom(bytes))
   }
 
   /** Finds a document without loading it. */

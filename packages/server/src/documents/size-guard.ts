@@ -4,8 +4,8 @@ import type { CatchUp, DocumentKey, NewEntry } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 
 export interface SizeGuard {
-  /** `begin` reserves memory for a payload until it is released. Throws `SessionRefusal` if there is none. */
-  readonly downloads: { begin(catchUp: CatchUp): CatchUp }
+  /** `begin` reserves memory for a payload until it is released. Both throw `SessionRefusal` if there is none. */
+  readonly downloads: { requireRoom(key: DocumentKey): void; begin(key: DocumentKey, catchUp: CatchUp): CatchUp }
   /** Runs a write, which takes the document's lock itself. May delay or repeat it. */
   write<A>(key: DocumentKey, write: () => Promise<A>, incomingBytes: number): Promise<A>
   /** Calls `apply` for a client's change or snapshot. Throws `SessionRefusal`, or an error that `write` handles. */

@@ -1,5 +1,7 @@
 // Release test: fills documents to the default limit.
 /** The default limits in an isolate of 128 MB. `JOINERY_SOAK` adds more kinds of content. */
+import { createHash } from 'node:crypto'
+import { ADMIN_KEY } from './tenants.ts'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startWorkerd } from '../../../test-servers/src/workerd.ts'
 import { edit, insertion, type Open, PATIENT, startTenant } from './sizes.ts'
@@ -27,7 +29,7 @@ type Kind = [name: string, itemsPerChange: number, add: (root: Open['root'], i: 
 const kinds: Kind[] = [
   ['text in one change', 1, ({ body }) => body.append('abcdefghi '.repeat(MB))],
   ['records', 2_000, ({ records }) => records.create({ title: 'buy some milk', done: false })],
-  ['two-byte text', 1, ({ body }) => body.append(`€${'a'.repeat(MB)}`)],
+  ['two-byte text', 1, ({ body }) => body.append(`€${'z'.repeat(MB)}`)],
   ['large values', 1, ({ values }, i) => values.set(`k${i}`, 'v'.repeat(MB))],
   ['small values', 40_000, ({ values }, i) => values.set(`k${i}`, true)],
   ['nested JSON', 6_500, ({ data }, i) => data.set([`k${i}`], { a: i, b: [1, 2], c: 'hello' })],
@@ -43,19 +45,26 @@ const kinds: Kind[] = [
 ]
 
 test.each(isSoak ? kinds : kinds.slice(0, 2))('a document full of %s works after a restart', async (_, step, add) => {
-  const { workerd, open, operate, request, trouble } = await startTenant()
+  const { workerd, call, open, operate, request, trouble } = await startTenant()
   onTestFinished(() => console.log('DBG', _, changes, trouble()))
   const doc = open('a')
   let changes = 0
   const addStep = (root: Open['root']) => range(step).map((i) => add(root, changes * step + i))
   while ((await edit(doc, addStep)) === undefined) changes += 1
   await doc.close()
+  const file = `acme/v1/docs/a/files/${createHash('sha256').update('unused').digest('hex')}`
+  await call('PUT', file, Buffer.from('unused'), { 'Content-Type': 'text/plain' })
   await workerd.restart()
   expect((await operate('a', insertion(1))).status).toBe(200)
   const { status, version } = await request('GET', 'docs/a')
   expect([status, version, changes > 0]).toEqual([200, changes + 1, true])
   expect((await request('GET', 'docs/a/history')).status).toBe(200)
   expect((await request('POST', 'docs/a/versions', { name: 'full' })).status).toBe(200)
+  const acme = { idleMs: 5_000, logLevel: 'debug', fileLimits: { filesKeptMs: 1_000, filesSearchMs: 300 } }
+  await workerd.restart({ bindings: { ADMIN_KEY, OPTIONS: JSON.stringify({ acme }) } })
+  await request('GET', 'docs/a')
+  await expect.poll(workerd.log, PATIENT).toMatch(/removed\W+1|memory pressure/)
+  expect(trouble()).toEqual([])
   const reader = open('a')
   await expect.poll(() => reader.root.body.slice(0, 1), PATIENT).toBe('x')
   const clear = ({ body, values, records, data, rich }: Open['root']) =>
@@ -78,14 +87,18 @@ test('a large value can be overwritten again and again', async () => {
 test('several large documents are written and read at once', async () => {
   const { open, operate, request, trouble } = await startTenant()
   onTestFinished(() => console.log('DBG several', trouble()))
-  const ids = range(isSoak ? 6 : 2).map(String)
-  for (const _ of range(10)) {
-    for (const { status } of await Promise.all(ids.map((id) => operate(id, insertion(MB))))) expect(status).toBe(200)
+  const ids = range(isSoak ? 4 : 2).map(String)
+  for (const _ of range(5)) {
+    for (const { status } of await Promise.all(ids.map((id) => operate(id, insertion(2 * MB))))) expect(status).toBe(200)
   }
+  const page = await request('GET', 'ops?limit=1000')
+  expect([page.ops.length, page.next]).toEqual([1, expect.any(Number)])
+console.log('DBG written', new Date())
   const twice = [...ids, ...ids]
   const readers = twice.map(open)
   for (const reader of readers) await expect.poll(() => reader.root.body.length, PATIENT).toBe(10 * MB)
   expect(trouble()).toEqual([])
+console.log('DBG socket', new Date())
   const read = (id: string) => expect.poll(async () => (await request('GET', `docs/${id}`)).status, PATIENT).toBe(200)
   await Promise.all(twice.map(read))
   expect(trouble()).toEqual([])

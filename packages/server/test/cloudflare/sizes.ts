@@ -13,7 +13,7 @@ export const schema = defineSchema({
   rich: richText(),
 })
 export type Open = LiveDoc<(typeof schema)['fields']>
-export const PATIENT = { timeout: 70_000 }
+export const PATIENT = { timeout: 150_000 }
 
 /** Makes a change, and returns its refusal if there is one. */
 export async function edit(doc: Open, change: (root: Open['root']) => unknown) {

@@ -41,7 +41,7 @@ export class DocumentSizeGuard implements SizeGuard {
     this.#parts = parts
     this.#ledgers = ledgers
     this.#bounds = bounds
-    this.downloads = new Downloads(bounds)
+    this.downloads = new Downloads(ledgers, bounds)
   }
 
   residentBytes(key: DocumentKey): number {

@@ -27,13 +27,18 @@ export async function readReferrer(
 }
 
 /**
- * Returns a string in which to search for file references. It includes the snapshot, whose bytes contain all strings
+ * Returns a string in which to search for file references. It covers the snapshot, whose bytes contain all strings
  * sent to a new replica, even hidden ones, as UTF-8. Throws `CORE_FORMAT_UNSUPPORTED` for unknown types.
  */
 export function referringText(doc: Doc): string {
+  const sources = [() => JSON.stringify(doc.toJSON()), () => storedText(doc), () => [...textsIn(doc.find([]))].join(' ')]
+  // Only one source is in memory at a time. The runs are copied, because a substring would retain its source.
+  return sources.map((source) => Buffer.from(hashRuns(source()).join(' ')).toString()).join(' ')
+}
+
+function storedText(doc: Doc): string {
   const { buffer, byteOffset, length } = doc.snapshot()
-  const stored = Buffer.from(buffer, byteOffset, length).toString('latin1')
-  return [JSON.stringify(doc.toJSON()), stored, ...textsIn(doc.find([]))].join(' ')
+  return Buffer.from(buffer, byteOffset, length).toString('latin1')
 }
 
 /** Yields rich texts and linked data as displayed, because in their stored form an insertion can split a hash. */
