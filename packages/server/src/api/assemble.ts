@@ -159,7 +159,7 @@ function compactorOf(context: ServiceContext, registry: DocumentRegistry, builde
     nowMs,
     keptVersions: { beforeCut: async (cut) => hooks.keptVersions?.beforeCut(cut) },
     isExempt: (key) => hooks.sizeGuard?.compacts(key),
-makeRoom: (key) => registry.makeRoomFor(key),
+    makeRoom: (key) => registry.makeRoomFor(key),
     hasLogReaders: (tenant) => hooks.followsLog(tenant),
     onDone(key, snapshot, keepAfter) {
       observer?.compacted()

@@ -1,5 +1,5 @@
 /** Compacts old history into snapshots in the background. Durability does not depend on compaction. */
-import type { MakeRoom } from './loaded-document.ts'
+
 import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
 import { CompactionQueue } from '../compaction/queue.ts'
 import { rememberedLog } from '../compaction/remembered-log.ts'
@@ -8,6 +8,7 @@ import { documentAttributes } from './attributes.ts'
 import { labelOf, nameOf } from './document-name.ts'
 import type { Cut, KeptVersions } from './kept-versions.ts'
 import type { ServiceLimits } from './limits.ts'
+import type { MakeRoom } from './loaded-document.ts'
 import { isConflict } from './other-servers.ts'
 
 export interface CompactorOptions {
@@ -186,7 +187,7 @@ export class Compactor {
     const isDone = version <= Math.max(beginOf(head), kept === 'all' ? head.snapshotVersion : 0)
     // The snapshot may contain an erased user's name, so an erasure rewrites it even if there is nothing to compact.
     if (isDone && erased === undefined) return false
-await this.#options.makeRoom?.(key)
+    await this.#options.makeRoom?.(key)
     const stored = await store.snapshot(key)
     if (inputBytes({ head, stored, version }) <= OVERLAP_BYTES_MAX) allowOverlap?.()
     const log = rememberedLog(store, version)

@@ -139,7 +139,7 @@ export class DocumentLoader extends PastLoader {
     this.#store = store
     this.actors = new RunActors(actor, store.identity)
     this.#servers = servers
-this.#makeRoom = makeRoom
+    this.#makeRoom = makeRoom
   }
 
   /** Loads the current state, or undefined if the document never existed. Retries after a concurrent compaction. */
@@ -150,7 +150,7 @@ this.#makeRoom = makeRoom
   }
 
   async #current(head: DocumentHead): Promise<LoadedDocument | undefined> {
-await this.#makeRoom?.(head.key)
+    await this.#makeRoom?.(head.key)
     const content = await readContent(this.#store, head)
     if (content === undefined) return undefined
     const { snapshot, log } = content

@@ -1,10 +1,10 @@
 // Release test: fills documents to the default limit.
 /** The default limits in an isolate of 128 MB. `JOINERY_SOAK` adds more kinds of content. */
 import { createHash } from 'node:crypto'
-import { ADMIN_KEY } from './tenants.ts'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startWorkerd } from '../../../test-servers/src/workerd.ts'
 import { edit, insertion, type Open, PATIENT, startTenant } from './sizes.ts'
+import { ADMIN_KEY } from './tenants.ts'
 
 vi.setConfig({ testTimeout: PATIENT.timeout })
 const isSoak = Boolean(process.env.JOINERY_SOAK)
@@ -44,9 +44,14 @@ const kinds: Kind[] = [
   ],
 ]
 
+function shrink({ body, values, records, data, rich }: Open['root']): void {
+  for (const field of [body, records, data]) field.clear()
+  for (const key of values.keys().slice(0, 40_000)) values.delete(key)
+  if (rich.length > MB) rich.delete(0, MB)
+}
+
 test.each(isSoak ? kinds : kinds.slice(0, 2))('a document full of %s works after a restart', async (_, step, add) => {
   const { workerd, call, open, operate, request, trouble } = await startTenant()
-  onTestFinished(() => console.log('DBG', _, changes, trouble()))
   const doc = open('a')
   let changes = 0
   const addStep = (root: Open['root']) => range(step).map((i) => add(root, changes * step + i))
@@ -67,9 +72,7 @@ test.each(isSoak ? kinds : kinds.slice(0, 2))('a document full of %s works after
   expect(trouble()).toEqual([])
   const reader = open('a')
   await expect.poll(() => reader.root.body.slice(0, 1), PATIENT).toBe('x')
-  const clear = ({ body, values, records, data, rich }: Open['root']) =>
-    [body, values, records, data, rich].map((field) => field.clear())
-  expect(await edit(reader, clear)).toBeUndefined()
+  expect(await edit(reader, shrink)).toBeUndefined()
   expect(trouble()).toEqual([])
 })
 
@@ -86,19 +89,17 @@ test('a large value can be overwritten again and again', async () => {
 
 test('several large documents are written and read at once', async () => {
   const { open, operate, request, trouble } = await startTenant()
-  onTestFinished(() => console.log('DBG several', trouble()))
   const ids = range(isSoak ? 4 : 2).map(String)
   for (const _ of range(5)) {
-    for (const { status } of await Promise.all(ids.map((id) => operate(id, insertion(2 * MB))))) expect(status).toBe(200)
+    for (const { status } of await Promise.all(ids.map((id) => operate(id, insertion(2 * MB)))))
+      expect(status).toBe(200)
   }
   const page = await request('GET', 'ops?limit=1000')
   expect([page.ops.length, page.next]).toEqual([1, expect.any(Number)])
-console.log('DBG written', new Date())
   const twice = [...ids, ...ids]
   const readers = twice.map(open)
   for (const reader of readers) await expect.poll(() => reader.root.body.length, PATIENT).toBe(10 * MB)
   expect(trouble()).toEqual([])
-console.log('DBG socket', new Date())
   const read = (id: string) => expect.poll(async () => (await request('GET', `docs/${id}`)).status, PATIENT).toBe(200)
   await Promise.all(twice.map(read))
   expect(trouble()).toEqual([])

@@ -31,7 +31,11 @@ export async function readReferrer(
  * sent to a new replica, even hidden ones, as UTF-8. Throws `CORE_FORMAT_UNSUPPORTED` for unknown types.
  */
 export function referringText(doc: Doc): string {
-  const sources = [() => JSON.stringify(doc.toJSON()), () => storedText(doc), () => [...textsIn(doc.find([]))].join(' ')]
+  const sources = [
+    () => JSON.stringify(doc.toJSON()),
+    () => storedText(doc),
+    () => [...textsIn(doc.find([]))].join(' '),
+  ]
   // Only one source is in memory at a time. The runs are copied, because a substring would retain its source.
   return sources.map((source) => Buffer.from(hashRuns(source()).join(' ')).toString()).join(' ')
 }
@@ -52,8 +56,8 @@ function* textsIn(found: Found): Iterable<string> {
   }
 }
 
-/** Returns every run of hex digits that is long enough to contain a SHA-256 hash. */
-export const hashRuns = (text: string): string[] => text.match(/[0-9a-f]{64,}/g) ?? []
+/** Returns every run of hex digits that could contain a SHA-256 hash. `{64,}` overflows the stack on a long run. */
+export const hashRuns = (text: string): string[] => text.match(/[0-9a-f]{64}[0-9a-f]*/g) ?? []
 
 export interface KeptReferences {
   readonly text: string
