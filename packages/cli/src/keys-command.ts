@@ -20,7 +20,10 @@ export function addKeys(program: Command, environment: Environment): void {
     keys
       .command(name)
       .description(description)
-      .option('--store <url>', `the server's store (env STORE, default ${defaultStoreUrl})`)
+      .option(
+        '--store <url>',
+        `the server's store, or a tenant's URL on Cloudflare (env STORE, default ${defaultStoreUrl})`,
+      )
       .option('--json', 'print JSON', false)
   const load = () => import('./keys.ts')
   command('create', 'create a key and print it; it cannot be printed again')

@@ -10,6 +10,8 @@ import {
 } from '@joinery/server'
 import { formatStoreUrl, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import { requireFinished, type Store } from '@joinery/sync'
+import { objectUrl } from './cloudflare/object-url.ts'
+import { objectControl } from './cloudflare/open-object.ts'
 import type { Environment } from './environment.ts'
 import { openExisting, openOrCreate, openOrWarn, withStore } from './existing-store.ts'
 import { UsageError } from './failure.ts'
@@ -19,7 +21,7 @@ import { printable, row } from './printable.ts'
 import { openOrRunning } from './running.ts'
 
 /** Whether a server is using the store. `here`: we are connected to it. `perhaps`: unknown, as with PostgreSQL. */
-type Served = 'here' | 'perhaps' | 'nowhere'
+type Served = 'here' | 'perhaps' | 'nowhere' | 'object'
 
 const REFRESH_S = defaultServerLimits.keysRefreshMs / 1000
 
@@ -28,6 +30,7 @@ const EFFECT: Readonly<Record<Served, string>> = {
   perhaps:
     'Every request to the servers using this database requires an API key for its tenant. ' +
     `Running servers enforce this within ${REFRESH_S} seconds.\n`,
+  object: '',
   nowhere: 'A server started on this store will require an API key for its tenant with every request.\n',
 }
 
@@ -83,10 +86,12 @@ export async function revokeKey(
 
 async function withKeys(
   options: StoreFlags,
-  { random, nowMs, stderr }: Environment,
+  { random, nowMs, stderr, variables }: Environment,
   open: (url: StoreUrl, stderr: Output) => Promise<Store>,
   run: (keys: KeyAdmin, served: Served) => Promise<void>,
 ): Promise<void> {
+  const object = objectUrl(options.store, variables)
+  if (object) return await run(objectControl(object).keys, 'object')
   const url = parseStoreUrl(options.store)
   if (url.kind === 'memory') {
     throw new UsageError('keys in a memory store would be lost on exit', 'Set --store to the store the server uses.')

@@ -19,7 +19,10 @@ export function addLimits(program: Command, environment: Environment): void {
     limits
       .command(name)
       .description(description)
-      .option('--store <url>', `the server's store (env STORE, default ${defaultStoreUrl})`)
+      .option(
+        '--store <url>',
+        `the server's store, or a tenant's URL on Cloudflare (env STORE, default ${defaultStoreUrl})`,
+      )
       .option('--json', 'print JSON', false)
   const load = () => import('./tenant-limits.ts')
   command('set', 'set limits for a tenant, or the defaults for tenants that have none of their own')

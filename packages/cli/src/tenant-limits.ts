@@ -3,6 +3,8 @@
 import { type LimitAdmin, limitNames, openLimitAdmin, type TenantChange, type TenantSettings } from '@joinery/server'
 import { parseStoreUrl } from '@joinery/storage/url'
 import { requireFinished } from '@joinery/sync'
+import { objectUrl } from './cloudflare/object-url.ts'
+import { objectControl } from './cloudflare/open-object.ts'
 import type { Environment } from './environment.ts'
 import { withStore } from './existing-store.ts'
 import { UsageError } from './failure.ts'
@@ -46,9 +48,11 @@ function lineOf({ tenant = '(all others)', settings }: TenantSettings): string {
 
 async function withLimits(
   { store: address }: StoreFlags,
-  { random, nowMs, stderr }: Environment,
+  { random, nowMs, stderr, variables }: Environment,
   run: (limits: LimitAdmin) => Promise<void>,
 ): Promise<void> {
+  const object = objectUrl(address, variables)
+  if (object) return await run(objectControl(object).limits)
   const url = parseStoreUrl(address)
   if (url.kind === 'memory') {
     throw new UsageError('limits in a memory store would be lost on exit', 'Set --store to the store the server uses.')

@@ -1,8 +1,19 @@
 /** Server internals that the CLI needs. They are not part of the published API. */
 
 export { loadStored } from './api/document-shown.ts'
+export type { LogPart, ObjectDescription } from './cloudflare/admin/calls.ts'
+export { adminLimits } from './cloudflare/admin/limits.ts'
+export {
+  ADMIN_TYPE,
+  type AdminFailure,
+  type AdminOutcome,
+  decodeAdminMessages,
+  encodeAdminMessage,
+  RESTORE_HEADER,
+} from './cloudflare/admin/wire.ts'
+export { controlClient } from './control/control-client.ts'
 export { ImportGuard } from './damage/import-guard.ts'
-export { type LeftOut, leftOutValue, withLeftOut } from './damage/left-out.ts'
+export { type LeftOut, leftOutValue, placeholderKey, withLeftOut } from './damage/left-out.ts'
 export { documentsAmong, markLostGrants } from './damage/lost-grants.ts'
 export { withMissingSettings } from './damage/missing-settings.ts'
 export { carryMissingWrites, missingWritesNote } from './damage/missing-writes.ts'
@@ -33,6 +44,7 @@ export type { ErasureReceipt, PersonAnswer, SignedOut } from './features/sharing
 export { restoredInvitations } from './features/sharing/restored-invitations.ts'
 export type { ClosedAnswer, Explanation } from './features/sharing/types.ts'
 export { webRtcProblem } from './features/signalling/ice.ts'
+export { adoptWebhooks, type CarriedWebhook, readWebhooks } from './features/webhooks/carried.ts'
 export { countWebhooks } from './features/webhooks/webhook-book.ts'
 export { type OpenServer, openServer } from './open-server.ts'
 export type { RuleKey } from './permissions/tenant-rules.ts'

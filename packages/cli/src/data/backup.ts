@@ -1,13 +1,18 @@
 /** `joinery backup` and `joinery export`: archive a store, directly or through the server that has it open. */
+
 import { documentShown } from '@joinery/server'
 import { missingWritesNote, withLeftOut, withMissingSettings } from '@joinery/server/internal'
 import { archiveWithFiles, countDocuments, encodeArchive, readStore, type Scope } from '@joinery/storage/archive'
+import type { StoreUrl } from '@joinery/storage/url'
 import { type DamagedRecord, requireFinished, type Store } from '@joinery/sync'
+import { openUsedObject } from '../cloudflare/open-object.ts'
 import type { Environment } from '../environment.ts'
 import { lockingNode } from '../node/backup-socket.ts'
 import { STDOUT } from '../options.ts'
 import { type Opened, openOrRunning } from '../running.ts'
 import { requireNew, writeArchive } from './archive-file.ts'
+import { requiringCredentials } from './backup-settings.ts'
+import { webhooksPiece } from './carried-webhooks.ts'
 import { adviseToStop, DamagedDataError, openDespiteDamage } from './damage.ts'
 import type { DecryptFlags, Decryption } from './decrypt.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
@@ -16,13 +21,14 @@ import { interruption } from './interruption.ts'
 import { printLeftOut } from './left-out.ts'
 import { progress } from './progress.ts'
 import { type ReportFlags, report } from './report.ts'
-import { lastingStore } from './stores.ts'
+import { storeOrObject } from './stores.ts'
 import { webhooksLeftOut } from './webhooks-left-out.ts'
 
 export interface BackupOptions extends ReportFlags, FilesFlag {
   readonly store: string
   readonly file: string
   readonly gzip: boolean
+  readonly webhooks?: boolean
 }
 
 export interface ExportOptions extends BackupOptions, DecryptFlags {
@@ -49,21 +55,22 @@ async function write(
   selection: Selection,
   environment: Environment,
 ): Promise<void> {
-  const url = lastingStore(options.store)
+  const url = storeOrObject(options, environment)
   requireNew(file)
   const signal = interruption(environment, selection.content === 'documents' && file === STDOUT)
   const shown = progress(environment)
   // An archive written to stdout must not be mixed with messages, so those go to stderr.
   const said = report(file === STDOUT ? environment.stderr : environment.stdout, options)
   const damage: Damage = { records: [] }
-  const open = () =>
-    openDespiteDamage(url, ({ message }, isCurrent) => {
+  const open = (store: StoreUrl) =>
+    openDespiteDamage(store, ({ message }, isCurrent) => {
       damage.store = message
       damage.isCurrent = isCurrent
     })
-  const opened = await openOrRunning(url, environment.stderr, open).catch((error: unknown) =>
-    lockingNode(url, error, environment),
-  )
+  const isObject = url.kind === 'object'
+  const opened = await (isObject
+    ? openUsedObject(url, { signal })
+    : openOrRunning(url, environment.stderr, open).catch((error: unknown) => lockingNode(url, error, environment)))
   const files = new DocumentFiles({ environment, shown, signal })
   try {
     const decryption = await decryptionFor(opened, { ...options, ...selection.scope }, environment)
@@ -71,10 +78,15 @@ async function write(
     await files.openFrom(url, { ...options, ...known }, selection.scope)
     if (selection.content === 'everything') await files.nameOmitted(known)
     if (options.files === false) environment.stderr.write('Files are skipped; joinery copy-files saves them.\n')
-    if (selection.content === 'everything') environment.stderr.write(await webhooksLeftOut(opened))
-    const { total, chunks: stored } = await archiveOf(opened, { ...selection, damage }, environment)
+    const webhooks = options.webhooks ? await webhooksPiece(opened) : undefined
+    if (selection.content === 'everything' && !webhooks) environment.stderr.write(await webhooksLeftOut(opened))
+    const { total, chunks: stored } = await archiveOf(opened, { ...selection, damage, isObject }, environment)
     const chunks = decryption?.rewrite(stored) ?? stored
-    const all = (await files.areThere(selection.scope)) ? archiveWithFiles(chunks, files.read(selection.scope)) : chunks
+    const pieces = async function* () {
+      if (webhooks) yield webhooks
+      yield* files.read(selection.scope)
+    }
+    const all = webhooks || (await files.areThere(selection.scope)) ? archiveWithFiles(chunks, pieces()) : chunks
     let done = 0
     const onDocument: typeof said.onHash = (key, hash) => {
       done += 1
@@ -123,7 +135,7 @@ interface Damage {
   isCurrent?: boolean
 }
 
-type Reading = Selection & { readonly damage: Damage }
+type Reading = Selection & { readonly damage: Damage; readonly isObject: boolean }
 
 async function archiveOf(opened: Opened, selection: Reading, { nowMs }: Environment): Promise<Source> {
   const onDamaged = (record: DamagedRecord): void => void selection.damage.records.push(record)
@@ -137,7 +149,11 @@ async function archiveOf(opened: Opened, selection: Reading, { nowMs }: Environm
   return { chunks: encoded(store, { ...selection, damage: noted }, nowMs()), total: await countDocuments(store, scope) }
 }
 
-function encoded(store: Store, { content, scope, values, damage }: Reading, nowMs: number): AsyncIterable<Uint8Array> {
+function encoded(
+  store: Store,
+  { content, scope, values, damage, isObject }: Reading,
+  nowMs: number,
+): AsyncIterable<Uint8Array> {
   const header = { content, scope, storeId: store.identity.storeId, madeAt: new Date(nowMs).toISOString() }
   const items = readStore(
     withMissingSettings(store, () => nowMs),
@@ -149,5 +165,6 @@ function encoded(store: Store, { content, scope, values, damage }: Reading, nowM
     },
   )
   const noted = content === 'everything' ? withLeftOut(items, damage, nowMs) : items
-  return encodeArchive(header, noted, values ? { show: documentShown } : {})
+  const all = isObject && content === 'everything' ? requiringCredentials(noted) : noted
+  return encodeArchive(header, all, values ? { show: documentShown } : {})
 }

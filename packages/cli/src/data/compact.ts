@@ -1,15 +1,17 @@
 /** `joinery compact`: compacts histories, directly or through the server that has the store open. */
+
 import { existsSync } from 'node:fs'
 import { foldStore } from '@joinery/server'
 import type { Scope } from '@joinery/storage/archive'
-import { storePath } from '@joinery/storage/url'
+import { type StoreUrl, storePath } from '@joinery/storage/url'
+import { objectControl } from '../cloudflare/open-object.ts'
 import type { Environment } from '../environment.ts'
 import { openExisting, openOrWarn } from '../existing-store.ts'
 import { printLine } from '../output.ts'
-import { openOrRunning } from '../running.ts'
+import { type Opened, openOrRunning } from '../running.ts'
 import { interrupted, interruption } from './interruption.ts'
 import { progress } from './progress.ts'
-import { lastingStore } from './stores.ts'
+import { storeOrObject } from './stores.ts'
 
 export interface CompactOptions {
   readonly store: string
@@ -23,11 +25,8 @@ export async function compactStore(options: CompactOptions, environment: Environ
   const { stdout, stderr, nowMs } = environment
   const signal = interruption(environment)
   const shown = progress(environment)
-  const url = lastingStore(options.store)
-  // If the location exists but has no store, warn instead of failing: a cron job may run before the first server.
-  const path = storePath(url)
-  const isPrepared = path === undefined || existsSync(path)
-  const opened = await openOrRunning(url, stderr, isPrepared ? () => openOrWarn(url, stderr) : openExisting)
+  const url = storeOrObject(options, environment)
+  const opened = url.kind === 'object' ? { running: objectControl(url, { signal }) } : await open(url, environment)
   const folding = {
     scope,
     keepVersions,
@@ -47,4 +46,11 @@ export async function compactStore(options: CompactOptions, environment: Environ
   } finally {
     if ('store' in opened) await opened.store.close()
   }
+}
+
+function open(url: StoreUrl, { stderr }: Environment): Promise<Opened> {
+  // If the location exists but has no store, warn instead of failing: a cron job may run before the first server.
+  const path = storePath(url)
+  const isPrepared = path === undefined || existsSync(path)
+  return openOrRunning(url, stderr, isPrepared ? () => openOrWarn(url, stderr) : openExisting)
 }

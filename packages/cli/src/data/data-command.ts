@@ -1,4 +1,5 @@
 /** The options of the commands that move, check and compact data. */
+
 import { defaultStoreUrl } from '@joinery/storage/url'
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
@@ -8,10 +9,12 @@ import type { FieldImportFlags } from '../formats/import-field.ts'
 import { addImportFlags, type ImportFlags } from '../import/import-flags.ts'
 import { choice, STDOUT, type StoreFlags, wholeNumber } from '../options.ts'
 import type { FilesFlag } from './document-files.ts'
+import type { RestoreFlags } from './restore.ts'
 import { type ScopeFlags, scopeOf } from './scope.ts'
 
 const STORES = 'sqlite:PATH, leveldb:DIR or postgres://USER@HOST/DATABASE'
-const SOURCE = 'the store to read; a server may have it open'
+const OR_OBJECT = "or a tenant's URL on Cloudflare"
+const SOURCE = `the store to read, which a server may have open, ${OR_OBJECT}`
 const FILES_SOURCE = 'location of document files, if the server does not report it'
 const FILES_TARGET = 'where to write document files, if not next to the store'
 const KEEP_VERSIONS = '1000'
@@ -31,24 +34,31 @@ export function addData(program: Command, environment: Environment): void {
   filesFlag(gzipFlag(hashFlags(storeFlag(program.command('backup'), SOURCE))), FILES_SOURCE)
     .description('back up an entire store to a file, even while a server is using it')
     .argument('<file>', `the file to create (compressed if it ends in .gz), or ${STDOUT} for standard output`)
+    .option('--webhooks', 'include webhooks and their secrets, for a move to another server')
     .action(async (file: string, flags: FileFlags) => {
       const { backupStore } = await import('./backup.ts')
       return backupStore({ ...flags, file }, environment)
     })
-  filesFlag(hashFlags(storeFlag(program.command('restore'), 'the empty store to restore into')), FILES_TARGET)
+  filesFlag(
+    hashFlags(storeFlag(program.command('restore'), `the empty store to restore into, ${OR_OBJECT}`)),
+    FILES_TARGET,
+  )
     .description('restore a backup into an empty store and verify the result; an interrupted run can be resumed')
     .argument('<file>', 'a file created by joinery backup')
+    .argument('[more...]', 'backups of other tenants, to restore into the same store')
+    .option('--tenant <id>', 'restore only this tenant, with its keys, rules and limits')
+    .option('--webhooks', 'restore the webhooks of a backup made with --webhooks; they resume sending')
     .option('--withdraw-invitations', 'withdraw all invitations: some may have been used or withdrawn since the backup')
-    .action(async (file: string, flags: Flags & { readonly withdrawInvitations?: boolean }) => {
+    .action(async (file: string, more: string[], flags: Flags & RestoreFlags) => {
       const { restoreStore } = await import('./restore.ts')
-      return restoreStore({ ...flags, file }, environment)
+      return restoreStore({ ...flags, file, more }, environment)
     })
   addMarkRestored(program, environment)
   addForgetLeftOut(program, environment)
   addExport(program, environment)
   addImport(program, environment)
   addVerify(program, environment)
-  scopeFlags(storeFlag(program.command('compact'), 'the store to compact; a server may have it open'))
+  scopeFlags(storeFlag(program.command('compact'), `the store to compact, which a server may have open, ${OR_OBJECT}`))
     .description('replace the older history of documents with snapshots')
     .option('--keep <versions>', 'number of versions of each document to keep in its history', KEEP_VERSIONS)
     .option('--json', 'print JSON', false)

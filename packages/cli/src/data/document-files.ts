@@ -1,4 +1,5 @@
 /** Reads, writes and copies document files for the commands that move data. */
+
 import {
   copyFiles,
   type DamagedFile,
@@ -32,8 +33,11 @@ import {
 import { type FilesUrl, formatFilesUrl } from '@joinery/storage/files'
 import type { StoreUrl } from '@joinery/storage/url'
 import type { DocumentKey, FileStore, Store } from '@joinery/sync'
+import type { ObjectUrl } from '../cloudflare/object-url.ts'
+import { type OpenedObject, objectFiles } from '../cloudflare/open-object.ts'
 import type { Environment } from '../environment.ts'
 import { printable } from '../printable.ts'
+import { readWebhooksPiece } from './carried-webhooks.ts'
 import { LACKS_FILES_WARNING, nameOfFile, namingBy, requireIntact } from './damaged-files.ts'
 import { besideFiles, type KnownFiles, openPlace, placeOfFiles, requireFilesOf } from './files-source.ts'
 import { interrupted } from './interruption.ts'
@@ -118,16 +122,21 @@ export class DocumentFiles {
   }
 
   /** Opens a source store's file storage. Like `open`, but also throws if the store's files are not there. */
-  async openFrom(given: StoreUrl, place: FilesFlag & KnownFiles, scope: FileScope = {}): Promise<void> {
-    const store = besideFiles(given, place)
-    const url = await this.open(store, place)
-    if (!url || !this.#store) return
-    await requireFilesOf(this.#store, { ...place, store, url, advice: ADVICE }, this.#work.environment)
+  async openFrom(given: StoreUrl | ObjectUrl, place: FilesFlag & KnownFiles, scope: FileScope = {}): Promise<void> {
+    if (given.kind !== 'object') await this.#openSource(besideFiles(given, place), place)
+    else if (place.files !== false) this.#store = objectFiles(given, { signal: this.#work.signal })
+    if (!this.#store) return
     const [listed, expected] = [await place.listed(scope), await place.expected(scope)]
     this.#named = namingBy([...listed, ...expected])
     this.#entries = await entriesToCarry(this.#store, listed, expected)
     this.#missing = await missingFiles(this.#store, expected)
     if (await hasFiles(this.#store, scope)) this.#deletions = await place.deletions(scope)
+  }
+
+  async #openSource(store: StoreUrl, place: FilesFlag & KnownFiles): Promise<void> {
+    const url = await this.open(store, place)
+    if (!url || !this.#store) return
+    await requireFilesOf(this.#store, { ...place, store, url, advice: ADVICE }, this.#work.environment)
   }
 
   /** Collects the names of skipped files, so that the copied store can report them as missing. */
@@ -150,6 +159,12 @@ export class DocumentFiles {
     if (opened && files !== undefined) this.#newPlace = formatFilesUrl(opened)
     await endServicePeriod(store)
     this.#target = store
+  }
+
+  /** Like `openFor`, for a Durable Object. */
+  openForObject(object: OpenedObject, { files }: FilesFlag): void {
+    if (files !== false) this.#store = object.files
+    this.#target = object.store
   }
 
   async #rememberPlace(store: Store): Promise<void> {
@@ -232,7 +247,7 @@ export class DocumentFiles {
     const [lost, listed] = [readNote(piece), readListPiece(piece)]
     if (lost && isWanted(lost)) this.#lost.push(lost)
     if (listed) this.#omitted.push(...listed.filter(isWanted))
-    if (lost || listed || !this.#isWanted(piece.name, scope)) return
+    if (lost || listed || readWebhooksPiece(piece) || !this.#isWanted(piece.name, scope)) return
     this.#proceed('writing files')
     const key = isEndOfFile(piece) && boundDocument(piece)
     if (key && (await guard?.withholds(key))) return

@@ -9,38 +9,50 @@ import {
   restoredInvitations,
   unnamedMarksOf,
 } from '@joinery/server/internal'
-import { importArchive, restore, type Scope } from '@joinery/storage/archive'
-import { requireImportable } from '@joinery/storage/internal'
+import { importArchive, type PieceListener, type Scope } from '@joinery/storage/archive'
+import { requireImportable, restoreBackup } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore } from '@joinery/storage/url'
 import { type DocumentKey, requireFinished, type Store } from '@joinery/sync'
+import { objectTarget } from '../cloudflare/restore-target.ts'
 import type { Environment } from '../environment.ts'
 import { isMissing, openIfPresent, withStore } from '../existing-store.ts'
 import { nodeRestoreAdvice } from '../node/restore-advice.ts'
+import { defined } from '../options.ts'
 import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 import { warnIfIncomplete } from '../running.ts'
 import { fileBytes } from './archive-file.ts'
+import { RestoredWebhooks } from './carried-webhooks.ts'
 import { DamagedDataError } from './damage.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { interruption } from './interruption.ts'
+import { joinBackups } from './join-backups.ts'
 import { leftOutAdvice, printGuarded, printLeftOut } from './left-out.ts'
 import { progress } from './progress.ts'
 import { type ReportFlags, report } from './report.ts'
 import { restoreWarning } from './restore-warning.ts'
-import { lastingStore } from './stores.ts'
-import { NO_WEBHOOKS_IN_BACKUPS } from './webhooks-left-out.ts'
+import { lastingStore, storeOrObject } from './stores.ts'
 
 export interface RestoreOptions extends ReportFlags, FilesFlag {
   readonly store: string
   readonly file: string
 }
 
+export interface RestoreFlags {
+  readonly tenant?: string
+  readonly webhooks?: boolean
+  readonly withdrawInvitations?: boolean
+}
+
 export async function restoreStore(
-  options: RestoreOptions & { readonly withdrawInvitations?: boolean },
+  options: RestoreOptions & RestoreFlags & { readonly more: readonly string[] },
   environment: Environment,
 ): Promise<void> {
-  const url = lastingStore(options.store)
-  const open = await fileBytes(options.file)
+  const url = storeOrObject(options, environment)
+  const target = url.kind === 'object' ? objectTarget(url, options) : url
+  const { tenant } = target.kind === 'object' ? target : options
+  const open = joinBackups(await Promise.all([options.file, ...options.more].map(fileBytes)), tenant)
+  const webhooks = new RestoredWebhooks(options.webhooks === true, tenant)
   const signal = interruption(environment)
   const shown = progress(environment)
   const said = report(environment.stdout, options)
@@ -49,9 +61,15 @@ export async function restoreStore(
   let backupMs: number | undefined
   const openTarget = async ({ madeAt }: { readonly madeAt: string }): Promise<Store> => {
     backupMs = Date.parse(madeAt)
-    to = await openStore(url)
+    if (target.kind === 'object') {
+      const object = await target.open(signal)
+      files.openForObject(object, options)
+      to = object.store
+      return to
+    }
+    to = await openStore(target)
     await warnIfIncomplete({ store: to }, environment.stderr)
-    await files.openFor(to, url, options)
+    await files.openFor(to, target, options)
     return to
   }
   const withdraw = options.withdrawInvitations === true
@@ -60,25 +78,30 @@ export async function restoreStore(
   const onFilled = async (): Promise<void> => {
     invitations = await restoredInvitations(to!, { nowMs: Date.now(), withdraw })
     await files.list({}, backupMs)
+    await webhooks.addTo(to!)
     leftOut = await takeLeftOut(to!)
   }
-  await files.checkTarget(url, options)
+  const onPiece: PieceListener = (piece) => {
+    webhooks.note(piece)
+    return files.write(piece, defined({ tenant }))
+  }
+  if (target.kind !== 'object') await files.checkTarget(target, options)
   try {
-    const restoring = restore({
-      open,
+    const restoring = restoreBackup(open, {
+      inspect: target.kind === 'object' ? target : {},
       to: openTarget,
       signal,
-      onPiece: (piece) => files.write(piece),
+      onPiece,
       onFilled,
       onHash: said.onHash,
       onProgress: ({ phase, done, total }) => shown.update(phase, done, total),
     })
     const restored = await restoring.finally(shown.end)
     if (restored.isResumed) environment.stderr.write('Continued an interrupted restore.\n')
-    const nodeAdvice = await nodeRestoreAdvice(to!)
+    const nodeAdvice = target.kind === 'object' ? undefined : await nodeRestoreAdvice(to!)
     environment.stderr.write(nodeAdvice ?? restoreWarning(invitations, withdraw))
     said.end(restored, files.count)
-    if (nodeAdvice === undefined) environment.stderr.write(NO_WEBHOOKS_IN_BACKUPS)
+    if (nodeAdvice === undefined) environment.stderr.write(webhooks.notice)
     files.reportLeftOut(options.file)
     files.reportLost()
     requireWhole(leftOut, environment)

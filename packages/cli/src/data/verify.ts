@@ -1,10 +1,13 @@
 /** `joinery verify`: checks a store and its files for damage, directly or through the server that has it open. */
+
 import { type FileHandle, open } from 'node:fs/promises'
 import { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from '@joinery/server/internal'
 import type { Scope } from '@joinery/storage/archive'
 import type { StoreUrl } from '@joinery/storage/url'
 import { type DamagedRecord, DamagedRecordError, DamagedStoreError, requireFinished } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
+import type { ObjectUrl } from '../cloudflare/object-url.ts'
+import { openUsedObject } from '../cloudflare/open-object.ts'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { printLine } from '../output.ts'
@@ -17,7 +20,7 @@ import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { filesKnownTo, type KnownFiles, MissingFilesError } from './files-source.ts'
 import { interrupted, interruption } from './interruption.ts'
 import { progress } from './progress.ts'
-import { lastingStore } from './stores.ts'
+import { storeOrObject } from './stores.ts'
 
 export interface VerifyFlags extends FilesFlag {
   readonly store: string
@@ -156,7 +159,9 @@ class Findings {
 }
 
 export async function verify(flags: VerifyFlags, environment: Environment): Promise<void> {
-  const url = lastingStore(flags.store)
+  const url = storeOrObject(flags, environment)
+  if (url.kind === 'object' && flags.repair)
+    throw new UsageError('--repair is not available on a Durable Object', 'Make a backup, and restore it elsewhere.')
   if (flags.extract !== undefined) requireNew(flags.extract)
   const print = (text: string, json: object) => printLine(environment.stdout, flags.json ? json : text)
   const findings = new Findings(print)
@@ -167,7 +172,9 @@ export async function verify(flags: VerifyFlags, environment: Environment): Prom
     findings.add('store', `store (${message})`, { damaged: 'store', message })
   }
   try {
-    const opened = await reach(url, () => openDespiteDamage(url, storeDamaged))
+    const opened = await (url.kind === 'object'
+      ? openUsedObject(url)
+      : reach(url, () => openDespiteDamage(url, storeDamaged)))
     try {
       const verified = await verifyOpened({ url, opened, findings }, { ...flags, repair }, environment)
       const { documents, receipts, values, files, missing, lowCounters, unchecked } = verified
@@ -195,7 +202,7 @@ function uncheckedWarning(count: number): string {
 }
 
 interface Subject {
-  readonly url: StoreUrl
+  readonly url: StoreUrl | ObjectUrl
   readonly opened: Opened
   readonly findings: Findings
 }

@@ -1,13 +1,15 @@
 /** `joinery export --format`: writes one field of a stored document in a standard format. */
+
 import type { Doc } from '@joinery/core'
 import { isEncrypted, loadStored } from '@joinery/server/internal'
 import { DataError, readStore } from '@joinery/storage/archive'
 import { openArchive } from '@joinery/storage/internal'
 import { type DocumentKey, requireFinished } from '@joinery/sync'
+import { openUsedObject } from '../cloudflare/open-object.ts'
 import { openSink, requireNew, type Sink } from '../data/archive-file.ts'
 import { decryptionFor } from '../data/backup.ts'
 import type { DecryptFlags } from '../data/decrypt.ts'
-import { lastingStore } from '../data/stores.ts'
+import { storeOrObject } from '../data/stores.ts'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { type Opened, openOrRunning } from '../running.ts'
@@ -33,7 +35,8 @@ const exporters: Record<ExportFormat, Exporter> = {
 export async function exportField(path: string, flags: FieldExportFlags, environment: Environment): Promise<void> {
   const key = documentKeyOf(flags)
   requireNew(path)
-  const opened = await openOrRunning(lastingStore(flags.store), environment.stderr)
+  const url = storeOrObject(flags, environment)
+  const opened = await (url.kind === 'object' ? openUsedObject(url) : openOrRunning(url, environment.stderr))
   try {
     const decryption = await decryptionFor(opened, flags, environment)
     const stored = await readDocument(opened, key)

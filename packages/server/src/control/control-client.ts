@@ -26,6 +26,8 @@ export interface ControlClient {
   readonly limits: LimitAdmin
   /** Runs `countWebhooks` on the server's store. Returns undefined if the server does not support it. */
   countWebhooks?(): Promise<ReadonlyMap<string, number> | undefined>
+  /** Returns all webhooks and their secrets as JSON, for a backup. Undefined if the server does not support it. */
+  webhooks?(): Promise<string | undefined>
   /** Runs `missingWrites` on the server's store. Also returns undefined if the server does not support it. */
   missingWrites?(): Promise<number | undefined>
   /** Returns the entries of a person's identity, which encrypted documents use. */
@@ -101,7 +103,7 @@ export async function connectControl(path: string): Promise<ControlClient | unde
   return undefined
 }
 
-function controlClient(begin: (request: ControlRequest) => Promise<Readable>): ControlClient {
+export function controlClient(begin: (request: ControlRequest) => Promise<Readable>): ControlClient {
   const ask = async <Progress>(
     request: ControlRequest,
     { onProgress, signal }: Listening<Progress> = {},
@@ -152,6 +154,12 @@ function controlClient(begin: (request: ControlRequest) => Promise<Readable>): C
           return undefined
         },
       ),
+    webhooks: () =>
+      ask({ command: 'webhooks.read' }).then(JSON.stringify, (error: unknown) => {
+        if (error instanceof StoreError) throw error
+        // Older servers close the connection on this command.
+        return undefined
+      }),
     async missingWrites() {
       const steps = await ask({ command: 'missing-writes' }).catch(() => {
         // Older servers close the connection on this command, but have already logged any missing writes.

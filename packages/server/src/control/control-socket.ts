@@ -2,11 +2,12 @@
  * The control socket of a running server. Only one process can open an embedded store, so while the server runs, CLI
  * commands send their requests to it over a socket next to the store.
  */
+
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { type ControlSocket, listenForControl, readText } from '@joinery/control'
 import { shownFailure } from '@joinery/http'
-import { DataError, encodeArchive, readStore, type Scope } from '@joinery/storage/archive'
+import { DataError, encodeArchive, readStore } from '@joinery/storage/archive'
 import { structureOf } from '@joinery/storage/internal'
 import { type DamagedRecord, DamagedRecordError, DamagedStoreError, type Store, StoreError } from '@joinery/sync'
 import type { Logger } from 'pino'
@@ -22,6 +23,7 @@ import { expectedFiles, listedFiles } from '../features/files/expected-files.ts'
 import { filesOwner } from '../features/files/ownership.ts'
 import { filesPlace } from '../features/files/place.ts'
 import type { LimitAdmin } from '../features/quotas/types.ts'
+import { readWebhooks } from '../features/webhooks/carried.ts'
 import { countWebhooks } from '../features/webhooks/webhook-book.ts'
 import type { KeyRing } from '../keys.ts'
 import { type ControlLimits, controlLimits } from './limits.ts'
@@ -33,8 +35,10 @@ import {
   END_OF_ARCHIVE,
   parseRequest,
   type ReadRequest,
+  scopeOf,
   type VerifyRequest,
 } from './requests.ts'
+import { isSettingsRequest, runSettingsRequest } from './settings.ts'
 
 /** The dependencies of a server's control socket. */
 export interface ControlOptions {
@@ -109,7 +113,8 @@ async function answer(output: Output, asked: Promise<ControlRequest>, context: C
 }
 
 async function carryOut(request: ControlRequest, output: Output, context: Context): Promise<void> {
-  const { keys, store, tenantLimits: limits } = context
+  if (isSettingsRequest(request)) return send(output, { answer: await runSettingsRequest(request, context) })
+  const { store } = context
   switch (request.command) {
     case 'files':
       return send(output, { answer: (await filesPlace(store)) ?? null })
@@ -123,6 +128,8 @@ async function carryOut(request: ControlRequest, output: Output, context: Contex
       return await sendList(output, (from) => documentDeletions(from, scopeOf(request)), context)
     case 'webhooks.count':
       return send(output, { answer: [...(await countWebhooks(store))] })
+    case 'webhooks.read':
+      return send(output, { answer: await readWebhooks(store) })
     case 'missing-writes':
       return send(output, { answer: (await missingWrites(store)) ?? null })
     case 'identity':
@@ -133,18 +140,6 @@ async function carryOut(request: ControlRequest, output: Output, context: Contex
       return await sendFindings(output, request, context)
     case 'compact':
       return await sendCompaction(output, request, context)
-    case 'limits.list':
-      return send(output, { answer: await limits?.list() })
-    case 'limits.set':
-      return send(output, { answer: await limits?.set(request) })
-    case 'limits.show':
-      return send(output, { answer: await limits?.show(request.tenant) })
-    case 'keys.create':
-      return send(output, { answer: await keys.create(request) })
-    case 'keys.list':
-      return send(output, { answer: keys.list(request.tenant) })
-    case 'keys.revoke':
-      return send(output, { answer: (await keys.revoke(request.id)) ?? null })
   }
 }
 
@@ -256,10 +251,6 @@ async function sendCompaction(output: Output, request: CompactRequest, { service
     onProgress: (progress) => void (output.writableNeedDrain || send(output, { progress })),
   })
   send(output, { answer: folded })
-}
-
-function scopeOf({ tenant, id }: Pick<ReadRequest, 'tenant' | 'id'>): Scope {
-  return { ...(tenant !== undefined && { tenant }), ...(id !== undefined && { id }) }
 }
 
 function send(output: Output, line: ControlAnswer): void {

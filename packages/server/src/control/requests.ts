@@ -1,4 +1,5 @@
 /** The requests that CLI commands send to a running server over its control socket. */
+import type { Scope } from '@joinery/storage/archive'
 import { roles } from '@joinery/sync'
 import * as z from 'zod'
 import { limitSettings } from '../features/quotas/schemas.ts'
@@ -9,6 +10,10 @@ import type { KeyOptions } from '../keys.ts'
 interface Part {
   readonly tenant?: string | undefined
   readonly id?: string | undefined
+}
+
+export function scopeOf({ tenant, id }: Part): Scope {
+  return { ...(tenant !== undefined && { tenant }), ...(id !== undefined && { id }) }
 }
 
 /** Requests an archive of all or part of the store. */
@@ -49,7 +54,7 @@ export interface ExpectedFilesRequest extends Part {
 
 export type ControlRequest =
   | ExpectedFilesRequest
-  | { readonly command: 'webhooks.count' | 'missing-writes' }
+  | { readonly command: 'webhooks.count' | 'webhooks.read' | 'missing-writes' }
   | (KeyOptions & { readonly command: 'keys.create' })
   | { readonly command: 'keys.list'; readonly tenant?: string | undefined }
   | { readonly command: 'keys.revoke'; readonly id: string }
@@ -72,7 +77,7 @@ const tenant = z.string().min(1).max(128)
 
 const schema: z.ZodType<ControlRequest> = z.union([
   z.strictObject({ command: z.literal(['files', 'files.owner']) }),
-  z.strictObject({ command: z.literal(['limits.list', 'webhooks.count', 'missing-writes']) }),
+  z.strictObject({ command: z.literal(['limits.list', 'webhooks.count', 'webhooks.read', 'missing-writes']) }),
   z.strictObject({
     command: z.literal('limits.set'),
     tenant: tenant.optional(),

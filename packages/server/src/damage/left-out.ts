@@ -92,14 +92,15 @@ export function replaceLostSettings(
   for (const name of marks) values.set(name, MARKED)
 
   const hasNoKeys = mayLack(KEY, 'keys-changed') && under(KEY, values.keys()).length === 0
-  if (hasNoKeys) values.set(KEY + NO_KEY, revokedKey(nowMs))
+  if (hasNoKeys) values.set(...placeholderKey('lost to damage', nowMs))
 
   const isSignedOut = mayLack(SIGN_OUT, 'sign-outs-changed')
   if (isSignedOut) for (const name of [...under(SIGN_OUT, lost), `${SIGN_OUT}all`]) values.set(name, String(nowMs))
   return { closedTenants: [...closed], hasNoKeys, isSignedOut }
 }
 
-function revokedKey(nowMs: number): string {
+/** Returns the name and value of a revoked key, which keeps authentication required in a store without other keys. */
+export function placeholderKey(name: string, nowMs: number): [string, string] {
   const [at, hash] = [new Date(nowMs).toISOString(), '0'.repeat(64)]
-  return JSON.stringify({ id: NO_KEY, tenant: '', name: 'lost to damage', createdAt: at, revokedAt: at, hash })
+  return [KEY + NO_KEY, JSON.stringify({ id: NO_KEY, tenant: '', name, createdAt: at, revokedAt: at, hash })]
 }

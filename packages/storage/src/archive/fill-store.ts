@@ -29,9 +29,13 @@ export async function beginFilling(target: Store, source: string): Promise<{ rea
   if (begun !== undefined) {
     throw new DataError('DATA_TARGET_NOT_EMPTY', 'the target store contains an interrupted copy from another source')
   }
-  if (!(await isEmpty(target))) throw new DataError('DATA_TARGET_NOT_EMPTY', 'the target store is not empty')
+  await requireEmpty(target)
   await target.setValue(unfinishedValue, source)
   return { isResumed: false }
+}
+
+export async function requireEmpty(target: Store): Promise<void> {
+  if (!(await isEmpty(target))) throw new DataError('DATA_TARGET_NOT_EMPTY', 'the target store is not empty')
 }
 
 export interface FillOptions {

@@ -1,7 +1,7 @@
 /** Restores a full backup into an empty store. */
 import type { Store } from '@joinery/sync'
 import type { PieceListener } from './archived-files.ts'
-import { type Archive, openArchive } from './decode-archive.ts'
+import { openArchive } from './decode-archive.ts'
 import type { ArchiveHeader } from './encode-archive.ts'
 import { DataError } from './errors.ts'
 import { beginFilling, dropValues, fillStore, finishFilling, type HashListener, totalsOf } from './fill-store.ts'
@@ -54,10 +54,34 @@ interface OpeningRestoreOptions extends Omit<RestoreOptions, 'to'> {
 export async function restore(
   options: RestoreOptions | OpeningRestoreOptions,
 ): Promise<Totals & { readonly isResumed: boolean }> {
-  const { open, signal, limits, onProgress = () => {}, onHash, onPiece } = options
-  const { header, totals } = await checkArchive(open, {
+  const { open, limits } = options
+  return restoreBackup((onPiece) => openBackup(open, { limits, onPiece }), options)
+}
+
+/** The content to restore: an archive, or a view of archives. Its items must be in store order. */
+export interface Backup {
+  readonly header: ArchiveHeader
+  items(): AsyncIterable<StoreItem>
+}
+
+/** Opens a backup for one pass over its items. */
+export type OpenBackup = (onPiece: PieceListener | undefined) => Promise<Backup>
+
+export function openBackup(open: OpenBytes, { limits, onPiece }: CheckOptions): Promise<Backup> {
+  return openArchive(unpacked(open()), limits, onPiece)
+}
+
+interface BackupRestoreOptions extends Omit<RestoreOptions | OpeningRestoreOptions, 'open'> {
+  /** Sees the content while it is validated, and can throw to prevent the restore. */
+  readonly inspect?: Pick<CheckOptions, 'onItem' | 'onPiece'>
+}
+
+/** Like `restore`, for any `Backup`. */
+export async function restoreBackup(open: OpenBackup, options: BackupRestoreOptions): ReturnType<typeof restore> {
+  const { signal, limits, onProgress = () => {}, onHash, onPiece, inspect = {} } = options
+  const { header, totals } = await checkBackup(await open(inspect.onPiece), {
+    ...inspect,
     signal,
-    limits,
     onDocument: counter((done) => onProgress({ phase: 'reading', done })),
   })
   requireWhole(header)
@@ -65,7 +89,7 @@ export async function restore(
   const { isResumed } = await beginFilling(to, `archive ${header.storeId} ${header.madeAt} ${totals.hash}`)
   if (isResumed) await dropValues(to)
   const total = totals.documents
-  const archive = await openArchive(unpacked(open()), limits, onPiece)
+  const archive = await open(onPiece)
   const items = stoppable(archive.items(), signal)
   const onDocument = counter((done) => onProgress({ phase: 'writing', done, total }))
   await fillStore(to, items, { isResumed, onDocument, limits })
@@ -91,9 +115,15 @@ export interface CheckOptions {
 /** Validates a whole archive. Throws `DATA_DAMAGED`, `DATA_TRUNCATED` or `DATA_FORMAT` if it is invalid. */
 export async function checkArchive(
   open: OpenBytes,
-  { onDocument, onItem, onPiece, signal, limits }: CheckOptions = {},
+  options: CheckOptions = {},
 ): Promise<{ readonly header: ArchiveHeader; readonly totals: Totals }> {
-  const archive = await openArchive(unpacked(open()), limits, onPiece)
+  return checkBackup(await openBackup(open, options), options)
+}
+
+async function checkBackup(
+  archive: Backup,
+  { onDocument, onItem, signal }: CheckOptions,
+): ReturnType<typeof checkArchive> {
   // Iterating to the end also verifies the items against the totals in the archive.
   const items = stoppable(archive.items(), signal)
   return { header: archive.header, totals: await totalsOf(onItem ? observed(items, onItem) : items, onDocument) }
@@ -111,7 +141,7 @@ async function* observed(
 
 /** Yields the items, and throws `DATA_INTERRUPTED` if the signal is aborted. */
 export async function* stoppable(
-  items: ReturnType<Archive['items']>,
+  items: AsyncIterable<StoreItem>,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<StoreItem> {
   for await (const item of items) {

@@ -1,0 +1,82 @@
+/** The calls that are safe while the object serves clients. */
+import type { DocumentKey, LogEntry, LogOptions, OnDamaged, Store, StoreIdentity } from '@joinery/sync'
+import type { Backend } from '../../backend.ts'
+import { parseRequest, scopeOf } from '../../control/requests.ts'
+import { isSettingsRequest, runSettingsRequest } from '../../control/settings.ts'
+import { withMissingSettings } from '../../damage/missing-settings.ts'
+import type { AdminHost } from './host.ts'
+import { adminLimits } from './limits.ts'
+
+export type Calls = Readonly<Record<string, (...args: never[]) => unknown>>
+
+/** The result of `describe`, which is a command's first call. */
+export interface ObjectDescription {
+  readonly tenant: string
+  readonly identity: StoreIdentity
+  readonly hasFiles: boolean
+}
+
+/** The start of a requested range of a log. */
+export interface LogPart {
+  readonly entries: readonly LogEntry[]
+  /** Whether the size limit ended the part. */
+  readonly isCut: boolean
+}
+
+/** Entries are read in small steps, because their size is not known beforehand. */
+const LOG_STEP = 4
+
+export function readCalls(store: Store, { tenant, files }: AdminHost, onDamaged: OnDamaged): Calls {
+  const reads = {
+    head: (key) => store.head(key),
+    snapshot: (key) => store.snapshot(key),
+    tombstone: (key) => store.tombstone(key),
+    receipt: (owner, scope, key) => store.receipt(owner, scope, key),
+    value: (name) => store.value(name),
+    values: (prefix) => store.values(prefix, onDamaged),
+    tenants: (options) => store.tenants({ ...options, onDamaged }),
+    documents: (owner, options) => store.documents(owner, { ...options, onDamaged }),
+    receipts: (owner, options) => store.receipts(owner, { ...options, onDamaged }),
+    tenantLog: (owner, options) => store.tenantLog(owner, { ...options, onDamaged }),
+  } satisfies Partial<Store>
+  return {
+    ...reads,
+    log: (key: DocumentKey, options: LogOptions) => logPart(store, key, { ...options, onDamaged }),
+    readPiece: (name: string) => files?.read(name),
+    describe: (): ObjectDescription => ({ tenant, identity: store.identity, hasFiles: files !== undefined }),
+  }
+}
+
+async function logPart(store: Store, key: DocumentKey, { after, limit, onDamaged }: LogOptions): Promise<LogPart> {
+  const entries: LogEntry[] = []
+  for (let bytes = 0; entries.length < limit; ) {
+    if (bytes >= adminLimits.batchBytesMax) return { entries, isCut: true }
+    const range = { after: entries.at(-1)?.version ?? after, limit: Math.min(LOG_STEP, limit - entries.length) }
+    const step = await store.log(key, { ...range, onDamaged })
+    if (step.length === 0) break
+    entries.push(...step)
+    for (const { change, attributes } of step) bytes += change.length + attributes.length
+  }
+  return { entries, isCut: false }
+}
+
+export function servingCalls(backend: Backend & { store: Store }, host: AdminHost, onDamaged: OnDamaged): Calls {
+  return {
+    ...readCalls(withMissingSettings(backend.store, Date.now), host, onDamaged),
+    control: (request: unknown) => control(request, backend, host),
+  }
+}
+
+function control(json: unknown, backend: Backend, { tenant, logger }: AdminHost): Promise<unknown> {
+  const request = parseRequest(json)
+  const { command } = request
+  if ('isOperator' in request && request.isOperator)
+    throw new RangeError('a Durable Object has no console, and therefore no operator keys')
+  if ('tenant' in request && request.tenant !== tenant)
+    throw new RangeError(`the URL names the tenant ${JSON.stringify(tenant)}, not ${JSON.stringify(request.tenant)}`)
+  logger.info({ command }, 'received an administration command')
+  if (isSettingsRequest(request)) return runSettingsRequest(request, backend)
+  if (command === 'compact')
+    return backend.service.compact({ scope: scopeOf(request), keepVersions: request.keepVersions })
+  throw new RangeError(`${command} is not available on a Durable Object`)
+}

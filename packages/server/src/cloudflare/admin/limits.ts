@@ -1,0 +1,11 @@
+/** Limits of the requests with which commands administer a Durable Object, which has 128 MB of memory. */
+export const adminLimits = {
+  /** The maximum request size. A document is restored in one request, together with its history. */
+  requestBytesMax: 33_554_432,
+  /** No further call is added to a request or response of this size. */
+  batchBytesMax: 4_194_304,
+  /** The maximum number of calls in a request. */
+  batchCallsMax: 256,
+  /** How long a command waits for a response. */
+  responseMsMax: 300_000,
+} as const
