@@ -115,8 +115,9 @@ export class Connection {
 
 async function refusalIn(response: Response, base: string): Promise<Error> {
   const { status } = response
-  // The body is optional: error pages of proxies are not JSON.
-  const problem = (await response.json().catch(() => null)) as { readonly detail?: unknown } | null
+  const problem = (await response.json().catch(() => {
+    // The status is enough: error pages of proxies are not JSON.
+  })) as { readonly detail?: unknown } | undefined
   const detail = typeof problem?.detail === 'string' ? `: ${printable(problem.detail)}` : ''
   const message = `${base} responded with status ${status}${detail}`
   if (status >= 500 || status === 429) return storeError(message)

@@ -52,15 +52,18 @@ export interface ExpectedFilesRequest extends Part {
   readonly command: 'files.listed' | 'files.expected' | 'files.deletions'
 }
 
-export type ControlRequest =
-  | ExpectedFilesRequest
-  | { readonly command: 'webhooks.count' | 'webhooks.read' | 'missing-writes' }
+export type SettingsRequest =
   | (KeyOptions & { readonly command: 'keys.create' })
   | { readonly command: 'keys.list'; readonly tenant?: string | undefined }
   | { readonly command: 'keys.revoke'; readonly id: string }
   | { readonly command: 'limits.list' }
   | (TenantChange & { readonly command: 'limits.set' })
   | { readonly command: 'limits.show'; readonly tenant: string }
+
+export type ControlRequest =
+  | ExpectedFilesRequest
+  | { readonly command: 'webhooks.count' | 'webhooks.read' | 'missing-writes' }
+  | SettingsRequest
   | { readonly command: 'identity'; readonly tenant: string; readonly who: string }
   | ReadRequest
   | CompactRequest

@@ -1,9 +1,7 @@
 /** The control requests for keys and limits, which do not depend on a socket. */
 import type { LimitAdmin } from '../features/quotas/types.ts'
 import type { KeyRing } from '../keys.ts'
-import type { ControlRequest } from './requests.ts'
-
-type SettingsRequest = Extract<ControlRequest, { readonly command: `${'keys' | 'limits'}.${string}` }>
+import type { ControlRequest, SettingsRequest } from './requests.ts'
 
 export function isSettingsRequest(request: ControlRequest): request is SettingsRequest {
   return /^(keys|limits)\./.test(request.command)

@@ -17,18 +17,17 @@ import {
 
 export type { AdminHost }
 
-/** Handles a request whose admin key has been checked. `path` ends with the name of the route. */
+/** Handles a request whose admin key has been checked. `path` is the part after `/admin`. */
 export async function handleAdmin(request: Request, path: string, host: AdminHost): Promise<Response> {
   const { method, headers } = request
-  const route = path.split('/').at(-1)
-  if (method !== 'POST' || (route !== 'calls' && route !== 'pieces')) return refusal(404, 'there is no such route')
+  if (method !== 'POST' || (path !== '/calls' && path !== '/pieces')) return refusal(404, 'there is no such route')
   if (headers.get('content-type') !== ADMIN_TYPE)
     return refusal(415, 'the command and the Worker have incompatible versions of joinery')
   if (!(Number(headers.get('content-length') ?? Number.NaN) <= adminLimits.requestBytesMax))
     return refusal(413, `expected a Content-Length of at most ${adminLimits.requestBytesMax}`)
   try {
     const messages = decodeAdminMessages(await request.arrayBuffer())
-    if (route === 'pieces') return respond(pieces(host.files, String(messages[0])))
+    if (path === '/pieces') return respond(pieces(host.files, String(messages[0])))
     return respond((await runBatch(messages as AdminCall[], headers.get(RESTORE_HEADER), host)).values())
   } catch (error) {
     return respond([encodeAdminMessage(failureOf(error, host))].values(), 400)

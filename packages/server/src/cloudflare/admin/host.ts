@@ -7,7 +7,6 @@ export interface AdminHost {
   readonly tenant: string
   readonly logger: Logger
   readonly files: FileStore | undefined
-  readonly storage: unknown
   /** Starts the server if necessary. Rejects with `STORE_UNFINISHED` during a restore. */
   running(): Promise<Backend & { store: Store }>
   /** Disconnects clients, stops the server, and holds other requests while `task` runs. */
