@@ -72,7 +72,7 @@ async function populate({ ok }: ReturnType<typeof api>): Promise<void> {
   await ok('POST', '/docs/plan/versions', { name: 'Approved' })
   await ok('PUT', '/docs/plan/access/user:ann', { role: 'owner' })
   await ok('POST', '/docs/plan/invitations', { role: 'writer' })
-  await ok('PUT', '/access/rules', { rules: [{ documents: 'plan*', who: 'user:ben', role: 'reader' }] })
+  await ok('PUT', '/access/rules', { documents: 'plan*', who: 'user:ben', role: 'reader' })
   await ok('PUT', PICTURE_PATH, PICTURE)
 }
 
@@ -155,7 +155,7 @@ test('tenants move to objects and back, with their webhooks and a device that ed
   const state = await stateOf(api('acme', origin.url, key))
   let current = origin.url
   const device = createClient({
-    ...{ url: current, tenant: 'acme', nodeId: 'phone', apiKey: key, limits: { connectRetryMsMax: 500 } },
+    ...{ url: current, tenant: 'acme', nodeId: 'phone', auth: key, limits: { connectRetryMsMax: 500 } },
     openSocket: () => openSocket(`${current.replace('http', 'ws')}/v1/sync`),
   })
   onTestFinished(() => device.close())
@@ -174,8 +174,8 @@ test('tenants move to objects and back, with their webhooks and a device that ed
   await notes.saved()
 
   const all = await backUp(first, '--webhooks')
-  current = await listen((_, response) => response.writeHead(503).end())
-  const offline = current
+  const offline = await listen((_, response) => response.writeHead(503).end())
+  current = offline
   await origin.stop()
   type('b')
   await run(urlOf('acme'), 'restore', all, '--webhooks')
@@ -239,7 +239,7 @@ test('large documents and long logs arrive unchanged', async () => {
   const times = <T>(length: number, each: T) => Array.from({ length }, () => each)
   const large = IS_SOAK ? [...times(6, times(3, 10.5 * MiB)), times(100_000, 30), ...times(5_000, [100])] : []
   const file = await backupOfSizes('large', [times(6, MiB), times(250, 10), ...large])
-  const hashes = (output: string) => output.split('\n').slice(0, -1)
+  const hashes = (output: string) => output.split('\n').filter((line) => line.includes('doc-'))
   const restored = hashes(await run(urlOf('large'), 'restore', file, '--hashes'))
   expect(restored).toHaveLength(2 + large.length)
   expect(hashes(await run(urlOf('large'), 'backup', newFile(), '--hashes'))).toEqual(restored)

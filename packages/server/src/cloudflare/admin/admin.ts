@@ -70,24 +70,27 @@ async function runCalls(
   host: AdminHost,
   callsFor: (onDamaged: OnDamaged) => Calls,
 ): Promise<Uint8Array[]> {
-  const damaged: DamagedRecord[] = []
-  const calls = new Map(Object.entries(callsFor(({ record }) => damaged.push(record))))
-  const runCall = async ({ name, args }: AdminCall): Promise<AdminOutcome> => {
-    const call = calls.get(name)
-    if (call === undefined) throw new RangeError(`${name} is not available on a running Durable Object`)
-    // JSON turns an undefined argument into null.
-    return { result: await call(...(args.map((each) => each ?? undefined) as never[])) }
-  }
-  const outcomes: Uint8Array[] = []
+  const outcomes: Promise<Uint8Array>[] = []
   let bytes = 0
   for (const call of batch.slice(0, adminLimits.batchCallsMax)) {
-    const outcome = await runCall(call).catch((error: unknown) => ({ failure: failureOf(error, host) }))
-    const encoded = encodeAdminMessage({ ...outcome, damaged: damaged.splice(0) })
-    outcomes.push(encoded)
-    bytes += encoded.length
+    const damaged: DamagedRecord[] = []
+    const calls = callsFor(({ record }) => damaged.push(record))
+    const outcome = runCall(call, calls).then(
+      (result) => encodeAdminMessage({ result, damaged } satisfies AdminOutcome),
+      (error: unknown) => encodeAdminMessage({ failure: failureOf(error, host) } satisfies AdminOutcome),
+    )
+    outcomes.push(outcome)
+    // Imports have no result, and run concurrently so that they share a flush.
+    if (call.name !== 'importDocument') bytes += (await outcome).length
     if (bytes >= adminLimits.batchBytesMax) break
   }
-  return outcomes
+  return Promise.all(outcomes)
+}
+
+async function runCall({ name, args }: AdminCall, calls: Calls): Promise<unknown> {
+  if (!Object.hasOwn(calls, name)) throw new RangeError(`${name} is not available on this Durable Object`)
+  // JSON turns an undefined argument into null.
+  return calls[name]!(...(args.map((each) => each ?? undefined) as never[]))
 }
 
 function failureOf(error: unknown, { logger }: AdminHost): AdminFailure {
