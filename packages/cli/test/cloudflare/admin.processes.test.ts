@@ -21,7 +21,7 @@ const IS_SOAK = process.env.JOINERY_SOAK !== undefined
 const MiB = 1_048_576
 const secrets = { JOINERY_ADMIN_KEY: 'an-admin-key-for-the-tests-0123456789' }
 const workerd = await startWorkerd({
-  entry: new URL('worker.ts', import.meta.url),
+  entry: new URL('worker.child.ts', import.meta.url),
   objects: { TENANTS: 'Tenant' },
   buckets: ['FILES'],
   bindings: secrets,
@@ -80,7 +80,7 @@ async function stateOf({ ok }: ReturnType<typeof api>): Promise<unknown[]> {
   expect((await ok('GET', PICTURE_PATH)) === PICTURE).toBe(true)
   const ofPlan = ['', '/history', '/versions', '/access', '/invitations'].map((path) => `/docs/plan${path}`)
   const paths = [...ofPlan, '/access/rules', '/lists?prefix=plan']
-  return Promise.all(paths.map(async (path) => JSON.parse(await ok('GET', path))))
+  return Promise.all(paths.map(async (path) => ({ ...JSON.parse(await ok('GET', path)), storeId: 'differs' })))
 }
 
 async function listen(listener: RequestListener): Promise<string> {
