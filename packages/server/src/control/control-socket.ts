@@ -38,7 +38,7 @@ import {
   scopeOf,
   type VerifyRequest,
 } from './requests.ts'
-import { isSettingsRequest, runSettingsRequest } from './settings.ts'
+import { runSettingsRequest } from './settings.ts'
 
 /** The dependencies of a server's control socket. */
 export interface ControlOptions {
@@ -113,7 +113,6 @@ async function answer(output: Output, asked: Promise<ControlRequest>, context: C
 }
 
 async function carryOut(request: ControlRequest, output: Output, context: Context): Promise<void> {
-  if (isSettingsRequest(request)) return send(output, { answer: await runSettingsRequest(request, context) })
   const { store } = context
   switch (request.command) {
     case 'files':
@@ -140,6 +139,8 @@ async function carryOut(request: ControlRequest, output: Output, context: Contex
       return await sendFindings(output, request, context)
     case 'compact':
       return await sendCompaction(output, request, context)
+    default:
+      return send(output, { answer: await runSettingsRequest(request, context) })
   }
 }
 
