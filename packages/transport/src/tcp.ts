@@ -4,6 +4,7 @@ import type { NodeTransport } from './nodes/port.ts'
 import { type SecureTransportOptions, secureTransport } from './nodes/secure-transport.ts'
 import { listening, tcpWire } from './nodes/tcp-wire.ts'
 
+/** Options of `tcpTransport`. */
 export interface TcpTransportOptions extends SecureTransportOptions {
   /** The listen address, `tcp://HOST:PORT`. Port 0 picks a free port. If omitted, this node only dials out. */
   readonly listen?: string

@@ -25,7 +25,9 @@ export interface ProofContext {
   readonly otherHello: Uint8Array
 }
 
+/** How a node proves its identity and checks that of its peers. */
 export interface Authentication {
+  /** The key of the TLS certificate. */
   readonly privateKey: KeyObject
   /** The certificate in PEM format. */
   readonly certificate: string
@@ -37,12 +39,15 @@ export interface Authentication {
   readonly prove?: (context: ProofContext) => Uint8Array
 }
 
+/** Options of `keyAuthentication`. */
 export interface KeyAuthenticationOptions {
+  /** This node's key pair. */
   readonly identity: NodeIdentity
   /** Returns the allow list. Called for each new connection and then every second, so the list may change. */
   readonly allow: () => AllowList
 }
 
+/** Authenticates nodes by their public keys, which must be on the allow list under their names. */
 export function keyAuthentication({ identity, allow }: KeyAuthenticationOptions): Authentication {
   return {
     privateKey: identity.privateKey,

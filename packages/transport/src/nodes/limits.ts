@@ -36,6 +36,7 @@ export const nodeTransportLimits = {
   receivedBytesPerSecondMax: 33_554_432,
 } as const
 
+/** The limits of connections between nodes. */
 export type NodeTransportLimits = { readonly [Name in keyof typeof nodeTransportLimits]: number }
 
 /** Maximum length of a node or region name. */

@@ -21,9 +21,11 @@ import type { Wire } from './wire.ts'
 export interface SecureTransportOptions {
   /** This node's name, 1 to 128 bytes. With key authentication, it must match the allow lists of its peers. */
   readonly node: NodeId
+  /** This node's region, which it announces to its peers. */
   readonly region: string
   /** The cluster name, 1 to 128 bytes. Nodes of other clusters are refused. */
   readonly cluster: string
+  /** The result of `secretAuthentication` or `keyAuthentication`. */
   readonly authentication: Authentication
   /** Must use a monotonic clock. */
   readonly scheduler: Scheduler
@@ -31,6 +33,7 @@ export interface SecureTransportOptions {
   readonly randomBytes: (count: number) => Uint8Array
   /** The address to advertise instead of the listen address, when behind a proxy or listening on all interfaces. */
   readonly advertise?: string
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<NodeTransportLimits>
 }
 
