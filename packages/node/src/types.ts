@@ -117,7 +117,8 @@ export interface JoineryNode {
   edit(document: string, write: (doc: Doc) => void, options?: EditOptions): Promise<readonly ChangeHeader[]>
   /**
    * Applies changes or snapshots made elsewhere; the caller must check limits and permissions. Resolves when they are
-   * durable, even if already known. Changes with missing dependencies wait in memory. Throws `REPLICATION_MALFORMED`.
+   * durable, even if already known. Changes with missing dependencies wait in memory. Throws `REPLICATION_MALFORMED`,
+   * also for missing dependencies if placement rules keep the document on other nodes.
    */
   submit(document: string, parts: readonly Uint8Array[]): Promise<void>
   /** Reads a document. Throws `NODE_DOCUMENT_MISSING`. */

@@ -28,6 +28,14 @@ describe('submit', () => {
     await until(() => b.status().replication.digest === a.status().replication.digest, 'and has all of it')
   })
 
+  test('refuses what this node wrote in another document, instead of dropping it', async () => {
+    const a = await testNetwork().start({ node: 'a' })
+    await a.edit('source', (doc) => doc.field('map', orMap()).setLww('k', 1))
+    const snapshot = await a.read('source', (doc) => doc.snapshot())
+    await expect(a.submit('page', [snapshot])).rejects.toThrow(/belongs to another document/)
+    expect(a.documents()).toEqual(['source'])
+  })
+
   test('keeps changes until their dependencies arrive', async () => {
     const a = await testNetwork().start({ node: 'a' })
     const { write } = author('someone')

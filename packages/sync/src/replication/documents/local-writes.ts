@@ -37,10 +37,12 @@ export class LocalWrites {
   /** Accepts changes even for a damaged replica, so that an application can restore a node that has no peers. */
   submit(key: IncarnationKey, ticket: number, changes: readonly Uint8Array[]): void {
     this.#whenLoaded(key, ticket, (replica) => {
-      const { news, refused, findings } = this.#documents.take(replica, changes, undefined)
+      const { news, refused, findings, reused } = this.#documents.take(replica, changes, undefined)
       const last = news.at(-1)
       if (refused.length > 0 || findings.length > 0) {
         this.#refuse(ticket, 'REPLICATION_MALFORMED', refused[0] ?? 'an actor has two histories')
+      } else if (reused) {
+        this.#refuse(ticket, 'REPLICATION_MALFORMED', 'a change by this node is lost or belongs to another document')
       } else if (last === undefined) {
         // The changes are duplicates, but the originals may not be stored yet. Wait until they are durable.
         replica.whenDurable(() => this.#admit(ticket))

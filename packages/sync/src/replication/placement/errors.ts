@@ -8,7 +8,7 @@ export type PlacementErrorCode =
   | 'PLACEMENT_UNCONFIRMED'
   /** A rule confines the document to other nodes or regions. Use one of those nodes. */
   | 'PLACEMENT_CONFINED'
-  /** The document does not exist on its owners, or it was deleted. */
+  /** The document does not exist on its owners, or was deleted. Nodes report this as `NODE_DOCUMENT_MISSING`. */
   | 'PLACEMENT_MISSING'
 
 /** An error that concerns placement rules, with a stable code. */
