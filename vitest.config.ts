@@ -1,4 +1,5 @@
 import { defineConfig, type TestUserConfig } from 'vitest/config'
+import { selection as inWorkerd, pathOf } from './packages/server/test/cloudflare/suite/selection.ts'
 import { mutantPlugin } from './scripts/mutants-plugin.mjs'
 import { failedTests } from './scripts/vitest/failed-tests.ts'
 import { lineCoverage } from './scripts/vitest/line-coverage.ts'
@@ -17,7 +18,10 @@ const releaseFiles = files.filter((file) => file.isRelease).map(({ path }) => pa
 const mockingFiles = files.filter((file) => file.mocksModules && !file.isRelease).map(({ path }) => path)
 
 /** Projects do not extend the root: they would inherit its `maxWorkers`, and ignore the flag of that name. */
-function project(name: string, selection: Pick<TestUserConfig, 'include' | 'exclude' | 'isolate'>) {
+function project(
+  name: string,
+  selection: Pick<TestUserConfig, 'include' | 'exclude' | 'isolate' | 'globalSetup' | 'setupFiles'>,
+) {
   return {
     // Only set by scripts/mutants.mjs, which shows that the tests notice wrong merges.
     plugins: [mutantPlugin(process.env.JOINERY_MUTANT), plainExports],
@@ -26,7 +30,7 @@ function project(name: string, selection: Pick<TestUserConfig, 'include' | 'excl
     test: {
       name,
       ...selection,
-      setupFiles: ['./scripts/vitest/setup.ts'],
+      setupFiles: ['./scripts/vitest/setup.ts', selection.setupFiles ?? []].flat(),
       // Compiled modules are kept in node_modules. The mutants of scripts/mutants.mjs are compiled differently.
       experimental: { fsModuleCache: process.env.JOINERY_MUTANT === undefined },
       // Random histories per type; @joinery/testing makes 200 by default, and 20,000 in a soak.
@@ -57,6 +61,13 @@ export default defineConfig({
       ...kinds.map(projectOf),
       project('mocks', { include: mockingFiles }),
       project('release', { include: releaseFiles }),
+      // Repeats the server's protocol and permission tests against a Durable Object.
+      project('release-workerd', {
+        include: Object.keys(inWorkerd).map(pathOf),
+        isolate: false,
+        globalSetup: './packages/server/test/cloudflare/suite/global-setup.ts',
+        setupFiles: './packages/server/test/cloudflare/suite/setup.ts',
+      }),
     ],
     reporters: ['default', slowestFiles, lineCoverage, failedTests],
     coverage: { include: ['{packages,apps}/*/src/**/*.{ts,tsx}'], reporter: ['html'], reportOnFailure: true },

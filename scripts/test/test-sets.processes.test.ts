@@ -17,8 +17,10 @@ async function filesOf(script: string): Promise<string[]> {
   const command: string = JSON.parse(read('package.json')).scripts[script]
   expect(command).toMatch(/^vitest run /)
   const listing = command.replace('vitest run', 'node_modules/.bin/vitest list --filesOnly --json')
-  const listed: { file: string }[] = JSON.parse(await outputOf('sh', ['-c', listing]))
-  return listed.map(({ file }) => relative(root, file))
+  const listed: { file: string; projectName: string }[] = JSON.parse(await outputOf('sh', ['-c', listing]))
+  // `release-workerd` repeats files of `make test` against another server.
+  const once = listed.filter(({ projectName }) => script === 'test' || projectName !== 'release-workerd')
+  return once.map(({ file }) => relative(root, file))
 }
 
 /** Found without the patterns of vitest.config.ts, so that a file in a folder that they miss is noticed. */

@@ -50,6 +50,10 @@ class EventSource {
 
   start(controller: ReadableStreamDefaultController<Uint8Array>): void {
     this.#controller = controller
+  }
+
+  /** Throws if there are too many streams. Within `start`, workerd would break the stream instead of throwing. */
+  open(): void {
     const { stay, ends, hold } = this.#options
     const end = (): void => this.end()
     const leave = stay()
@@ -138,6 +142,7 @@ class EventSource {
 export async function eventStream(begin: Begin, options: EventStreamOptions): Promise<ReadableStream<Uint8Array>> {
   const source = new EventSource(options)
   const stream = new ReadableStream(source, new ByteLengthQueuingStrategy({ highWaterMark: WAITING_BYTES_MAX }))
+  source.open()
   try {
     await source.begin(begin)
   } catch (error) {

@@ -3,6 +3,9 @@
 /** Headers with ids. Workers decode them as UTF-8, while the application expects one character per byte. */
 const ID_HEADERS = ['X-Tenant-ID', 'X-Node-ID', 'Idempotency-Key']
 
+/** Workers replace invalid UTF-8 with U+FFFD. It is made invalid again, or different ids would become equal. */
+const asBytes = (value: string): string => (value.includes('\ufffd') ? '\xff' : Buffer.from(value).toString('latin1'))
+
 /** Returns the request as `joinery serve` would receive it, so that idempotency keys stay valid after a move. */
 export function asServed(request: Request, tenant: string, path: string): Request {
   const { origin, search } = new URL(request.url)
@@ -11,7 +14,7 @@ export function asServed(request: Request, tenant: string, path: string): Reques
   if (!headers.has('X-Tenant-ID')) headers.set('X-Tenant-ID', tenant)
   for (const name of ID_HEADERS) {
     const value = headers.get(name)
-    if (value !== null) headers.set(name, Buffer.from(value).toString('latin1'))
+    if (value !== null) headers.set(name, asBytes(value))
   }
   return served
 }

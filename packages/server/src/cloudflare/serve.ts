@@ -47,7 +47,8 @@ function administer(request: Request, path: string, life: Lifecycle): Promise<Re
 /** Refuses a page of a foreign origin with a frame, because browsers hide the response to an upgrade. */
 function refuseOrigin({ url, headers }: Request, { options: { allowOrigins = [] } }: Lifecycle): Response | undefined {
   const origin = headers.get('origin') ?? undefined
-  if (mayConnect({ origin, host: new URL(url).host, allowOrigins })) return undefined
+  const forwardedHost = headers.get('x-forwarded-host') ?? undefined
+  if (mayConnect({ origin, host: new URL(url).host, forwardedHost, allowOrigins })) return undefined
   const { 0: webSocket, 1: own } = new WebSocketPair()
   const message = originRefusal(origin, true)
   own.accept()

@@ -2,7 +2,7 @@
 import { createClient } from '@joinery/client'
 import { defineSchema, list } from '@joinery/core'
 import { expect, onTestFinished, test } from 'vitest'
-import { openSocket, startServer } from '../live/harness.ts'
+import { inProcess, openSocket, startServer } from '../live/harness.ts'
 import { audience, issuer, startIssuer } from './issuer.ts'
 
 async function start() {
@@ -36,7 +36,7 @@ test.each([
   expect(await statusOf(token, 'GET', 'open')).toBe(read)
   expect(await statusOf(token, 'PUT', 'open', { type: 'lww', value: 2 })).toBe(write)
   expect(await statusOf(token, 'GET', 'private')).toBe(403)
-  expect(logged.some((line) => line.includes('other names'))).toBe(isWarned)
+  inProcess(() => expect(logged.some((line) => line.includes('other names'))).toBe(isWarned))
 })
 
 test('the limit applies to sessions too', async () => {

@@ -8,7 +8,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { openSignOuts } from '../../src/access/sign-outs.ts'
 import { tokenLifeMsMax } from '../../src/access/token-life.ts'
 import type { AuditEntry } from '../../src/audit/audit.ts'
-import { openSocket, startServer } from '../live/harness.ts'
+import { inProcess, openSocket, startServer } from '../live/harness.ts'
 import { type PeopleServer, startPeople } from '../live/people.ts'
 
 const schema = defineSchema({ items: list<string>() })
@@ -32,7 +32,7 @@ async function start(on = memoryMedium()) {
     },
   }
   const store = memoryStore({ medium: on })
-  const options = { authenticate: undefined, tokens: { secret, ...names }, store, audit }
+  const options = { authenticate: undefined, tokens: { secret, ...names }, ...inProcess(() => ({ store, audit })) }
   const at = await startPeople(options as unknown as Parameters<typeof startPeople>[0])
   const ask = async (token: string, method: string, path: string) => {
     const headers = { Authorization: `Bearer ${token}`, 'X-Node-ID': 'curl' }
@@ -61,14 +61,16 @@ describe('signing out', () => {
     const { status, json } = await ask(owner, 'DELETE', 'people/user%3Aben/tokens')
     expect([status, json]).toEqual([200, { who: 'user:ben', time: expect.stringMatching(/^\d{4}-.*Z$/) }])
     await expect.poll(() => client.status.lastError?.code, { interval: 5 }).toBe('CLIENT_UNAUTHENTICATED')
-    expect(performance.now() - startedAt).toBeLessThan(1_000)
+    inProcess(() => expect(performance.now() - startedAt).toBeLessThan(1_000))
     expect(await ask(old, 'GET', 'docs')).toMatchObject({ status: 401, json: { code: 'UNAUTHENTICATED' } })
     // What is written meanwhile waits for the next sign-in.
     plan.change(({ items }) => items.push('milk'))
     isSignedIn = false
     client.connectNow()
     await expect.poll(() => plan.status.pending, { timeout: 10_000 }).toBe(0)
-    expect(entries).toMatchObject([{ event: 'signed out', who: 'user:ben', by: { subject: 'user:anna' } }])
+    inProcess(() =>
+      expect(entries).toMatchObject([{ event: 'signed out', who: 'user:ben', by: { subject: 'user:anna' } }]),
+    )
   })
 
   test('can take back one token only, and survives a restart', async () => {

@@ -80,11 +80,11 @@ describe('If-Match', () => {
 
 describe('what cannot be kept is refused', () => {
   test.each([
-    ['If-Match', 'version-1'],
-    ['If-Match', ''],
-    ['If-None-Match', '"a" "b"'],
-    ['If-None-Match', '*, "a"'],
-  ])('%s: %s', async (name, sent) => {
+    ['If-Match', 'unquoted', 'version-1'],
+    ['If-Match', 'empty', ''],
+    ['If-None-Match', 'without a comma', '"a" "b"'],
+    ['If-None-Match', 'with * in a list', '*, "a"'],
+  ])('%s, %s', async (name, _, sent) => {
     expect(outcome(await put(1, { [name]: sent }))).toEqual([400, 'BODY_INVALID'])
     expect((await at.call('GET', '/v1/docs/d')).status).toBe(404)
   })

@@ -108,7 +108,7 @@ function bound(service: DocumentService): DocumentService {
   return { ...methods, storeId, live, resident, access, rules } as unknown as DocumentService
 }
 
-async function request(
+export async function request(
   app: App,
   method: string,
   path: string,

@@ -8,7 +8,7 @@ import { encodeFrame } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { audience, issuer, startIssuer } from '../access/issuer.ts'
-import { openSocket, startServer, until } from './harness.ts'
+import { inProcess, openSocket, startServer, until } from './harness.ts'
 
 const schema = defineSchema({ items: list<string>() })
 const nowS = (): number => Math.floor(Date.now() / 1000)
@@ -38,7 +38,7 @@ test('a session goes on while tokens are renewed', async () => {
   await until(() => asked > 3, 'the third renewal')
   doc.change(({ items }) => items.push('bread'))
   await doc.saved()
-  expect(logged.filter((line) => line.includes('session began'))).toHaveLength(1)
+  inProcess(() => expect(logged.filter((line) => line.includes('session began'))).toHaveLength(1))
 })
 
 test('without another token the session ends, and edits wait for one', async () => {

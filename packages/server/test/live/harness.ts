@@ -38,6 +38,11 @@ import { createServer, type JoineryServer } from '../../src/server.ts'
 
 export { until }
 
+/** Runs a step that looks into the server's process. `cloudflare/suite` skips it, and runs the rest of the test. */
+export function inProcess<T>(step: () => T): T | undefined {
+  return step()
+}
+
 export interface TestServer {
   readonly server: JoineryServer
   readonly service: DocumentService

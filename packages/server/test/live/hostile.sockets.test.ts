@@ -61,6 +61,17 @@ describe('before it is known who they are', () => {
     }
   })
 
+  it('a page may connect through a proxy of its own site', async () => {
+    const { wsUrl } = await startServer()
+    // A proxy that asks in a name of its own tells which one it was asked for.
+    const headers = { 'X-Forwarded-Host': 'site.example' }
+    const proxied = await openRaw(wsUrl, { origin: 'https://site.example', headers })
+    proxied.send(hello('page'))
+    await proxied.next('welcome')
+    proxied.socket.close()
+    expect(await (await openRaw(wsUrl, { origin: 'https://evil.example', headers })).end()).toBe(1008)
+  })
+
   it('pages of other sites are told why, and nothing else; other paths are not upgraded', async () => {
     const { wsUrl, server } = await startServer({ allowOrigins: ['https://app.example'] })
     for (const [origin, reason] of [
@@ -73,13 +84,6 @@ describe('before it is known who they are', () => {
       const message = expect.stringContaining(reason)
       expect(stranger.heard).toEqual([expect.objectContaining({ kind: 'goodbye', code: 'origin_forbidden', message })])
     }
-    // A proxy that asks in a name of its own tells which one it was asked for.
-    const headers = { 'X-Forwarded-Host': 'site.example' }
-    const proxied = await openRaw(wsUrl, { origin: 'https://site.example', headers })
-    proxied.send(hello('page'))
-    await proxied.next('welcome')
-    proxied.socket.close()
-    expect(await (await openRaw(wsUrl, { origin: 'https://evil.example', headers })).end()).toBe(1008)
     await expect(openRaw(`${wsUrl}/more`)).rejects.toThrow('404')
     for (const origin of ['https://app.example', server.url]) (await openRaw(wsUrl, { origin })).socket.close()
     const answer = await new Promise<string>((resolve) => {

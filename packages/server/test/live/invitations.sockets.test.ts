@@ -1,6 +1,7 @@
 /** Invitations: a link that lets somebody into a document, for as long and as often as it says. */
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
+import { inProcess } from './harness.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 
 const DOCUMENT = 'docs/plan'
@@ -38,7 +39,7 @@ test('whoever has the token gets the role, once', async () => {
     { who: 'user:ann', role: 'owner' },
     { who: 'user:ben', role: 'writer' },
   ])
-  expect(at.logged.join('')).not.toContain(token)
+  inProcess(() => expect(at.logged.join('')).not.toContain(token))
 })
 
 test('of many who come at the same time, as many as invited get in', async () => {

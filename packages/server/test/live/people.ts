@@ -5,6 +5,7 @@ import { type Client, type ClientOptions, createClient } from '@joinery/client'
 import { memoryStore } from '@joinery/storage/memory'
 import { pino } from 'pino'
 import { onTestFinished } from 'vitest'
+import type { Authenticate } from '../../src/access/authenticate.ts'
 import { createSyncServer, type Identity, type SyncServer, type SyncServerOptions } from '../../src/index.ts'
 import { openSocket } from './harness.ts'
 
@@ -34,13 +35,15 @@ export function identityOf(credential: string): Identity {
   return user === 'backend' ? { tenant } : { tenant, user, groups }
 }
 
+export const authenticate: Authenticate = (_, { key }) => key !== undefined && identityOf(key)
+
 export async function startPeople(options: SyncServerOptions = {}): Promise<PeopleServer> {
   const logged: string[] = []
   const logger = pino({ level: 'trace' }, { write: (line: string) => void logged.push(line) })
   const sync = await createSyncServer({
     store: memoryStore(),
     logger,
-    authenticate: (_, { key }) => key !== undefined && identityOf(key),
+    authenticate,
     ...options,
   })
   const server = createServer(sync.handler).on('upgrade', sync.upgrade)
@@ -52,15 +55,15 @@ export async function startPeople(options: SyncServerOptions = {}): Promise<Peop
   })
   const { port } = server.address() as AddressInfo
   const url = `http://127.0.0.1:${port}`
+  return { sync, url, wsUrl: `ws://127.0.0.1:${port}/v1/sync`, logged, ...peopleAt(() => url) }
+}
+
+export function peopleAt(urlOf: (tenant: string) => string): Pick<PeopleServer, 'call' | 'client'> {
   return {
-    sync,
-    url,
-    wsUrl: `ws://127.0.0.1:${port}/v1/sync`,
-    logged,
     async call(who, method, path, body, more) {
       const { tenant, user = 'backend' } = identityOf(who)
       const headers = { 'X-Tenant-ID': tenant, 'X-Node-ID': user, 'X-API-Key': who, 'Content-Type': 'application/json' }
-      const answer = await fetch(`${url}/v1/${path}`, {
+      const answer = await fetch(`${urlOf(tenant)}/v1/${path}`, {
         method,
         headers: { ...headers, ...more },
         ...(body && { body: JSON.stringify(body) }),
@@ -69,7 +72,7 @@ export async function startPeople(options: SyncServerOptions = {}): Promise<Peop
     },
     client(who, more = {}) {
       const { tenant, user = 'backend' } = identityOf(who)
-      const client = createClient({ url, tenant, nodeId: user, auth: who, openSocket, ...more })
+      const client = createClient({ url: urlOf(tenant), tenant, nodeId: user, auth: who, openSocket, ...more })
       onTestFinished(() => client.close())
       return client
     },

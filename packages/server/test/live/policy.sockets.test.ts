@@ -5,7 +5,7 @@ import { Doc, defineSchema, encodeBundle, lww, pnCounter } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { describe, expect, it } from 'vitest'
 import type { Policy, PolicyRequest, PolicyVerdict } from '../../src/policy/policy.ts'
-import { connectClient, startServer, type TestServer, type TestServerOptions, until } from './harness.ts'
+import { connectClient, inProcess, startServer, type TestServer, type TestServerOptions, until } from './harness.ts'
 import { hello, openRaw, type RawClient, subscribe } from './raw-client.ts'
 
 const schema = defineSchema({ title: lww<string>(), admin: lww<string>(), votes: pnCounter() })
@@ -108,7 +108,7 @@ describe('over HTTP', () => {
     ] as const) {
       expect((await call(at, method, path, body)).status).toBe(403)
     }
-    expect(at.service.resident.documents).toBe(0)
+    inProcess(() => expect(at.service.resident.documents).toBe(0))
     at.decide(() => true)
     at.asked.splice(0)
     await put(at, 'plan')
@@ -229,7 +229,7 @@ describe('over a session', () => {
     })
     expect(await client.next('subscribed')).toMatchObject({ request: 2 })
     expect(at.asked[0]).toMatchObject({ action: 'read', door: 'session', document: 'plan' })
-    expect(at.service.live.size).toBe(1)
+    inProcess(() => expect(at.service.live.size).toBe(1))
     client.socket.close()
   })
 
@@ -307,7 +307,7 @@ describe('over a session', () => {
     expect(one.refusal).toBeUndefined()
     expect((await call(at, 'GET', 'docs/plan')).json.value).toEqual({ title: 'begin', votes: 130 })
     for (const each of [anna, ben]) each.connection.close()
-    await until(() => at.service.live.size === 0, 'nobody follows')
+    await inProcess(() => until(() => at.service.live.size === 0, 'nobody follows'))
   })
 
   it('what was admitted once is not refused when it comes again', async () => {
@@ -414,7 +414,7 @@ it('review ends what is not allowed any more, over every door that stays open, a
   expect(await plan!.text()).toMatch(/event: end\ndata: \{"code":"permission_denied"\}\n\n$/)
   await put(at, 'other', { title: { type: 'lww', value: 'z' } })
   expect(await client.next('update')).toBeDefined()
-  expect(at.service.live.size).toBe(1)
+  inProcess(() => expect(at.service.live.size).toBe(1))
   await other!.body!.cancel()
   client.socket.close()
 })
@@ -471,7 +471,7 @@ describe('review, while a document is being opened', () => {
     opening(true)
     expect(await client.next('refused')).toMatchObject({ code: 'permission_denied', message: 'taken back' })
     expect(client.heard.some(({ kind }) => kind === 'subscribed')).toBe(false)
-    await until(() => at.service.live.size === 0, 'nobody follows')
+    await inProcess(() => until(() => at.service.live.size === 0, 'nobody follows'))
     client.socket.close()
   })
 

@@ -41,6 +41,16 @@ describe('over HTTP', () => {
     abort.abort()
   })
 
+  it('a stream beyond the limit is refused, until a reader has left', async () => {
+    const { server } = await startServer({ limits: { streamsTenantMax: 1, streamHeartbeatMs: 50 } })
+    await put(server, 'acme', 'a')
+    const events = () => fetch(`${server.url}/v1/docs/a/events`, { headers: headersOf('acme') })
+    const first = await events()
+    expect(await (await events()).json()).toMatchObject({ status: 429, code: 'RATE_LIMITED' })
+    await first.body?.cancel()
+    await expect.poll(async () => (await events()).status).toBe(200)
+  })
+
   it('requests, of which a stream is none any more', async () => {
     const { server } = await startServer({ limits: { requestsTenantMax: 1 } })
     await put(server, 'acme', 'a')

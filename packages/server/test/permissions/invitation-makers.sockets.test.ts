@@ -19,7 +19,7 @@ const byRule: Request = ['PUT', 'access/rules', { ...rule, ...owner }]
 /** @param isEarlier the invitation is stored as by earlier releases, with only the name of its maker. */
 async function invited(giving: Request, isEarlier = false) {
   const store = memoryStore()
-  let server = await startPeople({ store })
+  let server = await startPeople(isEarlier ? { store } : {})
   const call: typeof server.call = (...request) => server.call(...request)
   await call('ann', 'PUT', PLAN, { type: 'lww', value: 1 })
   await call('ann', 'PUT', `${PLAN}/access/user:ann`, owner)
