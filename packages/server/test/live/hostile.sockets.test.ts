@@ -250,7 +250,7 @@ describe('what they send', () => {
     const client = await openRaw(wsUrl)
     client.send(hello('anna'), ...[1, 2, 3].map((request) => subscribe(`doc-${request}`, request)))
     expect(await client.next('refused')).toMatchObject({ handle: 3, batch: 0, code: 'payload_too_large' })
-    expect(client.heard.filter(({ kind }) => kind === 'subscribed')).toHaveLength(2)
+    await expect.poll(() => client.heard.filter(({ kind }) => kind === 'subscribed')).toHaveLength(2)
   })
 
   it('a batch of more changes than may wait at all is stored piece by piece', async () => {
