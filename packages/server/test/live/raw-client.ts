@@ -43,7 +43,9 @@ export async function openRaw(
   url: string,
   options: { readonly origin?: string; readonly headers?: Readonly<Record<string, string>> } = {},
 ): Promise<RawClient> {
-  const socket = new WebSocket(url, options)
+  // After the closing handshake, workerd can leave the TCP connection open.
+  const settings = { ...options, closeTimeout: 3_000 }
+  const socket = new WebSocket(url, settings)
   const heard: ServerFrame[] = []
   let code: number | undefined
   let taken = 0

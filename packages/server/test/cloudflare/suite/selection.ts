@@ -91,6 +91,7 @@ export const selection: Readonly<Record<string, Readonly<Record<string, string>>
   'live/shared-documents': { 'is reviewed on request': REVIEW },
   'live/shares': {
     'streams and long polls': TIMING,
+    'a flood of frames': TIMING,
     'connections, from their greeting': TENANTS,
     'batches announced and not sent': TENANTS,
   },
