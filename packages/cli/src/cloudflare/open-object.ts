@@ -13,14 +13,15 @@ export interface OpenedObject {
   readonly store: Store
   readonly files: FileStore
   readonly hasFiles: boolean
+  readonly documentBytesMax: number
 }
 
 export async function openObject(url: ObjectUrl, options: ConnectionOptions): Promise<OpenedObject> {
   const connection = new Connection(url, options)
-  const { tenant, identity, hasFiles } = await connection.call<ObjectDescription>('describe', [])
+  const { tenant, identity, ...settings } = await connection.call<ObjectDescription>('describe', [])
   if (tenant !== url.tenant)
     throw new UsageError(`the URL does not end with its tenant, ${JSON.stringify(tenant)}`, URL_ADVICE)
-  return { store: remoteStore(connection, identity), files: objectFiles(url, options), hasFiles }
+  return { store: remoteStore(connection, identity), files: objectFiles(url, options), ...settings }
 }
 
 /** Opens an object for reading. Throws if it is empty: every name has an object, so a typo would go unnoticed. */

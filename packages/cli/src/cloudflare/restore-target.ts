@@ -2,11 +2,14 @@
 import { randomUUID } from 'node:crypto'
 import { folderOfScope, isEndOfFile } from '@joinery/server'
 import { adminLimits, encodeAdminMessage } from '@joinery/server/internal'
-import type { CheckOptions, StoreItem } from '@joinery/storage/archive'
+import type { CheckOptions } from '@joinery/storage/archive'
+import type { StoredDocument } from '@joinery/sync'
 import { describeRecord } from '../data/damage.ts'
 import type { FilesFlag } from '../data/document-files.ts'
+import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { printable } from '../printable.ts'
+import { DocumentSizes } from './document-sizes.ts'
 import type { ObjectUrl } from './object-url.ts'
 import { type OpenedObject, openObject } from './open-object.ts'
 
@@ -20,33 +23,54 @@ interface ObjectTarget extends Pick<CheckOptions, 'onItem' | 'onPiece'> {
   open(signal: AbortSignal): Promise<OpenedObject>
 }
 
-async function requireFit(item: StoreItem): Promise<void> {
-  if (item.type !== 'document') return
-  const bytes = encodeAdminMessage(item.document).length + CALL_BYTES
+function requireFit(document: StoredDocument): void {
+  const bytes = encodeAdminMessage(document).length + CALL_BYTES
   if (bytes <= adminLimits.requestBytesMax) return
-  const name = printable(describeRecord({ type: 'head', ...item.document.head.key }))
+  const name = printable(describeRecord({ type: 'head', ...document.head.key }))
   throw new UsageError(
     `the ${name} has ${bytes} bytes with its history, but a Durable Object accepts ${adminLimits.requestBytesMax}`,
     'Nothing was written. Shorten its history with joinery compact --keep, or delete it, and make a new backup.',
   )
 }
 
+function refuseOversized(): never {
+  throw new UsageError(
+    'the backup has documents that are too large for the Worker',
+    'Nothing was written. On the source, run joinery compact --keep 0 --tenant TENANT --id ID for each, shrink or delete those that are still too large, and make a new backup. To store them anyway, pass --allow-oversized.',
+  )
+}
+
 export function objectTarget(
   url: ObjectUrl,
-  { files, tenant = url.tenant }: FilesFlag & { readonly tenant?: string },
+  {
+    files,
+    tenant = url.tenant,
+    allowOversized,
+  }: FilesFlag & { readonly tenant?: string; readonly allowOversized?: boolean },
+  { stderr }: Environment,
 ): ObjectTarget {
   if (tenant !== url.tenant)
     throw new UsageError('--tenant differs from the tenant in the URL', 'A restore cannot rename a tenant.')
+  const sizes = new DocumentSizes()
   let needsBucket = false
   return {
     kind: 'object',
     tenant,
-    onItem: requireFit,
+    async onItem(item) {
+      if (item.type !== 'document') return
+      requireFit(item.document)
+      sizes.note(item.document)
+    },
     async onPiece(piece) {
       needsBucket ||= files !== false && isEndOfFile(piece) && piece.name.startsWith(folderOfScope({ tenant }))
     },
     async open(signal) {
       const opened = await openObject(url, { run: randomUUID(), signal })
+      const oversized = sizes.report(opened.documentBytesMax)
+      if (oversized !== undefined) {
+        stderr.write(oversized)
+        if (!allowOversized) refuseOversized()
+      }
       if (opened.hasFiles || !needsBucket) return opened
       throw new UsageError(
         'the backup has files, but the Worker has no bucket for them',

@@ -2,6 +2,7 @@
 
 import { defaultStoreUrl } from '@joinery/storage/url'
 import type { Command } from 'commander'
+import type { DeleteTenantFlags } from '../cloudflare/delete-tenant.ts'
 import type { Environment } from '../environment.ts'
 import type { FieldExportFlags } from '../formats/export-field.ts'
 import { addFormatExportFlags, addFormatImportFlags, IMPORT_FORMATS } from '../formats/flags.ts'
@@ -48,11 +49,13 @@ export function addData(program: Command, environment: Environment): void {
     .argument('[more...]', 'backups of other tenants, to restore into the same store')
     .option('--tenant <id>', 'restore only this tenant, with its keys, rules and limits')
     .option('--webhooks', 'restore the webhooks of a backup made with --webhooks; they resume sending')
+    .option('--allow-oversized', 'on Cloudflare, also store documents that are too large to be served')
     .option('--withdraw-invitations', 'withdraw all invitations: some may have been used or withdrawn since the backup')
     .action(async (file: string, more: string[], flags: Flags & RestoreFlags) => {
       const { restoreStore } = await import('./restore.ts')
       return restoreStore({ ...flags, file, more }, environment)
     })
+  addDeleteTenant(program, environment)
   addMarkRestored(program, environment)
   addForgetLeftOut(program, environment)
   addExport(program, environment)
@@ -115,6 +118,20 @@ function addImport(program: Command, environment: Environment): void {
 
 const isFieldImport = (flags: object): flags is FieldImportFlags =>
   'from' in flags && IMPORT_FORMATS.some((format) => format === flags.from)
+
+function addDeleteTenant(program: Command, environment: Environment): void {
+  program
+    .command('delete-tenant')
+    .description('delete all data and files of a tenant on Cloudflare, and close it until a backup is restored')
+    .requiredOption('--store <url>', "the tenant's URL")
+    .requiredOption('--confirm <id>', 'the id of the tenant, repeated to confirm the deletion')
+    .option('--reopen', 'after deleting, let clients create the tenant again, without its rules and roles', false)
+    .option('--json', 'print JSON', false)
+    .action(async (flags: DeleteTenantFlags) => {
+      const { deleteTenant } = await import('../cloudflare/delete-tenant.ts')
+      return deleteTenant(flags, environment)
+    })
+}
 
 function addMarkRestored(program: Command, environment: Environment): void {
   storeFlag(program.command('mark-restored'), 'the store that was rolled back; stop its servers first')

@@ -40,6 +40,7 @@ export interface RestoreOptions extends ReportFlags, FilesFlag {
 
 export interface RestoreFlags {
   readonly tenant?: string
+  readonly allowOversized?: boolean
   readonly webhooks?: boolean
   readonly withdrawInvitations?: boolean
 }
@@ -49,7 +50,7 @@ export async function restoreStore(
   environment: Environment,
 ): Promise<void> {
   const url = storeOrObject(options, environment)
-  const target = url.kind === 'object' ? objectTarget(url, options) : url
+  const target = url.kind === 'object' ? objectTarget(url, options, environment) : url
   const { tenant } = target.kind === 'object' ? target : options
   const open = joinBackups(await Promise.all([options.file, ...options.more].map(fileBytes)), tenant)
   const webhooks = new RestoredWebhooks(options.webhooks === true, tenant)

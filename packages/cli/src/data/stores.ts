@@ -10,7 +10,7 @@ export function lastingStore(text: string): StoreUrl {
   if (isObjectUrl(text)) {
     throw new UsageError(
       'this command needs a store on disk or in a database, not an HTTP URL',
-      "Only keys, limits, backup, restore, export, verify and compact accept a tenant's URL on Cloudflare.",
+      "Only keys, limits, backup, restore, export, verify, compact and delete-tenant accept a tenant's URL on Cloudflare.",
     )
   }
   const url = parseStoreUrl(text)

@@ -1,5 +1,5 @@
 /** The commands against a Durable Object in workerd, and moves between it and `joinery serve`. */
-import { createHash } from 'node:crypto'
+import { createHash, createHmac } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -95,12 +95,36 @@ async function backupOfSizes(tenant: string, documents: readonly (readonly numbe
   const url = newStore()
   await withStore(url, async (store) => {
     for (const [index, sizes] of documents.entries()) {
-      const entries = sizes.map((size) => ({ change: new Uint8Array(size).fill(index), attributes: '{}' }))
+      const entries = sizes.map((size) => ({ change: new Uint8Array(size).fill(97 + (index % 26)), attributes: '{}' }))
       const key = { tenant, id: `doc-${index}` }
       await store.commit({ key, expectedVersion: 0, kind: 'begin', incarnation: 'a', attributes: '{}', entries })
     }
   })
   return backUp(url)
+}
+
+/** Runs a command, kills workerd after the first request with `call`, and restarts it. */
+async function crashAfter(call: string, url: string, ...args: string[]): Promise<void> {
+  const realFetch = fetch
+  const cut = vi.spyOn(globalThis, 'fetch').mockImplementation(async (to, init) => {
+    const response = await realFetch(to, init)
+    if ((init!.body as Buffer).includes(call)) await workerd.kill()
+    return response
+  })
+  expect(await attempt(url, ...args)).toMatchObject(failure(1, 'run the same command again'))
+  cut.mockRestore()
+  await workerd.restart()
+}
+
+const deletion = (tenant: string) => [urlOf(tenant), 'delete-tenant', '--confirm', tenant] as const
+
+function tokenOf(tenant: string, sub: string): string {
+  const parts = [
+    { alg: 'HS256' },
+    { sub, tenant, iss: 'app', aud: 'sync', exp: Math.floor(Date.now() / 1_000) + 3_000 },
+  ]
+  const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')
+  return `${signed}.${createHmac('sha256', `tokens-${secrets.JOINERY_ADMIN_KEY}`).update(signed).digest('base64url')}`
 }
 
 test('keys, limits, compaction, verification and export', async () => {
@@ -208,15 +232,7 @@ test('the backup of an object without keys does not open a server to everyone', 
 
 test('an interrupted restore is not served, and the same command completes it', async () => {
   const [url, file] = [urlOf('cut'), await backupOfSizes('cut', [[3 * MiB], [3 * MiB], [10]])]
-  const realFetch = fetch
-  const cut = vi.spyOn(globalThis, 'fetch').mockImplementation(async (to, init) => {
-    const response = await realFetch(to, init)
-    if ((init!.body as Buffer).includes('importDocument')) await workerd.kill()
-    return response
-  })
-  expect(await attempt(url, 'restore', file)).toMatchObject(failure(1, 'run the same command again'))
-  cut.mockRestore()
-  await workerd.restart()
+  await crashAfter('importDocument', url, 'restore', file)
   expect(await api('cut').status('/docs')).toBe(503)
   expect(await attempt(url, 'backup', newFile())).toMatchObject(failure(1, 'STORE_UNFINISHED'))
   expect(await attempt(url, 'restore', await backupOfSizes('cut', [[1]]))).toMatchObject(failure(4, 'another source'))
@@ -240,7 +256,7 @@ test('large documents and long logs arrive unchanged', async () => {
   const large = IS_SOAK ? [...times(6, times(3, 10.5 * MiB)), times(100_000, 30), ...times(5_000, [100])] : []
   const file = await backupOfSizes('large', [times(6, MiB), times(250, 10), ...large])
   const hashes = (output: string) => output.split('\n').filter((line) => line.includes('doc-'))
-  const restored = hashes(await run(urlOf('large'), 'restore', file, '--hashes'))
+  const restored = hashes(await run(urlOf('large'), 'restore', file, '--hashes', '--allow-oversized'))
   expect(restored).toHaveLength(2 + large.length)
   expect(hashes(await run(urlOf('large'), 'backup', newFile(), '--hashes'))).toEqual(restored)
 }, 1_200_000)
@@ -249,4 +265,98 @@ test('a document beyond the limit is refused before anything is written', async 
   const file = await backupOfSizes('huge', [[1], [16 * MiB, 16 * MiB]])
   expect(await attempt(urlOf('huge'), 'restore', file)).toMatchObject(failure(2, '"doc-1"'))
   expect(await api('huge').status('/docs/doc-0')).toBe(404)
+})
+
+test('a restore names the documents that the Worker could not serve', async () => {
+  const [url, file] = [urlOf('small'), await backupOfSizes('small', [[1.5 * MiB], [1.5 * MiB, 1], [2 * MiB]])]
+  const refused = await attempt(url, 'restore', file)
+  expect(refused).toMatchObject(failure(2, 'joinery compact'))
+  expect(refused.stderr.match(/doc-\d/g)).toEqual(['doc-1', 'doc-2'])
+  expect(await api('small').status('/docs/doc-0')).toBe(404)
+  expect(await attempt(url, 'restore', file, '--allow-oversized')).toMatchObject(failure(0, '"doc-1"'))
+})
+
+test('a confirmed deletion removes the tenant and nothing else', async () => {
+  const url = urlOf('gone')
+  const contents = async () => (await (await fetch(`${url}/v1/contents`)).json()) as { files: string[] }
+  const folder = createHash('sha256').update('gone').digest('hex')
+  expect(await attempt(...deletion('gone'))).toMatchObject(failure(1, 'has no data'))
+  for (const tenant of ['gone', 'gone2']) await populate(api(tenant))
+  const key = await run(url, 'keys', 'create', '--tenant', 'gone')
+  expect(await attempt(url, 'delete-tenant')).toMatchObject(failure(2, '--confirm'))
+  expect(await attempt(url, 'delete-tenant', '--confirm', 'gone2')).toMatchObject(failure(2, 'names the tenant'))
+  const command = ['delete-tenant', '--confirm', 'gone']
+  expect(await attempt(newStore(), ...command)).toMatchObject(failure(2, 'on Cloudflare'))
+  const withApiKey = await joineryHere([...command, '--store', url], { JOINERY_ADMIN_KEY: key })
+  expect(withApiKey).toMatchObject(failure(2, 'not valid'))
+  await stateOf(api('gone'))
+  expect((await contents()).files.join()).toContain(folder)
+
+  await run(...deletion('gone'))
+  expect(await api('gone').status('/docs')).toBe(503)
+  expect(await attempt(url, 'keys', 'list')).toMatchObject(failure(1, 'was deleted'))
+  expect(await contents()).toMatchObject({ tables: ['application', 'joinery_deletion'], alarm: null })
+  expect((await contents()).files.join()).not.toContain(folder)
+  await stateOf(api('gone2'))
+  await run(...deletion('gone'), '--reopen')
+  expect(await contents()).toMatchObject({ tables: ['application'] })
+  expect(await api('gone').status('/docs/plan')).toBe(404)
+  expect(await api('gone', url, key).status('/docs')).toBe(401)
+})
+
+test('an interrupted deletion is not served, and an interrupted restore can be abandoned', async () => {
+  const [url, file] = [urlOf('half'), await backupOfSizes('half', [Array.from({ length: 2_100 }, () => 1)])]
+  await crashAfter('importDocument', url, 'restore', await backupOfSizes('half', [[1]]))
+  await run(...deletion('half'))
+  await run(url, 'restore', file)
+  await crashAfter('deleteStep', ...deletion('half'), '--reopen')
+  expect(await api('half').status('/limits')).toBe(503)
+  expect(await attempt(url, 'restore', file)).toMatchObject(failure(1, 'delete-tenant again'))
+  await run(...deletion('half'))
+  await crashAfter('begin', url, 'restore', file)
+  expect(await api('half').status('/limits')).toBe(503)
+  await run(url, 'restore', file)
+  expect(await api('half').status('/limits')).toBe(200)
+})
+
+test('a tenant goes back to a backup while clients with tokens reconnect', async () => {
+  const [url, admin] = [urlOf('back'), api('back')]
+  const headers = { Authorization: `Bearer ${tokenOf('back', 'eve')}`, 'X-Node-ID': 'eve' }
+  const withoutRole = async () => (await fetch(`${url}/v1/docs/plan`, { headers })).status
+  await populate(admin)
+  await admin.ok('PUT', '/access/rules', { documents: 'notes*', who: 'user:ann', role: 'writer' })
+  const connect = vi.fn(() => openSocket(`${url.replace('http', 'ws')}/v1/sync`))
+  const auth = () => tokenOf('back', 'ann')
+  const device = createClient({
+    url,
+    tenant: 'back',
+    nodeId: 'phone',
+    auth,
+    openSocket: connect,
+    limits: { connectRetryMsMax: 100 },
+  })
+  onTestFinished(() => device.close())
+  const notes = device.open('notes', defineSchema({ body: text() }))
+  await notes.loaded
+  notes.change(({ body }) => body.append('a'))
+  await notes.saved()
+  const [state, file] = [await stateOf(admin), await backUp(url)]
+  await admin.ok('PUT', '/docs/plan', { type: 'lww', value: 'mistake' })
+
+  await run(...deletion('back'))
+  notes.change(({ body }) => body.append('b'))
+  await workerd.restart()
+  connect.mockClear()
+  await expect.poll(() => connect.mock.calls.length, PATIENT).toBeGreaterThan(1)
+  const statuses = new Set([await withoutRole()])
+  const realFetch = fetch
+  const between = vi.spyOn(globalThis, 'fetch').mockImplementation(async (to, init) => {
+    if (init?.method === 'POST') statuses.add(await withoutRole())
+    return realFetch(to, init)
+  })
+  await run(url, 'restore', file)
+  between.mockRestore()
+  expect([...statuses.add(await withoutRole())]).toEqual([503, 403])
+  expect(await stateOf(admin)).toEqual(state)
+  await expect.poll(() => admin.ok('GET', '/docs/notes'), PATIENT).toContain('"ab"')
 })

@@ -11,6 +11,7 @@ import type { Tokens } from '../access/tokens.ts'
 import { ServerError } from '../errors.ts'
 import { sha256 } from '../sha256.ts'
 import type { AdminHost } from './admin/admin.ts'
+import { Deletion } from './admin/deletion.ts'
 import { storeLimits } from './limit-overrides.ts'
 import { consoleLogger } from './logger.ts'
 import type { SyncObjectOptions } from './options.ts'
@@ -31,6 +32,7 @@ export class Lifecycle implements AdminHost {
   readonly storage: ObjectState['storage']
   readonly files: FileStore | undefined
   readonly sockets: HibernatingSockets
+  readonly deletion: Deletion
   readonly #mutex = new KeyedMutex()
   #server: TenantServer | undefined
   #tokens: Tokens | undefined
@@ -45,9 +47,11 @@ export class Lifecycle implements AdminHost {
     this.options = options
     this.logger = consoleLogger(options.logLevel ?? 'warn', { tenant })
     this.storage = state.storage
-    this.files = options.files && r2Files(options.files, `joinery/${sha256('hex', tenant)}/`)
+    const files = options.files && r2Files(options.files, `joinery/${sha256('hex', tenant)}/`)
     this.sockets = new HibernatingSockets(state)
     this.#exists = hasStore(state.storage)
+    this.deletion = new Deletion(state.storage, files)
+    this.files = files && this.deletion.guard(files)
   }
 
   get exists(): boolean {
@@ -90,6 +94,7 @@ export class Lifecycle implements AdminHost {
   }
 
   async running(): Promise<TenantServer> {
+    this.deletion.requireOpen()
     await this.#create()
     return this.withServer((server) => server)
   }
@@ -99,6 +104,9 @@ export class Lifecycle implements AdminHost {
     const windowMs = this.#exists ? undefined : 1
     this.#exists = true
     return this.#mutex.run(TRANSITIONS, async () => {
+      this.deletion.requireFinished()
+      // A deletion may have run while this task waited.
+      this.#exists = true
       this.disconnectClients(windowMs)
       await this.#stop()
       const store = await this.#openStore()
@@ -106,8 +114,20 @@ export class Lifecycle implements AdminHost {
     })
   }
 
+  deleteStep(): Promise<boolean> {
+    return this.#mutex.run(TRANSITIONS, async () => {
+      this.disconnectClients()
+      await this.#stop()
+      const isDone = await this.deletion.step()
+      this.#exists = hasStore(this.storage)
+      await this.storage.deleteAlarm()
+      return isDone
+    })
+  }
+
   /** Cleans up, and stops an idle server. If the object was reset, starting the server resumes its webhooks. */
   async alarm(): Promise<void> {
+    if (this.deletion.isClosed) return
     // Cloudflare gives up on an alarm after six failures, so the next one is set first.
     const isStarting = this.#server === undefined
     if (isStarting && this.#exists) await this.storage.setAlarm(Date.now() + AFTER_FAILURE_MS)
@@ -116,6 +136,7 @@ export class Lifecycle implements AdminHost {
   }
 
   async #sleepIfIdle(cleanUpMs: number): Promise<void> {
+    if (this.deletion.isClosed) return
     if (this.#server === undefined) return await this.#checkIn(CHECK_MS.max)
     const { app, service, webhooks } = this.#server
     const { dueMs = Number.POSITIVE_INFINITY } = webhooks
@@ -154,6 +175,7 @@ export class Lifecycle implements AdminHost {
 
   async #start(): Promise<TenantServer> {
     if (this.#server !== undefined) return this.#server
+    this.deletion.requireOpen()
     const { tenant, options, logger, files } = this
     this.#tokens ??= options.tokens && (await startTokens(options.tokens, { logger, nowMs: Date.now }))
     const exists = this.#exists

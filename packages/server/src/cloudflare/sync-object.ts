@@ -74,7 +74,7 @@ export function syncObject<Env>(configure: (env: Env, tenant: string) => SyncObj
       try {
         await life.withSockets(handle)
       } catch (error) {
-        life.logger.error({ failure: shownFailure(error) }, 'could not serve a connection')
+        if (!life.deletion.isClosed) life.logger.error({ failure: shownFailure(error) }, 'could not serve a connection')
         life.disconnectClients()
       }
     }

@@ -1,7 +1,7 @@
 /** The routes that `joinery` commands use to administer a tenant's Durable Object. */
 import { shownFailure } from '@joinery/http'
 import type { DamagedRecord, FileStore, OnDamaged } from '@joinery/sync'
-import { type Calls, readCalls, servingCalls } from './calls.ts'
+import { type Calls, deletionCalls, readCalls, servingCalls } from './calls.ts'
 import type { AdminHost } from './host.ts'
 import { adminLimits } from './limits.ts'
 import { claim, restoreCalls } from './restore.ts'
@@ -54,6 +54,7 @@ async function* pieces(files: FileStore | undefined, folder: string): AsyncGener
 }
 
 async function runBatch(batch: readonly AdminCall[], run: string | null, host: AdminHost): Promise<Uint8Array[]> {
+  if (batch[0]?.name === 'deleteStep') return runCalls(batch, host, () => deletionCalls(host))
   if (run === null) {
     const backend = await host.running()
     return runCalls(batch, host, (onDamaged) => servingCalls(backend, host, onDamaged))

@@ -1,9 +1,11 @@
-/** The calls that are safe while the object serves clients. */
+/** The calls of all commands, except for the writes of a restore. */
+import { DataError } from '@joinery/storage/archive'
 import type { DocumentKey, LogEntry, LogOptions, OnDamaged, Store, StoreIdentity } from '@joinery/sync'
 import type { Backend } from '../../backend.ts'
 import { parseRequest, scopeOf } from '../../control/requests.ts'
 import { isSettingsRequest, runSettingsRequest } from '../../control/settings.ts'
 import { withMissingSettings } from '../../damage/missing-settings.ts'
+import { documentBytesMax } from '../limit-overrides.ts'
 import type { AdminHost } from './host.ts'
 import { adminLimits } from './limits.ts'
 
@@ -14,6 +16,7 @@ export interface ObjectDescription {
   readonly tenant: string
   readonly identity: StoreIdentity
   readonly hasFiles: boolean
+  readonly documentBytesMax: number
 }
 
 /** The start of a requested range of a log. */
@@ -26,7 +29,8 @@ export interface LogPart {
 /** Entries are read in small steps, because their size is not known beforehand. */
 const LOG_STEP = 4
 
-export function readCalls(store: Store, { tenant, files }: AdminHost, onDamaged: OnDamaged): Calls {
+export function readCalls(store: Store, host: AdminHost, onDamaged: OnDamaged): Calls {
+  const { tenant, files } = host
   const reads = {
     head: (key) => store.head(key),
     snapshot: (key) => store.snapshot(key),
@@ -43,7 +47,12 @@ export function readCalls(store: Store, { tenant, files }: AdminHost, onDamaged:
     ...reads,
     log: (key: DocumentKey, options: LogOptions) => logPart(store, key, { ...options, onDamaged }),
     readPiece: (name: string) => files?.read(name),
-    describe: (): ObjectDescription => ({ tenant, identity: store.identity, hasFiles: files !== undefined }),
+    describe: (): ObjectDescription => ({
+      tenant,
+      identity: store.identity,
+      hasFiles: files !== undefined,
+      documentBytesMax: host.options.documentBytesMax ?? documentBytesMax,
+    }),
   }
 }
 
@@ -79,4 +88,19 @@ function control(json: unknown, backend: Backend, { tenant, logger }: AdminHost)
   if (command === 'compact')
     return backend.service.compact({ scope: scopeOf(request), keepVersions: request.keepVersions })
   throw new RangeError(`${command} is not available on a Durable Object`)
+}
+
+export function deletionCalls(host: AdminHost): Calls {
+  const name = JSON.stringify(host.tenant)
+  return {
+    async deleteStep(confirmed: string, reopen: boolean) {
+      if (confirmed !== host.tenant)
+        throw new RangeError(`the URL names the tenant ${name}, not ${JSON.stringify(confirmed)}`)
+      if (!host.exists && !host.deletion.isClosed) throw new DataError('DATA_NOT_FOUND', `tenant ${name} has no data`)
+      if (!(await host.deleteStep())) return false
+      host.logger.warn('deleted the tenant')
+      if (reopen) host.deletion.reopen()
+      return true
+    },
+  }
 }

@@ -6,6 +6,8 @@ export const adminLimits = {
   batchBytesMax: 4_194_304,
   /** The maximum number of calls in a request. */
   batchCallsMax: 256,
+  /** The maximum number of file pieces that one step of a deletion removes. */
+  deletedPiecesMax: 1_000,
   /** How long a command waits for a response. */
   responseMsMax: 300_000,
 } as const

@@ -11,14 +11,14 @@ const RUN = `${ownValuePrefix}restore-run`
 /** Makes `run` the only run that may write. If the object has data, throws without disconnecting its clients. */
 export async function claim(run: string, host: AdminHost): Promise<void> {
   try {
-    await requireEmpty((await host.running()).store)
+    if (!host.deletion.isClosed) await requireEmpty((await host.running()).store)
   } catch (error) {
     if (!(error instanceof StoreError && error.code === 'STORE_UNFINISHED')) throw error
   }
   await host.stopped((store) => store.setValue(RUN, run))
 }
 
-export function restoreCalls(store: Store, { files }: AdminHost, run: string): Calls {
+export function restoreCalls(store: Store, { files, deletion }: AdminHost, run: string): Calls {
   const requireLatest = async (): Promise<void> => {
     if ((await store.value(RUN)) !== run) throw new RangeError('another restore into this tenant has started')
   }
@@ -28,6 +28,8 @@ export function restoreCalls(store: Store, { files }: AdminHost, run: string): C
       await requireLatest()
       if ((await store.value(unfinishedValue)) === undefined)
         throw new DataError('DATA_TARGET_NOT_EMPTY', 'the tenant is not being restored')
+      // From here on, the unfinished mark keeps clients out.
+      deletion.reopen()
       return write(...args)
     }
   return {

@@ -1,14 +1,20 @@
 /** Estimates the memory of a change or snapshot from its encoding. `DESIGN.md` has the measurements. */
 import { CoreError } from '@joinery/core'
 import { countEntries } from '@joinery/core/internal'
-
-import type { Size } from './bounds.ts'
+import type { StoredDocument } from '@joinery/sync'
+import { NO_SIZE, plus, type Size } from './bounds.ts'
 
 /** The weight of a byte of structure, or of an entry in a map or set. A byte of content weighs 1. */
 export const STRUCTURE = 32
 const [TAB, LINE_FEED, SPACE] = [9, 10, 32]
 
 export const sizeOf = (bytes: Uint8Array): Size => ({ bytes: bytes.length, weight: weightOf(bytes) })
+
+/** The size of what a load reads: the snapshot and the changes after it. */
+export function loadedSize({ head, snapshot, log }: StoredDocument): Size {
+  const changes = log.filter(({ version }) => version > head.snapshotVersion).map(({ change }) => sizeOf(change))
+  return changes.reduce(plus, snapshot === undefined ? NO_SIZE : sizeOf(snapshot.bytes))
+}
 
 export function weightOf(bytes: Uint8Array): number {
   let structure = entriesIn(bytes)
