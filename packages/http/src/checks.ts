@@ -41,5 +41,5 @@ export function rawSegment(c: Context<HttpEnv>, at: number): string {
 export function singleHeader(c: Context<HttpEnv>, name: string): string | undefined {
   const sent = c.env?.incoming?.headersDistinct[name.toLowerCase()]
   if (sent !== undefined && sent.length > 1) throw new HttpError('ID_INVALID', `${name} was sent ${sent.length} times`)
-  return c.req.header(name)
+  return c.env?.rawHeader?.(name) ?? c.req.header(name)
 }

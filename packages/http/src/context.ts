@@ -15,6 +15,8 @@ export interface HttpEnv {
     incoming?: IncomingMessage
     /** The client's IP address. Used when Node's request object (`incoming`) is not available. */
     remoteAddress?: string | undefined
+    /** Returns a header with one character per byte, on a platform that decodes headers differently. */
+    rawHeader?: (name: string) => string | undefined
   }
 }
 

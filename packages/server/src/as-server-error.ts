@@ -48,7 +48,8 @@ export function asServerError(error: unknown): Refusal {
       })
     }
     if (unreachable.has(error.code)) {
-      return new ServerError('STORE_UNAVAILABLE', 'the store failed; the request may or may not have been applied', {
+      const state = error.code === 'STORE_FULL' ? 'is full' : 'failed'
+      return new ServerError('STORE_UNAVAILABLE', `the store ${state}; the request may or may not have been applied`, {
         cause: error,
       })
     }

@@ -42,6 +42,7 @@ export async function compactStore(options: CompactOptions, environment: Environ
       .finally(shown.end)
     if (signal.aborted) throw interrupted()
     if (folded.documents === 0 && scope.tenant !== undefined) stderr.write('No document matches --tenant and --id.\n')
+    else if (folded.documents === 0 && url.kind === 'object') stderr.write('The tenant has no documents.\n')
     printLine(stdout, json ? folded : `${folded.folded} of ${folded.documents} documents compacted`)
   } finally {
     if ('store' in opened) await opened.store.close()

@@ -2,9 +2,15 @@
 
 import { checkOrigin } from '@joinery/http'
 import type { R2Bucket } from '@joinery/storage/durable-object'
+import { sessionLimits } from '@joinery/sync'
 import type { TokenOptions } from '../access/token-options.ts'
+import { serviceLimits } from '../documents/limits.ts'
 import type { SyncServerOptions } from '../embedded/options.ts'
+import { fileLimits } from '../features/files/limits.ts'
+import { historyLimits } from '../features/history/limits.ts'
 import { webRtcProblem } from '../features/signalling/ice.ts'
+import { webhookLimits } from '../features/webhooks/limits.ts'
+import { defaultServerLimits } from '../limits.ts'
 import type { Markup } from '../rich-text/markup.ts'
 import { logLevels } from './logger.ts'
 
@@ -51,7 +57,10 @@ const isObject = (value: unknown): value is Record<string, unknown> => typeof va
 const isAmount = (value: unknown): boolean => typeof value === 'number' && value >= 0
 const callback: Check = ['a function', (value) => typeof value === 'function']
 const bytes: Check = ['a positive number of bytes', (value) => Number.isSafeInteger(value) && Number(value) > 0]
-const limits: Check = ['an object of numbers', (value) => isObject(value) && Object.values(value).every(isAmount)]
+const limits = (defaults: object): Check => [
+  `an object with numbers for some of ${Object.keys(defaults).join(', ')}`,
+  (value) => isObject(value) && Object.entries(value).every(([name, max]) => name in defaults && isAmount(max)),
+]
 
 const checks: Readonly<Record<string, Check>> = {
   adminKey: [
@@ -71,12 +80,12 @@ const checks: Readonly<Record<string, Check>> = {
   allowOrigins: ['an array of origins', Array.isArray],
   webrtc: ['false or valid ICE options', (value) => value === false || (isObject(value) && !webRtcProblem(value))],
   privateWebhooks: ['true or false', (value) => typeof value === 'boolean'],
-  limits,
-  serviceLimits: limits,
-  sessionLimits: limits,
-  fileLimits: limits,
-  historyLimits: limits,
-  webhookLimits: limits,
+  limits: limits(defaultServerLimits),
+  serviceLimits: limits(serviceLimits),
+  sessionLimits: limits(sessionLimits),
+  fileLimits: limits(fileLimits),
+  historyLimits: limits(historyLimits),
+  webhookLimits: limits(webhookLimits),
 } satisfies Record<keyof SyncObjectOptions, Check>
 
 /** Throws for an unknown option too, since ignoring a misspelled `policy` would grant access. */

@@ -1,22 +1,20 @@
 /** Classifies requests, and adapts them to what the HTTP application expects. */
 
-/** Headers with ids. Workers decode them as UTF-8, while the application expects one character per byte. */
-const ID_HEADERS = ['X-Tenant-ID', 'X-Node-ID', 'Idempotency-Key']
+/** Returns the request as `joinery serve` would receive it, so that idempotency keys stay valid after a move. */
+export function asServed(request: Request, path: string): Request {
+  const { origin, search } = new URL(request.url)
+  return new Request(origin + path + search, request)
+}
 
 /** Workers replace invalid UTF-8 with U+FFFD. It is made invalid again, or different ids would become equal. */
 const asBytes = (value: string): string => (value.includes('\ufffd') ? '\xff' : Buffer.from(value).toString('latin1'))
 
-/** Returns the request as `joinery serve` would receive it, so that idempotency keys stay valid after a move. */
-export function asServed(request: Request, tenant: string, path: string): Request {
-  const { origin, search } = new URL(request.url)
-  const served = new Request(origin + path + search, request)
-  const { headers } = served
-  if (!headers.has('X-Tenant-ID')) headers.set('X-Tenant-ID', tenant)
-  for (const name of ID_HEADERS) {
-    const value = headers.get(name)
-    if (value !== null) headers.set(name, asBytes(value))
+/** Undoes the UTF-8 decoding that Workers apply to headers. `X-Tenant-ID` defaults to the tenant of the URL. */
+export function rawHeaders({ headers }: Request, tenant: string): (name: string) => string | undefined {
+  return (name) => {
+    const value = headers.get(name) ?? (name === 'X-Tenant-ID' ? tenant : undefined)
+    return value && asBytes(value)
   }
-  return served
 }
 
 /** What is requested periodically: health checks, and the identity checks of clients with encryption. */

@@ -5,7 +5,7 @@ import { ServerError } from '../errors.ts'
 import { isAdminKey } from './access.ts'
 import { handleAdmin } from './admin/admin.ts'
 import type { Lifecycle } from './lifecycle.ts'
-import { asServed } from './requests.ts'
+import { asServed, rawHeaders } from './requests.ts'
 import { targetOf } from './route.ts'
 
 declare const WebSocketPair: new () => Record<0 | 1, { accept(): void } & Pick<WebSocket, 'send' | 'close'>>
@@ -21,14 +21,14 @@ export async function serve(request: Request, life: Lifecycle): Promise<Response
   }
   const response = await (path.startsWith(ADMIN)
     ? administer(request, path.slice(ADMIN.length), life)
-    : callApi(asServed(request, tenant, path), life))
+    : callApi(asServed(request, path), life))
   const isRefused = response.status >= 400 && response.status < 500
   if (!isRefused && !['GET', 'HEAD', 'OPTIONS'].includes(request.method)) life.wakeClients()
   return response
 }
 
 async function callApi(request: Request, life: Lifecycle): Promise<Response> {
-  const call = () => life.withServer(({ app }) => app.fetch(request, {}))
+  const call = () => life.withServer(({ app }) => app.fetch(request, { rawHeader: rawHeaders(request, life.tenant) }))
   const existed = life.exists
   const response = await call()
   // The first authenticated request creates the tenant, and is refused before its body is read.

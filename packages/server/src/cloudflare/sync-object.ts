@@ -24,16 +24,25 @@ export interface SyncObject {
 }
 
 /** A Durable Object class, which the Worker extends and exports. */
-export type SyncObjectClass<Env> = new (state: ObjectState, env: Env) => SyncObject
+export type SyncObjectClass<Env, Base = object> = new (state: ObjectState, env: Env) => Base & SyncObject
 
-/** Creates the class of the tenants' objects. `configure` runs each time an object is loaded into memory. */
-export function syncObject<Env>(configure: (env: Env, tenant: string) => SyncObjectOptions): SyncObjectClass<Env> {
+/**
+ * Creates the class of the tenants' objects. `configure` runs each time an object is loaded into memory.
+ *
+ * @param base the class to extend. Pass `DurableObject` from `cloudflare:workers` if a subclass needs RPC or `ctx`.
+ */
+export function syncObject<Env, Base extends object = object>(
+  configure: (env: Env, tenant: string) => SyncObjectOptions,
+  base?: abstract new (state: never, env: NoInfer<Env>) => Base,
+): SyncObjectClass<Env, Base> {
   if (typeof configure !== 'function') throw new TypeError('syncObject requires a function that returns the options')
   const logger = consoleLogger('warn')
-  return class implements SyncObject {
+  const Parent = (base ?? class {}) as new (state: ObjectState, env: Env) => object
+  class TenantObject extends Parent implements SyncObject {
     readonly #life: Lifecycle
 
     constructor(state: ObjectState, env: Env) {
+      super(state, env)
       const tenant = state.id.name
       try {
         if (tenant === undefined) throw new TypeError('the object has no name: address it with routeSync')
@@ -79,4 +88,5 @@ export function syncObject<Env>(configure: (env: Env, tenant: string) => SyncObj
       }
     }
   }
+  return TenantObject as SyncObjectClass<Env> as SyncObjectClass<Env, Base>
 }

@@ -49,7 +49,7 @@ test('a token is valid only in the object of its tenant', async () => {
 
 test('ids outside ASCII arrive unchanged', async () => {
   const { call } = await startTenants()
-  const path = `${encodeURIComponent('größe/日本')}/v1/docs/a`
+  const path = `${encodeURIComponent(' größe/日本')}/v1/docs/a`
   const created = await call('PUT', path, SET, { 'X-Node-ID': Buffer.from('à 端末').toString('latin1') })
   expect([created.status, created.headers.get('location')]).toEqual([201, `/sync/${path}`])
   expect(await (await call('GET', `${path}/ops`)).text()).toContain('"à 端末"')
@@ -67,13 +67,24 @@ test('a file is served from R2 with its length', async () => {
 })
 
 test('what is not available is refused with the reason', async () => {
-  const { call, workerd } = await startTenants({ audited: { audit: {} }, weak: { adminKey: 'short' } })
+  const { call, workerd } = await startTenants({
+    audited: { audit: {} },
+    weak: { adminKey: 'short' },
+    typo: { limits: { foo: 1 } },
+  })
   for (const path of ['acme/console', 'acme/metrics', 'acme/v1/docs/a/jsonld']) {
     expect(await detailOf(await call('GET', path))).toEqual([404, expect.stringContaining('on Cloudflare')])
   }
   expect(await detailOf(await call('GET', 'v1/docs'))).toEqual([404, expect.stringContaining('/sync/TENANT')])
   expect((await call('GET', `${'x'.repeat(129)}/v1/docs`)).status).toBe(400)
   expect((await fetch(`${workerd.url}/page`)).status).toBe(418)
-  for (const tenant of ['audited', 'weak']) expect((await call('GET', `${tenant}/v1/docs`)).status).toBe(503)
+  for (const tenant of ['audited', 'weak', 'typo']) expect((await call('GET', `${tenant}/v1/docs`)).status).toBe(503)
   await expect.poll(workerd.log).toMatch(/audit\W+is not available[\s\S]*at least 32/)
+})
+
+test('a subclass of DurableObject has RPC and its own tables', async () => {
+  const { call, workerd } = await startTenants({}, 'subclass-worker.ts')
+  expect(await (await fetch(workerd.url)).json()).toBe(1)
+  expect((await call('PUT', 'acme/v1/docs/a', SET)).status).toBe(201)
+  expect(await (await fetch(workerd.url)).json()).toBe(2)
 })
