@@ -102,3 +102,29 @@ test('docs/reference/metrics.md lists all metrics (JOINERY_UPDATE_DOCS=1 updates
   const { found, expected } = section('reference/metrics.md', 'packages/cli/src/cluster/drift/instruments.ts', lines)
   expect(found).toBe(expected)
 })
+
+test.each([
+  ['"ipAddress":"a","cpuCores":1', '"ipAddress":null,"cpuCores":null,"metadata":null'],
+  ['"tags":["x"]', '"tags":null'],
+  ['"metadata":{"constructor":1}', '"metadata":{"constructor":null}'],
+  ['"metadata":{"__proto__":1}', '"metadata":{"__proto__":null}'],
+])(
+  'a mirror writes %s, and null clears it',
+  async (...versions) => {
+    const { file, url } = await startCluster()
+    const compare = async (...flags: string[]) =>
+      (await joineryHere(['cluster', 'compare', file, '--url', url, ...flags])).code
+    for (const fields of versions) {
+      replace(file, `{"id":"m",${fields}}`)
+      expect([await compare(), await compare('--mirror'), await compare()]).toEqual([1, 0, 0])
+    }
+  },
+  120_000,
+)
+
+test('a repeated --tag requires all tags', async () => {
+  const { file, url } = await startCluster()
+  replace(file, '{"id":"a","tags":["x"]}\n{"id":"b","tags":["x","y"]}\n{"id":"c","tags":["y"]}')
+  await joineryHere(['cluster', 'import', file, '--url', url])
+  expect((await joineryHere(['cluster', 'vms', '--tag', 'x', '--tag', 'y', '--url', url])).stdout).toMatch(/^b .*\n$/)
+}, 120_000)

@@ -1,9 +1,10 @@
 /** Each tuning flag changes what real engines do, under virtual time. */
 import { replicationLimits } from '@joinery/sync/replication'
 import { Command } from 'commander'
+import { pino } from 'pino'
 import { expect, test } from 'vitest'
 import { Nodes } from '../../sync/test/replication/nodes.ts'
-import { replicationOf } from '../src/node/tuning.ts'
+import { replicationOf, tuningOf } from '../src/node/tuning.ts'
 import { tuningFlags } from '../src/node/tuning-flags.ts'
 import { applyFallbacks } from '../src/options.ts'
 import { joineryHere } from './joinery.ts'
@@ -94,4 +95,12 @@ test.each([
 test.each(['node start', 'cluster start', 'catalog serve'])('%s refuses an invalid memory limit', async (command) => {
   const finished = await joineryHere(command.split(' '), { JOINERY_MEMORY_LIMIT: '512' })
   expect(finished).toMatchObject({ code: 2, stderr: expect.stringContaining('JOINERY_MEMORY_LIMIT') })
+})
+
+test('--gossip-fanout 0 warns that changes still go to one node', () => {
+  const lines: string[] = []
+  const logger = pino({}, { write: (line: string) => void lines.push(line) })
+  for (const gossipFanout of [0, 1]) tuningOf({ gossipFanout }, logger)
+  expect(lines).toEqual([expect.stringContaining('fanout of 0')])
+  expect(pushes(started(4, '--gossip-fanout 0'), 1)).toBe(1)
 })

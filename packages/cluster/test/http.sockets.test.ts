@@ -293,3 +293,12 @@ test('a consistency token carries an assignment, its machine and earlier writes 
   const { body } = await ask(first, 'GET', '/openapi.json')
   expect(body).toHaveProperty(['paths', '/v1/vms', 'get', 'responses', '200', 'headers', 'X-Consistency-Token'])
 })
+
+test('a field of a machine or resource can be named __proto__', async () => {
+  const { host } = await alone()
+  const text = '{"__proto__":{"a":1}}'
+  const metadata: unknown = JSON.parse(text)
+  expect(JSON.stringify((await ask(host, 'PUT', '/v1/vms/m', { metadata })).body)).toContain(text)
+  expect(JSON.stringify((await ask(host, 'PUT', '/v1/resources/r', metadata)).body)).toContain(text)
+  expect((await ask(host, 'PUT', '/v1/vms/m', { metadata: [] })).body.code).toBe('BODY_INVALID')
+})

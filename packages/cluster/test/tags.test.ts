@@ -84,3 +84,10 @@ test('an empty request changes nothing', async () => {
   expect(a.status().replication.digest).toBe(digest)
   expect(await code(tagVm(a, 'other', {}))).toBe('CLUSTER_VM_UNKNOWN')
 })
+
+test.each([remove('old', 'absent'), put()])(
+  'removing a tag does not bring back a removed machine (%#)',
+  async (write) => {
+    for (const cluster of await merged(write, (b) => b.removeVm('vm'))) expect(cluster.getVm('vm')).toBeUndefined()
+  },
+)

@@ -32,6 +32,7 @@ import { internalsOf, type NodeParts } from './node-parts.ts'
 import { type OnAdmitted, Outcomes } from './outcomes.ts'
 import { PlacementHost, preparePlacement } from './placement/placement-host.ts'
 import { placements } from './placement/registry.ts'
+import { reportEdit } from './report-edit.ts'
 import { requireSigning } from './signing.ts'
 import { Transports } from './transports.ts'
 import type {
@@ -334,7 +335,9 @@ class RunningNode implements JoineryNode {
     const { loop } = this.#require()
     if (this.storeLost !== undefined) throw refusalOf(this.storeLost)
     const { ticket, outcome } = this.#outcomes.ticket(isWrite, onAdmitted)
-    loop.take(input(ticket))
+    const request = input(ticket)
+    if (isWrite) reportEdit(request, outcome, this.#options.observer)
+    loop.take(request)
     return await outcome
   }
 

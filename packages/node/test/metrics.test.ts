@@ -50,3 +50,17 @@ it('two connected nodes count their messages, and keep to the limit of their log
   expect(lines.length).toBeLessThanOrEqual(4)
   expect(lines.join('')).toContain('"peer":"b"')
 })
+
+it('edits and deletions count as edits, but reads and empty submissions do not', async () => {
+  const metrics = nodeMetrics()
+  const a = await testNetwork().start({ node: 'a', observer: observers([metrics]) })
+  const fail = () => expect.unreachable()
+  await set(a, 'page', increment('visits'))
+  await a.read('page', () => 0)
+  await a.submit('page', [])
+  await expect(a.read('page', fail)).rejects.toThrow()
+  await expect(a.edit('page', fail)).rejects.toThrow()
+  await a.delete('page')
+  const counts = (await metrics.text()).match(/(?<=^joinery_node_edits_total).*/gm)
+  expect(counts).toEqual(['{outcome="admitted"} 2', '{outcome="refused"} 1'])
+})

@@ -10,7 +10,7 @@ export interface VmsFilter {
   readonly region?: string
   readonly status?: string
   readonly node?: string
-  readonly tag?: string
+  readonly tag?: readonly string[]
   readonly prefix?: string
 }
 
@@ -24,10 +24,12 @@ export async function printVms(options: QueryOptions, filter: VmsFilter, { stdou
 }
 
 export async function* vmPages(api: HostApi, filter: VmsFilter = {}): AsyncIterable<readonly Vm[]> {
+  // The API filters by one tag, so the others are checked here.
+  const [tag, ...others] = filter.tag ?? []
   let after: string | undefined
   do {
-    const page: VmPage = await api.get('/v1/vms', { ...filter, after, limit: PAGE })
-    yield page.vms
+    const page: VmPage = await api.get('/v1/vms', { ...filter, tag, after, limit: PAGE })
+    yield page.vms.filter(({ tags }) => others.every((other) => tags?.includes(other)))
     after = page.next
   } while (after !== undefined)
 }

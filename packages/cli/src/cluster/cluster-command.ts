@@ -5,7 +5,7 @@ import { UsageError } from '../failure.ts'
 import type { QueryOptions } from '../host-api.ts'
 import { httpFlags } from '../http-flags.ts'
 import { peeringFlags, requireName } from '../node/peering-flags.ts'
-import { set, wholeNumber } from '../options.ts'
+import { collect, set, wholeNumber } from '../options.ts'
 import { milliseconds } from '../timeouts.ts'
 import type { VmsFilter } from './ask.ts'
 import type { ClusterStartOptions } from './start.ts'
@@ -76,7 +76,7 @@ function addQueries(cluster: Command, environment: Environment, done: (status: n
     .option('--region <region>', 'only those in this region')
     .option('--status <status>', 'only those with this status')
     .option('--node <node>', 'only those on this node')
-    .option('--tag <tag>', 'only those with this tag')
+    .option('--tag <tag>', 'only those with this tag; repeat it to require several', collect)
     .option('--prefix <text>', 'only those whose ids start with this text')
     .action(async ({ url, json, ...filter }: QueryFlags & VmsFilter) =>
       (await ask()).printVms(query({ url, json }), filter, environment),

@@ -11,6 +11,8 @@ export type Tuning = Pick<NodeOptions, 'replication' | 'memoryPressure'>
 
 export function tuningOf(flags: TuningFlags, logger: Logger): Tuning {
   for (const detail of flags.ignoredVariables ?? []) logger.warn({ detail }, 'invalid variable: using the default')
+  if (flags.gossipFanout === 0)
+    logger.warn('a gossip fanout of 0 does not disable gossip: changes still go to one node')
   return { replication: replicationOf(flags), ...limitMemory(flags, logger) }
 }
 

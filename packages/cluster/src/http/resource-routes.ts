@@ -3,7 +3,7 @@ import { z } from '@hono/zod-openapi'
 import { addJsonEndpoint } from '@joinery/http'
 import { requireFound } from '../require-found.ts'
 import { type ClusterEndpoints, editOptions, writeErrors } from './endpoints.ts'
-import { creditList, credits, done, json, resource, writeQuery } from './schemas.ts'
+import { creditList, credits, done, namedValues, resource, writeQuery } from './schemas.ts'
 
 export function addResourceRoutes(to: ClusterEndpoints): void {
   addResources(to)
@@ -33,7 +33,7 @@ function addResources(to: ClusterEndpoints): void {
     summary: 'Create a resource or update some of its fields',
     description: 'Fields are merged individually. If a field is written concurrently, the latest write wins.',
     query: writeQuery,
-    body: z.record(z.string(), json).openapi('ResourceFields', {
+    body: namedValues.openapi('ResourceFields', {
       description: 'Omitted fields keep their values; null removes a field.',
       example: { kind: 'network', cidr: '10.0.0.0/16' },
     }),

@@ -72,10 +72,18 @@ export const credits: z.ZodType<unknown> = z
 export const creditList: z.ZodType<unknown> = z.strictObject({ credits: z.array(credits) }).openapi('CreditList')
 export const done: z.ZodType<unknown> = z.strictObject({}).openapi('Done')
 
-const writtenFields = { ...vmFields, metadata: metadata.optional() }
+/** Validates an object without copying it, because the copy from `z.record` drops a `__proto__` member. */
+export const namedValues: z.ZodType<Record<string, JsonValue>> = z
+  .unknown()
+  .refine((value) => metadata.safeParse(value).success, 'must be an object')
+  .openapi({ type: 'object', additionalProperties: {} }) as never
+
+const writtenFields = Object.fromEntries(
+  Object.entries({ ...vmFields, metadata: namedValues }).map(([name, schema]) => [name, schema.nullish()]),
+)
 
 export const vmBody: z.ZodType<VmFields> = z.strictObject(writtenFields).openapi('VmFields', {
-  description: 'Omitted fields keep their values. In the metadata, null removes a field.',
+  description: 'Omitted fields keep their values. null removes a field, all tags, or an entry of the metadata.',
   example: { status: 'running', cpuCores: 4, memoryMb: 8192, metadata: { owner: 'billing' } },
 }) as never
 

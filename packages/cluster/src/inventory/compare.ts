@@ -38,17 +38,18 @@ export function compareInventory(cluster: Pick<Cluster, 'getVm'>, records: reado
   return { same, differences }
 }
 
-function differencesOf({ id, metadata = {}, tags, ...fields }: InventoryRecord, vm: Vm | undefined): Difference[] {
+function differencesOf({ id, metadata, tags, ...fields }: InventoryRecord, vm: Vm | undefined): Difference[] {
   if (vm === undefined) return [{ id }]
-  const theirs: Record<string, JsonValue | undefined> = { ...fields }
+  const theirs: Record<string, JsonValue | undefined> = {}
+  for (const [name, value] of Object.entries(fields)) theirs[name] = value ?? undefined
   const ours: Record<string, JsonValue | undefined> = { ...(vm as unknown as Record<string, JsonValue>) }
   if (tags !== undefined) {
-    theirs.tags = sortedTags(tags)
+    theirs.tags = sortedTags(tags ?? [])
     ours.tags ??= []
   }
-  for (const [name, value] of Object.entries(metadata)) {
+  for (const [name, value] of Object.entries(metadata ?? {})) {
     theirs[`metadata.${name}`] = value ?? undefined
-    ours[`metadata.${name}`] = vm.metadata[name]
+    ours[`metadata.${name}`] = Object.hasOwn(vm.metadata, name) ? vm.metadata[name] : undefined
   }
   return Object.keys(theirs)
     .filter((field) => !isSame(theirs[field], ours[field]))

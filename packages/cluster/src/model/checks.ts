@@ -27,7 +27,7 @@ export interface VmWrite {
   readonly tags: readonly string[] | undefined
 }
 
-/** Throws `CLUSTER_FIELD_INVALID`. */
+/** In JSON input, null clears a field or the tags. Throws `CLUSTER_FIELD_INVALID`. */
 export function vmFields(
   { tags, ...fields }: VmFields & { readonly createdAt?: string },
   limits: ClusterLimits,
@@ -35,11 +35,16 @@ export function vmFields(
   const checked: Fields = new Map()
   for (const [name, value] of Object.entries(fields)) {
     if (value === undefined) continue
-    if (name === 'metadata') addMetadata(checked, value as Record<string, JsonValue>, limits)
+    if (name === 'metadata') addMetadata(checked, (value ?? {}) as JsonValue, limits)
+    else if (value === null && isClearable(name)) checked.set(name, undefined)
     else checked.set(name, checkField(name, value as JsonValue, limits))
   }
   if (checked.size > limits.fieldsMax) invalid(`a virtual machine can have at most ${limits.fieldsMax} fields`)
-  return { fields: checked, tags: tags === undefined ? undefined : checkTags(tags, limits) }
+  return { fields: checked, tags: tags === undefined ? undefined : checkTags(tags ?? [], limits) }
+}
+
+function isClearable(name: string): boolean {
+  return name !== 'createdAt' && (texts.has(name) || counts.has(name))
 }
 
 function checkField(name: string, value: JsonValue, limits: ClusterLimits): JsonValue {

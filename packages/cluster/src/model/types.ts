@@ -40,7 +40,7 @@ export interface Vm extends Omit<VmFields, 'metadata'> {
   readonly region?: string
   /** The creation time in RFC 3339 format. */
   readonly createdAt?: string
-  /** The time of the last write in RFC 3339 format. */
+  /** The time of the last write in RFC 3339 format. Removing tags does not change it. */
   readonly updatedAt?: string
   /** Custom entries. Empty if there are none. */
   readonly metadata: Readonly<Record<string, JsonValue>>

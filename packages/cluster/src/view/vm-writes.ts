@@ -2,6 +2,7 @@
 import type { JsonValue } from '@joinery/core'
 import type { EditOptions } from '@joinery/node'
 import type { VmWrite } from '../model/checks.ts'
+import { tagName } from '../model/field-keys.ts'
 import { replaceTags } from '../model/tags.ts'
 import { requireFound } from '../require-found.ts'
 import { type AssignmentSources, staleAssignments, unassign } from './assignments.ts'
@@ -19,6 +20,7 @@ export async function writeVms(
   const write = (id: string, row: Row | undefined): FieldWrites => {
     const { fields: given, tags } = vms.get(id) as VmWrite
     const fields = new Map<string, JsonValue | undefined>(tags ? [...given, ...replaceTags(row, tags)] : given)
+    if (onlyRemovesTags(row, fields)) return fields
     if (row?.createdAt === undefined && !fields.has('createdAt')) fields.set('createdAt', now)
     return fields.set('updatedAt', now)
   }
@@ -30,7 +32,22 @@ export function ofExistingVm(
   nowMs: number,
   write: (row: Row) => FieldWrites,
 ): (id: string, row: Row | undefined) => FieldWrites {
-  return (id, row) => new Map(write(requireFound('vm', id, row))).set('updatedAt', new Date(nowMs).toISOString())
+  return (id, row) => {
+    const fields = new Map(write(requireFound('vm', id, row)))
+    return onlyRemovesTags(row, fields) ? fields : fields.set('updatedAt', new Date(nowMs).toISOString())
+  }
+}
+
+/**
+ * Such a write sets no time, which would outlive a concurrent removal of the VM. A write without any effect still sets
+ * it: it may be a retry, and needs a change whose storage or replication it can wait for.
+ */
+function onlyRemovesTags(row: Row | undefined, fields: ReadonlyMap<string, JsonValue | undefined>): boolean {
+  const writes = [...fields]
+  return (
+    writes.every(([field, value]) => value === undefined && tagName(field) !== undefined) &&
+    writes.some(([field]) => row?.[field] !== undefined)
+  )
 }
 
 /** Removes a VM and then its assignment. In this order, a VM that cannot be removed stays assigned. */

@@ -25,6 +25,7 @@ export function nodeMetrics(): NodeMetrics {
   return {
     connected: () => measured.connections.inc(),
     refused: (code) => measured.refusals.inc({ code }),
+    edited: (outcome) => measured.edits.inc({ outcome }),
     stored: (seconds) => measured.storeSeconds.observe(seconds),
     storeFailed: () => measured.storeFailures.inc(),
     output(output) {
@@ -89,10 +90,6 @@ function count(measured: ReturnType<typeof measuredIn>, output: Output): void {
     case 'send':
       measured.sent.inc({ cause: output.cause })
       measured.sentBytes.inc({ cause: output.cause }, output.bytes.length)
-      break
-    case 'admitted':
-    case 'refused':
-      measured.edits.inc({ outcome: output.type })
       break
     case 'changed':
       measured.changes.inc(output.headers.length)
