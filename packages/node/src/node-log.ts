@@ -101,7 +101,6 @@ export function observers(all: readonly NodeObserver[]): NodeObserver {
     disconnected: (node) => each((one) => one.disconnected?.(node)),
     refused: (code, who) => each((one) => one.refused?.(code, who)),
     output: (output) => each((one) => one.output?.(output)),
-    edited: (outcome) => each((one) => one.edited?.(outcome)),
     placement: (event) => each((one) => one.placement?.(event)),
     unknownSigner: (node) => each((one) => one.unknownSigner?.(node)),
     stored: (seconds) => each((one) => one.stored?.(seconds)),

@@ -32,7 +32,6 @@ import { internalsOf, type NodeParts } from './node-parts.ts'
 import { type OnAdmitted, Outcomes } from './outcomes.ts'
 import { PlacementHost, preparePlacement } from './placement/placement-host.ts'
 import { placements } from './placement/registry.ts'
-import { reportEdit } from './report-edit.ts'
 import { requireSigning } from './signing.ts'
 import { Transports } from './transports.ts'
 import type {
@@ -198,7 +197,8 @@ class RunningNode implements JoineryNode {
     const routed = this.#placement?.route(document)
     if (routed) return await routed.submit(document, parts)
     const incarnation = this.#documents.incarnations.toWrite(document)
-    const headers = await this.#ask((ticket) => ({ type: 'submit', life: incarnation, ticket, changes: parts }))
+    const input = (ticket: number): PlacedInput => ({ type: 'submit', life: incarnation, ticket, changes: parts })
+    const headers = await this.#ask(input, true, undefined, parts.length > 0)
     if (headers.length > 0) this.#documents.changed(document, 'local')
   }
 
@@ -331,13 +331,12 @@ class RunningNode implements JoineryNode {
     input: (ticket: number) => PlacedInput,
     isWrite = true,
     onAdmitted?: OnAdmitted,
+    isEdit = isWrite,
   ): Promise<readonly ChangeHeader[]> {
     const { loop } = this.#require()
     if (this.storeLost !== undefined) throw refusalOf(this.storeLost)
-    const { ticket, outcome } = this.#outcomes.ticket(isWrite, onAdmitted)
-    const request = input(ticket)
-    if (isWrite) reportEdit(request, outcome, this.#options.observer)
-    loop.take(request)
+    const { ticket, outcome } = this.#outcomes.ticket(isWrite, onAdmitted, isEdit)
+    loop.take(input(ticket))
     return await outcome
   }
 

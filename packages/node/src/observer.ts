@@ -13,8 +13,6 @@ export interface NodeObserver {
   refused?(code: TransportRefusal, who: RefusedEnd): void
   /** Called with each output of the replication engine, before the node acts on it. */
   output?(output: Output): void
-  /** An edit, submission or deletion has finished. Unlike `output`, this is not called for reads. */
-  edited?(outcome: 'admitted' | 'refused'): void
   /** The placement has changed, or a handover has made progress. */
   placement?(event: PlacementEvent): void
   /** A change was rejected because its author is not among the signers. Called once for each author. */

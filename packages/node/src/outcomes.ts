@@ -27,6 +27,11 @@ interface ReplicationWaiter extends Waiting<void> {
   readonly cancel: () => void
 }
 
+/** Tickets of requests that only read or wait start here, so that observers can tell them from edits. */
+const READ_TICKETS = 2 ** 52
+
+export const isEditTicket = (ticket: number): boolean => ticket < READ_TICKETS
+
 export class Outcomes {
   readonly #scheduler: Pick<Scheduler, 'after'>
   readonly #limits: OutcomeLimits
@@ -43,9 +48,10 @@ export class Outcomes {
   ticket(
     isWrite: boolean,
     onAdmitted?: OnAdmitted,
+    isEdit: boolean = isWrite,
   ): { readonly ticket: number; readonly outcome: Promise<readonly ChangeHeader[]> } {
     this.#lastTicket += 1
-    const ticket = this.#lastTicket
+    const ticket = this.#lastTicket + (isEdit ? 0 : READ_TICKETS)
     const outcome = new Promise<readonly ChangeHeader[]>((resolve, reject) => {
       this.#byTicket.set(ticket, { resolve, reject, isWrite, onAdmitted })
     })

@@ -2,6 +2,7 @@
 import type { Output } from '@joinery/sync/replication'
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
 import type { NodeObserver } from '../observer.ts'
+import { isEditTicket } from '../outcomes.ts'
 import type { NodeStatus } from '../types.ts'
 import { SyncMetrics } from './sync-metrics.ts'
 
@@ -25,7 +26,6 @@ export function nodeMetrics(): NodeMetrics {
   return {
     connected: () => measured.connections.inc(),
     refused: (code) => measured.refusals.inc({ code }),
-    edited: (outcome) => measured.edits.inc({ outcome }),
     stored: (seconds) => measured.storeSeconds.observe(seconds),
     storeFailed: () => measured.storeFailures.inc(),
     output(output) {
@@ -90,6 +90,10 @@ function count(measured: ReturnType<typeof measuredIn>, output: Output): void {
     case 'send':
       measured.sent.inc({ cause: output.cause })
       measured.sentBytes.inc({ cause: output.cause }, output.bytes.length)
+      break
+    case 'admitted':
+    case 'refused':
+      if (isEditTicket(output.ticket)) measured.edits.inc({ outcome: output.type })
       break
     case 'changed':
       measured.changes.inc(output.headers.length)
