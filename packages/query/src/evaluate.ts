@@ -2,7 +2,7 @@
 import type { Bitset } from './bitset.ts'
 import { fieldOf } from './entry.ts'
 import type { Expression } from './expression.ts'
-import { isWithin, keysOf } from './index-key.ts'
+import { exceedsIndex, hasKeyIn, widened } from './index-key.ts'
 import type { Looks } from './looks.ts'
 import type { Part } from './part.ts'
 import { textsOf } from './words.ts'
@@ -35,7 +35,8 @@ export function evaluate(expression: Expression, part: Part, among: Bitset, look
 function anyOf(terms: readonly Expression[], part: Part, among: Bitset, looks: Looks): Bitset {
   const found = among.empty()
   for (const term of terms) {
-    if (term.type === 'field' && part.collectField(term.field, term.ranges, found)) continue
+    const fitsIndex = term.type === 'field' && !term.ranges.some(exceedsIndex)
+    if (fitsIndex && part.collectField(term.field, term.ranges, found)) continue
     // Skip entries that an earlier operand has already matched.
     found.unite(evaluate(term, part, among.copy().subtract(found), looks))
   }
@@ -70,8 +71,9 @@ function existing(term: Term<'has'>, part: Part, among: Bitset, looks: Looks): B
 function inRanges(term: Term<'field'>, part: Part, among: Bitset, looks: Looks): Bitset {
   const { field, ranges } = term
   const found = among.empty()
-  if (part.collectField(field, ranges, found)) return found.intersect(among)
-  return looks.select(term, part, among, (entry) =>
-    keysOf(fieldOf(entry, field)).some((key) => ranges.some((range) => isWithin(key, range))),
-  )
+  const fitsIndex = !ranges.some(exceedsIndex)
+  const isIndexed = part.collectField(field, fitsIndex ? ranges : ranges.map(widened), found)
+  const candidates = isIndexed ? found.intersect(among) : among
+  if (isIndexed && fitsIndex) return candidates
+  return looks.select(term, part, candidates, (entry) => hasKeyIn(fieldOf(entry, field), ranges))
 }

@@ -3,6 +3,7 @@
  * one key per element; an object has none. Strings are case-insensitive, and ISO 8601 strings count as dates.
  */
 import type { JsonValue } from '@joinery/core'
+import { foldCase } from './fold-case.ts'
 
 /** A number, or a string whose first character encodes the value's type. */
 export type IndexKey = number | string
@@ -18,19 +19,17 @@ const TEXT = 't'
 /** Sentinels that sort after all date keys and all text keys, respectively. */
 export const AFTER_DATES = 'e'
 export const AFTER_TEXTS = 'u'
-/** Strings are truncated to this many UTF-16 code units for comparison. */
+/** Indexes and cursors keep this many UTF-16 code units of a string. Filters compare all of it. */
 const TEXT_UNITS_MAX = 256
-/** Array elements beyond this count are not indexed. */
-const ELEMENTS_MAX = 64
 
-const ISO = /^(\d{4}-\d{2}-\d{2})(?:[T ](\d{2}:\d{2}(?::\d{2}(?:\.\d{1,9})?)?)(Z|[+-]\d{2}:\d{2})?)?$/
+const ISO = /^(\d{4}-\d{2}-\d{2})(?:[T ](\d{2}:\d{2}(?::\d{2}(?:\.\d{1,9})?)?)(?:Z|([+-]\d{2}):?(\d{2}))?)?$/
 
 /** Parses an ISO 8601 date to Unix milliseconds, assuming UTC if it has no zone. Returns undefined if invalid. */
 export function parseDate(text: string): number | undefined {
   if (text.length < 10 || text.length > 40 || text.charCodeAt(4) !== 0x2d) return undefined
-  const [, day, time = '00:00', zone = 'Z'] = ISO.exec(text) ?? []
+  const [, day, time = '00:00', hours, minutes] = ISO.exec(text) ?? []
   if (day === undefined) return undefined
-  const ms = Date.parse(`${day}T${time}${zone}`)
+  const ms = Date.parse(`${day}T${time}${hours ? `${hours}:${minutes}` : 'Z'}`)
   return Number.isNaN(ms) ? undefined : ms
 }
 
@@ -45,8 +44,14 @@ export function datePrefixKey(prefix: string): string {
   return DATE + prefix.toUpperCase()
 }
 
+/** Returns the key of a whole string. */
 export function textKey(text: string): string {
-  return TEXT + text.slice(0, TEXT_UNITS_MAX).toLowerCase()
+  return TEXT + foldCase(text)
+}
+
+/** Returns the start of `textKey`. Folds one extra unit, which may complete a surrogate pair. */
+function shortTextKey(text: string): string {
+  return TEXT + foldCase(text.slice(0, TEXT_UNITS_MAX + 1)).slice(0, TEXT_UNITS_MAX)
 }
 
 /** Returns a case-preserving text key, for locale-aware sorting. */
@@ -63,7 +68,7 @@ export function booleanKey(value: boolean): IndexKey {
 }
 
 /** Undefined for objects and arrays. */
-function scalarKey(value: JsonValue): IndexKey | undefined {
+function scalarKey(value: JsonValue | undefined, keyOfText = shortTextKey): IndexKey | undefined {
   switch (typeof value) {
     case 'number':
       return value
@@ -71,7 +76,7 @@ function scalarKey(value: JsonValue): IndexKey | undefined {
       return booleanKey(value)
     case 'string': {
       const ms = parseDate(value)
-      return ms === undefined ? textKey(value) : dateTextKey(value, ms)
+      return ms === undefined ? keyOfText(value) : dateTextKey(value, ms)
     }
     default:
       return value === null ? NULL_KEY : undefined
@@ -98,13 +103,27 @@ export function sortKeyOf(value: JsonValue | undefined): IndexKey | undefined {
 
 /** Returns a value's distinct index keys in ascending order. The value sorts by the first key. */
 export function keysOf(value: JsonValue | undefined): readonly IndexKey[] {
-  if (value === undefined) return NO_KEYS
   if (!Array.isArray(value)) {
     const key = scalarKey(value)
     return key === undefined ? NO_KEYS : [key]
   }
-  const keys = value.slice(0, ELEMENTS_MAX).map(scalarKey)
-  return [...new Set(keys.filter((key) => key !== undefined))].sort(compareKeys)
+  return [...new Set(elementKeys(value))].sort(compareKeys)
+}
+
+/** Returns the index keys of an array, unsorted. */
+export function elementKeys(values: readonly JsonValue[]): IndexKey[] {
+  return values.map((value) => scalarKey(value)).filter((key) => key !== undefined)
+}
+
+/** Whether a value, or an element of an array, is in one of the ranges. Compares whole strings. */
+export function hasKeyIn(value: JsonValue | undefined, ranges: readonly KeyRange[]): boolean {
+  return Array.isArray(value) ? value.some((each) => isScalarIn(each, ranges)) : isScalarIn(value, ranges)
+}
+
+function isScalarIn(value: JsonValue | undefined, ranges: readonly KeyRange[]): boolean {
+  const isTruncated = typeof value === 'string' && value.length > TEXT_UNITS_MAX && !ranges.some(exceedsIndex)
+  const key = scalarKey(value, isTruncated ? shortTextKey : textKey)
+  return key !== undefined && ranges.some((range) => isWithin(key, range))
 }
 
 const NO_KEYS: readonly IndexKey[] = []
@@ -126,6 +145,22 @@ export interface Bound {
 export interface KeyRange {
   readonly min?: Bound
   readonly max?: Bound
+}
+
+function isLong(bound: Bound | undefined): bound is Bound & { readonly key: string } {
+  return typeof bound?.key === 'string' && bound.key.length > TEXT_UNITS_MAX
+}
+
+/** Whether a bound is too long for truncated keys to decide which values are in the range. */
+export function exceedsIndex({ min, max }: KeyRange): boolean {
+  return isLong(min) || isLong(max)
+}
+
+/** Widens a range to include the truncated key of every value in it. */
+export function widened(range: KeyRange): KeyRange {
+  // Truncating a key never makes it greater, so the upper bound stays.
+  if (!isLong(range.min)) return range
+  return { ...range, min: { key: range.min.key.slice(0, TEXT.length + TEXT_UNITS_MAX), inclusive: true } }
 }
 
 /** Whether a key is below a lower bound. */

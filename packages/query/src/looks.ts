@@ -3,6 +3,7 @@ import type { Bitset } from './bitset.ts'
 import type { Entry } from './entry.ts'
 import { QueryError } from './errors.ts'
 import type { Expression } from './expression.ts'
+import { foldCase } from './fold-case.ts'
 import type { QueryLimits } from './limits.ts'
 import type { Part } from './part.ts'
 
@@ -34,10 +35,10 @@ export class Looks {
     return found
   }
 
-  /** Returns whether `text` contains `part`, ignoring case. `part` must be lowercase. */
+  /** Returns whether `text` contains `part`, ignoring case. `part` must be case-folded. */
   contains(term: Expression, text: string, part: string): boolean {
     this.#add(term, text.length / LOOK_UNITS)
-    return text.toLowerCase().includes(part)
+    return foldCase(text).includes(part)
   }
 
   #add(term: Expression, count: number): void {

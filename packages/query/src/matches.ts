@@ -1,7 +1,8 @@
 /** Tests a single entry against an expression, without an index. Live queries use this on each change. */
 import { type Entry, fieldOf } from './entry.ts'
 import type { Expression } from './expression.ts'
-import { type IndexKey, isWithin, type KeyRange, keysOf } from './index-key.ts'
+import { foldCase } from './fold-case.ts'
+import { hasKeyIn, isWithin } from './index-key.ts'
 import type { QueryLimits } from './limits.ts'
 import { textsOf, wordsOf } from './words.ts'
 
@@ -22,19 +23,15 @@ export function matches(expression: Expression, entry: Entry, limits: QueryLimit
     case 'phrase':
       return (
         hasWords(entry, expression.words, limits) &&
-        textsOf(entry).some((text) => text.toLowerCase().includes(expression.text))
+        textsOf(entry).some((text) => foldCase(text).includes(expression.text))
       )
     case 'id':
       return isWithin(entry.id, expression.range)
     case 'field':
-      return keysOf(fieldOf(entry, expression.field)).some((key) => isWithinAny(key, expression.ranges))
+      return hasKeyIn(fieldOf(entry, expression.field), expression.ranges)
     case 'has':
       return fieldOf(entry, expression.field) !== undefined
   }
-}
-
-function isWithinAny(key: IndexKey, ranges: readonly KeyRange[]): boolean {
-  return ranges.some((range) => isWithin(key, range))
 }
 
 function hasWords(entry: Entry, words: readonly string[], limits: QueryLimits): boolean {

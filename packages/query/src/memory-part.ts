@@ -153,9 +153,10 @@ export class MemoryPart implements Part {
     const { field, isDescending } = order
     if (after?.key !== null) {
       const from = after && this.#placeOf(after, after.key, table)
+      const firstKeyOf = field === undefined ? undefined : this.#firstKeys(field)
       // An entry with several keys is yielded only for its first key.
       const accepts = (n: number, key: IndexKey): boolean =>
-        among.has(n) && (field === undefined || sortKeyOf(fieldOf(this.entry(n), field)) === key)
+        among.has(n) && (firstKeyOf === undefined || firstKeyOf(n) === key)
       const pairs = isDescending ? index.walkBack(accepts, from) : index.walk(accepts, from)
       for (const [n] of pairs) yield new Match(this, n, options)
     }
@@ -163,6 +164,17 @@ export class MemoryPart implements Part {
     const from = after?.key === null ? this.#placeOf(after, LISTED, table) : undefined
     const isRest = (n: number): boolean => among.has(n) && keysOf(fieldOf(this.entry(n), field)).length === 0
     for (const [n] of this.#listed.walk(isRest, from)) yield new Match(this, n, options)
+  }
+
+  /** Returns a lookup of sort keys. It caches those of arrays, which a walk meets once per element. */
+  #firstKeys(field: string): (n: number) => IndexKey | undefined {
+    const known = new Map<number, IndexKey | undefined>()
+    return (n) => {
+      const value = fieldOf(this.entry(n), field)
+      if (!Array.isArray(value)) return sortKeyOf(value)
+      if (!known.has(n)) known.set(n, sortKeyOf(value))
+      return known.get(n)
+    }
   }
 
   /** Converts a result position to the index position after which iteration resumes. */

@@ -12,6 +12,7 @@
 import { encodeUtf8 } from '@joinery/core'
 import { QueryError } from './errors.ts'
 import type { Expression } from './expression.ts'
+import { foldCase } from './fold-case.ts'
 import { type Operator, type Token, tokensOf } from './lexer.ts'
 import type { QueryLimits } from './limits.ts'
 import { idRangeOf, inexactBound, rangesOf } from './literals.ts'
@@ -152,7 +153,7 @@ class Parser {
       const hint = /^[=!]+$/.test(text) ? '; write comparisons without spaces, as in status:failed' : ''
       refuse(`${JSON.stringify(text)} has no letters or digits${hint}`, at)
     }
-    if (type === 'quoted') return { type: 'phrase', words, text: text.toLowerCase() }
+    if (type === 'quoted') return { type: 'phrase', words, text: foldCase(text) }
     if (!text.endsWith('*')) return { type: 'words', words }
     const prefix: Expression = { type: 'prefix', prefix: words.pop() as string }
     return words.length === 0 ? prefix : { type: 'and', parts: [{ type: 'words', words }, prefix] }

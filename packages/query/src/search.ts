@@ -3,7 +3,8 @@ import { firstWhere } from '@joinery/core/internal'
 import { comparePlaces, type EntryPlace } from './entry.ts'
 import { evaluate } from './evaluate.ts'
 import type { Expression } from './expression.ts'
-import type { KeyRange } from './index-key.ts'
+import { foldCase } from './fold-case.ts'
+import { exceedsIndex, type KeyRange } from './index-key.ts'
 import type { QueryLimits } from './limits.ts'
 import { Looks } from './looks.ts'
 import { mergeSorted } from './merge.ts'
@@ -63,7 +64,7 @@ function planOf(expression: Expression | undefined): { expression: Expression | 
   const phrase = terms.at(-1)
   if (phrase?.type !== 'phrase') return { expression }
   const parts = terms.map((term): Expression => (term === phrase ? { type: 'words', words: phrase.words } : term))
-  const accepts: Accepts = (match) => textsOf(match.entry()).some((text) => text.toLowerCase().includes(phrase.text))
+  const accepts: Accepts = (match) => textsOf(match.entry()).some((text) => foldCase(text).includes(phrase.text))
   return { expression: { type: 'and', parts }, accepts }
 }
 
@@ -79,6 +80,7 @@ function requiredRange(expression: Expression, order: Order): KeyRange | undefin
     case 'id':
       return order.field === undefined && !order.isNatural ? expression.range : undefined
     case 'field':
+      if (expression.ranges.some(exceedsIndex)) return undefined
       return expression.field === order.field && expression.ranges.length === 1 ? expression.ranges[0] : undefined
     default:
       return undefined

@@ -1,6 +1,7 @@
 /** The words of an entry for full-text search: runs of letters and digits, ignoring case. */
 import type { JsonValue } from '@joinery/core'
 import type { Entry } from './entry.ts'
+import { foldCase } from './fold-case.ts'
 import type { QueryLimits } from './limits.ts'
 
 type WordLimits = Pick<QueryLimits, 'valueWordsMax' | 'entryWordsMax' | 'wordUnitsMax'>
@@ -11,7 +12,7 @@ const beyondAscii = /[^ -~]/
 const asciiRuns = /[a-z0-9]+/g
 
 export function wordsIn(text: string, { wordUnitsMax }: Pick<WordLimits, 'wordUnitsMax'>): string[] {
-  const lower = text.toLowerCase()
+  const lower = foldCase(text)
   const words = lower.match(beyondAscii.test(lower) ? runs : asciiRuns) ?? []
   return words.map((word) => (word.length > wordUnitsMax ? word.slice(0, wordUnitsMax) : word))
 }

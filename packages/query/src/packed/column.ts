@@ -4,7 +4,16 @@
  */
 import type { JsonValue } from '@joinery/core'
 import type { Bitset } from '../bitset.ts'
-import { compareKeys, type IndexKey, isWithin, type KeyRange, keysOf, sortKeyOf } from '../index-key.ts'
+import {
+  compareKeys,
+  elementKeys,
+  type IndexKey,
+  isBefore,
+  isWithin,
+  type KeyRange,
+  keysOf,
+  sortKeyOf,
+} from '../index-key.ts'
 import type { Numbers, PackReader, PackWriter, Texts } from './sections.ts'
 import { spanOf } from './span.ts'
 
@@ -138,8 +147,11 @@ export class Column {
 
   /** Adds the entries with an array that has a key in the range, although its first key is not. */
   collectArrays(range: KeyRange, into: Bitset, offset: number): void {
+    const { min } = range
+    if (min === undefined) return
     for (const value of this.#multiple) {
-      if (keysOf(parsed(this.values, value)).findIndex((key) => isWithin(key, range)) > 0) {
+      const keys = elementKeys(parsed(this.values, value) as JsonValue[])
+      if (keys.some((key) => isWithin(key, range)) && keys.some((key) => isBefore(key, min))) {
         into.addIndexesOf(this.numbers, value + 1, value + 2, offset)
       }
     }

@@ -12,7 +12,8 @@ export interface Packed {
   readonly texts: string
 }
 
-const FORMAT = 1
+/** Increment this whenever the layout changes, or the keys or words that a value yields. */
+const FORMAT = 2
 /** Lists start at multiples of this many bytes, as `Uint32Array` requires. */
 const ALIGNMENT = 4
 /** Each list has a header of two 32-bit words: the element size and the element count. */
