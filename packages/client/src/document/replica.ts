@@ -51,6 +51,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   /** Whether the role changed while edits were in flight, so that a refusal may refer to the old role. */
   #isRegranted = false
   #held: string | undefined
+  #retryIfWoken: (() => void) | undefined
   #cancelAttempt: (() => void) | undefined
   #isReady = false
   #isTimed = false
@@ -327,6 +328,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const { storeId } = this.#subscription
     // While offline, queue a role check for the next connection.
     if (!storeId) this.askForRole()
+    this.#retryIfWoken?.()
     const { refusal, remote } = this.state
     if (!refusal || remote?.followable || !storeId || storeId === this.#refusedIn) return
     // Retry, because the server's store has changed: a restore may have brought back a deleted document.
@@ -429,11 +431,11 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
         void this.#beginAgain(state, refusal)
         break
       case 'ask-and-wait':
-        this.#tryLater(state, remote)
+        this.#tryLater(state, remote, true)
         this.#ask(state, refusal)
         break
       case 'cannot-restore':
-        this.#tryLater(state, remote)
+        this.#tryLater(state, remote, true)
         this.#ask(state, new SessionRefusal(refusal.code, 'the server lost changes that this device cannot restore'))
         break
       case 'ask':
@@ -454,11 +456,18 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#options.onStatus()
   }
 
-  #tryLater(state: ReplicaState<S>, remote: RemoteDocument): void {
+  #tryLater(state: ReplicaState<S>, remote: RemoteDocument, isLasting?: true): void {
     const { context } = this.#options
     this.#cancelAttempt?.()
-    this.#cancelAttempt = context.host.setTimer(connectWaitMs(context, this.#attempts), () => {
+    const { session } = this.#subscription
+    const { welcome } = session
+    const retry = (): void => {
       if (state === this.state && state.remote === remote && remote.refusal) this.#renew(state)
+    }
+    this.#retryIfWoken = () => session.online && session.welcome !== welcome && retry()
+    this.#cancelAttempt = context.host.setTimer(connectWaitMs(context, this.#attempts), () => {
+      // Only a change on the server ends a lasting refusal, and any change wakes the connection.
+      if (!(isLasting && session.isParked)) retry()
     })
   }
 

@@ -96,7 +96,7 @@ export class Downloads {
         const refusal = refusalOf(error)
         if (refusal !== undefined && !ON_THE_WAY.has(refusal.problem?.code)) throw error
         failures += 1
-        await this.#transfer.rest(failures)
+        await this.#transfer[refusal ? 'awaitChange' : 'rest'](failures)
       }
     }
     const content = new Blob(parts)

@@ -46,7 +46,7 @@ export class Holds {
     this.delete(file)
     this.#holds.set(nameOfKey(file), hold)
     for (const [name, other] of this.#holds) if (wait && other.cause === wait.cause) this.#holds.set(name, hold)
-    void this.#transfer.rest(hold.attempts).then(() => {
+    void this.#transfer[wait ? 'awaitChange' : 'rest'](hold.attempts).then(() => {
       hold.isDue = true
       this.#onDue()
     })

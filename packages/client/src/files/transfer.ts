@@ -111,6 +111,14 @@ export class Transfer {
     })
   }
 
+  /** Like `rest`, after a refusal that only a change on the server can end. Allows one attempt per parked period. */
+  async awaitChange(failures: number): Promise<void> {
+    const { session } = this.#parts.context
+    const { isParked, welcome } = session
+    do await this.rest(failures)
+    while (isParked && session.welcome === welcome && !this.isClosed)
+  }
+
   close(): void {
     this.isClosed = true
     this.#endStatus()

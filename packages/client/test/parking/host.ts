@@ -8,7 +8,7 @@ import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import * as platform from '../../../server/src/cloudflare/sockets/platform.ts'
 import { HibernatingSockets } from '../../../server/src/cloudflare/sockets.ts'
 import * as sessions from '../../../server/src/http/sessions.ts'
-import { createSyncServer, type SyncServer } from '../../../server/src/index.ts'
+import { createSyncServer, type SyncServer, type SyncServerOptions } from '../../../server/src/index.ts'
 import { identityOf } from '../../../server/test/live/people.ts'
 import { type SeededRandom, seededRandom } from '../../../testing/src/random.ts'
 import type { Client, ClientOptions, DocOf } from '../../src/index.ts'
@@ -24,6 +24,7 @@ export class Host {
   readonly random: SeededRandom
   /** Sent with new connections. */
   cookie = randomBytes(8).toString('hex')
+  options: SyncServerOptions = {}
   starts = 0
   sockets: HibernatingSockets
   readonly #store = memoryStore()
@@ -95,7 +96,8 @@ export class Host {
   awake<T>(use: (server: SyncServer) => T | Promise<T>, wakesClients = true): Promise<T> {
     return this.#run(async () => {
       this.#server ??= await this.#start()
-      if (wakesClients) this.sockets.attach(vi.mocked(sessions.liveSessions).mock.results.at(-1)?.value)
+      this.sockets.attach(vi.mocked(sessions.liveSessions).mock.results.at(-1)?.value)
+      if (wakesClients) this.sockets.changed()
       return use(this.#server)
     })
   }
@@ -109,6 +111,7 @@ export class Host {
   #start(): Promise<SyncServer> {
     this.starts += 1
     return createSyncServer({
+      ...this.options,
       store: this.#store,
       authenticate: ({ headers }, { key = '' }) =>
         !this.revoked.has(key) && !this.revoked.has(headers.get('cookie') ?? '') && identityOf(key),
@@ -123,15 +126,15 @@ export class Host {
   #connect(): Wire {
     const wire: Wire = new Wire(
       this.random,
-      (data) => this.sockets.ignores(wire, data) || this.awake(() => this.sockets.message(wire, data)),
-      () => this.awake(() => this.sockets.closed(wire)),
+      (data) => this.sockets.ignores(wire, data) || this.awake(() => this.sockets.message(wire, data), false),
+      () => this.awake(() => this.sockets.closed(wire), false),
     )
     void this.awake(() => {
       this.wires.push(wire)
       vi.spyOn(platform, 'upgrade').mockReturnValue({ socket: wire, response: new Response() })
       this.sockets.accept(new Request(closedUrl, { headers: { cookie: this.cookie } }))
       wire.emit('open')
-    })
+    }, false)
     return wire
   }
 }

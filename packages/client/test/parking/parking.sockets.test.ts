@@ -158,6 +158,21 @@ it('delivers the event that wakes the server to a client that resumes later', as
   expect(events).toEqual(['hello'])
 })
 
+it('does not park a client between `hello` and `subscribe`, or it would miss the next event', async () => {
+  const host = new Host()
+  await pair(host)
+  await host.sleep()
+  const { up, down, frames } = host.wires[1]!
+  up.isHeld = true
+  await host.awake(() => {})
+  while (frames.at(-1)?.[0] !== kinds.hello) await turn()
+  down.isHeld = true
+  up.release()
+  await host.pass(1)
+  expect(await host.tryToPark()).toBe(false)
+  down.release()
+})
+
 it('sends batched presence before `park`', async () => {
   const host = new Host()
   const [ann, ben] = await pair(host)
@@ -306,5 +321,6 @@ it.each(seeds)('loses and repeats nothing that crosses `park` or `wake`, seed %i
   }
   expect(docs.map(bodyOf).join('')).toHaveLength(2 * length)
   expect([flicker, host.wires.length, new Set(heard).size]).toEqual([[], 2, heard.length])
+  expect(heard).toHaveLength(sent.length)
   expect(host.starts).toBeGreaterThan(2)
 })

@@ -38,7 +38,6 @@ export class Lifecycle implements AdminHost {
   #tokens: Tokens | undefined
   /** Until a client has authenticated, the server runs on an empty store in memory, so strangers leave no data. */
   #exists: boolean
-  #isAttached = false
   #requests = 0
   #requestedMs = 0
 
@@ -65,23 +64,22 @@ export class Lifecycle implements AdminHost {
     return this.#mutex.run(TRANSITIONS, async () => [use(await this.#start())] as const).then(([result]) => result)
   }
 
-  /** Like `withServer`, and wakes the parked clients. */
+  /** Like `withServer`, with the sockets attached to the server. */
   withSockets<T>(use: (sockets: HibernatingSockets) => T): T | Promise<T> {
-    return this.withServer(() => {
-      this.wakeClients()
+    return this.withServer(({ app }) => {
+      this.sockets.attach(app.sessions)
       return use(this.sockets)
     })
   }
 
   wakeClients(): void {
-    if (this.#isAttached || this.#server === undefined) return
-    this.#isAttached = true
+    if (this.#server === undefined) return
     this.sockets.attach(this.#server.app.sessions)
+    this.sockets.changed()
   }
 
   disconnectClients(windowMs?: number): void {
     this.sockets.closeAll(windowMs)
-    this.#isAttached = false
   }
 
   /** Keeps the server running until the returned function is called, and then for `idleMs` if it was in use. */
@@ -143,7 +141,7 @@ export class Lifecycle implements AdminHost {
     const waitMs = Math.max(this.#requestedMs, this.sockets.lastActiveMs) + this.#idleMs - Date.now()
     if (waitMs > 0 || dueMs <= Date.now() || service.backlog.tasks > 0) return await this.#checkIn(waitMs)
     const isBusy = this.#requests > 0 || app.links.size > 0
-    if (isBusy || (this.#isAttached && !this.sockets.park())) return await this.#checkIn(this.#idleMs)
+    if (isBusy || !this.sockets.park()) return await this.#checkIn(this.#idleMs)
     await this.#stop()
     const nextMs = Math.min(dueMs, cleanUpMs)
     await (Number.isFinite(nextMs) ? this.storage.setAlarm(nextMs) : this.storage.deleteAlarm())
@@ -191,7 +189,6 @@ export class Lifecycle implements AdminHost {
   async #stop(): Promise<void> {
     const server = this.#server
     this.#server = undefined
-    this.#isAttached = false
     if (server === undefined) return
     await server.stop()
     this.logger.info('the server stopped')

@@ -19,9 +19,13 @@ export function rawHeaders({ headers }: Request, tenant: string): (name: string)
 
 /** What is requested periodically: health checks, and the identity checks of clients with encryption. */
 const POLLED = /^\/sync\/[^/]+\/(healthz$|readyz$|v1\/identities\/)/
+/** Clients poll for a file that is yet to be uploaded, and for the document that an upload needs. */
+const FILE = /\/v1\/docs\/[^/]+\/files\//
 
 /** Whether a request should keep the object awake for `idleMs`. Sockets report their own activity. */
 export function isUse({ method, url }: Request, { status }: Response): boolean {
   if (method === 'OPTIONS' || [101, 401, 403].includes(status)) return false
-  return !(['GET', 'HEAD'].includes(method) && POLLED.test(new URL(url).pathname))
+  const { pathname } = new URL(url)
+  if (status >= 400 && FILE.test(pathname)) return false
+  return !(['GET', 'HEAD'].includes(method) && POLLED.test(pathname))
 }

@@ -29,7 +29,11 @@ export class HibernatingSockets {
   readonly #keepAlives = new WeakMap<ObjectSocket, KeepAlives>()
   readonly #held = new HeldEvents()
   #sessions: Sessions | undefined
-  #attachedMs = 0
+  /** New sockets that have not authenticated. They neither count as activity nor wake the others. */
+  readonly #strangers = new WeakSet<ObjectSocket>()
+  /** Undefined while the clients are parked. */
+  #wokenMs: number | undefined
+  #revision = 0
   #lastActiveMs = 0
 
   constructor(state: SocketState) {
@@ -42,7 +46,7 @@ export class HibernatingSockets {
     return this.#open().length
   }
 
-  /** When a client last connected, left, or sent anything but a keep-alive. */
+  /** When a client last connected, left, or sent anything but a keep-alive or a retry. */
   get lastActiveMs(): number {
     return this.#lastActiveMs
   }
@@ -52,17 +56,29 @@ export class HibernatingSockets {
     const name = randomBytes(12).toString('base64url')
     const { socket, response } = upgrade(this.#state, name)
     const remoteAddress = request.headers.get('CF-Connecting-IP') ?? undefined
+    this.#strangers.add(socket)
     this.#begin(socket, { name, remoteAddress, request: { url: request.url, headers: [...request.headers] } })
     return response
   }
 
-  /** Wakes the parked sockets. Any others have lost their session in a restart, and must reconnect. */
   attach(sessions: Sessions): void {
-    if (this.#sessions === sessions) return
     this.#sessions = sessions
-    this.#attachedMs = Date.now()
-    this.#lastActiveMs = this.#attachedMs
+  }
+
+  /** Reports that the tenant's data may have changed, which wakes the clients. Requires `attach`. */
+  changed(): void {
+    this.#revision += 1
+    this.#lastActiveMs = Date.now()
+    this.#wake()
+  }
+
+  /** Wakes the parked sockets. Any others have lost their session in a restart, and must reconnect. */
+  #wake(): void {
+    if (this.#wokenMs !== undefined) return
+    this.#wokenMs = Date.now()
+    this.#lastActiveMs = this.#wokenMs
     for (const socket of this.#open()) {
+      if (this.#live.has(socket)) continue
       const caller = parkedCaller(socket)
       if (caller === null) askToReconnect(socket)
       else {
@@ -77,7 +93,7 @@ export class HibernatingSockets {
    * one is nearly always under way.
    */
   ignores(socket: ObjectSocket, data: ArrayBuffer | string): boolean {
-    if (this.#sessions !== undefined || typeof data === 'string') return false
+    if (this.#wokenMs !== undefined || this.#live.has(socket) || typeof data === 'string') return false
     if (this.#keepAlives.get(socket)?.take(new Uint8Array(data))) return true
     // What follows may belong to the next session, such as `auth` after `hello`.
     this.#keepAlives.delete(socket)
@@ -86,6 +102,7 @@ export class HibernatingSockets {
 
   /** Requires `attach`. */
   message(socket: ObjectSocket, data: ArrayBuffer | string): void {
+    if (!this.#strangers.has(socket)) this.#wake()
     if (typeof data === 'string') {
       closeSocket(socket, 1003)
       this.#live.get(socket)?.end()
@@ -95,29 +112,38 @@ export class HibernatingSockets {
     const session = this.#live.get(socket) ?? (bytes[0] === kinds.hello ? this.#resume(socket) : undefined)
     // Frames before `hello` belong to the parked session. The client repeats what matters.
     if (session === undefined) return
-    if (!this.#keepAlives.get(socket)?.take(bytes)) this.#lastActiveMs = Date.now()
+    if (!this.#keepAlives.get(socket)?.take(bytes) && !session.retries.received(bytes)) this.#active(socket)
     session.receive(bytes)
   }
 
   closed(socket: ObjectSocket): void {
+    if (!this.#strangers.has(socket)) this.#wake()
     this.#live.get(socket)?.end()
     closeSocket(socket, 1000)
   }
 
-  /** Parks all sessions and detaches. Returns false and changes nothing if one is too old, busy, or not on a socket. */
+  /**
+   * Parks all sessions and detaches. Returns false and changes nothing if one is too old, busy, or not on a socket. If
+   * a refusal is out of date, wakes them again, which makes the clients retry, and also returns false.
+   */
   park(): boolean {
     if (this.#sessions === undefined) return true
     const open = this.#sessions.open().map(({ session }) => session)
-    if (open.length > this.#live.size || !this.#held.isEmpty) return false
+    if (open.length > this.#live.size || !this.#held.isIdle) return false
     if (!open.every((session) => session.prepareToPark())) return false
-    if (Date.now() - this.#attachedMs >= GREETING_MS_MAX) {
+    if (this.#wokenMs !== undefined && Date.now() - this.#wokenMs >= GREETING_MS_MAX) {
       for (const socket of this.#open()) if (!this.#live.has(socket)) askToReconnect(socket)
     }
     const subscriptions = new Map(open.map(({ name, followed }) => [name, followed.length]))
+    const sessions = this.#sessions
+    const isRetryDue = [...this.#live.values()].some(({ retries }) => retries.isDue)
     // All are parked before any ends, so that no client is told that the others have left.
     for (const session of this.#live.values()) session.park(subscriptions.get(session.name) ?? 0)
     this.#detach()
-    return true
+    if (!isRetryDue) return true
+    this.attach(sessions)
+    this.#wake()
+    return false
   }
 
   /** Asks all clients to reconnect at a random time within `windowMs`, and detaches. */
@@ -130,6 +156,20 @@ export class HibernatingSockets {
     for (const session of this.#live.values()) session.end()
     this.#held.release()
     this.#sessions = undefined
+    this.#wokenMs = undefined
+  }
+
+  #active(socket: ObjectSocket): void {
+    if (!this.#strangers.has(socket)) this.#lastActiveMs = Date.now()
+  }
+
+  #sent(socket: ObjectSocket, kind: number | undefined): void {
+    if (kind === kinds.ack) this.changed()
+    else if (kind === kinds.welcome) {
+      this.#strangers.delete(socket)
+      this.#active(socket)
+      this.#wake()
+    }
   }
 
   #open(): ObjectSocket[] {
@@ -147,12 +187,19 @@ export class HibernatingSockets {
     if (this.#sessions === undefined) throw new Error('expected attach() before the first session')
     const onEnd = (): void => {
       this.#live.delete(socket)
-      this.#lastActiveMs = Date.now()
+      this.#active(socket)
     }
-    const session = new SocketSession({ socket, caller, sessions: this.#sessions, held: this.#held, onEnd })
+    const session = new SocketSession({
+      socket,
+      caller,
+      sessions: this.#sessions,
+      held: this.#held,
+      revision: () => this.#revision,
+      onSent: (kind) => this.#sent(socket, kind),
+      onEnd,
+    })
     this.#live.set(socket, session)
     this.#keepAlives.set(socket, new KeepAlives())
-    this.#lastActiveMs = Date.now()
     return session
   }
 }

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { until } from '../../../../scripts/vitest/until.ts'
 import { startWorkerd } from '../../../test-servers/src/workerd.ts'
 import { openSocket } from '../live/harness.ts'
-import { ADMIN_KEY } from './tenants.ts'
+import { ADMIN_KEY, startTenants } from './tenants.ts'
 
 const CLIENTS = 50
 const IDLE_MS = process.env.JOINERY_SOAK ? '60000' : '2000'
@@ -67,3 +67,16 @@ test('an object with 50 idle clients is evicted, and the next edit reaches them 
   expect([loads(), traffic.sockets]).toEqual([before.loads + 2, before.sockets])
   expect(workerd.log()).not.toMatch(/could not|uncaught/i)
 }, 300_000)
+
+test('retries with a wrong key, or for a missing file, do not keep the server running', async () => {
+  const { call, client, logged } = await startTenants({ acme: { idleMs: 2_000 } })
+  await call('PUT', 'acme/v1/docs/note', { type: 'lww', value: 1 })
+  client('stranger', { auth: async () => 'wrong', limits: { connectRetryMsMax: 1_000 } })
+  const stops = logged('the server stopped')
+  const poll = async () => {
+    const response = await call('GET', `acme/v1/docs/note/files/${'a'.repeat(64)}`)
+    expect(await response.json()).toMatchObject({ code: 'FILE_UNKNOWN' })
+    return logged('the server stopped')
+  }
+  await expect.poll(poll, { interval: 500, timeout: 60_000 }).toBeGreaterThan(stops + 1)
+}, 120_000)

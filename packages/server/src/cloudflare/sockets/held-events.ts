@@ -9,8 +9,9 @@ export class HeldEvents {
   readonly #missing = new Map<string, number>()
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  get isEmpty(): boolean {
-    return this.#held.length === 0
+  /** False while clients resubscribe. Parking then would record too few subscriptions to wait for next time. */
+  get isIdle(): boolean {
+    return this.#held.length === 0 && this.#missing.size === 0
   }
 
   expect(session: string, subscriptions: number): void {

@@ -6,6 +6,7 @@ import type { HeldEvents } from './held-events.ts'
 import { peekFrame } from './keep-alives.ts'
 import { closeSocket, type ObjectSocket, sendTo } from './platform.ts'
 import { Receipts } from './receipts.ts'
+import { Retries } from './retries.ts'
 
 /** What is known of a connection. It is the socket's attachment while the socket is parked. */
 export interface Caller {
@@ -22,6 +23,8 @@ interface SocketSessionOptions {
   readonly caller: Caller
   readonly sessions: Sessions
   readonly held: HeldEvents
+  readonly revision: () => number
+  readonly onSent: (kind: number | undefined) => void
   readonly onEnd: () => void
 }
 
@@ -29,6 +32,7 @@ interface SocketSessionOptions {
 const HELD_BYTES_MAX = 2 * sessionLimits.presenceBytesMax
 
 export class SocketSession implements Link {
+  readonly retries: Retries
   readonly #options: SocketSessionOptions
   readonly #events: SessionEvents
   readonly #receipts = new Receipts()
@@ -39,6 +43,7 @@ export class SocketSession implements Link {
   constructor(options: SocketSessionOptions) {
     const { name, remoteAddress, request } = options.caller
     this.#options = options
+    this.retries = new Retries(options.revision)
     this.#events = options.sessions.accept(this, name)
     this.#events.sentBy({
       remoteAddress,
@@ -72,6 +77,8 @@ export class SocketSession implements Link {
     const ping = this.#receipts.sent(frame.length)
     if (ping !== undefined) sendTo(socket, ping)
     if (frame[0] === kinds.synced) held.synced(this.name)
+    this.retries.sent(frame)
+    if (!this.#hasEnded) this.#options.onSent(frame[0])
   }
 
   /** A refusal of the saved request must not be final. Without `goodbye`, the client reconnects. */

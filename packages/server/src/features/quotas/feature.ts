@@ -11,10 +11,12 @@ import type { TenantQuotas } from './types.ts'
 /** Caps the retry delay, as the rate limit may be raised meanwhile. Clients report longer waits to the application. */
 const WAIT_MS_MAX = 5_000
 
+export const tooFastMessage = 'the tenant exceeded its operations-per-second limit'
+
 function tooFast(waitMs: number): SessionRefusal {
   const code = waitMs > WAIT_MS_MAX ? quotaExceeded : 'rate_limited'
   const retryAfterMs = Math.min(waitMs, WAIT_MS_MAX)
-  return new SessionRefusal(code, 'the tenant exceeded its operations-per-second limit', { retryAfterMs })
+  return new SessionRefusal(code, tooFastMessage, { retryAfterMs })
 }
 
 export const quotasFeature: Feature<{ quotas?: Quotas }, { quotas?: TenantQuotas | undefined }> = {

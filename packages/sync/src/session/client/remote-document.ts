@@ -8,7 +8,7 @@ import type { EventFrame } from '../wire/event-frames.ts'
 import type { AuthorName, Chunk, From, Known, Peers, Refused, Subscribe, Subscribed, Update } from '../wire/frames.ts'
 import { encodeHistory } from '../wire/history-payload.ts'
 import { recoveryBytesMax, vectorEntriesMax } from '../wire/limits.ts'
-import { type RefusalCode, refusalOf, SessionRefusal } from '../wire/refusal.ts'
+import { quotaExceeded, type RefusalCode, refusalOf, SessionRefusal } from '../wire/refusal.ts'
 import type { AccessState } from '../wire/roles.ts'
 import { everythingAllowed } from '../wire/roles.ts'
 import { protocolVersions, supports } from '../wire/versions.ts'
@@ -396,7 +396,7 @@ export class RemoteDocument {
       this.#sendsOnly = true
       return
     }
-    this.#sender.hold(retryAfterMs)
+    this.#sender.hold(retryAfterMs, code === quotaExceeded)
     this.#events.onHeld?.(new SessionRefusal(code as RefusalCode, message, { retryAfterMs }))
   }
 

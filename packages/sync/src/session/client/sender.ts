@@ -113,12 +113,12 @@ export class Sender {
     return { stored: this.#window.refused(batch, accepted), isRecovery }
   }
 
-  /** Pauses sending for `ms`. */
-  hold(ms: number): void {
+  /** Pauses sending for `ms`. After a lasting refusal, a parked connection sends again only when it wakes. */
+  hold(ms: number, isLasting?: boolean): void {
     this.#isHolding = true
     this.#session?.after(ms, () => {
       this.#isHolding = false
-      this.flush()
+      if (!(isLasting && this.#session?.isParked)) this.flush()
     })
   }
 }
