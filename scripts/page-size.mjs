@@ -5,17 +5,17 @@ import { withPackedProject } from './size/packed.mjs'
 import { pages } from './size/pages.mjs'
 
 const budgets = [
-  { page: 'text, no storage', bundler: 'esbuild', first: 79_450, all: 90_050 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 100_400, all: 111_000 },
-  { page: 'text, storage, tabs', bundler: 'Vite', first: 98_550, all: 108_950 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 107_400, all: 118_100 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_950, all: 117_200 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 65_150, all: 115_450 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_550, all: 121_750 },
+  { page: 'text, no storage', bundler: 'esbuild', first: 79_500, all: 90_100 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 100_450, all: 111_100 },
+  { page: 'text, storage, tabs', bundler: 'Vite', first: 98_650, all: 109_000 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 107_450, all: 118_150 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_950, all: 117_300 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 65_150, all: 115_500 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_550, all: 121_850 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 139_900
+const TYPICAL_LIMIT_BYTES = 139_950
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'

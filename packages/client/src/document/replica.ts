@@ -459,7 +459,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   #tryLater(state: ReplicaState<S>, remote: RemoteDocument, isLasting?: true): void {
     const { context } = this.#options
     this.#cancelAttempt?.()
-    const { session } = this.#subscription
+    const { session } = context
     const { welcome } = session
     const retry = (): void => {
       if (state === this.state && state.remote === remote && remote.refusal) this.#renew(state)

@@ -46,10 +46,6 @@ export class Subscription<S extends FieldSpecs> {
     this.#recovery = new ServerRecovery(copy, this.#session)
   }
 
-  get session(): Session {
-    return this.#session
-  }
-
   /** The id of the server's store; empty while disconnected. */
   get storeId(): string {
     return this.#session.storeId
