@@ -7,7 +7,7 @@ import { MemoryPart } from './memory-part.ts'
 import { pack } from './packed/pack.ts'
 import { PackedPart } from './packed/packed-part.ts'
 import { PackedParts } from './packed/packed-parts.ts'
-import type { Packed } from './packed/sections.ts'
+import { isOutdated, type Packed } from './packed/sections.ts'
 import type { Part } from './part.ts'
 import { firstMatches, type TablePart } from './search.ts'
 import { expressionOf, type Where } from './where.ts'
@@ -61,7 +61,7 @@ export interface Table<Fields extends object = EntryFields> {
   pack(section?: string): Packed
   /** Replaces the entries of a section, and packs them. For many entries this is three times as fast as `set`. */
   fill(entries: Iterable<Entry>, section?: string): void
-  /** Replaces a section with packed data. Returns false if the data is damaged or from another version. */
+  /** Replaces a section with packed data. Returns false if the data is damaged or from a later version. */
   open(packed: Packed, section?: string): boolean
   /** Returns the changes to a section since it was last packed or opened. */
   changes(section?: string): Iterable<EntryChange>
@@ -152,6 +152,7 @@ class IndexedTable implements Table {
   open(packed: Packed, section = ''): boolean {
     const part = PackedPart.open(packed)
     if (part === undefined) return false
+    if (isOutdated(packed)) return this.open(pack(part.entries(), this.#limits), section)
     for (const id of this.#changed.get(section) ?? []) this.#recent.delete(id)
     this.#changed.delete(section)
     this.#packed.set(section, part)

@@ -74,10 +74,13 @@ describe.each(['scanned', 'indexed', 'packed', 'combined'])('%s entries', (kind)
   })
 })
 
-test('data packed in format 1 is not used, because its indexes are incomplete', () => {
+test('data packed in format 1 keeps its entries, and is indexed again', () => {
   const [numbers, texts] = [
     'AQAAAA781koIAAAAAQAAAAIAAAAAAQAAAQAAAAEAAAAAAAAAAQAAAAIAAAAAAQAAAQAAAAEAAAABAAAAAQAAAAEAAAABAAAAAQAAAAIAAAAAAwAAAQAAAAAAAAABAAAAAAAAAAEAAAADAAAAAAEDAAEAAAADAAAAAAAAAAEAAAAAAAAAAQAAAAIAAAAAAQAAAQAAAAIAAAABAQAA',
     "av'ΟΣaος",
   ]
-  expect(createTable().open({ numbers: fromBase64(numbers), texts })).toBe(false)
+  const [table, fresh] = [createTable(), createTable()]
+  expect(table.open({ numbers: fromBase64(numbers), texts })).toBe(true)
+  fresh.fill([{ id: 'a', fields: { v: 'ΟΣ' } }])
+  expect(table.pack()).toEqual(fresh.pack())
 })

@@ -91,9 +91,12 @@ export class Table {
     return { snapshots: this.ofKind.snapshots.pack(shard), images: this.ofKind.images.pack(shard) }
   }
 
-  /** Fills a shard that has no entries yet. Returns false if the packed entries are damaged. */
+  /** Fills a shard that has no entries yet. Returns false if the packed entries are damaged or outdated. */
   open(shard: Shard, packed: PackedKinds, unadded: readonly EntryKey[]): boolean {
-    const isWhole = kinds.every((kind) => this.ofKind[kind].open(packed[kind], shard))
+    // An outdated index opens as a new one. Rejecting it gets it rewritten, instead of converted at every start.
+    const isWhole = kinds.every(
+      (kind) => this.ofKind[kind].open(packed[kind], shard) && this.ofKind[kind].pack(shard) === packed[kind],
+    )
     if (isWhole) this.#setUnadded(unadded)
     else for (const { kind, id } of [...this.entries(shard)]) this.ofKind[kind].delete(id)
     return isWhole
