@@ -12,7 +12,7 @@ const ownErrors = {
   CATALOG_QUERY_INVALID: {
     status: 400,
     title: 'The query is invalid',
-    advice: 'See docs/guides/catalog.md for the query language. The detail says where the error is.',
+    advice: 'See docs/guides/catalog/queries.md for the query language. The detail says where the error is.',
   },
   CATALOG_CURSOR_INVALID: {
     status: 400,

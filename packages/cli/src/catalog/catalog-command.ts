@@ -91,7 +91,7 @@ function addQueries(catalog: Command, environment: Environment, done: (status: n
     .action(async (type: string | undefined, flags: QueryFlags) =>
       (await ask()).printEntries({ type }, query(flags), environment),
     )
-  command('query', 'find entries; docs/guides/catalog.md describes the query language')
+  command('query', 'find entries; docs/guides/catalog/queries.md describes the query language')
     .argument('<query>')
     .option('--type <type>', 'snapshots or images')
     .option('--sort <field>', 'sort by this field or by id; prefix the name with - to reverse the order')

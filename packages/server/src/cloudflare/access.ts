@@ -8,6 +8,7 @@ import { sha256 } from '../sha256.ts'
 
 /** The key id that the policy sees for the admin key. No stored key has this id. */
 const ADMIN = 'admin'
+const MISMATCH = { title: 'The URL belongs to another tenant', advice: 'Use the URL /sync/TENANT of your tenant.' }
 
 export function isAdminKey(sent: string | undefined, adminKey: string | undefined): boolean {
   if (!sent || !adminKey) return false
@@ -41,7 +42,7 @@ export function tenantAccess(access: Access, { tenant, adminKey, onAdmitted }: T
     async admit(claim, sender) {
       if (claim.tenant !== tenant) {
         const detail = `the URL names tenant ${JSON.stringify(tenant)}, but the client names ${JSON.stringify(claim.tenant)}`
-        throw new ServerError('FORBIDDEN', detail)
+        throw new ServerError('FORBIDDEN', detail, { words: MISMATCH })
       }
       const isAdmin = isAdminKey(claim.key ?? claim.bearer, adminKey)
       const admitted = isAdmin ? { tenant, key: ADMIN } : await access.admit(claim, sender)

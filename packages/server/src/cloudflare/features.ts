@@ -1,7 +1,6 @@
 /** The features of the server in a Durable Object, in the order of `builtInFeatures`. */
 
 import type { DocumentService, DocumentServiceOptions } from '../document-service.ts'
-import { ServerError } from '../errors.ts'
 import type { Feature } from '../feature.ts'
 import { bodySizeFeature } from '../features/document-size/feature.ts'
 import { encryptionFeature } from '../features/encryption/feature.ts'
@@ -12,11 +11,12 @@ import { quotasFeature } from '../features/quotas/feature.ts'
 import { sharingFeature } from '../features/sharing/feature.ts'
 import { signallingFeature } from '../features/signalling/feature.ts'
 import { webhooksFeature } from '../features/webhooks/feature.ts'
+import { absentRoute } from './responses.ts'
 
 type ObjectFeature = Feature<DocumentServiceOptions, Partial<DocumentService>>
 
 const refuse = (detail: string) => (): never => {
-  throw new ServerError('ROUTE_UNKNOWN', detail)
+  throw absentRoute(detail)
 }
 
 /** Explains the routes that `joinery serve` has and this object lacks. */

@@ -8,16 +8,22 @@ declare const FixedLengthStream: new (bytes: number) => TransformStream<Uint8Arr
 
 const WORDS = { title: 'The server is not available', advice: 'Retry. If that fails, see the log of the Worker.' }
 
+/** Returns a 404 error. The usual advice names `/openapi.json`, which a Worker does not serve. */
+export function absentRoute(detail: string): ServerError {
+  const words = { title: 'There is no such resource', advice: 'See docs/guides/cloudflare.md.' }
+  return new ServerError('ROUTE_UNKNOWN', detail, { words })
+}
+
 /** Converts an error to a problem response. Unexpected errors, such as the reset of an object, can be retried. */
 export function failureResponse(error: unknown, logger: Logger): Response {
   const requestId = crypto.randomUUID()
   const headers = new Headers({ 'Content-Type': 'application/problem+json', 'X-Request-ID': requestId })
-  const detail =
-    error instanceof StoreError && error.code === 'STORE_UNFINISHED'
-      ? 'a restore of this tenant has not finished'
-      : 'the object of this tenant was reset or could not start'
+  const isRestoring = error instanceof StoreError && error.code === 'STORE_UNFINISHED'
+  const detail = isRestoring
+    ? 'a restore of this tenant has not finished'
+    : 'the object of this tenant was reset or could not start'
   const refusal = error instanceof Refusal ? error : new ServerError('STORE_UNAVAILABLE', detail, { words: WORDS })
-  if (refusal !== error) logger.error({ requestId, failure: shownFailure(error) }, detail)
+  if (refusal !== error && !isRestoring) logger.error({ requestId, failure: shownFailure(error) }, detail)
   if (refusal.status === 503) headers.set('Retry-After', '1')
   return new Response(JSON.stringify(problemOf(refusal, requestId)), { status: refusal.status, headers })
 }

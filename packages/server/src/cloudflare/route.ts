@@ -1,10 +1,9 @@
 /** Routes `/sync/TENANT/…` to the tenant's object. A socket's `hello` comes too late to name the tenant. */
 import { segmentText } from '@joinery/http'
-import { ServerError } from '../errors.ts'
 import { defaultServerLimits } from '../limits.ts'
 import { consoleLogger } from './logger.ts'
 import type { ObjectNamespace } from './platform.ts'
-import { failureResponse } from './responses.ts'
+import { absentRoute, failureResponse } from './responses.ts'
 
 const PREFIX = '/sync'
 const TENANT = { name: 'the tenant id', bytesMax: defaultServerLimits.tenantIdBytesMax }
@@ -21,7 +20,7 @@ export function targetOf({ pathname }: URL): { readonly tenant: string; readonly
   const detail = UNAVAILABLE.test(path)
     ? 'the console and Prometheus metrics are not available on Cloudflare'
     : `expected a path below ${PREFIX}/TENANT/v1/: the URL of the server ends with the tenant id`
-  throw new ServerError('ROUTE_UNKNOWN', detail)
+  throw absentRoute(detail)
 }
 
 /**
