@@ -6,6 +6,7 @@ import { cpSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort, installed, startWorkerd } from '@joinery/test-servers'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { WebSocket } from 'ws'
 import { packFolder } from '../package/pack.mjs'
 import { root } from '../package/packages.mjs'
 import { codeBlocks } from '../vitest/guides.ts'
@@ -53,6 +54,19 @@ function start(program: string, args: readonly string[], cwd: string) {
   }
 }
 
+/** Starts an action of `sockets.mjs`. `ended` has the close code and the sizes of the received messages. */
+async function act(port: number, action: string, bytes = 1) {
+  // The server negotiates compression only with browsers.
+  const headers = { 'User-Agent': 'Mozilla/5.0 Chrome/140.0' }
+  const socket = new WebSocket(`ws://127.0.0.1:${port}/?${action}`, { headers })
+  const sizes: number[] = []
+  socket.on('message', (data: Buffer) => sizes.push(data.length))
+  await once(socket, 'open')
+  expect(socket.extensions).toBe('permessage-deflate')
+  socket.send(new Uint8Array(bytes))
+  return { socket, ended: once(socket, 'close').then(([code]) => ({ code, sizes })) }
+}
+
 describe.each([
   { name: 'bun', variable: 'JOINERY_BUN', flags: ['--no-install'] },
   { name: 'deno', variable: 'JOINERY_DENO', flags: ['run', '--allow-all', '--cached-only'] },
@@ -84,6 +98,25 @@ describe.each([
     expect(await visit('c')).toEqual({ notes: 'abc', size })
     second.child.kill('SIGTERM')
     await second.succeeds()
+  })
+
+  test('a client renews a rejected token', async () => {
+    await start(installed(name, variable), [...flags, 'renew.mjs'], app).succeeds()
+  })
+
+  test('WebSockets deliver their last frames, limit messages, report backpressure and shut down', async () => {
+    const port = await freePort()
+    const server = start(installed(name, variable), [...flags, 'sockets.mjs', `${port}`], app)
+    await server.prints('listening')
+    expect(await (await act(port, 'goodbye')).ended).toEqual({ code: 1008, sizes: [1, 100_000, 2] })
+    expect(await (await act(port, 'goodbye', 1_001)).ended).toEqual({ code: 1009, sizes: [] })
+    const slow = await act(port, 'fill')
+    slow.socket.pause()
+    await server.prints('waiting: true')
+    slow.socket.resume()
+    expect(await slow.ended).toEqual({ code: 1000, sizes: Array(32).fill(1_000_000) })
+    expect(await (await act(port, 'stop')).ended).toEqual({ code: 1006, sizes: [] })
+    await server.succeeds()
   })
 })
 

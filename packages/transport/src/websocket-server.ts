@@ -9,7 +9,8 @@ import { CompressedMessages, mayCompress } from './compressed-messages.ts'
 import { inflateSmallMessages } from './inflate-small.ts'
 import { closeMsMax, frameChunksMax, messageFragmentsMax } from './limits.ts'
 import { WholeMessages, wholeMessageBytesMax } from './whole-message.ts'
-import { type ServerOptions, type WebSocket, WebSocketServer } from './ws.ts'
+import type { ServerOptions, WebSocket, WebSocketServer } from './ws.ts'
+import { isBuiltIn, serverClass } from './ws-on-bun.ts'
 
 /** Events of a connection. */
 export interface LinkEvents {
@@ -106,7 +107,7 @@ export function webSocketUpgrades(options: WebSocketAcceptorOptions): WebSocketU
 const SEPARATE_MESSAGES = { serverNoContextTakeover: true, clientNoContextTakeover: true }
 
 function upgrader(options: ServerOptions, ids: WeakMap<IncomingMessage, string>): WebSocketServer {
-  const upgrades = new WebSocketServer(options)
+  const upgrades = new (serverClass())(options)
   // Respond to a malformed upgrade request with 400.
   upgrades.on('wsClientError', (error, socket, request) => {
     refuse(socket, { status: 400, problem: { title: error.message, status: 400 } }, ids.get(request) ?? '')
@@ -191,12 +192,14 @@ interface Connection {
 }
 
 function connect({ webSocket, socket, whole, compressed }: Connection, open: (link: Link) => LinkEvents): void {
+  const builtIn = isBuiltIn(webSocket)
   const link: Link = {
     get waitingBytes() {
       return socket.writableLength
     },
     send(frame) {
       if (webSocket.readyState !== webSocket.OPEN) return
+      if (builtIn) return webSocket.send(frame, sent)
       gather(socket)
       // Small writes usually flush in this tick, so skip the callback, which would add about 10% to their cost.
       const onSent = frame.length + socket.writableLength > LITTLE_BYTES ? sent : undefined
