@@ -191,6 +191,8 @@ test(
     const { program, code, url } = await dev()
     const ann = await open(url, browser.context)
     const bo = await open(url, await browser.browser.newContext())
+    const annToo = await open(url, browser.context)
+    await annToo.getByLabel('Access code').waitFor()
     await signIn(bo, 'wrong ✗')
     await bo.getByText('The access code is wrong.').waitFor()
     for (const page of [ann, bo]) {
@@ -199,6 +201,9 @@ test(
     }
     await add(ann, 'milk')
     await showsItems(bo, ['milk'])
+    await annToo.getByLabel('Access code').waitFor({ state: 'hidden' })
+    await statusIs(annToo, 'Saved')
+    await annToo.close()
     await expect.poll(() => bo.getByRole('list', { name: 'Who is here' }).getByRole('listitem').count()).toBe(2)
     await keepsSecrets(application, url)
     await bo.reload()

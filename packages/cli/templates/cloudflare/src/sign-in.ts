@@ -8,6 +8,14 @@ const field = dialog.querySelector('input') as HTMLInputElement
 
 let code = savedCode()
 
+// Signing in from another tab signs this one in too.
+addEventListener('storage', ({ key, newValue }) => {
+  if (key !== KEY || !newValue) return
+  code = newValue
+  field.value = newValue
+  dialog.close()
+})
+
 function savedCode(): string {
   try {
     return localStorage.getItem(KEY) ?? ''
@@ -21,6 +29,7 @@ async function askForCode(reason: string): Promise<void> {
   message.textContent = reason
   dialog.showModal()
   await new Promise((resolve) => dialog.addEventListener('close', resolve, { once: true }))
+  if (code === field.value.trim()) return
   code = field.value.trim()
   try {
     localStorage.setItem(KEY, code)
@@ -32,11 +41,13 @@ async function askForCode(reason: string): Promise<void> {
 /** The client's `auth` function. If it throws, the client works offline and tries again later. */
 export async function fetchToken(): Promise<string> {
   if (code === '') await askForCode('Enter the access code to open the list.')
-  const headers = { Authorization: `Bearer ${encodeURIComponent(code)}` }
+  const sent = code
+  const headers = { Authorization: `Bearer ${encodeURIComponent(sent)}` }
   const response = await fetch('/api/token', { method: 'POST', headers })
   const text = await response.text()
   if (response.ok) return text
   if (response.status !== 401) throw new Error(text)
-  await askForCode(text)
+  // Another tab may have signed in during the request.
+  if (code === sent) await askForCode(text)
   return fetchToken()
 }
