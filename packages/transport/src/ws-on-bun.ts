@@ -19,5 +19,5 @@ export function serverClass(): typeof WebSocketServer {
 
 /** Whether a connection uses Bun's implementation, which must write every frame itself. */
 export function isBuiltIn(webSocket: WebSocket): boolean {
-  return process.versions.bun !== undefined && !('_receiver' in webSocket)
+  return process.versions.bun !== undefined && !(webSocket as { _receiver?: object })._receiver
 }
