@@ -85,7 +85,10 @@ export function describeFailure(error: unknown): Failure {
   if (error instanceof StoreUrlError) return failure(error.message, error.advice, 2)
   if (error instanceof DamagedDataError) return failure(error.message, error.advice, 3)
   if (error instanceof DamagedRecordError) return withCode(error, 'Run joinery verify for recovery steps.', 3)
-  if (error instanceof DataError) return withCode(error, ...dataAdvice[error.code])
+  if (error instanceof DataError) {
+    const [advice, exitCode] = dataAdvice[error.code]
+    return withCode(error, 'advice' in error ? String(error.advice) : advice, exitCode)
+  }
   if (error instanceof StoreError) return withCode(error, storeAdviceFor(error))
   if (
     error instanceof NodeError ||

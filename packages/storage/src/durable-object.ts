@@ -3,7 +3,7 @@
  *
  * The names of the store's tables start with `joinery_`. It leaves other tables, keys and the alarm alone.
  */
-import { type Store, StoreError } from '@joinery/sync'
+import { type NewEntry, type Store, StoreError } from '@joinery/sync'
 import { type ForgettingAdapter, forgettingStore } from './common/forgetting-store.ts'
 import { platformRandom, type RandomBytes } from './common/random.ts'
 import { type Select, sqlReads } from './common/sql-reads.ts'
@@ -31,6 +31,8 @@ export interface DurableObjectStoreOptions {
   readonly epoch?: string | undefined
   /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<DurableObjectLimits>
+  /** Selects log entries, such as revocations, that may exceed `databaseBytesMax` by up to 50 MB. Default: none. */
+  readonly isEssential?: (entry: NewEntry) => boolean
   /** The source of randomness for the store id. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes
 }
@@ -54,7 +56,10 @@ export async function durableObjectStore(
     inUse.add(storage)
     const opened = openStore(storage, { epoch, random, limits })
     await storage.sync()
-    return forgettingStore(adapterOf(storage, opened, limits), { limits, schedule: (run) => setTimeout(run, 0) })
+    return forgettingStore(adapterOf(storage, opened, limits, options), {
+      limits,
+      schedule: (run) => setTimeout(run, 0),
+    })
   } catch (error) {
     inUse.delete(storage)
     throw storeFailure(error, 'cannot open the store of this Durable Object')
@@ -65,9 +70,10 @@ function adapterOf(
   storage: ObjectStorage,
   opened: OpenedStore,
   limits: DurableObjectLimits,
+  { isEssential = () => false }: DurableObjectStoreOptions,
 ): ForgettingAdapter<Select, SqliteTransaction> {
   return {
-    ...objectGroup(storage, opened, limits),
+    ...objectGroup(storage, opened, limits, isEssential),
     identity: opened.identity,
     compression: { codec: zlibCodec, isEnabled: true },
     reads: sqlReads,

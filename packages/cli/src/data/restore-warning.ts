@@ -8,10 +8,10 @@ Withdraw them again, or restore into an empty store with --withdraw-invitations 
 `
 }
 
-export function restoreWarning(invitations: number, areWithdrawn: boolean): string {
+export function restoreWarning(invitations: number, areWithdrawn: boolean, hasAuditLog = true): string {
   return `${invitationsNote(invitations, areWithdrawn)}Permissions are now as of the backup. Before users connect, redo any later changes:
   roles and rules that were removed or added, keys that were revoked or created, sign-outs, erasures
-  and deletions of documents. The audit log has all of these except the deletions.
+  and deletions of documents.${hasAuditLog ? ' The audit log has all of these except the deletions.' : ''}
 If repeating a deletion returns 404, PUT an empty document under the id and DELETE it, or a device may bring it back.
 The server has no rights in existing bounded counters, so it cannot decrement them over HTTP. Read the value,
 then DELETE the document and PUT it again, or continue in a new field.

@@ -100,7 +100,7 @@ export async function restoreStore(
     const restored = await restoring.finally(shown.end)
     if (restored.isResumed) environment.stderr.write('Continued an interrupted restore.\n')
     const nodeAdvice = target.kind === 'object' ? undefined : await nodeRestoreAdvice(to!)
-    environment.stderr.write(nodeAdvice ?? restoreWarning(invitations, withdraw))
+    environment.stderr.write(nodeAdvice ?? restoreWarning(invitations, withdraw, target.kind !== 'object'))
     said.end(restored, files.count)
     if (nodeAdvice === undefined) environment.stderr.write(webhooks.notice)
     files.reportLeftOut(options.file)

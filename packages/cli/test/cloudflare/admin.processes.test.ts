@@ -205,7 +205,7 @@ test('tenants move to objects and back, with their webhooks and a device that ed
   await run(urlOf('acme'), 'restore', all, '--webhooks')
   await arriveAt(urlOf('acme'), 'ab')
   expect(await run(urlOf('acme'), 'export', '--no-files')).not.toContain('no-bucket')
-  expect(await attempt(urlOf('acme'), 'restore', all)).toMatchObject(failure(4, 'not empty'))
+  expect(await attempt(urlOf('acme'), 'restore', all)).toMatchObject(failure(4, 'joinery delete-tenant'))
   expect(await attempt(urlOf('absent'), 'restore', all)).toMatchObject(failure(1, 'no data for tenant'))
   expect(await attempt(urlOf('no-bucket'), 'restore', all)).toMatchObject(failure(2, 'no bucket'))
   await run(urlOf('no-bucket'), 'restore', all, '--no-files', '--withdraw-invitations')

@@ -8,6 +8,7 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { Logger } from 'pino'
 import { startTokens } from '../access/start-tokens.ts'
 import type { Tokens } from '../access/tokens.ts'
+import { isAdministrative } from '../documents/attributes.ts'
 import { ServerError } from '../errors.ts'
 import { sha256 } from '../sha256.ts'
 import type { AdminHost } from './admin/admin.ts'
@@ -156,7 +157,11 @@ export class Lifecycle implements AdminHost {
   }
 
   #openStore(): Promise<Store> {
-    return durableObjectStore(this.storage, { epoch: this.options.epoch, limits: storeLimits(this.options) })
+    return durableObjectStore(this.storage, {
+      epoch: this.options.epoch,
+      limits: storeLimits(this.options),
+      isEssential: isAdministrative,
+    })
   }
 
   async #create(): Promise<void> {

@@ -143,6 +143,15 @@ export function isOfServer({ attributes }: LogEntry): boolean {
   return !attributes.includes('"op":{"type":"change"}')
 }
 
+/** Saved versions also have the op type `none`, but carry content. */
+const EMPTY_CHANGE_BYTES_MAX = 1_024
+
+/** Whether an entry changes a role or an invitation, or is the empty change that follows an erasure. */
+export function isAdministrative({ attributes, change }: Pick<LogEntry, 'attributes' | 'change'>): boolean {
+  const type = (JSON.parse(attributes) as Partial<EntryAttributes>).op?.type
+  return type === 'access' || type === 'invitation' || (type === 'none' && change.length <= EMPTY_CHANGE_BYTES_MAX)
+}
+
 /** Matches the end of a client change's attributes and captures the sender. */
 const SENDER = /"op":\{"type":"change"\},"subject":"([^"\\]*)"\}$/
 

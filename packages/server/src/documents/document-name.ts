@@ -15,3 +15,11 @@ export function prefixOf(tenant: string): string {
   // The length prefix shows where the tenant name ends.
   return `${tenant.length} ${tenant}`
 }
+
+const LISTED_MAX = 10
+
+/** Quotes the first few ids for a message, and counts the rest. */
+export function listIds(ids: readonly string[]): string {
+  const listed = ids.slice(0, LISTED_MAX).map((id) => JSON.stringify(id))
+  return listed.join(', ') + (ids.length > LISTED_MAX ? ` and ${ids.length - LISTED_MAX} more` : '')
+}

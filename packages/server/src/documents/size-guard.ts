@@ -30,3 +30,14 @@ export function unloadableError({ id }: DocumentKey): ServerError {
 }
 
 export const isUnloadable = (error: unknown): error is ServerError => unloadable.has(error as object)
+
+/** Returns the result of a task. If its document is too large to load, calls `onSkipped` and returns undefined. */
+export async function unlessUnloadable<A>(task: Promise<A>, onSkipped: () => void): Promise<A | undefined> {
+  try {
+    return await task
+  } catch (error) {
+    if (!isUnloadable(error)) throw error
+    onSkipped()
+    return undefined
+  }
+}

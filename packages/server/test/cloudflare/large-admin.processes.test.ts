@@ -4,28 +4,11 @@ import { Doc } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { type DocumentHead, type StoredSnapshot, unfinishedValue } from '@joinery/sync'
 import { expect, test } from 'vitest'
-import {
-  ADMIN_TYPE,
-  type AdminOutcome,
-  decodeAdminMessages,
-  encodeAdminMessage,
-  RESTORE_HEADER,
-} from '../../src/cloudflare/admin/wire.ts'
+import { RESTORE_HEADER } from '../../src/cloudflare/admin/wire.ts'
+import { adminOf } from './admin-calls.ts'
 import { edit, insertion, PATIENT, schema, startTenant } from './sizes.ts'
-import { ADMIN_KEY } from './tenants.ts'
 
 const key = { tenant: 'acme', id: 'a' }
-
-function adminOf({ call }: Awaited<ReturnType<typeof startTenant>>, more: Record<string, string> = {}) {
-  const headers = { Authorization: `Bearer ${ADMIN_KEY}`, 'Content-Type': ADMIN_TYPE, ...more }
-  return async <Result>(name: string, ...args: unknown[]) => {
-    const response = await call('POST', 'acme/admin/calls', encodeAdminMessage({ name, args }), headers)
-    expect(response.status, name).toBe(200)
-    const [outcome] = decodeAdminMessages(await response.arrayBuffer()) as AdminOutcome[]
-    expect(outcome?.failure, name).toBeUndefined()
-    return outcome?.result as Result
-  }
-}
 
 test('a full document is compacted, backed up and restored, beside one that is too large', PATIENT, async () => {
   const [source, target] = [await startTenant(), await startTenant()]

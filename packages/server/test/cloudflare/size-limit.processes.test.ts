@@ -1,6 +1,7 @@
 /** The rules of `documentBytesMax`, with a low limit. `memory.processes.test.ts` tests the default. */
 import { expect, test } from 'vitest'
-import { edit, insertion, startTenant } from './sizes.ts'
+import { adminOf, backUp } from './admin-calls.ts'
+import { edit, insertion, PATIENT, startTenant } from './sizes.ts'
 import { ADMIN_KEY } from './tenants.ts'
 
 const SMALL = { documentBytesMax: 100_000 }
@@ -30,7 +31,8 @@ test('a full document refuses to grow, and can be overwritten, shrunk and delete
 })
 
 test('a stored document that is too large is refused alone, and can be deleted', async () => {
-  const { workerd, open, operate, request } = await startTenant()
+  const tenant = await startTenant()
+  const { workerd, open, operate, request } = tenant
   await operate('large', insertion(200_000))
   await workerd.restart({ bindings: { ADMIN_KEY, OPTIONS: JSON.stringify({ acme: SMALL }) } })
   expect((await request('GET', 'docs/large')).status).toBe(413)
@@ -38,8 +40,32 @@ test('a stored document that is too large is refused alone, and can be deleted',
   const doc = open('large')
   await expect.poll(() => doc.status.lastError?.message).toContain('too large')
   expect((await operate('small', insertion(1))).status).toBe(200)
+  await expect(adminOf(tenant)('control', { command: 'compact', keepVersions: 0 })).rejects.toThrow(/1 of 2.*"large"/)
+  await request('PUT', 'docs/small/access/user:ben', { role: 'writer' })
+  const oversized = ['large']
+  expect(await request('GET', 'people/user:ben')).toMatchObject({ oversized, documents: [{ id: 'small' }] })
+  const remains = expect.arrayContaining([expect.stringContaining('"large"')])
+  expect(await request('DELETE', 'people/user:ben')).toMatchObject({ oversized, remains, erased: { roles: 1 } })
   expect((await request('DELETE', 'docs/large')).status).toBeLessThan(300)
   expect((await request('GET', 'docs/large')).status).toBe(410)
+})
+
+test('a recovery that does not fit is logged and reported, and succeeds once there is room', PATIENT, async () => {
+  const tenant = await startTenant()
+  const limit = (documentBytesMax: number) =>
+    tenant.workerd.restart({ bindings: { ADMIN_KEY, OPTIONS: JSON.stringify({ acme: { documentBytesMax } }) } })
+  const doc = tenant.open('a')
+  await edit(doc, ({ body }) => body.append('a'.repeat(90_000)))
+  const goBack = await backUp(tenant, 'a')
+  await edit(doc, ({ body }) => body.append('b'.repeat(20_000)))
+  await limit(100_000)
+  await goBack()
+  doc.change(({ body }) => body.append('c'))
+  await expect.poll(() => doc.status.lastError?.message, { timeout: 30_000 }).toEqual(namesLimit)
+  await expect.poll(tenant.workerd.log).toContain('could not be recovered')
+  await limit(120_000)
+  expect(await edit(doc, ({ body }) => body.append('c'))).toBeUndefined()
+  expect((await tenant.request('GET', 'docs/a')).value.body).toHaveLength(110_002)
 })
 
 test('request bodies and the database have limits too', async () => {
@@ -47,5 +73,9 @@ test('request bodies and the database have limits too', async () => {
   expect((await request('PUT', 'docs/a', { type: 'rga', value: Array(50_000).fill({}) })).status).toBe(413)
   expect((await operate('a', insertion(600_000))).status).toBe(200)
   expect((await operate('a', insertion(1))).status).toBe(503)
+  for (const path of ['docs/a/access/user:ben', 'people/user:ben']) {
+    expect((await request('PUT', 'docs/a/access/user:ben', { role: 'writer' })).status).toBe(200)
+    expect((await request('DELETE', path)).status).toBe(200)
+  }
   expect((await request('DELETE', 'docs/a')).status).toBeLessThan(300)
 })

@@ -2,7 +2,7 @@
  * Group commit: a batch of writes shares one transaction and one `storage.sync()`. Reads do not wait for it, because
  * the object's output gate holds back every outgoing message until earlier writes are durable.
  */
-import { StoreError } from '@joinery/sync'
+import { type NewEntry, StoreError } from '@joinery/sync'
 import type { Adapter, Write } from '../common/adapter.ts'
 import { toStoreError } from '../common/failure.ts'
 import { possibleLoss } from '../common/loss.ts'
@@ -15,10 +15,14 @@ import type { DurableObjectLimits } from './limits.ts'
 import type { ObjectStorage } from './platform.ts'
 import { ObjectTransaction } from './transaction.ts'
 
+/** Half of the space between the default limit and Cloudflare's. The rest is for compacting and deleting. */
+const RESERVE_BYTES = 50_000_000
+
 export function objectGroup(
   storage: ObjectStorage,
   context: LogContext,
   { databaseBytesMax }: DurableObjectLimits,
+  isEssential: (entry: NewEntry) => boolean,
 ): Pick<Adapter<unknown, SqliteTransaction>, 'flush' | 'full' | 'lost'> {
   const { lost, lose } = possibleLoss()
   let broken: StoreError | undefined
@@ -28,9 +32,12 @@ export function objectGroup(
     return new StoreError('STORE_FULL', `the Durable Object has reached its limit of ${databaseBytesMax} bytes`)
   }
 
+  const mayUseReserve = (entry: NewEntry): boolean =>
+    storage.sql.databaseSize < databaseBytesMax + RESERVE_BYTES && isEssential(entry)
+
   function attempt(writes: readonly Write<SqliteTransaction>[]): readonly Outcome[] {
     const counters = { ...context.counters }
-    const transaction = new ObjectTransaction({ ...context, counters }, full())
+    const transaction = new ObjectTransaction({ ...context, counters }, full(), mayUseReserve)
     const outcomes = storage.transactionSync(() => writes.map((write) => runOne(write, transaction)))
     Object.assign(context.counters, counters)
     return outcomes

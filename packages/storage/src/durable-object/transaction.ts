@@ -9,11 +9,13 @@ import { LateRefusal } from './failure.ts'
 export class ObjectTransaction extends SqliteTransaction {
   readonly #context: LogContext
   readonly #full: StoreError | undefined
+  readonly #mayUseReserve: (entry: LogEntry) => boolean
 
-  constructor(context: LogContext, full: StoreError | undefined) {
+  constructor(context: LogContext, full: StoreError | undefined, mayUseReserve: (entry: LogEntry) => boolean) {
     super(context)
     this.#context = context
     this.#full = full
+    this.#mayUseReserve = mayUseReserve
   }
 
   override setHead(head: DocumentHead, before: DocumentHead | undefined): void {
@@ -22,7 +24,7 @@ export class ObjectTransaction extends SqliteTransaction {
   }
 
   override putEntry(entry: LogEntry, isTombstone: boolean): void {
-    if (!isTombstone) this.#requireSpace()
+    if (this.#full && !isTombstone && !this.#mayUseReserve(entry)) this.#requireSpace()
     super.putEntry(entry, isTombstone)
   }
 

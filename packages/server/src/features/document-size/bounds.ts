@@ -13,6 +13,8 @@ export interface Bounds {
   readonly loadable: Size
   /** What a write may leave for a load to read. */
   readonly writable: Size
+  /** The two bounds for a log with a recovery snapshot, which repeats most of the content before it. */
+  readonly recovering: Pick<Bounds, 'loadable' | 'writable'>
   /** The longest change that is applied to find out whether it fits. */
   readonly trialBytesMax: number
   /** A longer log is compacted to half this size. */
@@ -27,6 +29,7 @@ export const boundsOf = (max: number): Bounds => ({
   weightMax: max,
   loadable: { bytes: 1.5 * max, weight: 2.4 * max },
   writable: { bytes: 1.4 * max, weight: 2.3 * max },
+  recovering: { loadable: { bytes: 2.1 * max, weight: 2.4 * max }, writable: { bytes: 2 * max, weight: 2.3 * max } },
   trialBytesMax: max / 5,
   logBytesMax: max / 3,
   copyWeightMax: max / 3,

@@ -1,7 +1,7 @@
 /** Refuses writes that would make a document too large, and keeps its log short. */
 
 import { type Doc, isSnapshot } from '@joinery/core'
-import { type DocumentKey, type NewEntry, SessionRefusal } from '@joinery/sync'
+import { type DocumentKey, type NewEntry, quotaExceeded, SessionRefusal } from '@joinery/sync'
 import type { ServiceParts } from '../../api/assemble.ts'
 import { labelOf, nameOf } from '../../documents/document-name.ts'
 import type { SizeGuard } from '../../documents/size-guard.ts'
@@ -25,6 +25,7 @@ interface Write {
 /** Aborts an attempt that has applied too much. The committer then evicts the document. */
 class Overgrown extends Error {}
 
+const RECOVERY_RETRY_MS = 900_000
 const LARGE_WRITES = 'size:large'
 const COMPACTING = 'the log of the document must be compacted first: retry'
 
@@ -87,12 +88,14 @@ export class DocumentSizeGuard implements SizeGuard {
   admit<A>(key: DocumentKey, doc: Doc, change: Uint8Array, apply: () => A): A {
     const write = this.#writeOf(key)
     const size = sizeOf(change)
-    const mayTry = size.bytes <= this.#bounds.trialBytesMax || isSnapshot(change)
-    const isHopeless = write.refused.has(change) || this.#isTooLarge(write, size)
+    const isRecovery = isSnapshot(change)
+    const { writable } = isRecovery ? this.#bounds.recovering : this.#bounds
+    const mayTry = size.bytes <= this.#bounds.trialBytesMax || isRecovery
+    const isHopeless = write.refused.has(change) || this.#isTooLarge(write, size, writable)
     if (isHopeless || !(mayTry || this.#fits(write, doc, size.weight))) {
-      throw new SessionRefusal('payload_too_large', this.#tooLarge(key))
+      throw isRecovery ? this.#refuseRecovery(key) : new SessionRefusal('payload_too_large', this.#tooLarge(key))
     }
-    if (!this.#hasLogRoom(write, size)) {
+    if (!this.#hasLogRoom(write, size, writable)) {
       throw new SessionRefusal('rate_limited', COMPACTING, { retryAfterMs: this.#parts.sessionLimits.retryAfterMs })
     }
     const applied = apply()
@@ -122,15 +125,22 @@ export class DocumentSizeGuard implements SizeGuard {
     return `the change would make the document "${id}" exceed ${limit}: delete content, or use another document`
   }
 
-  /** Whether a change cannot be stored even after a compaction. */
-  #isTooLarge({ ledger, added }: Write, size: Size): boolean {
-    const isCompact = ledger.content.bytes + added.bytes === ledger.snapshot.bytes
-    const { weightMax, writable } = this.#bounds
-    return size.weight > weightMax || (isCompact && exceeds(plus(ledger.snapshot, size), writable))
+  /** Clients report this code and try again. After a final refusal, they would give up silently. */
+  #refuseRecovery(key: DocumentKey): SessionRefusal {
+    const message = `the lost changes cannot be recovered, because ${this.#tooLarge(key)}`
+    const refusal = new SessionRefusal(quotaExceeded, message, { retryAfterMs: RECOVERY_RETRY_MS })
+    this.#parts.onWarning?.(`${labelOf(key)} could not be recovered from a device`, refusal)
+    return refusal
   }
 
-  #hasLogRoom(write: Write, size: Size): boolean {
-    const isFull = exceeds(plus(plus(write.ledger.content, write.added), size), this.#bounds.writable)
+  /** Whether a change cannot be stored even after a compaction. */
+  #isTooLarge({ ledger, added }: Write, size: Size, writable = this.#bounds.writable): boolean {
+    const isCompact = ledger.content.bytes + added.bytes === ledger.snapshot.bytes
+    return size.weight > this.#bounds.weightMax || (isCompact && exceeds(plus(ledger.snapshot, size), writable))
+  }
+
+  #hasLogRoom(write: Write, size: Size, writable = this.#bounds.writable): boolean {
+    const isFull = exceeds(plus(plus(write.ledger.content, write.added), size), writable)
     write.needsCompaction ||= isFull
     return !isFull
   }

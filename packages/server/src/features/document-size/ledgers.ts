@@ -1,4 +1,5 @@
 /** Tracks the stored size of documents, and refuses to read those that would not fit into memory. */
+import { isSnapshot } from '@joinery/core'
 import { type DocumentKey, type LogEntry, type Store, StoreError } from '@joinery/sync'
 import { overriding, unlessDamaged } from '../../damage/watched-store.ts'
 import { nameOf } from '../../documents/document-name.ts'
@@ -12,6 +13,8 @@ export interface Ledger {
   snapshot: Size
   /** What a load reads: the snapshot and the changes after it. */
   content: Size
+  /** Whether `content` includes a recovery snapshot. */
+  hasRecovery: boolean
   /** The size of the whole log, including attributes and entries that the snapshot covers. */
   logBytes: number
   logEntries: number
@@ -61,7 +64,7 @@ export class Ledgers {
   async of(key: DocumentKey): Promise<Ledger> {
     const known = this.peek(key)
     if (known !== undefined) return known
-    const ledger = { snapshot: NO_SIZE, content: NO_SIZE, logBytes: 0, logEntries: 0 }
+    const ledger = { snapshot: NO_SIZE, content: NO_SIZE, hasRecovery: false, logBytes: 0, logEntries: 0 }
     try {
       // The read that follows reports any damage.
       await unlessDamaged(this.#measure(key, ledger))
@@ -74,8 +77,8 @@ export class Ledgers {
     return ledger
   }
 
-  isLoadable({ content }: Ledger): boolean {
-    return !exceeds(content, this.#bounds.loadable)
+  isLoadable({ content, hasRecovery }: Ledger): boolean {
+    return !exceeds(content, (hasRecovery ? this.#bounds.recovering : this.#bounds).loadable)
   }
 
   async #requireLoadable(key: DocumentKey): Promise<void> {
@@ -98,7 +101,9 @@ export class Ledgers {
 function record(ledger: Ledger, entry: LogEntry, snapshotVersion: number): void {
   ledger.logBytes += entryBytes(entry)
   ledger.logEntries += 1
-  if (entry.version > snapshotVersion) ledger.content = plus(ledger.content, sizeOf(entry.change))
+  if (entry.version <= snapshotVersion) return
+  ledger.hasRecovery ||= isSnapshot(entry.change)
+  ledger.content = plus(ledger.content, sizeOf(entry.change))
 }
 
 /** Reads entries one at a time, because each can be as large as a document. */

@@ -1,11 +1,13 @@
-/** Collects the damaged records that an erasure skipped, for the erasure receipt. */
+/** Collects the damaged records and oversized documents that an erasure skipped, for the erasure receipt. */
 import { DamagedStoreError, type OnDamaged } from '@joinery/sync'
 import { ownerOf } from '@joinery/sync/internal'
-
-const NAMED_MAX = 10
+import { listIds } from '../../documents/document-name.ts'
+import { unlessUnloadable } from '../../documents/size-guard.ts'
 
 export class ErasureDamage {
   readonly #documents = new Set<string>()
+  /** The ids of the documents that are too large to load. */
+  readonly oversized: string[] = []
   #hasAnswers = false
 
   readonly note: OnDamaged = ({ record }) => {
@@ -13,10 +15,10 @@ export class ErasureDamage {
     else if (record.type !== 'value') this.#documents.add(ownerOf(record).id)
   }
 
-  /** Runs a task on a document, and records the document as damaged if the task throws `DamagedStoreError`. */
+  /** Runs a task on a document, and records the document if it is damaged or too large. */
   async attempt(id: string, task: () => Promise<void>): Promise<void> {
     try {
-      await task()
+      await unlessUnloadable(task(), () => this.oversized.push(id))
     } catch (error) {
       if (!(error instanceof DamagedStoreError)) throw error
       this.#documents.add(id)
@@ -29,11 +31,11 @@ export class ErasureDamage {
   }
 
   get remains(): string[] {
-    const named = this.documents.slice(0, NAMED_MAX).map((id) => JSON.stringify(id))
-    const more = this.#documents.size > NAMED_MAX ? ` and ${this.#documents.size - NAMED_MAX} more` : ''
     const lines = [
-      named.length > 0 &&
-        `damaged documents may keep their name and roles: repair ${named.join(', ')}${more}, then repeat the erasure`,
+      this.#documents.size > 0 &&
+        `damaged documents may keep their name and roles: repair ${listIds(this.documents)}, then repeat the erasure`,
+      this.oversized.length > 0 &&
+        `documents that are too large for this server may keep their name and roles: delete ${listIds(this.oversized)}, or repeat the erasure on a server that can load them`,
       this.#hasAnswers && 'damaged idempotency records may belong to this person, and remain until they expire',
     ]
     return lines.filter((line) => line !== false)

@@ -12,6 +12,7 @@ import type { Erased } from '../../audit/audit.ts'
 import { auditedRevocation, callerOfEntry, entryBy, recordOrDefer } from '../../audit/audit.ts'
 import { documentAttributes, grantsOf, suspendedOf } from '../../documents/attributes.ts'
 import { forgetReceipts } from '../../documents/receipts.ts'
+import { isUnloadable } from '../../documents/size-guard.ts'
 import { ServerError } from '../../errors.ts'
 import { defaultServerLimits } from '../../limits.ts'
 import { requireNone } from '../../permissions/require.ts'
@@ -92,6 +93,7 @@ export async function erasePerson(
     erased,
     remains: remains.filter((line) => line !== undefined),
     ...damaged,
+    ...(damage.oversized.length > 0 && { oversized: damage.oversized }),
     ...(hash !== undefined && { audit: hash }),
     ...(next !== undefined && { cursor: next }),
   }
@@ -145,6 +147,8 @@ async function eraseFromTenant(
   await Promise.all([options.ruleBook?.refresh(), options.keys?.refresh()])
   for (const rule of rulesNaming(options, tenant, who)) {
     const isRemoved = await options.rules?.removeRule(caller, rule).catch((error: unknown) => {
+      // The rule is removed. The pass over the documents reports the one whose invitations could not be cleaned up.
+      if (isUnloadable(error)) return true
       if (!(error instanceof DamagedRecordError) || error.record.type === 'value') throw error
       // Count the rule as removed: only the cleanup of its dependent invitations failed.
       damage.note(error)

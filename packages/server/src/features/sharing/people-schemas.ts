@@ -37,8 +37,21 @@ const identity = z
   .optional()
   .meta({ description: 'Their public keys for encrypted documents, if any. Only on the first page.' })
 
+const oversized = z
+  .array(z.string())
+  .optional()
+  .meta({ description: 'Documents that this request skipped because they are too large for a server on Cloudflare.' })
+
 export const personAnswer: z.ZodType<unknown> = z
-  .strictObject({ who, rules: z.array(ruleShape), keys: z.array(key), identity, documents: z.array(document), cursor })
+  .strictObject({
+    who,
+    rules: z.array(ruleShape),
+    keys: z.array(key),
+    identity,
+    documents: z.array(document),
+    oversized,
+    cursor,
+  })
   .meta(component('Person'))
 
 export const erasureReceipt: z.ZodType<unknown> = z
@@ -57,6 +70,7 @@ export const erasureReceipt: z.ZodType<unknown> = z
     damaged: z.array(z.string()).optional().meta({
       description: 'Damaged documents that this request skipped. Repair them, then repeat the erasure.',
     }),
+    oversized,
     audit: z.string().optional().meta({ description: 'The hash of the line in the audit log, if there is one.' }),
     cursor,
   })

@@ -34,6 +34,8 @@ export interface PersonAnswer {
   readonly identity?: readonly string[]
   /** The examined documents that refer to the person. */
   readonly documents: readonly PersonDocument[]
+  /** The documents that this request skipped because they are too large to load. Absent if there are none. */
+  readonly oversized?: readonly string[]
   /** The cursor for the next page. Absent on the last page. */
   readonly cursor?: string
 }
@@ -47,6 +49,8 @@ export interface ErasureReceipt {
   readonly remains: readonly string[]
   /** The damaged documents that this request skipped. Absent if there are none. */
   readonly damaged?: readonly string[]
+  /** The documents that this request skipped because they are too large to load. Absent if there are none. */
+  readonly oversized?: readonly string[]
   /** The hash of the entry in the audit log, if there is one. */
   readonly audit?: string
   /** The cursor to continue from. Absent once the erasure is complete. */

@@ -2,6 +2,7 @@
 import { cursorAfter } from '@joinery/sync'
 import type { KeyRecord } from '../../access/key-record.ts'
 import type { ServiceParts } from '../../api/assemble.ts'
+import { unlessUnloadable } from '../../documents/size-guard.ts'
 import { ServerError } from '../../errors.ts'
 import type { KeyRing } from '../../keys.ts'
 import { requireNone } from '../../permissions/require.ts'
@@ -36,18 +37,22 @@ export async function findPerson(
     ...(query.cursor === undefined && (await hooks.personalData(caller.tenant, who))),
   }
   const documents: PersonDocument[] = []
+  const oversized: string[] = []
+  const answer = () => ({ ...named, documents, ...(oversized.length > 0 && { oversized }) })
   let changes = 0
   for (const { id, type } of page.documents) {
     const head = await store.head({ tenant: caller.tenant, id })
     if (head === undefined || head.deleted) continue
-    const { isInHistory: _, ...traces } = await tracesOf(store, head, who)
+    const found = await unlessUnloadable(tracesOf(store, head, who), () => oversized.push(id))
+    if (found === undefined) continue
+    const { isInHistory: _, ...traces } = found
     const wrote = traces.wrote || (await hooks.keptVersions?.mentions(head.key, who)) === true
     const hasRole = traces.role !== 'none' || traces.suspendedRole !== undefined
     if (wrote || hasRole || traces.invitations > 0) documents.push({ id, type, ...traces, wrote })
     changes += head.version - head.compactedVersion
-    if (changes > CHANGES_MAX) return { ...named, documents, cursor: cursorAfter(id) }
+    if (changes > CHANGES_MAX) return { ...answer(), cursor: cursorAfter(id) }
   }
-  return { ...named, documents, ...(page.cursor !== undefined && { cursor: page.cursor }) }
+  return { ...answer(), ...(page.cursor !== undefined && { cursor: page.cursor }) }
 }
 
 export function requirePerson(who: string): void {
