@@ -33,6 +33,12 @@ test(
   TIMEOUT_MS,
 )
 
+test(
+  'a hand-over ends although all owners are ahead of the former one',
+  () => check({ ...large, seed: 12, scenario: 'moves' }),
+  TIMEOUT_MS,
+)
+
 test('options that do not work with placement are refused', () => {
   const history = { seed: 1, scenario: 'moves', copies: 3 }
   expect(() => simulate({ ...history, scenario: 'rot' })).toThrow('no scenario rot; there are: moves')

@@ -18,7 +18,10 @@ export class Offers {
   readonly #version: string
   readonly #shard: Shard
   readonly #owner: NodeId
-  /** The unconfirmed incarnations that were sent whole. That happens once, since the owner may be ahead. */
+  /**
+   * The incarnations that were sent whole. That happens once, since the owner may be ahead. They stay listed after a
+   * confirmation: a drop needs all owners to confirm in one round, and a round that sends confirms nothing.
+   */
   readonly #sent = new Set<string>()
 
   constructor(site: Site, shard: Shard, owner: NodeId) {
@@ -29,11 +32,7 @@ export class Offers {
   }
 
   make(states: readonly State[], then: OnConfirmed): void {
-    const done: OnConfirmed = (confirmed) => {
-      for (const { key } of confirmed) this.#sent.delete(nameOfKey(key))
-      then(confirmed)
-    }
-    if (states.length > 0 && this.#site.isResponsive(this.#owner)) this.#match(states, done)
+    if (states.length > 0 && this.#site.isResponsive(this.#owner)) this.#match(states, then)
     else then([])
   }
 
