@@ -167,3 +167,10 @@ export interface Followed {
 
 /** A position in the server's log, up to which the client has all changes. */
 export type Position = Extract<From, { by: 'position' }>
+
+/** A batch that is being sent in parts. */
+export interface UploadUnderWay {
+  readonly batch: Omit<Changes, 'kind' | 'payload'>
+  readonly payload: Uint8Array
+  offset: number
+}

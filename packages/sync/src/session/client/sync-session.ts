@@ -32,16 +32,10 @@ import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
 import { protocolVersions, supports } from '../wire/versions.ts'
 import { helloFrames } from './hello.ts'
 import { LinkWatch } from './link-watch.ts'
-import type { DocumentSession, Followed } from './remote-types.ts'
+import type { DocumentSession, Followed, UploadUnderWay } from './remote-types.ts'
 import type { SyncSessionOptions } from './session-options.ts'
 
 const RETRY: BackoffRange = { minMs: 250, maxMs: 30_000 }
-
-interface UploadUnderWay {
-  readonly batch: Omit<Changes, 'kind' | 'payload'>
-  readonly payload: Uint8Array
-  offset: number
-}
 
 /** Maximum random delay added when retrying a subscribe request. */
 const SUBSCRIBE_SPREAD_MS = 1_000
