@@ -17,9 +17,9 @@ export const queryLimits = {
    */
   queryLooksMax: 4_000_000,
   /** Maximum number of words per value in the full-text index. Further words are not indexed. */
-  valueWordsMax: 16_000_000,
+  valueWordsMax: 64,
   /** Maximum number of words per entry in the full-text index, across all its values. */
-  entryWordsMax: 16_000_000,
+  entryWordsMax: 256,
   /** Maximum word length. Longer words are truncated, in entries and queries alike. */
   wordUnitsMax: 64,
 } as const

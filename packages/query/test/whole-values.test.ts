@@ -5,19 +5,20 @@ import { describe, expect, test } from 'vitest'
 import { combineSections, createTable, parseQuery, queryLimits } from '../src/index.ts'
 import { matches } from '../src/matches.ts'
 
+const limits = { ...queryLimits, valueWordsMax: 5_000, entryWordsMax: 5_000 }
 const numbered = (length: number): string[] => Array.from({ length }, (_, i) => `w${i}`)
 
 describe.each(['scanned', 'indexed', 'packed', 'combined'])('%s entries', (kind) => {
   /** Each query must find the values at the listed positions, in every order and as a live query. */
   function check(values: readonly JsonValue[], answers: Record<string, string>): void {
-    const table = createTable({ indexed: kind === 'scanned' ? [] : ['v'], sectionOf: (id) => id })
+    const table = createTable({ indexed: kind === 'scanned' ? [] : ['v'], sectionOf: (id) => id, limits })
     const entries = values.map((v, i) => ({ id: String(i), fields: { v } }))
     for (const { id, fields } of entries) table.set(id, fields)
     if (kind === 'packed' || kind === 'combined') for (const { id } of entries) table.pack(id)
     if (kind === 'combined') Array.from(combineSections(table))
     for (const [where, ids] of Object.entries(answers)) {
       const expression = parseQuery(where, queryLimits)
-      const live = entries.filter((entry) => expression && matches(expression, entry, queryLimits))
+      const live = entries.filter((entry) => expression && matches(expression, entry, limits))
       for (const items of [live, ...['id', 'v', '-v'].map((sort) => table.query({ where, sort }).items)]) {
         expect(items.map(({ id }) => id).sort(), where).toEqual([...ids])
       }
@@ -28,7 +29,7 @@ describe.each(['scanned', 'indexed', 'packed', 'combined'])('%s entries', (kind)
     check([numbered(5_000), ['w1', 'a']], { 'v:w64': '0', '-v:w4999': '1', 'v:w1': '01', 'v>w998': '0', w4999: '0' })
   })
 
-  test('match by any word', () => {
+  test('match by any word within the limits', () => {
     check([numbered(1_500).join(' '), 'w1499 w1498'], { w64: '0', 'w130*': '0', '"w1498 w1499"': '0', '-w999': '1' })
   })
 
