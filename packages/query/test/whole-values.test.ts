@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { combineSections, createTable, parseQuery, queryLimits } from '../src/index.ts'
 import { matches } from '../src/matches.ts'
 
-const limits = { ...queryLimits, valueWordsMax: 5_000, entryWordsMax: 5_000 }
+const limits = { ...queryLimits, valueWordsMax: 5_000, entryWordsMax: 10_000 }
 const numbered = (length: number): string[] => Array.from({ length }, (_, i) => `w${i}`)
 
 describe.each(['scanned', 'indexed', 'packed', 'combined'])('%s entries', (kind) => {
