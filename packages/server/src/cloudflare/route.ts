@@ -1,5 +1,6 @@
 /** Routes `/sync/TENANT/…` to the tenant's object. A socket's `hello` comes too late to name the tenant. */
 import { segmentText } from '@joinery/http'
+import { ServerError } from '../errors.ts'
 import { defaultServerLimits } from '../limits.ts'
 import { consoleLogger } from './logger.ts'
 import type { ObjectNamespace } from './platform.ts'
@@ -17,10 +18,9 @@ export const mountPathOf = (tenant: string): string => `${PREFIX}/${encodeURICom
 export function targetOf({ pathname }: URL): { readonly tenant: string; readonly path: string } {
   const [, segment = '', path = ''] = /^\/sync\/([^/]+)(.*)$/.exec(pathname) ?? []
   if (SERVED.test(path)) return { tenant: segmentText(segment, TENANT), path }
-  const detail = UNAVAILABLE.test(path)
-    ? 'the console and Prometheus metrics are not available on Cloudflare'
-    : `expected a path below ${PREFIX}/TENANT/v1/: the URL of the server ends with the tenant id`
-  throw absentRoute(detail)
+  if (UNAVAILABLE.test(path)) throw absentRoute('the console and Prometheus metrics are not available on Cloudflare')
+  const detail = `expected a path below ${PREFIX}/TENANT/v1/: the URL of the server ends with the tenant id`
+  throw new ServerError('ROUTE_UNKNOWN', detail)
 }
 
 /**
