@@ -117,7 +117,7 @@ describe('parking goes unnoticed', () => {
     anns.presence.set('there')
     await until(() => othersOf(anns) === 'here' && othersOf(bens) === 'there')
     await expectSeamless(host, [anns, bens])
-    // Identities are checked once more, and then no longer.
+    // Identities are checked once after parking.
     await until(async () => {
       await host.sleep()
       const { starts } = host
