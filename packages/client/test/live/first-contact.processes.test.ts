@@ -6,6 +6,7 @@ import { defineSchema, lww } from '@joinery/core'
 import { systemHost } from '@joinery/http-client/common'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { patienceMs } from '../../../../scripts/vitest/patience.ts'
 import type { Client, LiveDoc } from '../../src/index.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
@@ -46,15 +47,16 @@ const tick = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 5
 async function writeAround(id: string, wrong: Doc, more: readonly Doc[] = [wrong]): Promise<void> {
   wrong.change(({ before }) => before.set('device'))
   await tick()
-  const other = open(server.url, 'other')
+  // A corrected clock lags by the latency of the server's `welcome`, so the write that must lose is backdated.
+  let behindMs = patienceMs
+  const host = { ...systemHost, nowMs: () => Date.now() - behindMs }
+  const other = open(server.url, 'other', { host, limits: { clockToleranceMs: HOUR_MS } })
   const there = await ready(other, id)
-  there.change(({ before, after }) => {
-    before.set('other')
-    after.set('other')
-  })
+  there.change(({ after }) => after.set('other'))
+  behindMs = 0
+  there.change(({ before }) => before.set('other'))
   await there.saved()
   await other.close()
-  await tick()
   for (const [i, doc] of more.entries()) {
     doc.change(({ after, last }) => {
       after.set('device')
