@@ -10,7 +10,6 @@ const WIRE = 'tests HTTP or WebSocket framing, which workerd implements'
 const TENANTS = 'needs several tenants on one server'
 const NO_SERVER = 'uses none of the replaced harnesses'
 const TIMING = 'relies on sharing an event loop with the server'
-const FLOOD = 'floods the workerd that other tests share'
 
 /** Maps each file to its exclusions: a part of the full test name, and the reason. */
 export const selection: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -49,7 +48,6 @@ export const selection: Readonly<Record<string, Readonly<Record<string, string>>
   'live/hostile': {
     'pages of other sites': 'expects the flags and the host check of joinery serve',
     'another tenant sees nothing': TENANTS,
-    'who asks and asks': FLOOD,
     'connections that misuse WebSocket': WIRE,
   },
   'live/http-link': {
