@@ -98,9 +98,10 @@ export class Retirement {
 }
 
 function stalled(remaining: number, to: readonly string[]): NodeError {
+  const documents = remaining === 1 ? '1 document' : `${remaining} documents`
   const why =
     remaining > 0
-      ? `${remaining} documents are not confirmed by all their owners (${to.join(', ') || 'their rule has no nodes left'})`
+      ? `the owners have yet to confirm ${documents} (${to.join(', ') || 'the rule has no nodes left'})`
       : 'the node was declared again, or could not erase its documents'
   return new NodeError('NODE_NOT_HANDED_OVER', `the handover has stalled: ${why}`)
 }
