@@ -47,7 +47,7 @@ const table = {
 const newer = {
   CLIENT_READ_ONLY: 'You may not change this document: see `doc.access`.',
   CLIENT_QUOTA_EXCEEDED:
-    'The tenant has reached a quota: edits are kept locally and sent once it is raised or data is deleted.',
+    'The tenant has reached a quota, or the server is full: edits are kept and sent once there is room.',
 } as const
 
 /** The stable error codes of the client. */

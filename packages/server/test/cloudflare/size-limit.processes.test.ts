@@ -79,3 +79,17 @@ test('request bodies and the database have limits too', async () => {
   }
   expect((await request('DELETE', 'docs/a')).status).toBeLessThan(300)
 })
+
+test('a client reports a full database, and its edit is stored once there is room', async () => {
+  const { open, operate, request } = await startTenant({ databaseBytesMax: 500_000 })
+  await operate('large', insertion(600_000))
+  const doc = open('a')
+  await doc.ready
+  doc.change(({ body }) => body.append('kept'))
+  const error = { code: 'CLIENT_QUOTA_EXCEEDED', message: expect.stringContaining('store is full') }
+  await expect.poll(() => doc.status.lastError).toMatchObject(error)
+  await request('DELETE', 'docs/large')
+  await doc.saved()
+  expect(doc.status).toMatchObject({ lastError: undefined, refused: 0 })
+  expect((await request('GET', 'docs/a')).value.body).toBe('kept')
+})

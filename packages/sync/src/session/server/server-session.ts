@@ -3,6 +3,7 @@
  * I/O: frames arrive through `receive` and leave through the link, and time comes from the scheduler.
  */
 
+import { StoreError } from '../../errors.ts'
 import type { Packer } from '../wire/compression.ts'
 import type { Broadcast } from '../wire/event-frames.ts'
 import type { ExtensionRequest } from '../wire/extension-frames.ts'
@@ -75,6 +76,9 @@ const closeCodes: Readonly<Partial<Record<RefusalCode, LinkClose>>> = {
 
 /** A connection is dropped when its unsent data exceeds this multiple of `socketBytesMax`. */
 const UNREAD_SOCKETS_MAX = 4
+
+const isStoreFull = ({ code, cause }: SessionRefusal): boolean =>
+  code === 'unavailable' && cause instanceof StoreError && cause.code === 'STORE_FULL'
 
 /** Serves the sync protocol to one client. Pass incoming frames to `receive`; responses leave through the link. */
 export class ServerSession implements SubscriptionsOwner, BatchOwner {
@@ -374,9 +378,13 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
   }
 
   #refuse(refused: RefusedBatch, document: string, error: unknown): void {
-    const { code, message, retryAfterMs } = this.refusalOf(error)
+    const refusal = this.refusalOf(error)
+    // A full store lasts, and clients report a delay of their edits only if it has the code of a quota.
+    const isFull = refused.batch !== 0 && isStoreFull(refusal)
+    const { code, message } = isFull ? { code: quotaExceeded, message: "the server's store is full" } : refusal
+    const { retryAfterMs } = refusal
     const serverMicros = this.scheduler.nowMs() * 1000
-    if (!this.#hasEnded) this.#options.observer?.refused?.({ document, code })
+    if (!this.#hasEnded) this.#options.observer?.refused?.({ document, code: refusal.code })
     this.send({ kind: 'refused', ...refused, code: this.#known(code), message, retryAfterMs, serverMicros })
   }
 
