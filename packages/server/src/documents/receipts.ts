@@ -5,6 +5,7 @@
  */
 import type { OnDamaged, Receipt, Store } from '@joinery/sync'
 import { pages } from '@joinery/sync/internal'
+import type { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { ServerError } from '../errors.ts'
 import type { Caller, DocumentState, Idempotency } from '../types.ts'
 import type { ServiceLimits } from './limits.ts'
@@ -25,7 +26,7 @@ export interface ShortAnswer extends DocumentState {
   readonly createdIds?: readonly string[]
 }
 
-/** A stored response, or only its metadata if it was too long. */
+/** A stored response, or only its metadata if it was too long or named an erased person. */
 export type Before<A> = { readonly answer: A } | { readonly short: ShortAnswer }
 
 type Kept = Before<unknown> & { readonly sequence?: number }
@@ -42,9 +43,10 @@ function slotOf({ node, subject }: Caller, { key }: Idempotency): Slot {
 
 /** Returns the name of the lock shared by requests with this idempotency key. */
 export function receiptLock(caller: Caller, idempotency: Idempotency): string {
-  const { scope, key } = slotOf(caller, idempotency)
-  return JSON.stringify(['receipt', caller.tenant, scope, key])
+  return lockOf(caller.tenant, slotOf(caller, idempotency))
 }
+
+const lockOf = (tenant: string, { scope, key }: Slot): string => JSON.stringify(['receipt', tenant, scope, key])
 
 /** Returns the stored response, if any. Throws `IDEMPOTENCY_STALE` or `IDEMPOTENCY_MISMATCH`. */
 export async function answered(
@@ -78,9 +80,14 @@ function shortened({ id, type, version, incarnation, storeId, created, createdId
 
 const PAGE = 1_000
 
-/** Deletes a subject's receipts. Resolves to the number deleted. */
+interface ReceiptAccess {
+  readonly store: Store
+  readonly mutex: KeyedMutex
+}
+
+/** Deletes a subject's receipts, and removes its name from those of others. Resolves to the number deleted. */
 export async function forgetReceipts(
-  store: Store,
+  { store, mutex }: ReceiptAccess,
   tenant: string,
   subject: string,
   onDamaged: OnDamaged,
@@ -92,9 +99,23 @@ export async function forgetReceipts(
     // Stores can only delete expired receipts, so mark these as expired.
     if (own.length > 0) await store.importReceipts(own.map((receipt) => ({ ...receipt, expiresAtMs: 0 })))
     count += own.length
+    for (const receipt of page.items) {
+      if (scopes.includes(receipt.scope) || !receipt.answer.includes(JSON.stringify(subject))) continue
+      await mutex.run(lockOf(tenant, receipt), () => shortenStored(store, receipt))
+    }
   }
   if (count > 0) await store.purgeReceipts(0)
   return count
+}
+
+/** Reduces a receipt to its metadata. Deleting it would let a late retry grant an erased role again. */
+async function shortenStored(store: Store, receipt: Receipt): Promise<void> {
+  const { answer, sequence } = JSON.parse(receipt.answer) as { answer?: ShortAnswer; sequence?: number }
+  // The lock does not keep another server from advancing a sequence, which this write would then set back.
+  if (!answer || (sequence !== undefined && store.watch !== undefined)) return
+  const current = await store.receipt(receipt.tenant, receipt.scope, receipt.key)
+  if (current?.answer !== receipt.answer) return
+  await store.importReceipts([{ ...current, answer: JSON.stringify({ short: shortened(answer), sequence }) }])
 }
 
 interface ReceiptLimits extends Pick<ServiceLimits, 'receiptMsMax' | 'receiptLengthMax'> {
@@ -117,7 +138,7 @@ export function receiptFor(
     scope,
     key,
     requestHash: idempotency.bodyHash,
-    // Never shorten a sequence's receipt: there is only one per node, and the node resumes from that exact response.
+    // Keep a sequence's receipt whole: there is only one per node, and the node resumes from that exact response.
     answer: sequence !== undefined || whole.length <= receiptLengthMax ? whole : write({ short: shortened(answer) }),
     ...(sequence === undefined ? { expiresAtMs: nowMs + (idempotency.keptMs ?? receiptMsMax) } : {}),
   }

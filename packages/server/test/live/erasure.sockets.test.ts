@@ -158,3 +158,23 @@ test('nothing is erased while a document would lose its last owner', async () =>
   expect((await call('cleo', 'GET', 'docs/other/invitations')).json.invitations).toEqual([])
   expect((await call('cleo', 'GET', 'docs/other/access')).json.grants).toEqual([{ who: 'user:cleo', role: 'owner' }])
 })
+
+test.each(['once', 'backend:1'])('a grant with the key %s is erased, and a retry does not repeat it', async (key) => {
+  const { call, store } = await started()
+  const grant = () =>
+    call('backend', 'PUT', 'docs/other/access/user:ben', { role: 'reader' }, { 'Idempotency-Key': key })
+  const { json } = await grant()
+  await call('backend', 'DELETE', BEN)
+  expect(await grant()).toMatchObject({ status: 200, json })
+  expect(await contentOf(store)).not.toContain('user:ben')
+})
+
+test('a write whose response named the person is still applied only once', async () => {
+  const { call, store } = await started()
+  const body = { type: 'doc', ops: [{ path: ['votes'], of: 'pncounter', type: 'increment', by: 1 }] }
+  const vote = () => call('backend', 'POST', 'docs/notes/ops', body, { 'Idempotency-Key': 'backend:1' })
+  expect(JSON.stringify((await vote()).json)).toContain('user:ben')
+  await call('backend', 'DELETE', BEN)
+  expect(await vote()).toMatchObject({ status: 200, json: { snapshot: { votes: 1 } } })
+  expect(await contentOf(store)).not.toContain('user:ben')
+})

@@ -51,6 +51,7 @@ const REMAINS = [
 ]
 const STALLED_SERVERS =
   'a server that was stalled or cut off from the database may have stored later changes by this person: look the person up, and repeat the erasure if any are found'
+const SEQUENCES = "the stored response to another node's latest NODE:SEQ request may name them until its next request"
 const NOT_SCRUBBED =
   'the database keeps deleted rows in its files: in PostgreSQL until VACUUM FULL, and in its WAL, archives and replicas'
 
@@ -86,7 +87,7 @@ export async function erasePerson(
   const onDisk = next === undefined ? await scrub(options) : 'the store files are scrubbed by the final request'
   const damaged = damage.documents.length > 0 && { damaged: damage.documents }
   const hash = await recordOrDefer(audit, entryBy(caller, { event: 'person erased', who, erased, ...damaged }))
-  const remains = [...damage.remains, ...REMAINS, options.store.watch && STALLED_SERVERS, onDisk]
+  const remains = [...damage.remains, ...REMAINS, ...(options.store.watch ? [SEQUENCES, STALLED_SERVERS] : []), onDisk]
   return {
     who,
     time: new Date(nowMs()).toISOString(),
@@ -166,7 +167,7 @@ async function eraseFromTenant(
   if (who.startsWith('user:')) await options.signOuts?.add({ tenant, who })
   await lastWrites(options, tenant)
   await options.hooks.erasePerson(tenant, who)
-  erased.answers = await forgetReceipts(options.store, tenant, who, damage.note)
+  erased.answers = await forgetReceipts(options, tenant, who, damage.note)
 }
 
 /** Resolves when nothing more can be stored with the credentials that were just revoked. */
