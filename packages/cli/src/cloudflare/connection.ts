@@ -33,7 +33,7 @@ const NOT_EMPTY =
   'Nothing was written. To replace the tenant, back it up, run joinery delete-tenant, and restore again.'
 const STORE_ADVICE: Readonly<Record<string, string>> = {
   STORE_UNFINISHED: 'Run the same restore command again to complete it.',
-  STORE_FULL: "The object has reached Cloudflare's storage limit.",
+  STORE_FULL: "Raise the Worker's databaseBytesMax if your plan allows it, and run the same command again.",
 }
 
 export class Connection {

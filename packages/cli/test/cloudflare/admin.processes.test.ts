@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { createClient } from '@joinery/client'
 import { openSocket } from '@joinery/client/node'
 import { defineSchema, text } from '@joinery/core'
+import { adminLimits } from '@joinery/server/internal'
 import { unfinishedValue } from '@joinery/sync'
 import { startWorkerd } from '@joinery/test-servers'
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest'
@@ -359,4 +360,18 @@ test('a tenant goes back to a backup while clients with tokens reconnect', async
   expect([...statuses.add(await withoutRole())]).toEqual([503, 403])
   expect(await stateOf(admin)).toEqual(state)
   await expect.poll(() => admin.ok('GET', '/docs/notes'), PATIENT).toContain('"ab"')
+})
+
+test('the backup of a full tenant can be restored', async () => {
+  const { ok } = api('full')
+  // The limit is checked once per request, so some of these must follow the request with the large document.
+  for (let i = 0; i <= adminLimits.batchCallsMax; i += 1) await ok('PUT', `/docs/small-${i}`, { type: 'lww', value: i })
+  const value = createHash('shake128', { outputLength: 600_000 }).digest('base64')
+  await ok('PUT', '/docs/large', { type: 'lww', value })
+  const file = await backUp(urlOf('full'))
+  await run(...deletion('full'))
+  await run(urlOf('full'), 'restore', file)
+  expect(JSON.parse(await ok('GET', '/docs/small-9')).value).toBe(9)
+  await ok('DELETE', '/docs/large')
+  await ok('PUT', '/docs/new', { type: 'lww', value: 1 })
 })

@@ -16,6 +16,7 @@ const SyncObject: ReturnType<typeof syncObject<Env>> = syncObject((env: Env, ten
   files: tenant === 'no-bucket' ? undefined : env.FILES,
   privateWebhooks: true,
   ...(tenant === 'small' && { documentBytesMax: 1_048_576 }),
+  ...(tenant === 'full' && { databaseBytesMax: 500_000 }),
   ...(tenant === 'back' && { tokens: { issuer: 'app', audience: 'sync', secret: `tokens-${env.JOINERY_ADMIN_KEY}` } }),
 }))
 

@@ -1,7 +1,8 @@
 /** Starts a tenant's server on demand, and stops it when it is idle so that the object can hibernate. */
 
 import { shownFailure } from '@joinery/http'
-import { durableObjectStore, hasStore, r2Files } from '@joinery/storage/durable-object'
+import { type DurableObjectStoreOptions, durableObjectStore, hasStore, r2Files } from '@joinery/storage/durable-object'
+import { withReserve } from '@joinery/storage/internal'
 import { memoryStore } from '@joinery/storage/memory'
 import type { FileStore, Store } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
@@ -108,7 +109,7 @@ export class Lifecycle implements AdminHost {
       this.#exists = true
       this.disconnectClients(windowMs)
       await this.#stop()
-      const store = await this.#openStore()
+      const store = await this.#openStore({ limits: withReserve(storeLimits(this.options)) })
       return task(store).finally(() => store.close())
     })
   }
@@ -156,12 +157,8 @@ export class Lifecycle implements AdminHost {
     return this.storage.setAlarm(Date.now() + Math.min(CHECK_MS.max, Math.max(CHECK_MS.min, ms)))
   }
 
-  #openStore(): Promise<Store> {
-    return durableObjectStore(this.storage, {
-      epoch: this.options.epoch,
-      limits: storeLimits(this.options),
-      isEssential: isAdministrative,
-    })
+  #openStore(options: DurableObjectStoreOptions): Promise<Store> {
+    return durableObjectStore(this.storage, { epoch: this.options.epoch, ...options })
   }
 
   async #create(): Promise<void> {
@@ -182,7 +179,9 @@ export class Lifecycle implements AdminHost {
     const { tenant, options, logger, files } = this
     this.#tokens ??= options.tokens && (await startTokens(options.tokens, { logger, nowMs: Date.now }))
     const exists = this.#exists
-    const store = exists ? await this.#openStore() : memoryStore()
+    const store = exists
+      ? await this.#openStore({ limits: storeLimits(options), isEssential: isAdministrative })
+      : memoryStore()
     const onAdmitted = exists ? () => {} : () => this.#onFirstClient()
     this.#server = await startTenantServer({ tenant, options, logger, store, files, tokens: this.#tokens, onAdmitted })
     if (exists) this.#server.service.files?.check?.()

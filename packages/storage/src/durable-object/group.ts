@@ -11,12 +11,9 @@ import type { LogContext } from '../sqlite/deferred-index.ts'
 import { isolateFaults, runOne } from '../sqlite/isolate-faults.ts'
 import type { SqliteTransaction } from '../sqlite/transaction.ts'
 import { storeFailure } from './failure.ts'
-import type { DurableObjectLimits } from './limits.ts'
+import { type DurableObjectLimits, RESERVE_BYTES } from './limits.ts'
 import type { ObjectStorage } from './platform.ts'
 import { ObjectTransaction } from './transaction.ts'
-
-/** Half of the space between the default limit and Cloudflare's. The rest is for compacting and deleting. */
-const RESERVE_BYTES = 50_000_000
 
 export function objectGroup(
   storage: ObjectStorage,
