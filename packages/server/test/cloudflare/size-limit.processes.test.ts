@@ -81,13 +81,14 @@ test('request bodies and the database have limits too', async () => {
 })
 
 test('a client reports a full database, and its edit is stored once there is room', async () => {
-  const { open, operate, request } = await startTenant({ databaseBytesMax: 500_000 })
+  const { open, operate, request, workerd } = await startTenant({ databaseBytesMax: 500_000, logLevel: 'warn' })
   await operate('large', insertion(600_000))
   const doc = open('a')
   await doc.ready
   doc.change(({ body }) => body.append('kept'))
   const error = { code: 'CLIENT_QUOTA_EXCEEDED', message: expect.stringContaining('store is full') }
   await expect.poll(() => doc.status.lastError).toMatchObject(error)
+  await expect.poll(workerd.log).toContain('STORE_FULL')
   await request('DELETE', 'docs/large')
   await doc.saved()
   expect(doc.status).toMatchObject({ lastError: undefined, refused: 0 })

@@ -63,6 +63,8 @@ export interface RefusedDocument {
   readonly document: string
   /** The reason that was sent to the client. */
   readonly code: RefusalCode
+  /** The store's error, if that caused the refusal. */
+  readonly cause?: StoreError
 }
 
 /** WebSocket close code for each fatal refusal. The default is 1008. */
@@ -76,9 +78,6 @@ const closeCodes: Readonly<Partial<Record<RefusalCode, LinkClose>>> = {
 
 /** A connection is dropped when its unsent data exceeds this multiple of `socketBytesMax`. */
 const UNREAD_SOCKETS_MAX = 4
-
-const isStoreFull = ({ code, cause }: SessionRefusal): boolean =>
-  code === 'unavailable' && cause instanceof StoreError && cause.code === 'STORE_FULL'
 
 /** Serves the sync protocol to one client. Pass incoming frames to `receive`; responses leave through the link. */
 export class ServerSession implements SubscriptionsOwner, BatchOwner {
@@ -379,12 +378,13 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
 
   #refuse(refused: RefusedBatch, document: string, error: unknown): void {
     const refusal = this.refusalOf(error)
+    const cause = refusal.cause instanceof StoreError ? refusal.cause : undefined
     // A full store lasts, and clients report a delay of their edits only if it has the code of a quota.
-    const isFull = refused.batch !== 0 && isStoreFull(refusal)
+    const isFull = refused.batch !== 0 && cause?.code === 'STORE_FULL'
     const { code, message } = isFull ? { code: quotaExceeded, message: "the server's store is full" } : refusal
     const { retryAfterMs } = refusal
     const serverMicros = this.scheduler.nowMs() * 1000
-    if (!this.#hasEnded) this.#options.observer?.refused?.({ document, code: refusal.code })
+    if (!this.#hasEnded) this.#options.observer?.refused?.({ document, code, ...(cause && { cause }) })
     this.send({ kind: 'refused', ...refused, code: this.#known(code), message, retryAfterMs, serverMicros })
   }
 
