@@ -29,6 +29,8 @@ const unreachable: ReadonlySet<string> = new Set([
   'STORE_UNFINISHED',
 ])
 
+const FULL = { title: 'The store is full', advice: 'Once there is room, retry with the same Idempotency-Key.' }
+
 /** An unexpected error becomes `INTERNAL`; its cause is only logged. */
 export function asServerError(error: unknown): Refusal {
   // Rewrap the error so that it gets this server's titles and advice.
@@ -48,8 +50,10 @@ export function asServerError(error: unknown): Refusal {
       })
     }
     if (unreachable.has(error.code)) {
-      const state = error.code === 'STORE_FULL' ? 'is full' : 'failed'
+      const isFull = error.code === 'STORE_FULL'
+      const state = isFull ? 'is full' : 'failed'
       return new ServerError('STORE_UNAVAILABLE', `the store ${state}; the request may or may not have been applied`, {
+        ...(isFull && { words: FULL }),
         cause: error,
       })
     }

@@ -12,7 +12,7 @@ import { type ExistingDocument, type LoadedDocument, RESIDENT } from '../documen
 import { newHead } from '../documents/outcome.ts'
 import type { PastStates } from '../documents/past-states.ts'
 import type { Previews } from '../documents/previews.ts'
-import type { ShortAnswer } from '../documents/receipts.ts'
+import { requireOpaqueKey, type ShortAnswer } from '../documents/receipts.ts'
 import { checkSince, checkType, requireExisting } from '../documents/since.ts'
 import { ServerError } from '../errors.ts'
 import { denial, writeDenial } from '../permissions/permission.ts'
@@ -129,6 +129,7 @@ export class Writer {
     const again = async (before: ShortAnswer, loaded: LoadedDocument | undefined): Promise<OpsAnswer> => {
       // If the document has since been deleted or recreated, do not respond with its current data.
       if (loaded?.doc === undefined || loaded.head.incarnation !== before.incarnation) {
+        requireOpaqueKey(caller, idempotency)
         return { ...before, ops: [], truncated: true }
       }
       requireNone(denial(this.#rights(id, loaded).of(caller), 'reader'))

@@ -26,7 +26,7 @@ export interface ShortAnswer extends DocumentState {
   readonly createdIds?: readonly string[]
 }
 
-/** A stored response, or only its metadata if it was too long or named an erased person. */
+/** A stored response, or only its metadata if it was too long or was erased. */
 export type Before<A> = { readonly answer: A } | { readonly short: ShortAnswer }
 
 type Kept = Before<unknown> & { readonly sequence?: number }
@@ -73,12 +73,20 @@ export async function answered(
   return kept
 }
 
+/** Refuses a retry within a sequence whose response cannot be rebuilt. Its client cannot resume from a partial one. */
+export function requireOpaqueKey(caller: Caller, idempotency: Idempotency | undefined): void {
+  const highest = idempotency && slotOf(caller, idempotency).sequence
+  if (highest === undefined) return
+  const detail = 'the request was applied, but its response was erased and its document deleted'
+  throw new ServerError('IDEMPOTENCY_STALE', detail, { extra: { highest } })
+}
+
 function shortened({ id, type, version, incarnation, storeId, created, createdIds }: ShortAnswer): ShortAnswer {
   const made = { ...(created !== undefined && { created }), ...(createdIds && { createdIds }) }
   return { id, type, version, incarnation, storeId, ...made }
 }
 
-const PAGE = 1_000
+const PAGE = 100
 
 interface ReceiptAccess {
   readonly store: Store
@@ -99,14 +107,16 @@ export async function forgetReceipts(
     // Stores can only delete expired receipts, so mark these as expired.
     if (own.length > 0) await store.importReceipts(own.map((receipt) => ({ ...receipt, expiresAtMs: 0 })))
     count += own.length
-    for (const receipt of page.items) {
-      if (scopes.includes(receipt.scope) || !receipt.answer.includes(JSON.stringify(subject))) continue
-      await mutex.run(lockOf(tenant, receipt), () => shortenStored(store, receipt))
-    }
+    const others = page.items.filter((receipt) => !scopes.includes(receipt.scope) && mayReveal(receipt, subject))
+    await Promise.all(others.map((receipt) => mutex.run(lockOf(tenant, receipt), () => shortenStored(store, receipt))))
   }
   if (count > 0) await store.purgeReceipts(0)
   return count
 }
+
+/** A response that never expires counts even without the name, since it may quote what the person wrote. */
+const mayReveal = ({ answer, expiresAtMs }: Receipt, subject: string): boolean =>
+  expiresAtMs === undefined || answer.includes(JSON.stringify(subject).slice(1, -1))
 
 /** Reduces a receipt to its metadata. Deleting it would let a late retry grant an erased role again. */
 async function shortenStored(store: Store, receipt: Receipt): Promise<void> {

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createHttpClient } from '@joinery/client/http'
 import { defineSchema, lww } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
@@ -178,3 +179,42 @@ test('a write whose response named the person is still applied only once', async
   expect(await vote()).toMatchObject({ status: 200, json: { snapshot: { votes: 1 } } })
   expect(await contentOf(store)).not.toContain('user:ben')
 })
+
+test.each([
+  { method: 'PUT', body: { type: 'orset', value: ['public'] }, refused: [] },
+  { method: 'DELETE', body: undefined, refused: ['IDEMPOTENCY_STALE'] },
+])(
+  'content removed by $method leaves stored responses, and their client goes on',
+  async ({ method, body, refused }) => {
+    const { call, store, url } = await started()
+    await call('ben', 'PUT', 'docs/tags', { type: 'orset', value: ['diagnosis'] })
+    let losesResponses = true
+    const client = await createHttpClient({
+      url,
+      tenant: 'acme',
+      nodeId: 'script',
+      apiKey: 'backend',
+      autoSend: false,
+      async fetch(to, init) {
+        const response = await fetch(to, init as RequestInit)
+        if (losesResponses) throw new Error('connection reset')
+        return response
+      },
+    })
+    onTestFinished(() => client.close())
+    await client.pushOps('tags', 'orset', [{ type: 'add', elem: 'new' }])
+    await client.flush()
+    const receipts = async () => JSON.stringify(await store.receipts('acme', { limit: 100 }))
+    expect(await receipts()).toContain('diagnosis')
+    await call('backend', method, 'docs/tags', body)
+    await call('backend', 'DELETE', BEN)
+    expect(await receipts()).not.toContain('diagnosis')
+
+    losesResponses = false
+    await client.put('next', 'lww', 1)
+    await client.flush()
+    expect(client.refused.list().map(({ problem }) => problem.code)).toEqual(refused)
+    expect((await call('backend', 'GET', 'docs/tags')).json.value).toEqual(body?.value)
+    expect((await call('backend', 'GET', 'docs/next')).json.value).toBe(1)
+  },
+)

@@ -5,7 +5,7 @@ export function describeStatus({ connection, pending, refused, lastError }: DocS
   if (connection === 'refused' && lastError?.code === 'CLIENT_OFFLINE') return 'Loading failed. Reload the page.'
   if (connection === 'refused') return lastError?.message ?? 'Not accepted by the server'
   if (refused > 0) return `${refused} refused by the server`
-  if (connection === 'live' && pending > 0 && lastError) return `${pending} unsent: ${lastError.message}`
+  if (connection === 'live' && lastError) return `${pending > 0 ? 'Not saved' : 'Error'}: ${lastError.message}`
   if (connection === 'live') return pending === 0 ? 'Saved' : 'Saving'
   const state = connection === 'connecting' ? 'Connecting' : 'Offline'
   return pending === 0 ? state : `${state}, ${pending} unsent`

@@ -44,6 +44,7 @@ interface Progress {
 const REMAINS = [
   'what they wrote is still in the documents, with the names of their devices: edit or delete the documents',
   'named versions keep the content that they had: delete those that contain personal data',
+  'responses stored for the idempotency keys of others may quote what they wrote, until the keys expire',
   'deleted documents keep the roles that they granted',
   'devices, backups and exports keep their copies',
   'logs keep what they have recorded, the audit log included',
@@ -51,7 +52,7 @@ const REMAINS = [
 ]
 const STALLED_SERVERS =
   'a server that was stalled or cut off from the database may have stored later changes by this person: look the person up, and repeat the erasure if any are found'
-const SEQUENCES = "the stored response to another node's latest NODE:SEQ request may name them until its next request"
+const SEQUENCES = "the stored response to another node's latest NODE:SEQ request may quote them until its next request"
 const NOT_SCRUBBED =
   'the database keeps deleted rows in its files: in PostgreSQL until VACUUM FULL, and in its WAL, archives and replicas'
 
