@@ -3,7 +3,7 @@
  * is part of an increasing sequence, whose latest receipt is kept forever. Other keys are kept for a day. Receipts are
  * scoped to the authenticated person or device, so nobody else can read them or advance their sequence.
  */
-import type { OnDamaged, Receipt, Store } from '@joinery/sync'
+import { DamagedStoreError, type OnDamaged, type Receipt, type Store } from '@joinery/sync'
 import { pages } from '@joinery/sync/internal'
 import type { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { ServerError } from '../errors.ts'
@@ -107,25 +107,37 @@ export async function forgetReceipts(
     // Stores can only delete expired receipts, so mark these as expired.
     if (own.length > 0) await store.importReceipts(own.map((receipt) => ({ ...receipt, expiresAtMs: 0 })))
     count += own.length
-    const others = page.items.filter((receipt) => !scopes.includes(receipt.scope) && mayReveal(receipt, subject))
-    await Promise.all(others.map((receipt) => mutex.run(lockOf(tenant, receipt), () => shortenStored(store, receipt))))
+    const others = page.items.filter(({ scope }) => !scopes.includes(scope))
+    await Promise.all(
+      others.map((receipt) => mutex.run(lockOf(tenant, receipt), () => redact(store, receipt, subject))),
+    )
   }
   if (count > 0) await store.purgeReceipts(0)
   return count
 }
 
-/** A response that never expires counts even without the name, since it may quote what the person wrote. */
-const mayReveal = ({ answer, expiresAtMs }: Receipt, subject: string): boolean =>
-  expiresAtMs === undefined || answer.includes(JSON.stringify(subject).slice(1, -1))
-
-/** Reduces a receipt to its metadata. Deleting it would let a late retry grant an erased role again. */
-async function shortenStored(store: Store, receipt: Receipt): Promise<void> {
+/** Rewrites another caller's receipt. Deleting it would let a late retry grant an erased role again. */
+async function redact(store: Store, receipt: Receipt, subject: string): Promise<void> {
+  const isNamed = receipt.answer.includes(JSON.stringify(subject).slice(1, -1))
+  if (!isNamed && receipt.expiresAtMs !== undefined) return
   const { answer, sequence } = JSON.parse(receipt.answer) as { answer?: ShortAnswer; sequence?: number }
   // The lock does not keep another server from advancing a sequence, which this write would then set back.
   if (!answer || (sequence !== undefined && store.watch !== undefined)) return
+  // A node's queued edits build on the version and value in this response. Other responses can be rebuilt.
+  const keepsValue = sequence !== undefined && 'ops' in answer && !(await isDeleted(store, receipt.tenant, answer))
+  if (keepsValue && !isNamed) return
+  const kept = keepsValue ? { answer: { ...answer, ops: [], truncated: true } } : { short: shortened(answer) }
   const current = await store.receipt(receipt.tenant, receipt.scope, receipt.key)
   if (current?.answer !== receipt.answer) return
-  await store.importReceipts([{ ...current, answer: JSON.stringify({ short: shortened(answer), sequence }) }])
+  await store.importReceipts([{ ...current, answer: JSON.stringify({ ...kept, sequence }) }])
+}
+
+async function isDeleted(store: Store, tenant: string, { id, incarnation }: ShortAnswer): Promise<boolean> {
+  const head = await store.head({ tenant, id }).catch((error: unknown) => {
+    // The erasure reports a damaged document when it gets to it.
+    if (!(error instanceof DamagedStoreError)) throw error
+  })
+  return head ? head.deleted || head.incarnation !== incarnation : false
 }
 
 interface ReceiptLimits extends Pick<ServiceLimits, 'receiptMsMax' | 'receiptLengthMax'> {

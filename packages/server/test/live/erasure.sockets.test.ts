@@ -170,51 +170,47 @@ test.each(['once', 'backend:1'])('a grant with the key %s is erased, and a retry
   expect(await contentOf(store)).not.toContain('user:ben')
 })
 
-test('a write whose response named the person is still applied only once', async () => {
+test('a write whose response named the person is repeated with its original version and value', async () => {
   const { call, store } = await started()
   const body = { type: 'doc', ops: [{ path: ['votes'], of: 'pncounter', type: 'increment', by: 1 }] }
   const vote = () => call('backend', 'POST', 'docs/notes/ops', body, { 'Idempotency-Key': 'backend:1' })
-  expect(JSON.stringify((await vote()).json)).toContain('user:ben')
+  const { json } = await vote()
+  expect(JSON.stringify(json)).toContain('user:ben')
+  await call('ann', 'POST', 'docs/notes/ops', body)
   await call('backend', 'DELETE', BEN)
-  expect(await vote()).toMatchObject({ status: 200, json: { snapshot: { votes: 1 } } })
+  expect(await vote()).toMatchObject({ status: 200, json: { version: json.version, snapshot: { votes: 1 } } })
   expect(await contentOf(store)).not.toContain('user:ben')
 })
 
-test.each([
-  { method: 'PUT', body: { type: 'orset', value: ['public'] }, refused: [] },
-  { method: 'DELETE', body: undefined, refused: ['IDEMPOTENCY_STALE'] },
-])(
-  'content removed by $method leaves stored responses, and their client goes on',
-  async ({ method, body, refused }) => {
-    const { call, store, url } = await started()
-    await call('ben', 'PUT', 'docs/tags', { type: 'orset', value: ['diagnosis'] })
-    let losesResponses = true
-    const client = await createHttpClient({
-      url,
-      tenant: 'acme',
-      nodeId: 'script',
-      apiKey: 'backend',
-      autoSend: false,
-      async fetch(to, init) {
-        const response = await fetch(to, init as RequestInit)
-        if (losesResponses) throw new Error('connection reset')
-        return response
-      },
-    })
-    onTestFinished(() => client.close())
-    await client.pushOps('tags', 'orset', [{ type: 'add', elem: 'new' }])
-    await client.flush()
-    const receipts = async () => JSON.stringify(await store.receipts('acme', { limit: 100 }))
-    expect(await receipts()).toContain('diagnosis')
-    await call('backend', method, 'docs/tags', body)
-    await call('backend', 'DELETE', BEN)
-    expect(await receipts()).not.toContain('diagnosis')
+test('a deleted document leaves the stored responses, and their client goes on', async () => {
+  const { call, store, url } = await started()
+  await call('ben', 'PUT', 'docs/tags', { type: 'orset', value: ['diagnosis'] })
+  let losesResponses = true
+  const client = await createHttpClient({
+    url,
+    tenant: 'acme',
+    nodeId: 'script',
+    apiKey: 'backend',
+    autoSend: false,
+    async fetch(to, init) {
+      const response = await fetch(to, init as RequestInit)
+      if (losesResponses) throw new Error('connection reset')
+      return response
+    },
+  })
+  onTestFinished(() => client.close())
+  await client.pushOps('tags', 'orset', [{ type: 'add', elem: 'new' }])
+  await client.flush()
+  const receipts = async () => JSON.stringify(await store.receipts('acme', { limit: 100 }))
+  expect(await receipts()).toContain('diagnosis')
+  await call('backend', 'DELETE', 'docs/tags')
+  await call('backend', 'DELETE', BEN)
+  expect(await receipts()).not.toContain('diagnosis')
 
-    losesResponses = false
-    await client.put('next', 'lww', 1)
-    await client.flush()
-    expect(client.refused.list().map(({ problem }) => problem.code)).toEqual(refused)
-    expect((await call('backend', 'GET', 'docs/tags')).json.value).toEqual(body?.value)
-    expect((await call('backend', 'GET', 'docs/next')).json.value).toBe(1)
-  },
-)
+  losesResponses = false
+  await client.put('next', 'lww', 1)
+  await client.flush()
+  expect(client.refused.list().map(({ problem }) => problem.code)).toEqual(['IDEMPOTENCY_STALE'])
+  expect((await call('backend', 'GET', 'docs/tags')).status).toBe(410)
+  expect((await call('backend', 'GET', 'docs/next')).json.value).toBe(1)
+})

@@ -44,7 +44,7 @@ interface Progress {
 const REMAINS = [
   'what they wrote is still in the documents, with the names of their devices: edit or delete the documents',
   'named versions keep the content that they had: delete those that contain personal data',
-  'responses stored for the idempotency keys of others may quote what they wrote, until the keys expire',
+  'responses stored for the idempotency keys of others may quote what they wrote, until they expire or are replaced',
   'deleted documents keep the roles that they granted',
   'devices, backups and exports keep their copies',
   'logs keep what they have recorded, the audit log included',
