@@ -28,7 +28,7 @@ const table = {
   CLIENT_OFFLINE: 'The server is unreachable, or refused temporarily (see `problem`). Edits are kept and sent later.',
   CLIENT_BAD_ANSWER: 'The response is not from a Joinery server: check the URL and any proxies.',
   CLIENT_REFUSED: 'The server refused the request: see `problem`, or for an edit `cause` and `doc.refused`.',
-  CLIENT_UNRESOLVED: 'The request refers to an element that never reached the server.',
+  CLIENT_UNRESOLVED: 'The request refers to an element that was never stored, or has changed.',
   CLIENT_NOT_REFUSED: 'There is no refused request with this handle.',
   CLIENT_CLOSED: 'The client was closed.',
   CLIENT_NOT_READY: 'The document is not loaded yet: wait for `ready`.',

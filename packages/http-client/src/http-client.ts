@@ -54,7 +54,7 @@ export interface HttpClientOptions {
   readonly apiKey?: string
   /** Storage for pending requests; closed with the client. Default: an in-memory queue, lost on exit. */
   readonly queue?: Queue | Promise<Queue>
-  /** Whether to send queued requests in the background. If false, only `flush` and `pull` send. Default: true. */
+  /** Whether to send at once. If false, sending starts with `flush` or `pull`, and is still retried. Default: true. */
   readonly autoSend?: boolean
   /** Makes the HTTP requests. Default: the platform's `fetch`. */
   readonly fetch?: Fetch

@@ -6,7 +6,7 @@ import { retryWaitMs } from './http/retry-after.ts'
 import type { JsonObject, Transport, WireRequest } from './http/transport.ts'
 import { learn, learnDeleted } from './outbox/learn.ts'
 import type { Outbox } from './outbox/outbox.ts'
-import { RESETS } from './outbox/settle.ts'
+import { RESETS, rebase } from './outbox/settle.ts'
 import type { DocumentValue, HttpClient, LoggedOperation, LogPage } from './types.ts'
 import { viewJson } from './view/document-view.ts'
 
@@ -54,7 +54,9 @@ export function createReads(options: ReadsOptions): Reads {
 async function keep(outbox: Outbox, now: DocumentValue): Promise<void> {
   // Skip caching: the value may already include the in-flight request, which the view would then apply twice.
   if (outbox.seal?.id === now.id) return
-  learn(outbox, { state: now, value: now.value, ids: now.ids, own: outbox.record(now.id)?.own, tells: true })
+  const record = outbox.record(now.id)
+  learn(outbox, { state: now, value: now.value, ids: now.ids, own: record?.own, tells: true })
+  rebase(outbox, now.id, { record, ops: [] })
   await outbox.commit()
 }
 

@@ -146,12 +146,13 @@ async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promi
       return { state, value, ids: undefined, later: now }
     }
     default: {
-      const { snapshot, changes, ids, ops: _, ...state } = readOpsAnswer(json)
-      if (changes === undefined) return { state, value: snapshot, ids }
+      const { snapshot, changes, ids, ops, ...state } = readOpsAnswer(json)
+      const isMerged = ops.length > 0 || json.truncated === true
+      if (changes === undefined) return { state, value: snapshot, ids, isMerged }
       const known = changed(record, changes, state)
-      if (known !== undefined) return { state, ...known }
+      if (known !== undefined) return { state, ...known, isMerged }
       const now = await fetchValue(transport, seal.id)
-      return { state: now ?? state, value: now?.value, ids: now?.ids }
+      return { state: now ?? state, value: now?.value, ids: now?.ids, isMerged: true }
     }
   }
 }

@@ -2,6 +2,7 @@
 import { CoreError, type JsonValue, normalizeJson } from '@joinery/core'
 import { type DocumentType, documentTypes, type Operation, OperationError } from '@joinery/sync'
 import { ClientError, refuse } from '../errors.ts'
+import { hasIndex } from '../rebase/operation.ts'
 import { applyToView, viewOf, viewOfPut } from '../view/document-view.ts'
 import { translate } from '../view/sequence.ts'
 import { stamped } from '../view/stamp.ts'
@@ -53,7 +54,7 @@ function showOne(outbox: Outbox, entry: OpsEntry, op: Operation, index: number):
     const translated = translate(view.sequence, op)
     kept = translated.op
     if (translated.positional) entry.positional = true
-  } else if (mentionsPosition(op)) entry.positional = true
+  } else if (hasIndex(op)) entry.positional = true
   const target = view
   try {
     checked(() => applyToView(target, stamped(type, kept, entry.micros), entry.uid + index), 'CLIENT_OP_INVALID')
@@ -62,13 +63,6 @@ function showOne(outbox: Outbox, entry: OpsEntry, op: Operation, index: number):
     if (!dependsOnState(error)) throw error
   }
   return kept
-}
-
-/** Detects positions in nested sequences, which cannot be translated because the API exposes no ids for them. */
-function mentionsPosition(op: Operation): boolean {
-  const inner = op.op
-  if (typeof inner === 'object' && inner !== null && 'index' in inner) return true
-  return op.index !== undefined || (Array.isArray(op.path) && op.path.some((step) => typeof step === 'number'))
 }
 
 function dependsOnState(error: unknown): boolean {

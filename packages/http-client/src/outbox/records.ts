@@ -22,6 +22,10 @@ export interface Base {
 export const NOTHING_SEEN: Base = { version: 0, storeId: '', incarnation: '' }
 
 /** Each operation has its own sequence number, so that an entry can be split across requests at any point. */
+export function sameBase(a: Base, b: Base): boolean {
+  return a.version === b.version && a.storeId === b.storeId && a.incarnation === b.incarnation
+}
+
 interface EntryBase {
   /** The first operation's sequence number. Adding `Meta.shift` gives the `SEQ` used in idempotency keys. */
   uid: number
@@ -36,7 +40,7 @@ export interface OpsEntry extends EntryBase {
   readonly kind: 'ops'
   readonly type: DocumentType
   ops: readonly Operation[]
-  /** The timestamp for writes that do not specify one, in microseconds. */
+  /** The timestamp for writes that do not specify one, in microseconds. 0 leaves it to the server. */
   micros: number
   /** Whether the timestamp has already been corrected to the server's clock. */
   restamped?: boolean

@@ -4,20 +4,14 @@ import type { Problem } from '../errors.ts'
 import { idProblem } from '../http/id-problem.ts'
 import { isSequenceType, refOf, unitsOf } from '../view/sequence.ts'
 import { stamped } from '../view/stamp.ts'
-import { EVERYTHING, overlaps, touchOf } from '../view/touches.ts'
+import { EVERYTHING } from '../view/touches.ts'
 import { type Batch, takeOperations, type WireOps } from './batch.ts'
 import type { Outbox } from './outbox.ts'
-import {
-  type Base,
-  type DocumentRecord,
-  type Entry,
-  lengthOf,
-  NOTHING_SEEN,
-  type OpsEntry,
-  type Seal,
-} from './records.ts'
+import { type DocumentRecord, type Entry, lengthOf, type OpsEntry, type Seal, sameBase } from './records.ts'
 import { sequenceRequest } from './seal-sequence.ts'
 import { unresolvedProblem } from './settle.ts'
+import { effectiveSince, touchesOf } from './since.ts'
+import { orderWrites } from './write-order.ts'
 
 /** An entry that cannot be sent: its document id is invalid in a URL, or it refers to a never-inserted element. */
 export interface Unsendable {
@@ -44,6 +38,7 @@ export function nextSeal(outbox: Outbox): Seal | Unsendable | undefined {
 }
 
 function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendable {
+  orderWrites(outbox, first.id)
   const record = outbox.record(first.id)
   const batch = batchOf(outbox, first, record)
   const wire = isSequenceType(first.type)
@@ -86,27 +81,6 @@ function batchOf(outbox: Outbox, first: OpsEntry, record: DocumentRecord | undef
     entries.push(entry)
   }
   return { entries, since }
-}
-
-/**
- * Returns an entry's base version, advanced past this client's accepted writes if the entry depends on them. The server
- * infers causality only from `since` and from the order within a request.
- */
-function effectiveSince(entry: OpsEntry, record: DocumentRecord | undefined): Base {
-  const own = record?.own
-  if (own === undefined || !overlaps(own.touched, touchesOf(entry))) return entry.since
-  const isLater = own.base.version > entry.since.version || own.base.incarnation !== entry.since.incarnation
-  // Without a base version the server uses the current document, which already includes this client's write.
-  if (sameBase(entry.since, NOTHING_SEEN) && !own.touched.includes(EVERYTHING)) return entry.since
-  return isLater ? own.base : entry.since
-}
-
-function touchesOf({ type, ops }: OpsEntry): string[] {
-  return ops.map((op) => touchOf(type, op))
-}
-
-export function sameBase(a: Base, b: Base): boolean {
-  return a.version === b.version && a.storeId === b.storeId && a.incarnation === b.incarnation
 }
 
 function plainRequest(batch: Batch, { limits }: Outbox): WireOps | undefined {

@@ -2,6 +2,7 @@
 import type { JsonValue } from '@joinery/core'
 import type { Problem } from '../errors.ts'
 import { refusedError } from '../http/failure.ts'
+import { type FormerView, followPut, rebaseQueue } from '../rebase/queue.ts'
 import type { DocumentState, DocumentValue } from '../types.ts'
 import { unpackIds } from '../view/packed-ids.ts'
 import { resolveCreated } from '../view/resolve.ts'
@@ -9,6 +10,7 @@ import { isRef, isSequenceType, unitsOf } from '../view/sequence.ts'
 import { baseOf, learn, learnDeleted } from './learn.ts'
 import type { Outbox } from './outbox.ts'
 import { type DocumentRecord, type Entry, handleOf, type OpsEntry, type Seal } from './records.ts'
+import { ON_ARRIVAL, orderWrites } from './write-order.ts'
 
 /** Maximum number of modified keys tracked per document. Beyond this, the whole document counts as modified. */
 const TOUCHED_MAX = 10_000
@@ -20,12 +22,15 @@ export interface Accepted {
   readonly ids: readonly string[] | undefined
   /** A newer document state, fetched after the request. */
   readonly later?: DocumentValue | undefined
+  /** Whether others have written since the request's base version. */
+  readonly isMerged?: boolean
 }
 
 /** Dequeues a request that the server has stored, and caches the resulting state. */
-export function accept(outbox: Outbox, seal: Seal, { state, value, ids, later }: Accepted): void {
+export function accept(outbox: Outbox, seal: Seal, { state, value, ids, later, isMerged }: Accepted): void {
   const before = outbox.record(seal.id)
   outbox.seal = undefined
+  orderWrites(outbox, seal.id)
   dequeue(outbox, seal, state)
   nameCreated(outbox, seal, before, ids === undefined && later !== undefined ? later : { value, ids })
   if (value === undefined) learnDeleted(outbox, state)
@@ -36,8 +41,21 @@ export function accept(outbox: Outbox, seal: Seal, { state, value, ids, later }:
     learn(outbox, { state, value, ids, own: isAwaited ? own : undefined })
     if (later !== undefined)
       learn(outbox, { state: later, value: later.value, ids: later.ids, own: isAwaited ? own : undefined })
+    if (isAwaited) followRequest(outbox, seal, before, !isMerged)
   }
   outbox.invalidate(seal.id)
+}
+
+function followRequest(outbox: Outbox, seal: Seal, record: DocumentRecord | undefined, isUnchanged: boolean): void {
+  const { method, body } = seal.request
+  if (method === 'PUT') followPut(outbox, outbox.record(seal.id) as DocumentRecord)
+  else rebase(outbox, seal.id, { record, ops: (JSON.parse(body as string) as Pick<OpsEntry, 'ops'>).ops, isUnchanged })
+}
+
+/** Translates the queued positions to the known value, and sets aside the entries for which that is impossible. */
+export function rebase(outbox: Outbox, id: string, former: FormerView): void {
+  const detail = 'the elements at these positions have changed; discard the request and edit again'
+  for (const entry of rebaseQueue(outbox, id, former)) setAside(outbox, entry, { ...unresolvedProblem(), detail })
 }
 
 function dequeue(outbox: Outbox, seal: Seal, state: DocumentState): void {
@@ -94,6 +112,7 @@ export function refuseSealed(outbox: Outbox, seal: Seal, problem: Problem): void
   if (first === undefined) return
   if (second === undefined) {
     setAside(outbox, first, problem)
+    if (first.kind === 'ops') rebase(outbox, seal.id, { record: outbox.record(seal.id), ops: first.ops })
     return
   }
   for (const entry of entries) {
@@ -170,7 +189,8 @@ export function restamp(outbox: Outbox, seal: Seal, serverMs: number): boolean {
   for (const entry of outbox.entries) {
     if (entry.kind !== 'ops') continue
     // Cap at the server's time, in case the local clock was corrected after the entry was queued.
-    entry.micros = Math.min(Math.max(1, entry.micros + shiftMicros), Math.floor(serverMs * 1000))
+    const shifted = Math.min(Math.max(1, entry.micros + shiftMicros), Math.floor(serverMs * 1000))
+    if (entry.micros !== ON_ARRIVAL) entry.micros = shifted
     meta.lastMicros = Math.max(meta.lastMicros, entry.micros)
     if (sealed.includes(entry)) entry.restamped = true
     outbox.saveEntry(entry)

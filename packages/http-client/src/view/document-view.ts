@@ -48,6 +48,15 @@ export function applyToView(view: DocumentView, op: Operation, uid: number, anch
   else evaluate(view.type as OperationType, view.tree, copyOf(op))
 }
 
+/** Like `applyToView`, for an operation that is already queued. */
+export function previewOperation(view: DocumentView, op: Operation, uid = 0, anchors?: Anchors): void {
+  try {
+    applyToView(view, op, uid, anchors)
+  } catch {
+    // Skip operations that became invalid, e.g. on a depleted bounded counter. The server will report them.
+  }
+}
+
 /** Returns a copy of the view's value. */
 export function viewJson(view: DocumentView): JsonValue {
   if (view.kind === 'sequence') return sequenceJson(view.sequence)
@@ -66,11 +75,7 @@ export function buildView(record: DocumentRecord | undefined, entries: readonly 
     else {
       if (view?.type !== entry.type) view = viewOf(entry.type, undefined)
       for (const [index, op] of entry.ops.entries()) {
-        try {
-          applyToView(view, stamped(entry.type, op, entry.micros), entry.uid + index, record?.anchors)
-        } catch {
-          // Skip operations that became invalid, e.g. on a depleted bounded counter. The server will report them.
-        }
+        previewOperation(view, stamped(entry.type, op, entry.micros), entry.uid + index, record?.anchors)
       }
     }
   }

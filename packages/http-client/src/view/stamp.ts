@@ -14,7 +14,7 @@ export function stamped(type: DocumentType, op: Operation, micros: number): Oper
   }
   const isWrite = (target === 'lww' && 'set' in op) || (target === 'ormap' && op.type === 'set')
   const hasTime = op.ts_unix_ns !== undefined && op.ts_unix_ns !== 0 && op.ts_unix_ns !== '0'
-  return isWrite && !hasTime ? { ...op, ts_unix_ns: `${micros}000` } : op
+  return isWrite && !hasTime && micros > 0 ? { ...op, ts_unix_ns: `${micros}000` } : op
 }
 
 /** Returns the type of the last container in an operation's path, as given by its `of` field. */

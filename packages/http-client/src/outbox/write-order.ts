@@ -1,0 +1,48 @@
+/**
+ * Keeps a client's own writes in order. The server stamps whole values when they arrive, so a later write to a part of
+ * one would lose with the time at which it was queued. Such a write is stamped on arrival too.
+ */
+import { isArray, isObject } from '@joinery/core/internal'
+import type { Operation } from '@joinery/sync'
+import type { Outbox } from './outbox.ts'
+
+/** The timestamp that the server replaces with its own time. */
+export const ON_ARRIVAL = 0
+
+/** Call this before a request is sealed, and before it leaves the queue. */
+export function orderWrites(outbox: Outbox, id: string): void {
+  const stampedOnArrival = new Set<string>()
+  for (const entry of outbox.entriesOf(id)) {
+    if (entry.kind === 'put') stampedOnArrival.add('')
+    if (entry.kind !== 'ops') continue
+    const writes = entry.ops.map((op) => targetOf(op, ['']))
+    for (const { op, paths } of writes) {
+      if (!isRegisterWrite(op)) for (const path of wholeValuesOf(op, paths)) stampedOnArrival.add(path)
+      else if (entry.micros !== ON_ARRIVAL && paths.some((path) => stampedOnArrival.has(path))) {
+        entry.micros = ON_ARRIVAL
+        outbox.saveEntry(entry)
+      }
+    }
+    if (entry.micros !== ON_ARRIVAL) continue
+    for (const { op, paths } of writes) if (isRegisterWrite(op)) stampedOnArrival.add(paths.at(-1) as string)
+  }
+}
+
+/** Returns the innermost operation, and the paths from the root to its target. All indices count as one. */
+function targetOf(op: Operation, paths: string[]): { op: Operation; paths: string[] } {
+  for (const step of [...(isArray(op.path) ? op.path : []), ...(op.key === undefined ? [] : [op.key])]) {
+    paths.push(`${paths.at(-1)}/${typeof step === 'number' ? '#' : step}`)
+  }
+  return isObject(op.op) ? targetOf(op.op, paths) : { op, paths }
+}
+
+const isRegisterWrite = (op: Operation): boolean => 'set' in op || (op.type === 'set' && op.key !== undefined)
+
+/** Returns the paths below which an operation writes whole values. */
+function wholeValuesOf(op: Operation, paths: readonly string[]): string[] {
+  const path = paths.at(-1) as string
+  const content = op.values ?? op.value ?? op.patch
+  if (content === undefined) return []
+  if (op.type === 'insert' || op.type === 'create') return [`${path}/${op.id ?? '#'}`]
+  return isObject(content) ? Object.keys(content).map((key) => `${path}/${key}`) : [path]
+}

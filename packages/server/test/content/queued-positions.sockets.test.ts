@@ -1,0 +1,118 @@
+/** The HTTP client's queued positions keep their targets while others edit the same list or text. */
+import { createHttpClient } from '@joinery/client/http'
+import type { JsonValue } from '@joinery/core'
+import type { Operation } from '@joinery/sync'
+import { expect, onTestFinished, test } from 'vitest'
+import { seeded } from '../../../http-client/test/support/random.ts'
+import { startPeople } from '../live/people.ts'
+
+const SEEDS = process.env.JOINERY_SOAK ? 200 : 8
+
+async function start(field: JsonValue) {
+  const { url, call } = await startPeople()
+  const line = { requestsLeft: 0 }
+  const client = await createHttpClient({
+    url,
+    tenant: 'acme',
+    nodeId: 'script',
+    apiKey: 'backend',
+    autoSend: false,
+    host: { nowMs: Date.now, random: () => 0, setTimer: () => () => {} },
+    async fetch(to, init) {
+      if (init.method !== 'GET' && line.requestsLeft-- <= 0) throw new Error('offline')
+      return fetch(to, init as RequestInit)
+    },
+  })
+  onTestFinished(() => client.close())
+  /** Sends some requests, and seals the next one. */
+  const send = (requests: number) => {
+    line.requestsLeft = requests
+    return client.flush()
+  }
+  await client.put('d', 'doc', { f: field, g: { type: 'pncounter', value: 0 } })
+  await send(1)
+  return {
+    client,
+    send,
+    push: (op: Operation) => client.pushOps('d', 'doc', [op]),
+    other: async (...ops: Operation[]) =>
+      expect((await call('backend', 'POST', 'docs/d/ops', { type: 'doc', ops })).status).toBe(200),
+    stored: async () => (await call('backend', 'GET', 'docs/d')).json.value.f ?? [],
+    refused: () => client.refused.list().map(({ problem }) => problem.code),
+  }
+}
+
+const list = (...value: JsonValue[]) => ({ type: 'rga', value })
+const cards = (...titles: string[]) => ({ ...list(...titles.map((title) => card(title))), types: { title: 'lww' } })
+const card = (title: string, done = false) => ({ title, done })
+const insert = (index: number, value: JsonValue) => ({ path: ['f'], of: 'rga', type: 'insert', index, values: [value] })
+const type = (index: number, text: string) => ({ path: ['f'], of: 'text', type: 'insert', index, text })
+const remove = (index: number, count = 1, of = 'rga') => ({ path: ['f'], of, type: 'delete', index, count })
+const finish = (index: number) => ({ path: ['f', index, 'done'], of: 'lww', set: true })
+const count = { path: ['g'], of: 'pncounter', type: 'increment' }
+const LOST = ['CLIENT_UNRESOLVED']
+
+type Case = [name: string, field: JsonValue, own: [Operation, Operation], others: Operation[], JsonValue, string[]]
+
+// biome-ignore format: a table
+test.each<Case>([
+  ['a shifted element', list('a', 'b'), [insert(2, 'c'), remove(1)], [insert(0, 'x')], ['x', 'a', 'c'], []],
+  ['numbers', list(1, 2), [insert(2, 3), remove(1)], [remove(0), insert(1, 9)], expect.not.arrayContaining([2]), []],
+  ['an element that is gone', list('a', 'b'), [insert(2, 'c'), remove(0)], [remove(0)], ['b', 'c'], []],
+  ['a split range', list('a', 'b'), [insert(2, 'c'), remove(0, 2)], [insert(1, 'x')], ['a', 'x', 'b', 'c'], LOST],
+  ['a split range in another field', list('a', 'b'), [count, remove(0, 2)], [insert(1, 'x')], ['x'], []],
+  ['text', { type: 'text', value: '😀hi' }, [type(4, 'AC'), type(5, 'B')], [type(0, '😁')], '😁😀hiABC', []],
+  ['a record behind an own one', cards('a'), [insert(0, card('b')), finish(0)], [], [card('b', true), card('a')], []],
+  ['a shifted record', cards('a', 'b'), [finish(0), finish(1)], [insert(0, card('x'))],
+    [card('x'), card('a', true), card('b', true)], []],
+  ['a replaced record', cards('a', 'b'), [finish(0), remove(1)], [remove(1), insert(1, card('x'))],
+    [card('a', true), card('x')], LOST],
+  ['a refused predecessor', list('a', 'b'), [{ ...insert(0, 'c'), odd: 1 }, remove(1)], [], ['b'], ['OP_INVALID']],
+])('%s', async (_, field, [first, second], others, expected, codes) => {
+  const { push, send, other, stored, refused } = await start(field)
+  await push(first)
+  await send(0)
+  await push(second)
+  if (others.length > 0) await other(...others)
+  await send(2)
+  expect([await stored(), refused()]).toEqual([expected, codes])
+})
+
+const runs = Array.from({ length: SEEDS }, (_, seed) => [seed, seed % 2 ? 'text' : 'rga'] as const)
+
+test.each(runs)('seed %i: only the chosen elements of a %s are deleted', async (seed, of) => {
+  const { below } = seeded(seed)
+  const { client, push, send, other, stored } = await start({ type: of, value: of === 'text' ? '' : [] })
+  const alive = new Set<string>()
+  const deletions: { element: string; handle: number }[] = []
+  for (let step = 0; step < 60; step += 1) {
+    const isOwn = below(3) > 0
+    const shown: ArrayLike<string> = isOwn ? ((client.view('d')!.value as { f?: string }).f ?? '') : await stored()
+    const isDeletion = shown.length > 0 && below(3) === 0
+    const index = below(shown.length + (isDeletion ? 0 : 1))
+    const element = isDeletion ? shown[index]! : String.fromCharCode(0x410 + step)
+    const op = isDeletion ? remove(index, 1, of) : (of === 'text' ? type : insert)(index, element)
+    const handle = isOwn ? (await push(op)).handle : await other(op).then(() => 0)
+    if (isDeletion) deletions.push({ element, handle })
+    else alive.add(element)
+    if (below(8) === 0) await (below(2) ? push(count) : client.put('between', 'lww', step))
+    if (below(8) === 0) await client.get('d')
+    if (below(4) === 0) await send(below(3))
+  }
+  await send(200)
+  const refused = client.refused.list().map(({ handle }) => handle)
+  for (const { element, handle } of deletions) if (!refused.includes(handle)) alive.delete(element)
+  expect([...(await stored())].sort()).toEqual([...alive])
+  expect(refused.length).toBeLessThan(deletions.length / 2)
+})
+
+test.each([0, 1])('writes win against the own PUT before them, with %i requests sent in between', async (sent) => {
+  const { client, push, send, stored } = await start({ type: 'lww', value: 0 })
+  await client.put('d', 'doc', { f: { type: 'lww', value: 1 } })
+  await push({ path: ['f'], of: 'lww', set: 2 })
+  await send(sent)
+  await push({ path: ['f'], of: 'lww', set: 3 })
+  expect(client.view('d')?.value).toMatchObject({ f: 3 })
+  await send(3)
+  expect(await stored()).toBe(3)
+})
