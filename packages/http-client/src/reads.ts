@@ -56,7 +56,7 @@ async function keep(outbox: Outbox, now: DocumentValue): Promise<void> {
   if (outbox.seal?.id === now.id) return
   const record = outbox.record(now.id)
   learn(outbox, { state: now, value: now.value, ids: now.ids, own: record?.own, tells: true })
-  rebase(outbox, now.id, { record, ops: [] })
+  rebase(outbox, now.id, { record, settled: [] })
   await outbox.commit()
 }
 

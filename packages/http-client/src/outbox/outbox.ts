@@ -121,6 +121,7 @@ export class Outbox {
   trimEntry(entry: Extract<Entry, { kind: 'ops' }>, count: number): void {
     this.#changes.push([entryKey(entry.uid), undefined])
     entry.ops = entry.ops.slice(count)
+    entry.shown &&= entry.shown.slice(count)
     entry.uid += count
     this.saveEntry(entry)
   }

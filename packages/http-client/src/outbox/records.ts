@@ -47,7 +47,11 @@ export interface OpsEntry extends EntryBase {
   since: Base
   /** Whether the entry has positions that could not be translated to ids and so are valid only at `since`. */
   positional?: boolean
+  /** `ops` with positions in the known value, if that is newer than `since`. Empty if they were not found there. */
+  shown?: readonly Operation[] | undefined
 }
+
+export const shownOps = ({ ops, shown }: OpsEntry): readonly Operation[] => shown ?? ops
 
 export interface PutEntry extends EntryBase {
   readonly kind: 'put'
@@ -113,7 +117,12 @@ export interface DocumentRecord {
   /** The last version returned by `get` or `pull`. Responses to writes advance `base` but not this. */
   readonly told?: Base
   /** Tracks local writes accepted while more were queued: the resulting version and the parts they modified. */
-  readonly own?: { readonly base: Base; readonly touched: readonly string[] }
+  readonly own?: {
+    readonly base: Base
+    readonly touched: readonly string[]
+    /** In a `doc` or `ormap`, nobody else wrote between this version and `base`. */
+    readonly aloneSince?: number | undefined
+  }
 }
 
 /** A single `counter@actor` id, or a run of consecutive ids given as its first id and its length. */

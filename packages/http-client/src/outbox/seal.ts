@@ -10,7 +10,7 @@ import type { Outbox } from './outbox.ts'
 import { type DocumentRecord, type Entry, lengthOf, type OpsEntry, type Seal, sameBase } from './records.ts'
 import { sequenceRequest } from './seal-sequence.ts'
 import { unresolvedProblem } from './settle.ts'
-import { effectiveSince, touchesOf } from './since.ts'
+import { effectiveSince, touchedBy } from './since.ts'
 import { orderWrites } from './write-order.ts'
 
 /** An entry that cannot be sent: its document id is invalid in a URL, or it refers to a never-inserted element. */
@@ -38,9 +38,9 @@ export function nextSeal(outbox: Outbox): Seal | Unsendable | undefined {
 }
 
 function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendable {
-  orderWrites(outbox, first.id)
   const record = outbox.record(first.id)
   const batch = batchOf(outbox, first, record)
+  orderWrites(outbox, batch.entries)
   const wire = isSequenceType(first.type)
     ? sequenceRequest(first.type, batch, record, outbox.limits)
     : plainRequest(batch, outbox)
@@ -53,7 +53,7 @@ function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendab
   })
   const query = isSequenceType(first.type) ? '?ids=true' : ''
   const idempotencyKey = keyOf(outbox, wire.upTo)
-  const touched = [...new Set(batch.entries.flatMap((entry) => touchesOf(entry)))]
+  const touched = [...new Set(batch.entries.flatMap((entry) => touchedBy(entry)))]
   return {
     id: first.id,
     upTo: wire.upTo,

@@ -10,6 +10,7 @@ import { isRef, isSequenceType, unitsOf } from '../view/sequence.ts'
 import { baseOf, learn, learnDeleted } from './learn.ts'
 import type { Outbox } from './outbox.ts'
 import { type DocumentRecord, type Entry, handleOf, type OpsEntry, type Seal } from './records.ts'
+import { aloneSince } from './since.ts'
 import { ON_ARRIVAL, orderWrites } from './write-order.ts'
 
 /** Maximum number of modified keys tracked per document. Beyond this, the whole document counts as modified. */
@@ -30,26 +31,34 @@ export interface Accepted {
 export function accept(outbox: Outbox, seal: Seal, { state, value, ids, later, isMerged }: Accepted): void {
   const before = outbox.record(seal.id)
   outbox.seal = undefined
-  orderWrites(outbox, seal.id)
+  orderWrites(outbox, outbox.entriesOf(seal.id), seal.upTo)
+  const settled = sealedOperations(outbox, seal)
   dequeue(outbox, seal, state)
   nameCreated(outbox, seal, before, ids === undefined && later !== undefined ? later : { value, ids })
   if (value === undefined) learnDeleted(outbox, state)
   else {
     const touched = [...new Set([...(before?.own?.touched ?? []), ...seal.touched])]
-    const own = { base: baseOf(state), touched: touched.length > TOUCHED_MAX ? ['*'] : touched }
+    const own = {
+      base: baseOf(state),
+      touched: touched.length > TOUCHED_MAX ? ['*'] : touched,
+      aloneSince: before && isMerged === false ? aloneSince(before, state) : undefined,
+    }
     const isAwaited = outbox.entries.some(({ id, kind }) => id === seal.id && kind === 'ops')
     learn(outbox, { state, value, ids, own: isAwaited ? own : undefined })
     if (later !== undefined)
       learn(outbox, { state: later, value: later.value, ids: later.ids, own: isAwaited ? own : undefined })
-    if (isAwaited) followRequest(outbox, seal, before, !isMerged)
+    if (seal.request.method === 'PUT') followPut(outbox, outbox.record(seal.id) as DocumentRecord)
+    else rebase(outbox, seal.id, { record: before, settled, isUnchanged: !isMerged })
   }
   outbox.invalidate(seal.id)
 }
 
-function followRequest(outbox: Outbox, seal: Seal, record: DocumentRecord | undefined, isUnchanged: boolean): void {
-  const { method, body } = seal.request
-  if (method === 'PUT') followPut(outbox, outbox.record(seal.id) as DocumentRecord)
-  else rebase(outbox, seal.id, { record, ops: (JSON.parse(body as string) as Pick<OpsEntry, 'ops'>).ops, isUnchanged })
+/** Returns the operations of a request, which may end within an entry. */
+function sealedOperations(outbox: Outbox, seal: Seal): OpsEntry[] {
+  return sealedEntries(outbox, seal).flatMap((entry) => {
+    const end = seal.upTo - entry.uid + 1
+    return entry.kind === 'ops' ? [{ ...entry, ops: entry.ops.slice(0, end), shown: entry.shown?.slice(0, end) }] : []
+  })
 }
 
 /** Translates the queued positions to the known value, and sets aside the entries for which that is impossible. */
@@ -112,7 +121,7 @@ export function refuseSealed(outbox: Outbox, seal: Seal, problem: Problem): void
   if (first === undefined) return
   if (second === undefined) {
     setAside(outbox, first, problem)
-    if (first.kind === 'ops') rebase(outbox, seal.id, { record: outbox.record(seal.id), ops: first.ops })
+    if (first.kind === 'ops') rebase(outbox, seal.id, { record: outbox.record(seal.id), settled: [first] })
     return
   }
   for (const entry of entries) {
@@ -171,6 +180,7 @@ export function startOver(outbox: Outbox, seal: Seal, problem: Problem, now: Doc
     }
     if (entry.since.version === 0 && old === undefined) continue
     entry.since = base
+    entry.shown = undefined
     entry.reissued = reissued
     outbox.saveEntry(entry)
   }

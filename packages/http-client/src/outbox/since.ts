@@ -1,5 +1,5 @@
 /** Chooses the `since` of a queued entry. */
-import { EVERYTHING, overlaps, touchOf } from '../view/touches.ts'
+import { EVERYTHING, overlaps, touchesOf } from '../view/touches.ts'
 import { type Base, type DocumentRecord, NOTHING_SEEN, type OpsEntry, sameBase } from './records.ts'
 
 /**
@@ -8,13 +8,23 @@ import { type Base, type DocumentRecord, NOTHING_SEEN, type OpsEntry, sameBase }
  */
 export function effectiveSince(entry: OpsEntry, record: DocumentRecord | undefined): Base {
   const own = record?.own
-  if (own === undefined || !overlaps(own.touched, touchesOf(entry))) return entry.since
+  if (own === undefined || entry.shown) return entry.since
+  const { version } = entry.since
+  // Advancing past own writes alone hides nothing, and positions count those writes.
+  if (own.aloneSince !== undefined && version >= own.aloneSince && version < own.base.version) return own.base
+  if (!overlaps(own.touched, touchedBy(entry))) return entry.since
   const isLater = own.base.version > entry.since.version || own.base.incarnation !== entry.since.incarnation
   // Without a base version the server uses the current document, which already includes this client's write.
   if (sameBase(entry.since, NOTHING_SEEN) && !own.touched.includes(EVERYTHING)) return entry.since
   return isLater ? own.base : entry.since
 }
 
-export function touchesOf({ type, ops }: OpsEntry): string[] {
-  return ops.map((op) => touchOf(type, op))
+export function touchedBy({ type, ops }: OpsEntry): string[] {
+  return ops.flatMap((op) => touchesOf(type, op))
+}
+
+/** Returns `own.aloneSince` after a request that met no edits by others. */
+export function aloneSince({ type, base, own }: DocumentRecord, now: Base): number | undefined {
+  if ((type !== 'doc' && type !== 'ormap') || !sameBase(base, { ...now, version: base.version })) return undefined
+  return (own && sameBase(own.base, base) ? own.aloneSince : undefined) ?? base.version
 }

@@ -89,7 +89,7 @@ function follow(steps: readonly JsonValue[], before: Value, after: Value): Place
   return place && { ...place, path: [next, ...place.path] }
 }
 
-function childOf(parent: Value, step: Value): Value {
+export function childOf(parent: Value, step: Value): Value {
   if (isArray(parent)) return parent[Number(step)]
   return isObject(parent) && Object.hasOwn(parent, String(step)) ? parent[String(step)] : undefined
 }

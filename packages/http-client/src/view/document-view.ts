@@ -1,7 +1,7 @@
 /** The optimistic view of a document, updated incrementally as operations are queued. */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentType, Operation, OperationType } from '@joinery/sync'
-import type { DocumentRecord, Entry } from '../outbox/records.ts'
+import { type DocumentRecord, type Entry, shownOps } from '../outbox/records.ts'
 import { evaluate, evaluateDocument, isTree, type JsonTree, type Leaf, leafOf } from './evaluate.ts'
 import { unpackIds } from './packed-ids.ts'
 import {
@@ -74,7 +74,7 @@ export function buildView(record: DocumentRecord | undefined, entries: readonly 
     else if (entry.kind === 'put') view = viewOfPut(entry.type, entry.value, entry.uid)
     else {
       if (view?.type !== entry.type) view = viewOf(entry.type, undefined)
-      for (const [index, op] of entry.ops.entries()) {
+      for (const [index, op] of shownOps(entry).entries()) {
         previewOperation(view, stamped(entry.type, op, entry.micros), entry.uid + index, record?.anchors)
       }
     }

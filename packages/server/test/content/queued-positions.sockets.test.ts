@@ -116,3 +116,28 @@ test.each([0, 1])('writes win against the own PUT before them, with %i requests 
   await send(3)
   expect(await stored()).toBe(3)
 })
+
+test('a read keeps the queued edits at their place in the view', async () => {
+  const { client, push, other } = await start({ type: 'text', value: 'hello world' })
+  await push(remove(0, 6, 'text'))
+  await other(type(0, 'Urgent: '))
+  await client.get('d')
+  expect(client.view('d')?.value).toMatchObject({ f: 'Urgent: world' })
+})
+
+const setCard = (step: JsonValue, values: JsonValue) => ({ path: ['f', step], of: 'record', type: 'set', values })
+const texts = { types: { title: 'text' } }
+
+test.each<[string, JsonValue, JsonValue, Operation]>([
+  ['another field', { type: 'ormap', value: { k: card('one') }, ...texts }, 'k', setCard('k', { done: true })],
+  ['another field, by index', { ...cards('one'), ...texts }, 0, setCard(0, { done: true })],
+  ['a new record', { ...cards('one'), ...texts }, 0, { path: ['f'], of: 'rga', type: 'create', values: card('b') }],
+])('a whole text is merged after a write of %s', async (_, field, step, first) => {
+  const { push, send, other, stored } = await start(field)
+  await other(setCard(step, { title: 'one two' }))
+  await push(first)
+  await send(0)
+  await push(setCard(step, { title: 'zero one' }))
+  await send(2)
+  expect((await stored())[step as string].title).toBe('zero one two')
+})

@@ -1,0 +1,28 @@
+/** Decides whether a queued operation would mean something else without an earlier one. */
+import type { JsonValue } from '@joinery/core'
+import { isArray, isSameJson } from '@joinery/core/internal'
+import type { Operation } from '@joinery/sync'
+import { pathsOf, targetOf } from '../view/touches.ts'
+import { childOf } from './operation.ts'
+
+/** @param value the document before the `earlier` operations. */
+export function dependenceOn(earlier: readonly Operation[], value: JsonValue): (op: Operation) => boolean {
+  const writes = earlier.flatMap((op) => pathsOf(op).map((path) => ({ path, shiftsFrom: firstShifted(op, value) })))
+  return (op) =>
+    pathsOf(op).some((later) =>
+      writes.some(({ path, shiftsFrom }) => {
+        if (!later.slice(0, path.length).every((step, i) => isSameJson(path[i], step))) return false
+        const index = later[path.length]
+        return typeof index !== 'number' || index >= shiftsFrom
+      }),
+    )
+}
+
+/** Returns the first index of its list that an operation can affect. */
+function firstShifted(outer: Operation, value: JsonValue): number {
+  const { op, path } = targetOf(outer)
+  if (typeof op.index === 'number') return op.index
+  const list = path.reduce<JsonValue | undefined>(childOf, value)
+  const isAppend = op.type === 'create' && op.after === undefined && op.before === undefined
+  return isAppend && isArray(list) ? list.length : 0
+}
