@@ -179,6 +179,9 @@ export interface HttpClient {
   /**
    * Queues operations (`docs/guides/http-api.md`), updates `view` immediately, and resolves once they are stored
    * locally. List and text positions refer to the current view. Throws `CLIENT_OP_INVALID` or `CLIENT_QUEUE_FULL`.
+   *
+   * Inside a `doc` or `ormap`, the view cannot preview operations that name an element id. Later positions do count
+   * them, so wait for `saved()` before taking an index from the view.
    */
   pushOps(id: string, type: DocumentType | LaterType, ops: readonly Operation[]): Promise<Mutation>
   /** Fetches the server's value. Throws `CLIENT_OFFLINE`, or `CLIENT_REFUSED` if the document does not exist. */

@@ -3,6 +3,7 @@ import type { JsonValue } from '@joinery/core'
 import type { Problem } from '../errors.ts'
 import { refusedError } from '../http/failure.ts'
 import { type FormerView, followPut, rebaseQueue } from '../rebase/queue.ts'
+import { needsItsVersion } from '../rebase/reissue.ts'
 import type { DocumentState, DocumentValue } from '../types.ts'
 import { unpackIds } from '../view/packed-ids.ts'
 import { resolveCreated } from '../view/resolve.ts'
@@ -173,7 +174,7 @@ export function startOver(outbox: Outbox, seal: Seal, problem: Problem, now: Doc
     if (entry.kind !== 'ops') break
     const reissued = (entry.reissued ?? 0) + 1
     const isOver = problem.code === 'INCARNATION_MISMATCH' && entry.since.incarnation !== base.incarnation
-    const isLost = entry.positional === true && entry.since.version > 0
+    const isLost = entry.since.version > 0 && needsItsVersion(entry, old, now.value)
     if (isOver || isLost || reissued > outbox.limits.reissuesMax) {
       setAside(outbox, entry, problem)
       continue

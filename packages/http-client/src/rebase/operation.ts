@@ -94,12 +94,12 @@ export function childOf(parent: Value, step: Value): Value {
   return isObject(parent) && Object.hasOwn(parent, String(step)) ? parent[String(step)] : undefined
 }
 
-function pointersOf({ patch }: Operation): string[][] {
+export function pointersOf({ patch }: Operation): string[][] {
   const pointers = isArray(patch) ? patch.flatMap((step) => (isObject(step) ? [step.path, step.from] : [])) : []
   const decode = (token: string): string => token.replaceAll('~1', '/').replaceAll('~0', '~')
   return pointers.flatMap((pointer) => (typeof pointer === 'string' ? [pointer.split('/').slice(1).map(decode)] : []))
 }
 
-const isIndex = (step: JsonValue): boolean => /^\d+$/.test(String(step))
+export const isIndex = (step: JsonValue): boolean => /^\d+$/.test(String(step))
 const isFound = (index: number | undefined): index is number => index !== undefined
 const hasElements = (value: Value): value is Elements => typeof value === 'string' || isArray(value)

@@ -17,7 +17,7 @@ import { stamped } from './stamp.ts'
 
 export type DocumentView =
   | { readonly kind: 'sequence'; readonly type: DocumentType; readonly sequence: Sequence }
-  | { readonly kind: 'tree'; readonly type: DocumentType; readonly tree: JsonTree }
+  | { readonly kind: 'tree'; readonly type: DocumentType; tree: JsonTree }
   | { readonly kind: 'leaf'; readonly type: DocumentType; readonly leaf: Leaf }
 
 /** Deep-copies through JSON, because Jest's jsdom environment has no `structuredClone`. */
@@ -45,7 +45,7 @@ export function applyToView(view: DocumentView, op: Operation, uid: number, anch
   if (view.kind === 'sequence') applyToSequence(view.sequence, op, uid, anchors)
   else if (view.kind === 'leaf') view.leaf.apply(op)
   else if (view.type === 'doc') evaluateDocument(view.tree, copyOf(op))
-  else evaluate(view.type as OperationType, view.tree, copyOf(op))
+  else view.tree = evaluate(view.type as OperationType, view.tree, copyOf(op)) as JsonTree
 }
 
 /** Like `applyToView`, for an operation that is already queued. */

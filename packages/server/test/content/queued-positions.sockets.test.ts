@@ -34,6 +34,11 @@ async function start(field: JsonValue) {
   return {
     client,
     send,
+    /** Erasing a person with a role compacts the whole history. */
+    async compact() {
+      await call('backend', 'PUT', 'docs/d/access/user:ben', { role: 'reader' })
+      await call('backend', 'DELETE', 'people/user:ben')
+    },
     push: (op: Operation) => client.pushOps('d', 'doc', [op]),
     other: async (...ops: Operation[]) =>
       expect((await call('backend', 'POST', 'docs/d/ops', { type: 'doc', ops })).status).toBe(200),
@@ -140,4 +145,46 @@ test.each<[string, JsonValue, JsonValue, Operation]>([
   await push(setCard(step, { title: 'zero one' }))
   await send(2)
   expect((await stored())[step as string].title).toBe('zero one two')
+})
+
+const patch = (step: JsonValue) => ({ type: 'patch', patch: [step] })
+const patchField = (step: JsonValue) => ({ path: ['f'], of: 'ormap', ...patch(step) })
+const ONE_CARD = { type: 'ormap', value: { k: card('one') }, ...texts }
+
+test('the view of a map shows queued patches', async () => {
+  const { client } = await start(list())
+  await client.pushOps('map', 'ormap', [
+    { type: 'merge', value: { l: [2] } },
+    patch({ op: 'add', path: '/l/0', value: 1 }),
+  ])
+  expect(client.view('map')?.value).toEqual({ l: [1, 2] })
+})
+
+// biome-ignore format: a table
+test.each<[string, JsonValue, Operation, Operation, JsonValue, string[]]>([
+  ['a shifted patch is refused', { type: 'ormap', value: { l: ['a', 'b'] } }, patchField({ op: 'remove', path: '/l/1' }),
+    patchField({ op: 'add', path: '/l/0', value: 'x' }), { l: ['x', 'a', 'b'] }, ['SINCE_COMPACTED']],
+  ['a changed field is kept', ONE_CARD, setCard('k', { title: 'zero one' }), setCard('k', { title: 'one two' }),
+    { k: card('one two') }, ['SINCE_COMPACTED']],
+  ['an unchanged field is written', ONE_CARD, setCard('k', { done: true }), setCard('k', { title: 'one two' }),
+    { k: card('one two', true) }, []],
+])('after a compaction, %s', async (_, field, own, theirs, expected, codes) => {
+  const { push, send, other, compact, stored, refused } = await start(field)
+  await push(own)
+  await other(theirs)
+  await compact()
+  await send(3)
+  expect([await stored(), refused()]).toEqual([expected, codes])
+})
+
+test('a patch behind a write of another key is merged', async () => {
+  const { push, send, other, stored } = await start({ type: 'ormap', value: {} })
+  await push(patchField({ op: 'add', path: '/l', value: ['a', 'b'] }))
+  await send(1)
+  await push({ path: ['f'], of: 'ormap', type: 'set', key: 'n', value: 1 })
+  await send(0)
+  await push(patchField({ op: 'remove', path: '/l/1' }))
+  await other(patchField({ op: 'add', path: '/l/0', value: 'x' }))
+  await send(2)
+  expect(await stored()).toEqual({ l: ['x', 'a'], n: 1 })
 })
