@@ -28,7 +28,7 @@ function firstShifted(outer: Operation, value: JsonValue): number {
 }
 
 /** Like `pathsOf`, but looks into patches. A step within a list counts for the whole list. */
-function scopesOf(outer: Operation): (readonly JsonValue[])[] {
+export function scopesOf(outer: Operation): (readonly JsonValue[])[] {
   const { op, path } = targetOf(outer)
   if (op.type === 'merge' && isObject(op.value)) return Object.keys(op.value).map((key) => [...path, key])
   if (op.type !== 'patch') return pathsOf(outer)

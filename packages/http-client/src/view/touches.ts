@@ -7,7 +7,7 @@ import type { JsonValue } from '@joinery/core'
 import { isArray, isObject } from '@joinery/core/internal'
 import type { DocumentType, Operation } from '@joinery/sync'
 
-type Path = readonly JsonValue[]
+export type Path = readonly JsonValue[]
 
 /** The wildcard that overlaps with every part of a document. */
 export const EVERYTHING = '*'

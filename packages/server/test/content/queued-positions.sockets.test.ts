@@ -188,3 +188,20 @@ test('a patch behind a write of another key is merged', async () => {
   await send(2)
   expect(await stored()).toEqual({ l: ['x', 'a'], n: 1 })
 })
+
+test.each<[string, Operation[], number, number]>([
+  ['a written record', [setCard(0, { title: 'own' })], 0, 1],
+  ['a shifted record', [setCard(2, { title: 'own' }), remove(0)], 1, 0],
+  ['an inserted record', [insert(0, card('own'))], 0, 2],
+  ['an appended record', [remove(0), { path: ['f'], of: 'rga', type: 'create', values: card('own') }], 2, 0],
+])('a write to %s wins, and one to its neighbour keeps its time', async (_, earlier, own, neighbour) => {
+  const { push, send, other, stored } = await start(cards('a', 'b', 'c'))
+  const rename = (index: number, set: string) => ({ path: ['f', index, 'title'], of: 'lww', set })
+  for (const op of [...earlier, rename(own, 'renamed'), rename(neighbour, 'earlier')]) await push(op)
+  const pushedMs = Date.now()
+  await expect.poll(Date.now).toBeGreaterThan(pushedMs + 1)
+  await other(rename(1, 'later'))
+  await send(3)
+  const value = await stored()
+  expect([value[own].title, value[neighbour].title]).toEqual(['renamed', 'later'])
+})

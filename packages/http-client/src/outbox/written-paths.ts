@@ -1,0 +1,78 @@
+/** The places at which operations have written whole values. Indices follow later insertions and deletions. */
+import type { JsonValue } from '@joinery/core'
+import { isArray } from '@joinery/core/internal'
+import type { Operation } from '@joinery/sync'
+import { scopesOf } from '../rebase/builds-on.ts'
+import { childOf } from '../rebase/operation.ts'
+import { type Path, targetOf } from '../view/touches.ts'
+
+/** Stands for every index, where an operation by id has left the real one unknown. */
+const ANY_INDEX = Number.NaN
+const LIST_OPERATIONS: readonly unknown[] = ['insert', 'create', 'delete', 'move']
+
+export class WrittenPaths {
+  readonly #value: JsonValue | undefined
+  #paths: JsonValue[][] = []
+  /** By how many elements each list has grown. */
+  readonly #growth = new Map<string, number>()
+
+  /** @param value the document before the operations, if it is known. */
+  constructor(value: JsonValue | undefined) {
+    this.#value = value
+  }
+
+  get isEmpty(): boolean {
+    return this.#paths.length === 0
+  }
+
+  add(path: Path): void {
+    this.#paths.push([...path])
+  }
+
+  covers(path: Path): boolean {
+    return this.#paths.some((written) => startsWith(path, written))
+  }
+
+  /** Adjusts the indices to an operation, and with `adds`, records the whole values that it writes. */
+  follow(outer: Operation, adds: boolean): void {
+    const { op, path } = targetOf(outer)
+    if (!LIST_OPERATIONS.includes(op.type)) {
+      if (adds && (op.values ?? op.value ?? op.patch) !== undefined)
+        for (const scope of scopesOf(outer)) this.add(scope)
+      return
+    }
+    const index = this.#indexOf(op, path)
+    const growth = growthOf(op)
+    this.#shift(path, index, growth)
+    for (let i = 0; adds && i < growth; i += 1) this.add([...path, op.id ?? index + i])
+  }
+
+  #indexOf(op: Operation, path: Path): number {
+    if (typeof op.index === 'number') return op.index
+    const list = path.reduce(childOf, this.#value)
+    const isAppend = op.type === 'create' && op.after === undefined && op.before === undefined
+    // The known length is that of another list if an index in the path has shifted.
+    if (!isAppend || !isArray(list) || path.some((step) => typeof step === 'number')) return ANY_INDEX
+    return list.length + (this.#growth.get(JSON.stringify(path)) ?? 0)
+  }
+
+  #shift(list: Path, index: number, growth: number): void {
+    const name = JSON.stringify(list)
+    this.#growth.set(name, (this.#growth.get(name) ?? 0) + growth)
+    this.#paths = this.#paths.flatMap((path) => {
+      const step = path[list.length]
+      if (typeof step !== 'number' || step < index || !startsWith(path, list)) return [path]
+      return step < index - growth ? [] : [path.with(list.length, Number.isNaN(index) ? ANY_INDEX : step + growth)]
+    })
+  }
+}
+
+function growthOf({ type, values, ids, count = 1 }: Operation): number {
+  if (type === 'delete') return -(isArray(ids) ? ids.length : Number(count))
+  if (type === 'create') return 1
+  return isArray(values) ? values.length : 0
+}
+
+function startsWith(path: Path, start: Path): boolean {
+  return start.every((step, i) => step === path[i] || (Number.isNaN(step) && typeof path[i] === 'number'))
+}
