@@ -8,4 +8,4 @@ export { type Backup, type OpenBackup, openBackup, restoreBackup } from './archi
 export { warnOfMissingWrites } from './common/missing-writes.ts'
 export { structureOf } from './common/structure.ts'
 export { dropStoreStep } from './durable-object/drop.ts'
-export { withReserve } from './durable-object/limits.ts'
+export { withReserve } from './durable-object/reserve.ts'

@@ -11,8 +11,9 @@ import type { LogContext } from '../sqlite/deferred-index.ts'
 import { isolateFaults, runOne } from '../sqlite/isolate-faults.ts'
 import type { SqliteTransaction } from '../sqlite/transaction.ts'
 import { storeFailure } from './failure.ts'
-import { type DurableObjectLimits, RESERVE_BYTES } from './limits.ts'
+import type { DurableObjectLimits } from './limits.ts'
 import type { ObjectStorage } from './platform.ts'
+import { RESERVE_BYTES } from './reserve.ts'
 import { ObjectTransaction } from './transaction.ts'
 
 export function objectGroup(
