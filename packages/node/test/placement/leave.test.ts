@@ -41,7 +41,7 @@ it('takes its shards back when the handover stalls', async () => {
   const { tokyo } = await singleCopies({ limits: { handOverMsMax: 200 } })
   const [own = ''] = tokyo.documents()
   tokyo.isIsolated = true
-  await expect(tokyo.handOver()).rejects.toThrow(/stalled: \d+ documents/)
+  await expect(tokyo.handOver()).rejects.toThrow(/stalled: the owners have yet to confirm \d+ document/)
   expect(isTokyoRetired(tokyo)).toBe(false)
   await set(tokyo, own, increment('n'))
   expect(await read(tokyo, own)).toEqual({ n: 2 })
