@@ -3,13 +3,14 @@ import type { JsonValue } from '@joinery/core'
 import { isArray, isObject, isSameJson } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
 import { type DocumentRecord, type OpsEntry, sameBase } from '../outbox/records.ts'
+import { effectiveSince } from '../outbox/since.ts'
 import { pathsOf, targetOf } from '../view/touches.ts'
 import { childOf, hasPosition, rebaseOperation } from './operation.ts'
 
 /** Whether an entry could hit other elements in `now`, or overwrite edits with which it would have been merged. */
 export function needsItsVersion(entry: OpsEntry, known: DocumentRecord | undefined, now: JsonValue): boolean {
   if (entry.positional) return true
-  const seen = known && sameBase(known.base, entry.since) ? known.value : undefined
+  const seen = known && sameBase(known.base, effectiveSince(entry, known)) ? known.value : undefined
   return entry.ops.some((op) => {
     if (hasPosition(op)) return seen === undefined || rebaseOperation(op, seen, now) === undefined
     return setsRecord(op) && pathsOf(op).some((path) => seen === undefined || differsAt(path, seen, now))

@@ -205,3 +205,14 @@ test.each<[string, Operation[], number, number]>([
   const value = await stored()
   expect([value[own].title, value[neighbour].title]).toEqual(['renamed', 'later'])
 })
+
+test('a patch behind own writes alone survives a compaction', async () => {
+  const { push, send, compact, stored } = await start({ type: 'ormap', value: {} })
+  await push(patchField({ op: 'add', path: '/l', value: ['a', 'b'] }))
+  await send(0)
+  await push(patchField({ op: 'remove', path: '/l/1' }))
+  await send(1)
+  await compact()
+  await send(2)
+  expect(await stored()).toEqual({ l: ['a'] })
+})
