@@ -21,11 +21,11 @@ export interface Base {
 
 export const NOTHING_SEEN: Base = { version: 0, storeId: '', incarnation: '' }
 
-/** Each operation has its own sequence number, so that an entry can be split across requests at any point. */
 export function sameBase(a: Base, b: Base): boolean {
   return a.version === b.version && a.storeId === b.storeId && a.incarnation === b.incarnation
 }
 
+/** Each operation has its own sequence number, so that an entry can be split across requests at any point. */
 interface EntryBase {
   /** The first operation's sequence number. Adding `Meta.shift` gives the `SEQ` used in idempotency keys. */
   uid: number

@@ -193,8 +193,9 @@ test('a deleted document leaves the stored responses, and their client goes on',
     apiKey: 'backend',
     autoSend: false,
     async fetch(to, init) {
+      const isLost = losesResponses
       const response = await fetch(to, init as RequestInit)
-      if (losesResponses) throw new Error('connection reset')
+      if (isLost) throw new Error('connection reset')
       return response
     },
   })
