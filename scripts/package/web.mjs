@@ -110,6 +110,11 @@ function blankDocComments(file) {
   writeFileSync(`${file}.map`, JSON.stringify({ ...map, sourcesContent: map.sourcesContent.map(withoutDocComments) }))
 }
 
+/** Drops the comment lines of a module whose source map still has them. @param {string} file */
+function blankLineComments(file) {
+  if (existsSync(`${file}.map`)) writeFileSync(file, readFileSync(file, 'utf8').replace(/^ *\/\/ .*$/gm, ''))
+}
+
 /** Drops the mappings of spaces and closing punctuation, at which no stack frame points. @param {string} file */
 function thinMappings(file) {
   if (!existsSync(`${file}.map`)) return
@@ -128,6 +133,7 @@ export function writeWebPackage(folder) {
   for (const file of [...filesOf(reached), 'LICENSE']) cpSync(join(root, file), join(folder, file))
   for (const module of reached.modules) {
     blankDocComments(join(folder, module))
+    blankLineComments(join(folder, module))
     thinMappings(join(folder, module))
   }
   const manifest = {
