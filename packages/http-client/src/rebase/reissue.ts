@@ -1,6 +1,6 @@
 /** Decides whether an entry keeps its meaning when its base version is no longer available. */
 import type { JsonValue } from '@joinery/core'
-import { isArray, isObject, isSameJson } from '@joinery/core/internal'
+import { canonicalJson, isArray, isObject, isSameJson } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
 import { type DocumentRecord, type OpsEntry, sameBase } from '../outbox/records.ts'
 import { effectiveSince } from '../outbox/since.ts'
@@ -22,8 +22,18 @@ function setsRecord(outer: Operation): boolean {
   return op.type === 'set' && isObject(op.values)
 }
 
-/** Compares a list as a whole, since its value has no element ids. */
 function differsAt([step, ...rest]: readonly JsonValue[], before: JsonValue = null, after: JsonValue = null): boolean {
-  if (step === undefined || isArray(before)) return !isSameJson(before, after)
+  if (step === undefined) return !isSameJson(before, after)
+  if (isArray(before)) return !isArray(after) || losesValue(before, after, rest[0])
   return differsAt(rest, childOf(before, step), childOf(after, step))
+}
+
+/** Checks a field in all records, since the value of a list has no ids. Tree nodes are compared whole. */
+function losesValue(before: readonly JsonValue[], after: readonly JsonValue[], field: JsonValue | undefined): boolean {
+  const keyOf = (record: JsonValue): string =>
+    canonicalJson(childOf(record, 'children') === undefined ? (childOf(record, field) ?? record) : record)
+  const missing = new Map<string, number>()
+  for (const key of before.map(keyOf)) missing.set(key, (missing.get(key) ?? 0) + 1)
+  for (const key of after.map(keyOf)) missing.set(key, (missing.get(key) ?? 0) - 1)
+  return [...missing.values()].some((count) => count > 0)
 }

@@ -216,3 +216,17 @@ test('a patch behind own writes alone survives a compaction', async () => {
   await send(2)
   expect(await stored()).toEqual({ l: ['a'] })
 })
+
+test.each<[string, Operation, string[]]>([
+  ['an insertion', insert(0, card('x')), []],
+  ['an edit of another field', finish(0), []],
+  ['an edit of its field', setCard(0, { title: 'theirs' }), ['SINCE_COMPACTED']],
+])('after a compaction, a write by id meets %s', async (_, theirs, codes) => {
+  const { client, push, send, other, compact, stored, refused } = await start({ ...cards('one'), ...texts })
+  const { f } = (await client.getRecords('d')).value as { f: { $id: string }[] }
+  await push(setCard(f[0]!.$id, { title: 'own' }))
+  await other(theirs)
+  await compact()
+  await send(3)
+  expect([(await stored()).at(-1).title, refused()]).toEqual([codes.length > 0 ? 'theirs' : 'own', codes])
+})
