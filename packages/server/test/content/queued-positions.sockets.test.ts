@@ -230,3 +230,13 @@ test.each<[string, Operation, string[]]>([
   await send(3)
   expect([(await stored()).at(-1).title, refused()]).toEqual([codes.length > 0 ? 'theirs' : 'own', codes])
 })
+
+test('after a compaction, a write by id adds a field beside an edited one', async () => {
+  const { client, push, send, other, compact, stored } = await start(cards('one'))
+  const { f } = (await client.getRecords('d')).value as { f: { $id: string }[] }
+  await push(setCard(f[0]!.$id, { rank: 1 }))
+  await other(finish(0))
+  await compact()
+  await send(3)
+  expect(await stored()).toEqual([{ ...card('one', true), rank: 1 }])
+})
