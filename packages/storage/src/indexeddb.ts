@@ -2,8 +2,8 @@
  * An IndexedDB store for pages and workers.
  *
  * One page per origin owns the store. Commits that arrive during a transaction share the next one, and resolve once it
- * is flushed. `DESIGN.md` describes the layout, and what happens when the browser runs out of space or the user deletes
- * the data.
+ * is flushed. `indexeddb/DESIGN.md` describes the layout, and what happens when the browser runs out of space or the
+ * user deletes the data.
  */
 import { adapterStore } from './common/adapter-store.ts'
 import type { RandomBytes } from './common/random.ts'

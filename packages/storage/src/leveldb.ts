@@ -2,7 +2,7 @@
  * A store in a LevelDB directory.
  *
  * One process owns the directory. Commits from the same event loop turn share a batch and resolve once it is flushed,
- * without blocking the event loop. `DESIGN.md` describes the key layout and how a restored backup is detected.
+ * without blocking the event loop. `leveldb/DESIGN.md` describes the key layout and how a restored backup is detected.
  */
 import type { Store } from '@joinery/sync'
 import type { DiskSpace } from './common/disk-space.ts'

@@ -1,8 +1,8 @@
 /**
  * A store in a PostgreSQL schema, which several processes (owners) may have open at once.
  *
- * Commits from the same event loop turn share a transaction. `DESIGN.md` explains how owners are isolated, what happens
- * when a connection is lost, and which restored backups are detected.
+ * Commits from the same event loop turn share a transaction. `postgres/DESIGN.md` explains how owners are isolated,
+ * what happens when a connection is lost, and which restored backups are detected.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Store } from '@joinery/sync'

@@ -2,7 +2,7 @@
  * A store in a single SQLite file.
  *
  * One process owns the file. Concurrent commits share a transaction and resolve once it is flushed. Flushing does not
- * block the event loop. `DESIGN.md` explains why this is durable and how a restored backup is detected.
+ * block the event loop. `sqlite/DESIGN.md` explains why this is durable and how a restored backup is detected.
  */
 import { dirname } from 'node:path'
 import type { Store } from '@joinery/sync'
