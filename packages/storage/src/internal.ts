@@ -1,5 +1,6 @@
 /** Internal store functions that work in every runtime. */
 export { openArchive } from './archive/decode-archive.ts'
+export { keptVersionsFormat } from './archive/encode-archive.ts'
 export { beginFilling, requireEmpty } from './archive/fill-store.ts'
 export { requireImportable } from './archive/import-archive.ts'
 export { readDocument } from './archive/read-document.ts'

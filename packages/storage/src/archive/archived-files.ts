@@ -1,5 +1,5 @@
 /** Archives attached files. They are written after the documents, in pieces, to avoid buffering a whole file. */
-import { archiveWithFilesFormat, base64, inPieces } from './encode-archive.ts'
+import { archiveWithFilesFormat, base64, inPieces, keptVersionsFormat } from './encode-archive.ts'
 import type { Fields } from './fields.ts'
 import { Digest } from './hash.ts'
 import { archiveLimits } from './limits.ts'
@@ -36,7 +36,7 @@ function* encoded(line: Line): Iterable<Uint8Array> {
   for (const part of inPieces(line, archiveLimits.pieceCharsMax)) yield Buffer.from(sealed(part), 'utf8')
 }
 
-/** Rewrites the archive header to declare the format version that includes files. */
+/** Rewrites the archive header to declare that files follow. */
 async function* withFormat(archive: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let begin: Uint8Array | undefined = new Uint8Array()
   for await (const chunk of archive) {
@@ -48,7 +48,8 @@ async function* withFormat(archive: AsyncIterable<Uint8Array>): AsyncGenerator<U
     const end = begin.indexOf(NEWLINE)
     if (end < 0) continue
     const { sum: _, ...header } = opened({ bytes: begin.subarray(0, end), number: 1, isOpen: false })
-    yield Buffer.from(sealed({ ...header, format: archiveWithFilesFormat }), 'utf8')
+    const declared = header.format === keptVersionsFormat ? { files: true } : { format: archiveWithFilesFormat }
+    yield Buffer.from(sealed({ ...header, ...declared }), 'utf8')
     yield begin.subarray(end + 1)
     begin = undefined
   }

@@ -5,7 +5,7 @@
 import { type LogEntry, ownValuePrefix, type Receipt, type StoredDocument, type StoredSnapshot } from '@joinery/sync'
 import { misfit } from '../common/stored-document.ts'
 import { type PieceListener, readPieces } from './archived-files.ts'
-import { type ArchiveHeader, archiveWithFilesFormat } from './encode-archive.ts'
+import { type ArchiveHeader, archiveWithFilesFormat, documentKind, keptVersionsFormat } from './encode-archive.ts'
 import { DataError } from './errors.ts'
 import { Fields } from './fields.ts'
 import { ContentHash, documentHash, sameTotals, type Totals } from './hash.ts'
@@ -37,9 +37,8 @@ export async function openArchive(
     if (!isOfLine || lines.isLikeFirst) throw error
     throw new DataError('DATA_FORMAT', 'the file is not a Joinery archive', { cause: error })
   })
-  const { format, ...header } = headerOf(first)
-  const hasFiles = format === archiveWithFilesFormat
-  return { header, items: () => itemsOf(lines, hasFiles ? onPiece : undefined) }
+  const { format, hasFiles, ...header } = headerOf(first)
+  return { header, items: () => itemsOf(lines, format, hasFiles ? onPiece : undefined) }
 }
 
 /** Estimated memory overhead of a `part` line or log entry, in addition to its content. */
@@ -96,15 +95,15 @@ class Lines {
   }
 }
 
-function headerOf(fields: Fields): ArchiveHeader & { readonly format: number } {
+function headerOf(fields: Fields): ArchiveHeader & { readonly format: number; readonly hasFiles: boolean } {
   if (fields.kind !== 'archive' || fields.text('joinery') !== 'archive') {
     throw new DataError('DATA_FORMAT', 'the file is not a Joinery archive')
   }
   const format = fields.whole('format')
-  if (format > archiveWithFilesFormat) {
+  if (format > keptVersionsFormat) {
     throw new DataError(
       'DATA_FORMAT',
-      `the archive has format ${format}, but this version reads only up to ${archiveWithFilesFormat}`,
+      `the archive has format ${format}, but this version reads only up to ${keptVersionsFormat}`,
     )
   }
   const content = fields.text('content')
@@ -113,12 +112,15 @@ function headerOf(fields: Fields): ArchiveHeader & { readonly format: number } {
   const tenant = fields.has('tenant') ? { tenant: fields.text('tenant') } : {}
   const scope = fields.has('id') ? { ...tenant, id: fields.text('id') } : tenant
   const header = { format, content, scope, storeId: fields.text('storeId'), madeAt: fields.text('madeAt') } as const
+  const hasFiles =
+    format === keptVersionsFormat ? fields.has('files') && fields.flag('files') : format === archiveWithFilesFormat
   fields.end()
-  return header
+  return { ...header, hasFiles }
 }
 
 async function* itemsOf(
   lines: Lines,
+  format: number,
   onPiece: PieceListener | undefined,
 ): AsyncGenerator<StoreItem, Totals, undefined> {
   const hash = new ContentHash()
@@ -131,17 +133,18 @@ async function* itemsOf(
       await lines.end()
       return totals
     }
-    const item = await itemOf(fields, lines)
+    const item = await itemOf(fields, lines, format)
     if (!order.take(item)) throw fields.damaged('the record is out of order: records must be sorted and unique')
     hash.add(item)
     yield item
   }
 }
 
-async function itemOf(fields: Fields, lines: Lines): Promise<StoreItem> {
+async function itemOf(fields: Fields, lines: Lines, format: number): Promise<StoreItem> {
   switch (fields.kind) {
     case 'document':
-      return { type: 'document', document: await documentOf(fields, lines) }
+    case 'kept-version':
+      return { type: 'document', document: await documentOf(fields, lines, format) }
     case 'receipt':
       return { type: 'receipt', receipt: receiptOf(fields) }
     case 'value':
@@ -177,11 +180,13 @@ function hostValueOf(fields: Fields): { readonly name: string; readonly value: s
   return { name, value }
 }
 
-async function documentOf(fields: Fields, lines: Lines): Promise<StoredDocument> {
+async function documentOf(fields: Fields, lines: Lines, format: number): Promise<StoredDocument> {
   // Skip the human-readable value first, because its `part` lines precede those of the other fields.
   fields.skip('value')
   fields.skipPieces('valueParts')
   const key = { tenant: fields.text('tenant'), id: fields.text('id') }
+  const kind = documentKind(key.tenant, format)
+  if (fields.kind !== kind) throw fields.damaged(`expected a line of kind "${kind}"`)
   const current = {
     version: fields.whole('version'),
     incarnation: fields.text('incarnation'),

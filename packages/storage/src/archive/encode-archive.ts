@@ -11,9 +11,12 @@ import { type Line, sealed } from './lines.ts'
  *
  * 1. Initial format.
  * 2. Files follow the documents (`archived-files.ts`). Archives without files keep format 1 for earlier releases.
+ * 3. Kept versions have their own kind of line, and the header says whether files follow. Only exports with kept
+ *    versions use it, so that earlier releases can still restore a backup.
  */
 export const archiveFormat = 1
 export const archiveWithFilesFormat = 2
+export const keptVersionsFormat = 3
 
 /** The first line of an archive. */
 export interface ArchiveHeader {
@@ -30,6 +33,8 @@ export interface ArchiveHeader {
 export interface EncodeOptions {
   /** Returns a document's JSON value, which is included for people and scripts. Restore and import ignore it. */
   readonly show?: (document: StoredDocument) => unknown
+  /** The highest format that the reader accepts. Default: the current one. */
+  readonly formatMax?: number | undefined
   readonly limits?: Partial<ArchiveLimits> | undefined
 }
 
@@ -40,11 +45,12 @@ const CHUNK_CHARS = 65_536
 export async function* encodeArchive(
   header: ArchiveHeader,
   items: AsyncIterable<StoreItem>,
-  { show, limits }: EncodeOptions = {},
+  { show, limits, formatMax = keptVersionsFormat }: EncodeOptions = {},
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { pieceCharsMax } = { ...archiveLimits, ...limits }
   const hash = new ContentHash()
-  let text = sealed(headerLine(header))
+  let format: number | undefined
+  let text = ''
   const put = function* (lines: Iterable<Line>): Iterable<Uint8Array> {
     for (const line of lines) {
       for (const written of inPieces(line, pieceCharsMax)) {
@@ -56,23 +62,45 @@ export async function* encodeArchive(
     }
   }
   for await (const item of items) {
+    if (format === undefined) {
+      format = formatMax < keptVersionsFormat ? archiveFormat : formatFor(header, item)
+      text = sealed(headerLine(header, format))
+    }
     hash.add(item)
-    yield* put(linesOf(item, show, pieceCharsMax))
+    yield* put(linesOf(item, { show, pieceCharsMax, format }))
   }
+  if (format === undefined) text = sealed(headerLine(header, archiveFormat))
   yield* put([{ kind: 'end', ...hash.totals() } satisfies Line & Totals])
   if (text !== '') yield Buffer.from(text, 'utf8')
 }
 
-function headerLine({ content, scope, storeId, madeAt }: ArchiveHeader): Line {
-  const { tenant, id } = scope
-  const part = { ...(tenant !== undefined && { tenant }), ...(id !== undefined && { id }) }
-  return { kind: 'archive', joinery: 'archive', format: archiveFormat, content, ...part, storeId, madeAt }
+/** Kept versions sort first, so the first item tells whether there are any. */
+function formatFor({ content }: ArchiveHeader, first: StoreItem): number {
+  const hasKeptVersions = first.type === 'document' && isCompanionTenant(first.document.head.key.tenant)
+  return content === 'documents' && hasKeptVersions ? keptVersionsFormat : archiveFormat
 }
 
-function* linesOf(item: StoreItem, show: EncodeOptions['show'], pieceCharsMax: number): Iterable<Line> {
+/** Returns the kind of line that starts a stored document of this tenant. */
+export function documentKind(tenant: string, format: number): string {
+  return format >= keptVersionsFormat && isCompanionTenant(tenant) ? 'kept-version' : 'document'
+}
+
+interface Layout {
+  readonly show: EncodeOptions['show']
+  readonly pieceCharsMax: number
+  readonly format: number
+}
+
+function headerLine({ content, scope, storeId, madeAt }: ArchiveHeader, format: number): Line {
+  const { tenant, id } = scope
+  const part = { ...(tenant !== undefined && { tenant }), ...(id !== undefined && { id }) }
+  return { kind: 'archive', joinery: 'archive', format, content, ...part, storeId, madeAt }
+}
+
+function* linesOf(item: StoreItem, layout: Layout): Iterable<Line> {
   switch (item.type) {
     case 'document':
-      yield* documentLines(item.document, show, pieceCharsMax)
+      yield* documentLines(item.document, layout)
       break
     case 'receipt':
       yield { kind: 'receipt', ...item.receipt }
@@ -83,13 +111,13 @@ function* linesOf(item: StoreItem, show: EncodeOptions['show'], pieceCharsMax: n
   }
 }
 
-function* documentLines(document: StoredDocument, show: EncodeOptions['show'], pieceCharsMax: number): Iterable<Line> {
+function* documentLines(document: StoredDocument, { show, pieceCharsMax, format }: Layout): Iterable<Line> {
   const { head, tombstone, snapshot, log } = document
   const { key, version, incarnation, deleted, attributes, snapshotVersion, compactedVersion } = head
   const places = { tenant: key.tenant, id: key.id, version, incarnation, deleted, attributes }
   const covered = { snapshotVersion, compactedVersion, tombstone: tombstone !== undefined }
   const shown = yield* valueMember(isCompanionTenant(key.tenant) ? undefined : show?.(document), pieceCharsMax)
-  yield { kind: 'document', ...places, ...covered, ...shown, hash: documentHash(document) }
+  yield { kind: documentKind(key.tenant, format), ...places, ...covered, ...shown, hash: documentHash(document) }
   if (tombstone) yield { kind: 'tombstone', incarnation: tombstone.incarnation, ...entryMembers(tombstone) }
   if (snapshot) yield { kind: 'snapshot', attributes: snapshot.attributes, bytes: base64(snapshot.bytes) }
   for (const entry of log) yield { kind: 'entry', ...entryMembers(entry) }
