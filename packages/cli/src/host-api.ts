@@ -1,5 +1,5 @@
 /** A client for the HTTP API of a running host: a sync server, a catalog node or a cluster node. */
-import { fetchWrite } from '@joinery/transport/redirects'
+import { followRedirects } from '@joinery/transport/redirects'
 import { UsageError } from './failure.ts'
 
 export interface HostTarget {
@@ -62,6 +62,8 @@ interface HostSettings {
   readonly mapRefusal?: (refusal: HostRefusal) => Error
 }
 
+const CREDENTIALS = /^(authorization|x-api-key)$/i
+
 const doubtedOrigins = new Set<string>()
 
 export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings = {}): HostApi {
@@ -72,18 +74,21 @@ export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings
     target: URL,
     { body, signal, headers }: RequestParts = {},
   ): Promise<Response> => {
-    const response = await fetchWrite((to, init: RequestInit) => reach(to, advice, init, settings), target.href, {
-      method,
-      // A redirected write may become a GET, whose response says nothing about the write.
-      redirect: method === 'GET' ? 'follow' : 'manual',
-      headers: {
-        ...settings.headers,
-        ...headers,
-        ...(key !== undefined && { 'x-api-key': key }),
-        ...(body !== undefined && { 'content-type': 'application/json' }),
-      },
-      ...(body !== undefined && { body: JSON.stringify(body) }),
-      ...(signal !== undefined && { signal }),
+    const all = Object.entries({
+      ...settings.headers,
+      ...headers,
+      ...(key !== undefined && { 'x-api-key': key }),
+      ...(body !== undefined && { 'content-type': 'application/json' }),
+    })
+    const init = { method, body: body === undefined ? null : JSON.stringify(body), ...(signal && { signal }) }
+    const response = await followRedirects(target.href, method, async (to, isTrusted) => {
+      const sent = all.filter(([name]) => isTrusted || !CREDENTIALS.test(name))
+      const answer = await reach(to, advice, { ...init, redirect: 'manual', headers: sent }, settings)
+      if (answer.status !== 401 || sent.length === all.length) return answer
+      throw new UsageError(
+        `${target.origin} redirects to ${new URL(to).origin}, and credentials are not sent to another origin`,
+        'If you trust that address, specify it instead.',
+      )
     })
     if (!response.ok) throw await refusalIn(response, advice, settings)
     return response

@@ -1,4 +1,4 @@
-/** Redirect handling for HTTP write requests. */
+/** Redirect handling for HTTP requests. */
 
 /** Maximum number of redirects. More are treated as a loop. */
 const HOPS_MAX = 5
@@ -25,5 +25,28 @@ export async function fetchWrite<I, A extends Answer>(
     const to = isKept ? answer.headers?.get('location') : undefined
     if (!to || hops === HOPS_MAX) return answer
     at = new URL(to, at).href
+  }
+}
+
+/**
+ * Follows redirects for a request with credentials, because `fetch` forwards headers such as `X-API-Key` to any origin.
+ * `send` must use `redirect: 'manual'`, and omit the credentials unless `isTrusted`. That holds until a redirect leaves
+ * the origin, other than for HTTPS on the same host. As in `fetchWrite`, writes follow only 307 and 308.
+ */
+export async function followRedirects<A extends Answer>(
+  url: string,
+  method: string,
+  send: (url: string, isTrusted: boolean) => Promise<A>,
+): Promise<A> {
+  const followed = method === 'GET' ? [301, 302, 303, 307, 308] : [307, 308]
+  let at = new URL(url)
+  let isTrusted = true
+  for (let hops = 0; ; hops += 1) {
+    const answer: A = await send(at.href, isTrusted)
+    const location = followed.includes(answer.status ?? 0) && answer.headers?.get('location')
+    if (!location || !URL.canParse(location, at.href) || hops === HOPS_MAX) return answer
+    const to = new URL(location, at)
+    isTrusted &&= to.origin === at.origin || to.origin === `https://${at.host}`
+    at = to
   }
 }

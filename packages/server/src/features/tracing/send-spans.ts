@@ -2,6 +2,7 @@
 import https from 'node:https'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
+import { followRedirects } from '@joinery/transport/redirects'
 import type { SendSpans } from '@joinery/transport/span-exporter'
 import { decodeResponse, encodeRequest } from './otlp-protobuf.ts'
 
@@ -45,7 +46,7 @@ export function spanSender({ protocol, compression, tls }: CollectorOptions): Se
       body: new Uint8Array(compression === 'gzip' ? await promisify(gzip)(plain) : plain),
     }
     // Use `https.request` for custom certificates, which `fetch` does not support.
-    const response = await (tls && /^https:/i.test(url) ? sendWithTls(url, request, tls) : fetch(url, request))
+    const response = await (tls && /^https:/i.test(url) ? sendWithTls(url, request, tls) : send(url, request))
     const { status } = response
     const ok = status >= 200 && status < 300
     const bytes = await beginningOf(response)
@@ -53,6 +54,14 @@ export function spanSender({ protocol, compression, tls }: CollectorOptions): Se
     const body = isProtobuf ? Buffer.from(asJson(bytes, ok)) : bytes
     return { ok, status, headers: response.headers, arrayBuffer: async () => new Uint8Array(body).buffer }
   }
+}
+
+/** Any configured header may hold a key, so none of them follows a redirect to another origin. */
+function send(url: string, request: Outgoing): Promise<Incoming> {
+  return followRedirects(url, request.method, (to, isTrusted) => {
+    const headers = [...request.headers].filter(([name]) => isTrusted || /^(content-|user-agent$)/.test(name))
+    return fetch(to, { ...request, headers, redirect: 'manual' })
+  })
 }
 
 function asJson(bytes: Buffer, isSuccess: boolean): string {
