@@ -1,38 +1,17 @@
-/** `joinery keys create|list|revoke`: manages API keys, in the store directly or through its running server. */
+/** `joinery keys create|list|revoke`: manages API keys. */
 
-import {
-  defaultServerLimits,
-  type KeyAdmin,
-  type KeyOptions,
-  type KeyRecord,
-  keyAdmin,
-  openKeyRing,
-} from '@joinery/server'
-import { formatStoreUrl, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
-import { requireFinished, type Store } from '@joinery/sync'
-import { objectUrl } from './cloudflare/object-url.ts'
-import { objectControl } from './cloudflare/open-object.ts'
+import type { KeyOptions, KeyRecord } from '@joinery/server'
+import type { StoreUrl } from '@joinery/storage/url'
+import type { Store } from '@joinery/sync'
+import { withAdmin } from './admin/open-admin.ts'
+import type { OpenedAdmin } from './admin/types.ts'
+import { storeOrObject } from './data/stores.ts'
 import type { Environment } from './environment.ts'
-import { openExisting, openOrCreate, openOrWarn, withStore } from './existing-store.ts'
+import { openExisting, openOrCreate, openOrWarn } from './existing-store.ts'
 import { UsageError } from './failure.ts'
 import type { StoreFlags } from './options.ts'
 import { type Output, printLine } from './output.ts'
 import { printable, row } from './printable.ts'
-import { openOrRunning } from './running.ts'
-
-/** Whether a server is using the store. `here`: we are connected to it. `perhaps`: unknown, as with PostgreSQL. */
-type Served = 'here' | 'perhaps' | 'nowhere' | 'object'
-
-const REFRESH_S = defaultServerLimits.keysRefreshMs / 1000
-
-const EFFECT: Readonly<Record<Served, string>> = {
-  here: 'From now on, every request to the running server requires credentials, such as this key. An embedded server with `authenticate` ignores keys.\n',
-  perhaps:
-    'Every request to the servers using this database requires an API key for its tenant. ' +
-    `Running servers enforce this within ${REFRESH_S} seconds.\n`,
-  object: '',
-  nowhere: 'A server started on this store will require an API key for its tenant with every request.\n',
-}
 
 export interface CreateKeyOptions extends StoreFlags, Omit<KeyOptions, 'expiresAt'> {
   /** The key's lifetime in milliseconds. */
@@ -42,16 +21,16 @@ export interface CreateKeyOptions extends StoreFlags, Omit<KeyOptions, 'expiresA
 export async function createKey(options: CreateKeyOptions, environment: Environment): Promise<void> {
   const { tenant, name, role, documents, node, expires, isOperator } = options
   const expiresAt = expires === undefined ? undefined : new Date(environment.nowMs() + expires).toISOString()
-  await withKeys(options, environment, openOrCreate, async (keys, served) => {
+  await withKeys(options, environment, openOrCreate, async ({ keys, notices }) => {
     const created = await keys.create({ tenant, name, role, documents, node, expiresAt, isOperator })
     printLine(environment.stdout, options.json ? created : created.key)
     if (options.json) return
     environment.stderr.write(
       isOperator
         ? `Created operator key ${created.id}. Save it now; it cannot be shown again. ` +
-            `It opens the console of the server, at /console.\n${EFFECT[served]}`
+            `It opens the console of the server, at /console.\n${notices.keyCreated ?? ''}`
         : `Created key ${created.id} for tenant ${printable(created.tenant)}. Save it now; it cannot be shown again. ` +
-            `Send it in the X-API-Key header.\n${EFFECT[served]}`,
+            `Send it in the X-API-Key header.\n${notices.keyCreated ?? ''}`,
     )
   })
 }
@@ -60,7 +39,7 @@ export async function listKeys(
   options: StoreFlags & { readonly tenant?: string },
   environment: Environment,
 ): Promise<void> {
-  await withKeys(options, environment, openOrWarn, async (keys) => {
+  await withKeys(options, environment, openOrWarn, async ({ keys }) => {
     const records = await keys.list(options.tenant)
     if (options.json) return printLine(environment.stdout, records)
     for (const record of records) printLine(environment.stdout, keyLine(record, environment.nowMs()))
@@ -72,38 +51,25 @@ export async function revokeKey(
   options: StoreFlags & { readonly id: string },
   environment: Environment,
 ): Promise<void> {
-  await withKeys(options, environment, openExisting, async (keys, served) => {
+  await withKeys(options, environment, openExisting, async ({ keys, notices }) => {
     const revoked = await keys.revoke(options.id)
     if (revoked === undefined) {
       throw new UsageError(`there is no key ${JSON.stringify(options.id)}`, 'Run "joinery keys list" to see key ids.')
     }
     printLine(environment.stdout, options.json ? revoked : keyLine(revoked, environment.nowMs()))
-    if (served === 'perhaps') {
-      environment.stderr.write(`Running servers on this database will reject the key within ${REFRESH_S} seconds.\n`)
-    }
+    environment.stderr.write(notices.keyRevoked ?? '')
   })
 }
 
-async function withKeys(
+function withKeys(
   options: StoreFlags,
-  { random, nowMs, stderr, variables }: Environment,
+  environment: Environment,
   open: (url: StoreUrl, stderr: Output) => Promise<Store>,
-  run: (keys: KeyAdmin, served: Served) => Promise<void>,
+  run: (admin: OpenedAdmin) => Promise<void>,
 ): Promise<void> {
-  const object = objectUrl(options.store, variables)
-  if (object) return await run(objectControl(object).keys, 'object')
-  const url = parseStoreUrl(options.store)
-  if (url.kind === 'memory') {
-    throw new UsageError('keys in a memory store would be lost on exit', 'Set --store to the store the server uses.')
-  }
-  const opened = await openOrRunning(url, stderr, () => open(url, stderr))
-  if ('running' in opened) return await run(opened.running.keys, 'here')
-  await withStore(opened.store, async (store) => {
-    await requireFinished(store)
-    const served = url.kind === 'postgres' ? 'perhaps' : 'nowhere'
-    // Alert the user, in case their running server uses a different store.
-    if (served === 'nowhere') stderr.write(`No server has ${formatStoreUrl(url)} open.\n`)
-    await run(keyAdmin(await openKeyRing({ store, random, now: nowMs })), served)
+  return withAdmin({ url: storeOrObject(options, environment), access: 'change', open }, environment, (admin) => {
+    environment.stderr.write(admin.notices.unserved ?? '')
+    return run(admin)
   })
 }
 

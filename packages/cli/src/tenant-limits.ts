@@ -1,17 +1,12 @@
-/** `joinery limits set|ls|show`: manages tenant quotas, in the store directly or through its running server. */
+/** `joinery limits set|ls|show`: manages tenant quotas. */
 
-import { type LimitAdmin, limitNames, openLimitAdmin, type TenantChange, type TenantSettings } from '@joinery/server'
-import { parseStoreUrl } from '@joinery/storage/url'
-import { requireFinished } from '@joinery/sync'
-import { objectUrl } from './cloudflare/object-url.ts'
-import { objectControl } from './cloudflare/open-object.ts'
+import { type LimitAdmin, limitNames, type TenantChange, type TenantSettings } from '@joinery/server'
+import { withAdmin } from './admin/open-admin.ts'
+import { storeOrObject } from './data/stores.ts'
 import type { Environment } from './environment.ts'
-import { withStore } from './existing-store.ts'
-import { UsageError } from './failure.ts'
 import type { StoreFlags } from './options.ts'
 import { printLine } from './output.ts'
 import { row } from './printable.ts'
-import { openOrRunning } from './running.ts'
 
 export async function setLimits(change: TenantChange, options: StoreFlags, environment: Environment): Promise<void> {
   await withLimits(options, environment, async (limits) => {
@@ -46,21 +41,7 @@ function lineOf({ tenant = '(all others)', settings }: TenantSettings): string {
   return row(tenant, ...(set.length === 0 ? ['no limits of its own'] : set))
 }
 
-async function withLimits(
-  { store: address }: StoreFlags,
-  { random, nowMs, stderr, variables }: Environment,
-  run: (limits: LimitAdmin) => Promise<void>,
-): Promise<void> {
-  const object = objectUrl(address, variables)
-  if (object) return await run(objectControl(object).limits)
-  const url = parseStoreUrl(address)
-  if (url.kind === 'memory') {
-    throw new UsageError('limits in a memory store would be lost on exit', 'Set --store to the store the server uses.')
-  }
-  const opened = await openOrRunning(url, stderr)
-  if ('running' in opened) return await run(opened.running.limits)
-  await withStore(opened.store, async (store) => {
-    await requireFinished(store)
-    await run(await openLimitAdmin({ store, random, nowMs }))
-  })
+function withLimits(options: StoreFlags, environment: Environment, run: (limits: LimitAdmin) => Promise<void>) {
+  const url = storeOrObject(options, environment)
+  return withAdmin({ url, access: 'change' }, environment, ({ limits }) => run(limits))
 }

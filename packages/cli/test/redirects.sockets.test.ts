@@ -34,7 +34,7 @@ test.each([
   ['cluster vms --url', 308],
 ])('joinery %s keeps its key after status %i', (command, status) =>
   expectSecretKept(status, async (url, other) => {
-    const { stderr } = await joineryHere([...command.split(' '), url], { JOINERY_API_KEY: 'secret' })
+    const { stderr } = await joineryHere([...command.split(' '), url], { JOINERY_API_KEY: 'secret', API_KEY: 'secret' })
     expect(stderr).toContain(`redirects to ${other}`)
   }),
 )

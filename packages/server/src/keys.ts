@@ -6,11 +6,12 @@
  */
 import { timingSafeEqual } from 'node:crypto'
 import type { Store } from '@joinery/sync'
-import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { KeyRecord, KeyScope } from './access/key-record.ts'
 import { type AuditedCaller, type AuditLog, audited, auditedRevocation } from './audit/audit.ts'
 import { unlessDamaged } from './damage/watched-store.ts'
 import { sha256 } from './sha256.ts'
+import { settingKinds } from './values/setting-kinds.ts'
+import { SharedValues } from './values/shared-values.ts'
 
 /** The tenant, label and restrictions of an API key to create. */
 export interface KeyOptions extends KeyScope {
@@ -92,10 +93,6 @@ export interface KeyRingOptions {
   readonly audit?: AuditLog | undefined
 }
 
-const PREFIX = 'key/'
-/** The name of a stored marker value that is rewritten whenever any key changes. */
-const CHANGED = 'keys-changed'
-const LOCK = 'keys'
 /** The longest time that a timer can wait. */
 const TIMER_MS_MAX = 2 ** 31 - 1
 const ID_BYTES = 8
@@ -107,15 +104,18 @@ const NO_HASH = '0'.repeat(64)
 class Ring implements KeyRing {
   readonly #options: KeyRingOptions
   readonly #watchers = new Set<() => void>()
-  /** Serializes loads and writes, so that a slow load cannot overwrite a newer write. */
-  readonly #mutex = new KeyedMutex()
+  readonly #values: SharedValues
   #keys: ReadonlyMap<string, StoredKey> = new Map()
   #expiry: NodeJS.Timeout | undefined
-  /** The last marker read. Starts as null to force a load, since a crash can leave keys but no marker. */
-  #changed: string | undefined | null = null
 
   constructor(options: KeyRingOptions) {
     this.#options = options
+    this.#values = new SharedValues({ ...options, kind: settingKinds.keys })
+    this.#values.watchAll(() => {
+      const keys = [...this.#values.all.values()].map((text) => JSON.parse(text) as StoredKey)
+      this.#keys = new Map(keys.map((key) => [key.id, key]))
+      this.#keysChanged()
+    })
   }
 
   /** Sets a timer that notifies watchers when the next key expires. */
@@ -193,7 +193,7 @@ class Ring implements KeyRing {
 
   async revoke(id: string, { isErased = false, by }: RevokeOptions = {}): Promise<KeyRecord | undefined> {
     // Reread the key, as another server may have just created or erased it. Use the cache if the record is damaged.
-    const text = await unlessDamaged(this.#options.store.value(PREFIX + id))
+    const text = await unlessDamaged(this.#values.stored(id))
     const key = text === undefined ? this.#keys.get(id) : (JSON.parse(text) as StoredKey)
     if (key === undefined) return undefined
     const { revokedAt = new Date(this.#options.now()).toISOString() } = key
@@ -207,15 +207,7 @@ class Ring implements KeyRing {
     const { tenant, ...key } = recordOf(stored)
     const entry = { event, tenant, key, ...(by && { by }) }
     const run = event === 'key revoked' ? auditedRevocation : audited
-    return run(this.#options.audit, entry, () => this.#mutex.run(LOCK, () => this.#keep(stored)))
-  }
-
-  async #keep(key: StoredKey): Promise<void> {
-    const { store, random } = this.#options
-    await store.setValue(PREFIX + key.id, JSON.stringify(key))
-    this.#keys = new Map(this.#keys).set(key.id, key)
-    this.#keysChanged()
-    await store.setValue(CHANGED, Buffer.from(random(ID_BYTES)).toString('hex'))
+    return run(this.#options.audit, entry, () => this.#values.edit((set) => set(stored.id, JSON.stringify(stored))))
   }
 
   get isShared(): boolean {
@@ -223,16 +215,7 @@ class Ring implements KeyRing {
   }
 
   refresh(): Promise<void> {
-    return this.#mutex.run(LOCK, async () => {
-      const { store } = this.#options
-      // Read the marker before the keys, so that the next refresh detects a change made in between.
-      const changed = await store.value(CHANGED)
-      if (changed === this.#changed) return
-      const keys = (await store.values(PREFIX)).map(({ value }) => JSON.parse(value) as StoredKey)
-      this.#keys = new Map(keys.map((key) => [key.id, key]))
-      this.#changed = changed
-      this.#keysChanged()
-    })
+    return this.#values.refresh()
   }
 
   watch(onChange: () => void): () => void {

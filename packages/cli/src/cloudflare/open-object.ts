@@ -1,46 +1,65 @@
-/** Presents a Durable Object as a store, a file store and a running server, so that commands need no other code. */
+/** Presents a Durable Object as a store and a file store, so that the usual operations run on it. */
 import { Readable } from 'node:stream'
-import type { ControlClient } from '@joinery/server'
-import { controlClient, type LogPart, type ObjectDescription } from '@joinery/server/internal'
+import {
+  type Changes,
+  controlClient,
+  inspectStore,
+  type LogPart,
+  type ObjectDescription,
+} from '@joinery/server/internal'
 import { DataError } from '@joinery/storage/archive'
 import { isEmpty } from '@joinery/storage/internal'
 import { type FileStore, type LogEntry, type Store, type StoreIdentity, unfinishedValue } from '@joinery/sync'
+import type { OpenedAdmin, OpenOptions } from '../admin/types.ts'
+import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { Connection, type ConnectionOptions } from './connection.ts'
 import { type ObjectUrl, URL_ADVICE } from './object-url.ts'
 
-export interface OpenedObject {
+interface OpenedObject extends ObjectDescription {
   readonly store: Store
   readonly files: FileStore
-  readonly hasFiles: boolean
-  readonly documentBytesMax: number
 }
 
 export async function openObject(url: ObjectUrl, options: ConnectionOptions): Promise<OpenedObject> {
   const connection = new Connection(url, options)
-  const { tenant, identity, ...settings } = await connection.call<ObjectDescription>('describe', [])
-  if (tenant !== url.tenant)
-    throw new UsageError(`the URL does not end with its tenant, ${JSON.stringify(tenant)}`, URL_ADVICE)
-  return { store: remoteStore(connection, identity), files: objectFiles(url, options), ...settings }
+  const description = await connection.call<ObjectDescription>('describe', [])
+  return { ...description, store: remoteStore(connection, description.identity), files: objectFiles(url, options) }
 }
 
-/** Opens an object for reading. Throws if it is empty: every name has an object, so a typo would go unnoticed. */
-export async function openUsedObject(url: ObjectUrl, options: ConnectionOptions = {}): Promise<OpenedObject> {
-  const opened = await openObject(url, options)
+export function requireTenant(url: ObjectUrl, { tenant }: OpenedObject): void {
+  if (tenant !== url.tenant)
+    throw new UsageError(`the URL does not end with its tenant, ${JSON.stringify(tenant)}`, URL_ADVICE)
+}
+
+/** Throws if the object is empty: every name has an object, so a typo would go unnoticed. */
+async function requireData(url: ObjectUrl, opened: OpenedObject): Promise<void> {
+  requireTenant(url, opened)
   const { items: tenants } = await opened.store.tenants({ limit: 1 })
-  if (tenants.length > 0 || !(await isEmpty(opened.store))) return opened
+  if (tenants.length > 0 || !(await isEmpty(opened.store))) return
   throw new DataError('DATA_NOT_FOUND', `tenant ${JSON.stringify(url.tenant)} has no data`)
 }
 
-export function objectControl(
-  url: ObjectUrl,
-  options: ConnectionOptions = {},
-): Pick<ControlClient, 'keys' | 'limits' | 'compact'> {
-  const connection = new Connection(url, options)
-  return controlClient(async (request) => {
+export async function objectAdmin(url: ObjectUrl, options: OpenOptions, { nowMs }: Environment): Promise<OpenedAdmin> {
+  if (options.access === 'repair')
+    throw new UsageError('--repair is not available on a Durable Object', 'Make a backup, and restore it elsewhere.')
+  const opened = await openObject(url, options)
+  if (options.access === 'read') await requireData(url, opened)
+  return {
+    ...inspectStore({ store: opened.store, nowMs, requiresCredentials: true }),
+    ...changesThrough(new Connection(url, options)),
+    notices: { noDocuments: 'The tenant has no documents.\n' },
+    openFiles: async () => opened.files,
+    close: () => opened.store.close(),
+  }
+}
+
+function changesThrough(connection: Connection): Changes {
+  const { keys, limits, compact } = controlClient(async (request) => {
     const answer = await connection.call('control', [request])
     return Readable.from([Buffer.from(`${JSON.stringify({ answer })}\n`)])
   })
+  return { keys, limits, compact }
 }
 
 function remoteStore(connection: Connection, identity: StoreIdentity): Store {
@@ -79,7 +98,7 @@ function remoteStore(connection: Connection, identity: StoreIdentity): Store {
 }
 
 /** Returns the files of an object, which are empty if the Worker has no bucket. */
-export function objectFiles(url: ObjectUrl, options: ConnectionOptions): FileStore {
+function objectFiles(url: ObjectUrl, options: ConnectionOptions): FileStore {
   const connection = new Connection(url, options)
   return {
     read: (name) => connection.call('readPiece', [name]),

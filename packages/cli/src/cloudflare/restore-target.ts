@@ -2,26 +2,18 @@
 import { randomUUID } from 'node:crypto'
 import { folderOfScope, isEndOfFile } from '@joinery/server'
 import { adminLimits, encodeAdminMessage } from '@joinery/server/internal'
-import type { CheckOptions } from '@joinery/storage/archive'
 import type { StoredDocument } from '@joinery/sync'
+import type { RestoreTarget, TargetFlags } from '../admin/types.ts'
 import { describeRecord } from '../data/damage.ts'
-import type { FilesFlag } from '../data/document-files.ts'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { printable } from '../printable.ts'
 import { DocumentSizes } from './document-sizes.ts'
 import type { ObjectUrl } from './object-url.ts'
-import { type OpenedObject, openObject } from './open-object.ts'
+import { openObject, requireTenant } from './open-object.ts'
 
 /** Room for the name and options of the call that carries a document. */
 const CALL_BYTES = 256
-
-/** Inspects a backup, then opens the object. */
-interface ObjectTarget extends Pick<CheckOptions, 'onItem' | 'onPiece'> {
-  readonly kind: 'object'
-  readonly tenant: string
-  open(signal: AbortSignal): Promise<OpenedObject>
-}
 
 function requireFit(document: StoredDocument): void {
   const bytes = encodeAdminMessage(document).length + CALL_BYTES
@@ -42,19 +34,15 @@ function refuseOversized(): never {
 
 export function objectTarget(
   url: ObjectUrl,
-  {
-    files,
-    tenant = url.tenant,
-    allowOversized,
-  }: FilesFlag & { readonly tenant?: string; readonly allowOversized?: boolean },
+  { files, tenant = url.tenant, allowOversized }: TargetFlags,
   { stderr }: Environment,
-): ObjectTarget {
+): RestoreTarget {
   if (tenant !== url.tenant)
     throw new UsageError('--tenant differs from the tenant in the URL', 'A restore cannot rename a tenant.')
   const sizes = new DocumentSizes()
   let needsBucket = false
   return {
-    kind: 'object',
+    hasAuditLog: false,
     tenant,
     async onItem(item) {
       if (item.type !== 'document') return
@@ -64,14 +52,16 @@ export function objectTarget(
     async onPiece(piece) {
       needsBucket ||= files !== false && isEndOfFile(piece) && piece.name.startsWith(folderOfScope({ tenant }))
     },
-    async open(signal) {
+    async open(_, signal) {
       const opened = await openObject(url, { run: randomUUID(), signal })
+      requireTenant(url, opened)
       const oversized = sizes.report(opened.documentBytesMax)
       if (oversized !== undefined) {
         stderr.write(oversized)
         if (!allowOversized) refuseOversized()
       }
-      if (opened.hasFiles || !needsBucket) return opened
+      if (opened.hasFiles || !needsBucket)
+        return { store: opened.store, files: files === false ? undefined : opened.files }
       throw new UsageError(
         'the backup has files, but the Worker has no bucket for them',
         'Pass an R2 bucket as the option "files" of syncObject, or skip files with --no-files.',

@@ -1,22 +1,16 @@
-/** `joinery backup` and `joinery export`: archive a store, directly or through the server that has it open. */
-
-import { documentShown } from '@joinery/server'
-import { missingWritesNote, withLeftOut, withMissingSettings } from '@joinery/server/internal'
-import { archiveWithFiles, countDocuments, encodeArchive, readStore, type Scope } from '@joinery/storage/archive'
-import type { StoreUrl } from '@joinery/storage/url'
-import { type DamagedRecord, requireFinished, type Store } from '@joinery/sync'
-import { openUsedObject } from '../cloudflare/open-object.ts'
+import { type Admin, SourceFiles, webhooksPiece } from '@joinery/server/internal'
+import { archiveWithFiles, type Scope } from '@joinery/storage/archive'
+import type { DamagedRecord } from '@joinery/sync'
+import { withAdmin } from '../admin/open-admin.ts'
+import type { FilesFlag } from '../admin/types.ts'
 import type { Environment } from '../environment.ts'
-import { lockingNode } from '../node/backup-socket.ts'
+import { UsageError } from '../failure.ts'
 import { STDOUT } from '../options.ts'
-import { type Opened, openOrRunning } from '../running.ts'
 import { requireNew, writeArchive } from './archive-file.ts'
-import { requiringCredentials } from './backup-settings.ts'
-import { webhooksPiece } from './carried-webhooks.ts'
-import { adviseToStop, DamagedDataError, openDespiteDamage } from './damage.ts'
+import { DamagedDataError } from './damage.ts'
+import { requireIntact } from './damaged-files.ts'
 import type { DecryptFlags, Decryption } from './decrypt.ts'
-import { DocumentFiles, type FilesFlag } from './document-files.ts'
-import { filesKnownTo } from './files-source.ts'
+import { pieceCounter } from './files-report.ts'
 import { interruption } from './interruption.ts'
 import { printLeftOut } from './left-out.ts'
 import { progress } from './progress.ts'
@@ -61,32 +55,26 @@ async function write(
   const shown = progress(environment)
   // An archive written to stdout must not be mixed with messages, so those go to stderr.
   const said = report(file === STDOUT ? environment.stderr : environment.stdout, options)
-  const damage: Damage = { records: [] }
-  const open = (store: StoreUrl) =>
-    openDespiteDamage(store, ({ message }, isCurrent) => {
-      damage.store = message
-      damage.isCurrent = isCurrent
-    })
-  const isObject = url.kind === 'object'
-  const opened = await (isObject
-    ? openUsedObject(url, { signal })
-    : openOrRunning(url, environment.stderr, open).catch((error: unknown) => lockingNode(url, error, environment)))
-  const files = new DocumentFiles({ environment, shown, signal })
-  try {
-    const decryption = await decryptionFor(opened, { ...options, ...selection.scope }, environment)
-    const known = await filesKnownTo(opened)
-    await files.openFrom(url, { ...options, ...known }, selection.scope)
-    if (selection.content === 'everything') await files.nameOmitted(known)
+  const { scope, content } = selection
+  await withAdmin({ url, access: 'read', salvages: true, signal }, environment, async (admin, owned) => {
+    const decryption = await decryptionFor(admin, { ...options, ...scope }, environment)
+    const storage = options.files === false ? undefined : owned.add(await admin.openFiles(options.files))
+    const files = new SourceFiles(storage, scope, pieceCounter('reading files', { shown, signal }))
+    await files.compareWith(admin)
+    if (content === 'everything') await files.nameOmitted(admin)
     if (options.files === false) environment.stderr.write('Files are skipped; joinery copy-files saves them.\n')
-    const webhooks = options.webhooks ? await webhooksPiece(opened) : undefined
-    if (selection.content === 'everything' && !webhooks) environment.stderr.write(await webhooksLeftOut(opened))
-    const { total, chunks: stored } = await archiveOf(opened, { ...selection, damage, isObject }, environment)
+    // Read the webhooks before the documents, so that no event after the backup counts as delivered.
+    const webhooks = options.webhooks ? webhooksPiece((await admin.webhooks()) ?? refuseOlderServer()) : undefined
+    if (content === 'everything' && !webhooks) environment.stderr.write(await webhooksLeftOut(admin))
+    const records: DamagedRecord[] = []
+    const total = await admin.countDocuments?.(scope)
+    const stored = admin.read({ ...selection, onDamaged: (record) => records.push(record) })
     const chunks = decryption?.rewrite(stored) ?? stored
     const pieces = async function* () {
       if (webhooks) yield webhooks
-      yield* files.read(selection.scope)
+      yield* files.read()
     }
-    const all = webhooks || (await files.areThere(selection.scope)) ? archiveWithFiles(chunks, pieces()) : chunks
+    const all = webhooks || (await files.hasPieces()) ? archiveWithFiles(chunks, pieces()) : chunks
     let done = 0
     const onDocument: typeof said.onHash = (key, hash) => {
       done += 1
@@ -95,76 +83,28 @@ async function write(
     }
     const totals = await writeArchive(all, { path: file, gzip, signal, onDocument }, environment).finally(shown.end)
     said.end(totals, files.count)
-    printLeftOut(environment.stderr, damage)
-    files.requireIntact()
-    if (damage.records.length > 0 || damage.store !== undefined) {
+    printLeftOut(environment.stderr, { records, ...admin.storeDamage })
+    requireIntact(files.damaged, files.missing)
+    if (records.length > 0 || admin.storeDamage !== undefined) {
       throw new DamagedDataError(
         'the store is damaged',
         'All undamaged data was written. Run joinery verify for recovery steps.',
       )
     }
     decryption?.requireComplete()
-  } catch (error) {
-    throw adviseToStop(opened, error)
-  } finally {
-    await files.close()
-    if ('store' in opened) await opened.store.close()
-  }
+  })
+}
+
+function refuseOlderServer(): never {
+  throw new UsageError('the running server did not send its webhooks', 'Upgrade or stop it, then try again.')
 }
 
 /** Loads the cryptography only if it is asked for. */
 export async function decryptionFor(
-  opened: Opened,
+  admin: Admin,
   flags: DecryptFlags & Scope,
   environment: Environment,
 ): Promise<Decryption | undefined> {
   if (flags.decryptAs === undefined && flags.recoveryCodeFile === undefined) return undefined
-  return (await import('./decrypt.ts')).openDecryption(opened, flags, environment)
-}
-
-interface Source {
-  readonly chunks: AsyncIterable<Uint8Array>
-  /** The number of documents, if it is known in advance. */
-  readonly total: number | undefined
-}
-
-/** Damage found while opening and reading the store. */
-interface Damage {
-  readonly records: DamagedRecord[]
-  store?: string
-  isCurrent?: boolean
-}
-
-type Reading = Selection & { readonly damage: Damage; readonly isObject: boolean }
-
-async function archiveOf(opened: Opened, selection: Reading, { nowMs }: Environment): Promise<Source> {
-  const onDamaged = (record: DamagedRecord): void => void selection.damage.records.push(record)
-  if ('running' in opened) return { chunks: opened.running.read({ ...selection, onDamaged }), total: undefined }
-  const { store } = opened
-  await requireFinished(store)
-  const { damage, scope } = selection
-  // If the store has lost writes, note that in the archive, but do not fail the backup.
-  const note = damage.store ?? (await missingWritesNote(store))
-  const noted = note === undefined ? damage : { ...damage, store: note }
-  return { chunks: encoded(store, { ...selection, damage: noted }, nowMs()), total: await countDocuments(store, scope) }
-}
-
-function encoded(
-  store: Store,
-  { content, scope, values, damage, isObject }: Reading,
-  nowMs: number,
-): AsyncIterable<Uint8Array> {
-  const header = { content, scope, storeId: store.identity.storeId, madeAt: new Date(nowMs).toISOString() }
-  const items = readStore(
-    withMissingSettings(store, () => nowMs),
-    {
-      content,
-      scope,
-      expiredMs: nowMs,
-      onDamaged: ({ record }) => damage.records.push(record),
-    },
-  )
-  const noted = content === 'everything' ? withLeftOut(items, damage, nowMs) : items
-  const all = isObject && content === 'everything' ? requiringCredentials(noted) : noted
-  return encodeArchive(header, all, values ? { show: documentShown } : {})
+  return (await import('./decrypt.ts')).openDecryption(admin, flags, environment)
 }

@@ -2,37 +2,32 @@
 import { claimFiles } from '@joinery/server'
 import { giveUpMissingFiles } from '@joinery/server/internal'
 import { formatFilesUrl } from '@joinery/storage/files'
+import { withAdmin } from '../admin/open-admin.ts'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import type { StoreFlags } from '../options.ts'
 import { printLine } from '../output.ts'
-import { openOrRunning } from '../running.ts'
 import { filesKnownTo, openPlace, placeOfFiles } from './files-source.ts'
 import { lastingStore } from './stores.ts'
 
 export async function claimFilesFor(
   options: StoreFlags & { readonly files?: string },
-  { stdout, stderr, variables }: Environment,
+  environment: Environment,
 ): Promise<void> {
   const url = lastingStore(options.store)
-  const opened = await openOrRunning(url, stderr)
-  try {
-    const { known, owner, expected } = await filesKnownTo(opened)
+  const { stdout, variables } = environment
+  await withAdmin({ url, access: 'change' }, environment, async (admin, owned) => {
+    const { known, owner } = await filesKnownTo(admin)
     if (owner === undefined)
       throw new UsageError('the running server reported no store id', 'Stop or upgrade the server.')
     const advice = 'Specify the file location with --files.'
     const filesUrl = placeOfFiles(url, options.files ?? known, advice)
-    const files = await openPlace(filesUrl, variables, { advice })
-    const claim = async () => ({
-      givenUp: await giveUpMissingFiles(files, await expected({})),
-      replaced: await claimFiles(files, owner.storeId),
-    })
-    const { replaced, givenUp } = await claim().finally(() => files.close())
+    const files = owned.add(await openPlace(filesUrl, variables, { advice }))
+    const givenUp = await giveUpMissingFiles(files, await admin.expectedFiles({}))
+    const replaced = await claimFiles(files, owner.storeId)
     const [place, { storeId }] = [formatFilesUrl(filesUrl), owner]
     const text = `${place} now belongs to the store ${storeId}; removed ${replaced} claims by other stores`
     printLine(stdout, options.json ? { place, storeId, replaced, givenUp } : text)
     if (givenUp > 0 && !options.json) printLine(stdout, `${givenUp} missing files are no longer reported`)
-  } finally {
-    if ('store' in opened) await opened.store.close()
-  }
+  })
 }

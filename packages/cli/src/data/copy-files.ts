@@ -1,16 +1,16 @@
 /** `joinery copy-files`: copies document files to another location, even while a server is using them. */
 import { existsSync } from 'node:fs'
 import { copyFiles, type DamagedFile, hasFiles, UNKNOWN_FILES_PLACE } from '@joinery/server'
-import { type DocumentDeletion, type ExpectedFile, missingFiles } from '@joinery/server/internal'
+import { type DocumentDeletion, type ExpectedFile, missingFiles, namingBy } from '@joinery/server/internal'
 import { type FilesUrl, formatFilesUrl } from '@joinery/storage/files'
 import type { StoreUrl } from '@joinery/storage/url'
 import type { FileStore } from '@joinery/sync'
+import { withAdmin } from '../admin/open-admin.ts'
 import type { Environment } from '../environment.ts'
 import { isMissing } from '../existing-store.ts'
 import { UsageError } from '../failure.ts'
 import { printLine } from '../output.ts'
-import { openOrRunning } from '../running.ts'
-import { namingBy, requireIntact } from './damaged-files.ts'
+import { requireIntact } from './damaged-files.ts'
 import { filesKnownTo, type KnownFiles, lastingFiles, openPlace, requireFilesOf } from './files-source.ts'
 import { progress } from './progress.ts'
 import { lastingStore } from './stores.ts'
@@ -26,7 +26,7 @@ interface End {
   /** The file location given by the address. For a store address, the default location next to the store. */
   readonly named: FilesUrl
   /** The store's file metadata. Present only if the address refers to a store. */
-  readonly of?: Pick<KnownFiles, 'known' | 'owner'> & {
+  readonly of?: KnownFiles & {
     readonly store: StoreUrl
     readonly listed: readonly DamagedFile[]
     readonly files: readonly ExpectedFile[]
@@ -69,25 +69,24 @@ export async function copyFilesBetween({ from, to, json }: CopyFilesOptions, env
   }
 }
 
-async function endAt(address: string, role: 'source' | 'target', { stderr }: Environment): Promise<End> {
+async function endAt(address: string, role: 'source' | 'target', environment: Environment): Promise<End> {
   const named = lastingFiles(address)
   const store = /^(folder|s3):/.test(address) ? undefined : lastingStore(address)
   if (store === undefined || isMissing(store)) return { named }
   try {
-    const opened = await openOrRunning(store, stderr)
-    try {
-      const { listed, expected, deletions, ...known } = await filesKnownTo(opened)
+    return await withAdmin({ url: store, access: 'read' }, environment, async (admin) => {
+      const known = await filesKnownTo(admin)
       if (role === 'target') return { named, of: { ...known, store, listed: [], files: [], deletions: [] } }
-      const lists = { listed: await listed({}), files: await expected({}), deletions: await deletions({}) }
-      return { named, of: { ...known, store, ...lists } }
-    } finally {
-      if ('store' in opened) await opened.store.close()
-    }
+      const [listed, files] = [await admin.listedFiles({}), await admin.expectedFiles({})]
+      return { named, of: { ...known, store, listed, files, deletions: await admin.documentDeletions({}) } }
+    })
   } catch (error) {
     // Use the default file location. Do not warn if the database has no store, since it may hold only files.
     const { message } = error as Error
     if (!message.includes('has no store in schema')) {
-      stderr.write(`Warning: cannot get the store's file location (${message}); using ${formatFilesUrl(named)}.\n`)
+      environment.stderr.write(
+        `Warning: cannot get the store's file location (${message}); using ${formatFilesUrl(named)}.\n`,
+      )
     }
     return { named }
   }

@@ -1,4 +1,4 @@
-import { type DamagedFile, folderOfScope } from '@joinery/server'
+import type { DamagedFile } from '@joinery/server'
 import { DamagedDataError } from './damage.ts'
 
 /** The error lists at most this many damaged files and this many missing files. */
@@ -14,16 +14,6 @@ export const nameOfFile = ({ tenant, document, hash }: DamagedFile): string =>
   `${hash} of ${JSON.stringify(document)} of ${JSON.stringify(tenant)}`
 
 export const LACKS_FILES_WARNING: string = `Warning: the archive omits files that were damaged or missing. ${ADVICE}\n`
-
-/** Returns a function that recovers tenant and document ids from folder names, for files with a damaged record. */
-export function namingBy(listed: readonly DamagedFile[]): (file: DamagedFile) => DamagedFile {
-  let documents: ReadonlyMap<string, DamagedFile> | undefined
-  return (file) => {
-    documents ??= new Map(listed.map((known) => [folderOfScope({ tenant: known.tenant, id: known.document }), known]))
-    const { tenant, document } = documents.get(`${file.tenant}/${file.document}/`) ?? file
-    return { tenant, document, hash: file.hash }
-  }
-}
 
 function named(what: string, files: readonly DamagedFile[]): string[] {
   const names = files.slice(0, NAMED_MAX).map(nameOfFile)

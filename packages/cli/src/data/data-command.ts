@@ -2,6 +2,7 @@
 
 import { defaultStoreUrl } from '@joinery/storage/url'
 import type { Command } from 'commander'
+import type { FilesFlag } from '../admin/types.ts'
 import type { DeleteTenantFlags } from '../cloudflare/delete-tenant.ts'
 import type { Environment } from '../environment.ts'
 import type { FieldExportFlags } from '../formats/export-field.ts'
@@ -9,7 +10,6 @@ import { addFormatExportFlags, addFormatImportFlags, IMPORT_FORMATS } from '../f
 import type { FieldImportFlags } from '../formats/import-field.ts'
 import { addImportFlags, type ImportFlags } from '../import/import-flags.ts'
 import { choice, STDOUT, type StoreFlags, wholeNumber } from '../options.ts'
-import type { FilesFlag } from './document-files.ts'
 import type { RestoreFlags } from './restore.ts'
 import { type ScopeFlags, scopeOf } from './scope.ts'
 

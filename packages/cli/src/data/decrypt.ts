@@ -5,7 +5,7 @@ import { type Decrypted, type RecoveredReader, recoveredReader } from '@joinery/
 import type { Doc } from '@joinery/core'
 import { secretText } from '@joinery/node/text-file'
 import { documentShown } from '@joinery/server'
-import { identityEntries, isEncrypted, loadStored } from '@joinery/server/internal'
+import { type Admin, isEncrypted, loadStored } from '@joinery/server/internal'
 import { encodeArchive, type Scope, type StoreItem } from '@joinery/storage/archive'
 import { openArchive } from '@joinery/storage/internal'
 import type { StoredDocument } from '@joinery/sync'
@@ -13,7 +13,6 @@ import { isCompanionTenant } from '@joinery/sync/internal'
 import type { Environment, Output } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { printable } from '../printable.ts'
-import type { Opened } from '../running.ts'
 import { DamagedDataError } from './damage.ts'
 
 export interface DecryptFlags {
@@ -25,7 +24,7 @@ const GIVE_CODE = 'Specify a readable file with --recovery-code-file, or set JOI
 
 /** Throws `UsageError` unless the recovery code unlocks the person's keys. */
 export async function openDecryption(
-  opened: Opened,
+  admin: Admin,
   { decryptAs: who, recoveryCodeFile, tenant }: DecryptFlags & Scope,
   { variables, stderr }: Environment,
 ): Promise<Decryption> {
@@ -34,10 +33,7 @@ export async function openDecryption(
   }
   const code = recoveryCodeFile === undefined ? variables.JOINERY_RECOVERY_CODE : await readCode(recoveryCodeFile)
   if (!code?.trim()) throw new UsageError('the recovery code is missing', GIVE_CODE)
-  const entriesOf = async (name: string) =>
-    'store' in opened
-      ? identityEntries(opened.store, tenant, name)
-      : ((await opened.running.identity?.(tenant, name)) ?? [])
+  const entriesOf = (name: string) => admin.identity(tenant, name)
   if ((await entriesOf(who)).length === 0) {
     throw new UsageError(
       `${who} has no identity in this tenant`,

@@ -1,25 +1,14 @@
 /** Locates and opens a store's file storage. A missing location is never mistaken for an empty one. */
 import { existsSync } from 'node:fs'
-import { type FileScope, filesPlace, hasFiles, UNKNOWN_FILES_PLACE } from '@joinery/server'
-import {
-  type DocumentDeletion,
-  documentDeletions,
-  type ExpectedFile,
-  expectedFiles,
-  type FilesOwner,
-  filesOwner,
-  type ListedFile,
-  listedFiles,
-  mayHaveFiles,
-  standingOf,
-} from '@joinery/server/internal'
+import { hasFiles, UNKNOWN_FILES_PLACE } from '@joinery/server'
+import { type FilesOwner, type Inspection, mayHaveFiles, standingOf } from '@joinery/server/internal'
 import { type FilesUrl, filesBeside, formatFilesUrl, openFileStore, parseFilesUrl } from '@joinery/storage/files'
 import type { StoreUrl } from '@joinery/storage/url'
 import type { FileStore } from '@joinery/sync'
+import type { OpenedAdmin } from '../admin/types.ts'
 import type { Environment } from '../environment.ts'
 import { pathsOf } from '../existing-store.ts'
 import { UsageError } from '../failure.ts'
-import type { Opened } from '../running.ts'
 
 /** The file metadata recorded in a store. */
 export interface KnownFiles {
@@ -27,33 +16,28 @@ export interface KnownFiles {
   readonly known: string | undefined
   /** Undefined if the store is open in an older server that does not report file ownership. */
   readonly owner: FilesOwner | undefined
-  /** Lists all uploaded files. The store must still be open. */
-  readonly listed: (scope: FileScope) => Promise<readonly ListedFile[]>
-  /** Lists the uploaded files that documents refer to. The store must still be open. */
-  readonly expected: (scope: FileScope) => Promise<readonly ExpectedFile[]>
-  /** Lists the document deletions that invalidate files. The store must still be open. */
-  readonly deletions: (scope: FileScope) => Promise<readonly DocumentDeletion[]>
 }
 
-export async function filesKnownTo(opened: Opened): Promise<KnownFiles> {
-  if ('running' in opened) {
-    const { running } = opened
-    const listed = async (scope: FileScope) => (await running.listedFiles?.(scope)) ?? []
-    const expected = async (scope: FileScope) => (await running.expectedFiles?.(scope)) ?? []
-    const deletions = async (scope: FileScope) => (await running.documentDeletions?.(scope)) ?? []
-    return { known: await running.filesPlace(), owner: await running.filesOwner?.(), listed, expected, deletions }
+export const FILES_ADVICE = 'Specify the file location with --files, or skip files with --no-files.'
+
+export async function filesKnownTo(admin: Inspection): Promise<KnownFiles> {
+  return { known: await admin.filesPlace(), owner: await admin.filesOwner() }
+}
+
+/** Unreadable file storage throws `UsageError`, because a backup without the files would look complete. */
+export function filesOpener(given: StoreUrl, admin: Inspection, environment: Environment): OpenedAdmin['openFiles'] {
+  return async (place, onMissing) => {
+    const recorded = await filesKnownTo(admin)
+    const store = besideFiles(given, recorded)
+    const url = placeOfFiles(store, place ?? recorded.known, FILES_ADVICE)
+    const files = await openPlace(url, environment.variables, { advice: FILES_ADVICE })
+    await requireFilesOf(files, { ...recorded, store, url, advice: FILES_ADVICE }, environment).catch(async (error) => {
+      if (onMissing && error instanceof MissingFilesError) return onMissing(error)
+      await files.close()
+      throw error
+    })
+    return files
   }
-  const { store } = opened
-  const listed = (scope: FileScope) => listOf(listedFiles(store, scope))
-  const expected = (scope: FileScope) => listOf(expectedFiles(store, scope))
-  const deletions = (scope: FileScope) => listOf(documentDeletions(store, scope))
-  return { known: await filesPlace(store), owner: await filesOwner(store), listed, expected, deletions }
-}
-
-async function listOf<Item>(items: AsyncIterable<Item>): Promise<readonly Item[]> {
-  const list: Item[] = []
-  for await (const item of items) list.push(item)
-  return list
 }
 
 export function lastingFiles(text: string): FilesUrl {
@@ -72,7 +56,7 @@ export function placeOfFiles(store: StoreUrl, place: string | undefined, advice:
 }
 
 /** Returns `store`, with symlinks resolved if the files folder exists only next to the link's target. */
-export function besideFiles(store: StoreUrl, { owner }: KnownFiles): StoreUrl {
+function besideFiles(store: StoreUrl, { owner }: KnownFiles): StoreUrl {
   if (!('path' in store) || !owner?.hasWritten) return store
   const hasFolder = (url: StoreUrl): boolean => {
     const files = filesBeside(url)
@@ -100,7 +84,7 @@ export async function openPlace(
   }
 }
 
-interface Source extends Pick<KnownFiles, 'known' | 'owner'> {
+interface Source extends KnownFiles {
   readonly store: StoreUrl
   readonly url: FilesUrl
   readonly advice: string
@@ -133,4 +117,4 @@ export async function requireFilesOf(
 }
 
 /** The file storage is empty even though the store has written files to it. */
-export class MissingFilesError extends UsageError {}
+class MissingFilesError extends UsageError {}

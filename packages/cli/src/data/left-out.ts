@@ -1,5 +1,12 @@
 /** Reports the data that is missing from a backup of a damaged store. */
-import { documentsAmong, type ImportGuard, type LeftOut, unnamedMarksOf } from '@joinery/server/internal'
+import {
+  documentsAmong,
+  type ImportGuard,
+  kindOfSetting,
+  type LeftOut,
+  settingKinds,
+  unnamedMarksOf,
+} from '@joinery/server/internal'
 import type { Output } from '../output.ts'
 import { printable } from '../printable.ts'
 import { describeRecord } from './damage.ts'
@@ -36,6 +43,7 @@ export function printGuarded(stderr: Output, { closed, withheld }: ImportGuard):
 export function leftOutAdvice(leftOut: LeftOut): string {
   const { store, records, closedTenants, hasNoKeys, isSignedOut, outdatedRules = {}, outdatedKeys = 0 } = leftOut
   const tenants = closedTenants.map((tenant) => printable(JSON.stringify(tenant))).join(', ')
+  const lostKinds = new Set(records.map(({ type, id }) => type === 'value' && kindOfSetting(id)))
   const lines = [
     'All other data was restored. Let devices re-upload the missing documents, or import them from an earlier backup.',
     documentsAmong(records).length > 0 &&
@@ -52,7 +60,7 @@ export function leftOutAdvice(leftOut: LeftOut): string {
     outdatedKeys > 0 && 'A key revocation may have been lost, so all API keys were revoked. Run joinery keys create.',
     hasNoKeys && 'No API key is left, but the server requires one. Run joinery keys create.',
     isSignedOut && 'Sign-outs may have been lost, so all tokens issued before the backup were revoked.',
-    records.some(({ type, id }) => type === 'value' && /^(key|limits)\//.test(id)) &&
+    (lostKinds.has(settingKinds.keys) || lostKinds.has(settingKinds.limits)) &&
       'Recreate the keys and limits listed above.',
     store !== undefined &&
       'Any write may have been lost, including one that revoked access or deleted a document. Compare roles and deletions with the audit log.',

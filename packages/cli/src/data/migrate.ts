@@ -1,13 +1,10 @@
-/** `joinery migrate`: copies one store into another. */
-import { carryMissingWrites, withMissingSettings } from '@joinery/server/internal'
-import { migrate } from '@joinery/storage/archive'
-import { openStore } from '@joinery/storage/url'
-import { requireFinished, type Store } from '@joinery/sync'
+import { migrateInto, Resources, SourceFiles } from '@joinery/server/internal'
+import { requireFinished } from '@joinery/sync'
+import { openDirectly, storeTarget, warnIfIncomplete } from '../admin/direct.ts'
+import type { FilesFlag } from '../admin/types.ts'
 import type { Environment } from '../environment.ts'
-import { openExisting, withStore } from '../existing-store.ts'
-import { warnIfIncomplete } from '../running.ts'
-import { DocumentFiles, type FilesFlag } from './document-files.ts'
-import { filesKnownTo } from './files-source.ts'
+import { requireIntact } from './damaged-files.ts'
+import { pieceCounter, reportingTarget } from './files-report.ts'
 import { interruption } from './interruption.ts'
 import { progress } from './progress.ts'
 import { type ReportFlags, report } from './report.ts'
@@ -25,43 +22,32 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
   const signal = interruption(environment)
   const shown = progress(environment)
   const said = report(stdout, options)
-  const files = new DocumentFiles({ environment, shown, signal })
-  const copies = new DocumentFiles({ environment, shown, signal })
-  await withStore(openExisting(from), async (source) => {
-    await requireFinished(source)
-    await warnIfIncomplete({ store: source }, stderr)
-    const { files: flag } = options
-    const known = await filesKnownTo({ store: source })
-    await files.openFrom(from, { ...known, ...(flag === false && { files: flag }) })
-    await files.nameOmitted(known)
-    await copies.checkTarget(to, options)
+  const owned = new Resources()
+  try {
+    const source = owned.add(await openDirectly(from, {}, environment))
+    await requireFinished(source.store)
+    warnIfIncomplete(await source.missingWrites(), environment)
+    const storage = options.files === false ? undefined : owned.add(await source.openFiles(undefined))
+    const files = new SourceFiles(storage, {}, pieceCounter('copying files', { shown, signal }))
+    await files.compareWith(source)
+    await files.nameOmitted(source)
     // Open the target only after all checks, so that a rejected migration creates no store.
-    await withStore(openStore(to), (target) => copy(source, target))
-  }).finally(async () => {
-    await files.close()
-    await copies.close()
-  })
-
-  async function copy(source: Store, target: Store): Promise<void> {
-    await copies.openFor(target, to, options)
+    const destination = await storeTarget(to, options, environment)
+    const target = reportingTarget(await destination.open(owned, signal), { shown, signal }, environment)
     if (options.files === false) stderr.write('Files are skipped; joinery copy-files copies them.\n')
-    stderr.write(await webhooksLeftOut({ store: source }))
-    const migrating = migrate({
-      from: withMissingSettings(source, nowMs),
-      to: target,
-      nowMs: nowMs(),
+    stderr.write(await webhooksLeftOut(source))
+    const migrated = await migrateInto(target, {
+      from: source.store,
+      files,
+      nowMs,
       signal,
       onHash: said.onHash,
-      async onFilled() {
-        await files.copyTo(copies)
-        await carryMissingWrites(source, target)
-        await copies.list()
-      },
       onProgress: ({ phase, done, total }) => shown.update(phase, done, total),
-    })
-    const migrated = await migrating.finally(shown.end)
+    }).finally(shown.end)
     if (migrated.isResumed) stderr.write('Continued an interrupted migration.\n')
     said.end(migrated, files.count)
-    files.requireIntact()
+    requireIntact(files.damaged, files.missing)
+  } finally {
+    await owned.close()
   }
 }

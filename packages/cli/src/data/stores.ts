@@ -16,7 +16,7 @@ export function lastingStore(text: string): StoreUrl {
   const url = parseStoreUrl(text)
   if (url.kind !== 'memory') return url
   throw new UsageError(
-    'an in-memory store would be lost when the command exits',
+    'an in-memory store would be lost on exit',
     'Specify the address of a store on disk or in a database.',
   )
 }

@@ -1,23 +1,20 @@
-/** `joinery verify`: checks a store and its files for damage, directly or through the server that has it open. */
+/** `joinery verify`: checks a store and its files for damage. */
 
 import { type FileHandle, open } from 'node:fs/promises'
-import { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from '@joinery/server/internal'
+import { type Finding, kindOfSetting, type Resources, SourceFiles, type Verified } from '@joinery/server/internal'
 import type { Scope } from '@joinery/storage/archive'
-import type { StoreUrl } from '@joinery/storage/url'
-import { type DamagedRecord, DamagedRecordError, DamagedStoreError, requireFinished } from '@joinery/sync'
+import { type DamagedRecord, DamagedRecordError, DamagedStoreError } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
-import type { ObjectUrl } from '../cloudflare/object-url.ts'
-import { openUsedObject } from '../cloudflare/open-object.ts'
+import { withAdmin } from '../admin/open-admin.ts'
+import type { FilesFlag, OpenedAdmin } from '../admin/types.ts'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
-import { type Opened, reach } from '../running.ts'
 import { requireNew } from './archive-file.ts'
-import { adviseToStop, DamagedDataError, describeRecord, openDespiteDamage } from './damage.ts'
+import { DamagedDataError, describeRecord } from './damage.ts'
 import { MISSING_ADVICE } from './damaged-files.ts'
-import { DocumentFiles, type FilesFlag } from './document-files.ts'
-import { filesKnownTo, type KnownFiles, MissingFilesError } from './files-source.ts'
+import { pieceCounter } from './files-report.ts'
 import { interrupted, interruption } from './interruption.ts'
 import { progress } from './progress.ts'
 import { storeOrObject } from './stores.ts'
@@ -96,20 +93,6 @@ const KINDS = {
   ],
 } as const
 
-/** Describes how a damaged setting was repaired, keyed by setting name prefix. */
-const REPLACED = [
-  ['rules/', 'the rule list is now empty; set the rules again, including those for fields'],
-  ['key/', 'the key was removed; create another one with joinery keys create'],
-  ['identity/', 'the public keys of one person were removed; their devices must publish them again'],
-  ['sign-out/', 'all tokens issued until now are revoked'],
-  ['limits/', 'the tenant is blocked, or the limits for all tenants are removed; set them again with joinery limits'],
-  ['own/webhooks/', 'the webhook was removed; add it again'],
-  ['own/file-list/', 'the entry was removed; the loss of this file would go unnoticed until it is added again'],
-  ['own/', 'the setting was removed; servers will recreate it'],
-  ['future-token/', 'nothing is lost'],
-  ['lost-grants/', 'nothing is lost'],
-] as const
-
 const UNKNOWN_SETTING =
   'its name is damaged; tokens may be revoked, and tenants without rules closed. Check rules and keys'
 
@@ -138,8 +121,7 @@ class Findings {
   }
 
   addReplaced(record: DamagedRecord): void {
-    const advice = REPLACED.find(([prefix]) => record.id.startsWith(prefix))?.[1] ?? UNKNOWN_SETTING
-    const text = `repaired ${describeRecord(record)}: ${record.id.endsWith('-changed') ? 'nothing is lost' : advice}`
+    const text = `repaired ${describeRecord(record)}: ${kindOfSetting(record.id)?.repaired ?? UNKNOWN_SETTING}`
     this.#print(printable(text), { damaged: 'value', id: record.id, isRepaired: true })
   }
 
@@ -160,23 +142,15 @@ class Findings {
 
 export async function verify(flags: VerifyFlags, environment: Environment): Promise<void> {
   const url = storeOrObject(flags, environment)
-  if (url.kind === 'object' && flags.repair)
-    throw new UsageError('--repair is not available on a Durable Object', 'Make a backup, and restore it elsewhere.')
   if (flags.extract !== undefined) requireNew(flags.extract)
   const print = (text: string, json: object) => printLine(environment.stdout, flags.json ? json : text)
   const findings = new Findings(print)
-  // If the database files themselves are damaged, leave them untouched: servers would reject them even after a repair.
-  let { repair } = flags
-  const storeDamaged = ({ message }: DamagedStoreError) => {
-    repair = false
-    findings.add('store', `store (${message})`, { damaged: 'store', message })
-  }
+  const storeDamaged = (message: string) => findings.add('store', `store (${message})`, { damaged: 'store', message })
+  const access = flags.repair ? 'repair' : 'read'
   try {
-    const opened = await (url.kind === 'object'
-      ? openUsedObject(url)
-      : reach(url, () => openDespiteDamage(url, storeDamaged)))
-    try {
-      const verified = await verifyOpened({ url, opened, findings }, { ...flags, repair }, environment)
+    await withAdmin({ url, access, salvages: true, isQuiet: true }, environment, async (admin, owned) => {
+      if (admin.storeDamage?.store !== undefined) storeDamaged(admin.storeDamage.store)
+      const verified = await verifyOpened({ admin, owned, findings }, flags, environment)
       const { documents, receipts, values, files, missing, lowCounters, unchecked } = verified
       if (lowCounters)
         findings.add('counters', 'counters', { damaged: 'counters', ...lowCounters }, lowCounters.isRepaired)
@@ -184,14 +158,10 @@ export async function verify(flags: VerifyFlags, environment: Environment): Prom
       if (missing !== undefined) findings.addMissing(missing)
       const counts = `${documents} documents, ${receipts} receipts, ${values} values, ${files} files`
       print(`${counts} are intact`, { documents, receipts, values, files, unchecked })
-    } catch (error) {
-      throw adviseToStop(opened, error)
-    } finally {
-      if ('store' in opened) await opened.store.close()
-    }
+    })
   } catch (error) {
     if (!(error instanceof DamagedStoreError)) throw error
-    storeDamaged(error)
+    storeDamaged(error.message)
   }
   findings.requireNone()
 }
@@ -202,20 +172,20 @@ function uncheckedWarning(count: number): string {
 }
 
 interface Subject {
-  readonly url: StoreUrl | ObjectUrl
-  readonly opened: Opened
+  readonly admin: OpenedAdmin
+  readonly owned: Resources
   readonly findings: Findings
 }
 
 async function verifyOpened(
-  { url, opened, findings }: Subject,
+  subject: Subject,
   flags: VerifyFlags,
   environment: Environment,
 ): Promise<Verified & { readonly files: number }> {
+  const { admin, owned, findings } = subject
   const { scope, extract } = flags
   const signal = interruption(environment)
   const shown = progress(environment)
-  const files = new DocumentFiles({ environment, shown, signal })
   let extracted: FileHandle | undefined
   const onFinding = async (finding: Finding): Promise<void> => {
     const { record, lost, mayBeComplete, value, kept, isRepaired = false } = finding
@@ -226,18 +196,19 @@ async function verifyOpened(
     findings.add(kindOf(finding), describeRecord(record, kept), json, isRepaired)
   }
   try {
-    const known = await filesUnlessDamaged(opened, environment)
-    const onMissing = (error: unknown): void => {
-      if (!(error instanceof MissingFilesError)) throw error
-      findings.add('place', 'place for files', { damaged: 'place', message: error.message })
-      environment.stderr.write(`Warning: ${error.message}.\n`)
-    }
-    if (known !== undefined) await files.openFrom(url, { ...flags, ...known }, scope).catch(onMissing)
-    if (extract !== undefined) extracted = await open(extract, 'ax', 0o600)
+    const onPiece = pieceCounter('reading files', { shown, signal })
+    const files = await filesToVerify(subject, { ...flags, onPiece }, environment)
+    if (extract !== undefined) extracted = owned.add(await open(extract, 'ax', 0o600))
     const onProgress = (documents: number) => shown.update('verifying', documents)
     const options = { scope, extracts: extract !== undefined, onFinding, onProgress, signal }
-    const verified = await verifyRecords(opened, { ...options, repairs: flags.repair }, environment)
-    for await (const _ of files.read(scope));
+    // If the database files themselves are damaged, servers would reject them even after a repair.
+    const verified = await admin.verify({ ...options, repairs: flags.repair && admin.storeDamage === undefined })
+    if (verified === undefined)
+      throw new UsageError(
+        'the running server is an older release without checksums',
+        'Upgrade or stop it, then try again.',
+      )
+    for await (const _ of files.read());
     for (const { tenant, document: id, hash } of files.damaged) {
       const name = `file ${hash} of ${describeRecord({ type: 'head', tenant, id })}`
       findings.add('file', name, { damaged: 'file', tenant, id, hash })
@@ -251,36 +222,27 @@ async function verifyOpened(
     throw signal.aborted ? interrupted() : error
   } finally {
     shown.end()
-    await extracted?.close()
-    await files.close()
   }
 }
 
-/** Reads the store's file metadata. If it is damaged, warns and returns undefined so that verification continues. */
-async function filesUnlessDamaged(opened: Opened, { stderr }: Environment): Promise<KnownFiles | undefined> {
-  try {
-    return await filesKnownTo(opened)
-  } catch (error) {
+/** Reports missing files and a damaged record of their location instead of throwing, so that verification continues. */
+async function filesToVerify(
+  { admin, owned, findings }: Subject,
+  { files: place, scope, onPiece }: VerifyFlags & { readonly onPiece: () => void },
+  { stderr }: Environment,
+): Promise<SourceFiles> {
+  let isMissing = false
+  const onMissing = ({ message }: Error): void => {
+    isMissing = true
+    findings.add('place', 'place for files', { damaged: 'place', message })
+    stderr.write(`Warning: ${message}.\n`)
+  }
+  const warnIfDamaged = (error: unknown): undefined => {
     if (!(error instanceof DamagedRecordError)) throw error
     stderr.write('Warning: files were not verified because the record of their location is damaged.\n')
-    return undefined
   }
-}
-
-async function verifyRecords(
-  opened: Opened,
-  { repairs, ...options }: Omit<VerifyOptions, 'repair'> & { readonly repairs: boolean },
-  { nowMs }: Environment,
-): Promise<Verified> {
-  if ('running' in opened) {
-    const verified = await opened.running.verify?.({ ...options, repairs })
-    if (verified !== undefined) return verified
-    throw new UsageError(
-      'the running server is an older release without checksums',
-      'Upgrade or stop it, then try again.',
-    )
-  }
-  const { store } = opened
-  await requireFinished(store)
-  return verifyStore(store, { ...options, repair: repairs ? (key) => acceptLoss(store, key, nowMs()) : undefined })
+  const storage = place === false ? undefined : await admin.openFiles(place, onMissing).catch(warnIfDamaged)
+  const files = new SourceFiles(owned.add(storage), scope, onPiece)
+  if (!isMissing) await files.compareWith(admin)
+  return files
 }

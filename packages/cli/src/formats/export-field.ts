@@ -1,18 +1,17 @@
 /** `joinery export --format`: writes one field of a stored document in a standard format. */
 
 import type { Doc } from '@joinery/core'
-import { isEncrypted, loadStored } from '@joinery/server/internal'
-import { DataError, readStore } from '@joinery/storage/archive'
+import { type Admin, isEncrypted, loadStored } from '@joinery/server/internal'
+import { DataError } from '@joinery/storage/archive'
 import { openArchive } from '@joinery/storage/internal'
-import { type DocumentKey, requireFinished } from '@joinery/sync'
-import { openUsedObject } from '../cloudflare/open-object.ts'
+import type { DocumentKey } from '@joinery/sync'
+import { withAdmin } from '../admin/open-admin.ts'
 import { openSink, requireNew, type Sink } from '../data/archive-file.ts'
 import { decryptionFor } from '../data/backup.ts'
 import type { DecryptFlags } from '../data/decrypt.ts'
 import { storeOrObject } from '../data/stores.ts'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
-import { type Opened, openOrRunning } from '../running.ts'
 import { explained } from './explain.ts'
 import { documentKeyOf, type ExportFormat, type FormatFlags } from './flags.ts'
 import type { Exporter } from './format.ts'
@@ -36,10 +35,9 @@ export async function exportField(path: string, flags: FieldExportFlags, environ
   const key = documentKeyOf(flags)
   requireNew(path)
   const url = storeOrObject(flags, environment)
-  const opened = await (url.kind === 'object' ? openUsedObject(url) : openOrRunning(url, environment.stderr))
-  try {
-    const decryption = await decryptionFor(opened, flags, environment)
-    const stored = await readDocument(opened, key)
+  await withAdmin({ url, access: 'read' }, environment, async (admin) => {
+    const decryption = await decryptionFor(admin, flags, environment)
+    const stored = await readDocument(admin, key)
     const doc = isEncrypted(stored) ? await decryption?.content(key.id, stored) : stored
     if (doc === undefined) {
       throw new UsageError(
@@ -50,20 +48,15 @@ export async function exportField(path: string, flags: FieldExportFlags, environ
     const text = await exporters[flags.format](doc, flags)
     await writeAll(openSink({ path, gzip: flags.gzip }, environment.stdout), text)
     decryption?.requireComplete()
-  } catch (error) {
+  }).catch((error: unknown) => {
     throw explained(error, key.id)
-  } finally {
-    if ('store' in opened) await opened.store.close()
-  }
+  })
 }
 
-async function readDocument(opened: Opened, scope: DocumentKey): Promise<Doc> {
-  const selection = { content: 'documents', scope, values: false } as const
-  if ('store' in opened) await requireFinished(opened.store)
-  const items =
-    'store' in opened ? readStore(opened.store, selection) : (await openArchive(opened.running.read(selection))).items()
+async function readDocument(admin: Admin, scope: DocumentKey): Promise<Doc> {
+  const { items } = await openArchive(admin.read({ content: 'documents', scope, values: false }))
   let doc: Doc | undefined
-  for await (const item of items) {
+  for await (const item of items()) {
     if (item.type !== 'document') continue
     const { key, deleted } = item.document.head
     if (key.tenant === scope.tenant && !deleted) doc = loadStored(item.document)

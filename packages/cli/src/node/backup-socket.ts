@@ -2,13 +2,11 @@
  * Lets `joinery backup` and `joinery export` read the store of a running node, through the protocol of servers. The
  * socket has a path of its own, so commands that would write behind the node's back still find the store locked.
  */
-import { type ControlSocket, connectControl, controlSocketPath, openKeyRing, serveControl } from '@joinery/server'
+import { type ControlSocket, controlSocketPath, openKeyRing, serveControl } from '@joinery/server'
 import { type StoreUrl, storePath } from '@joinery/storage/url'
 import { type Store, StoreError } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { Environment } from '../environment.ts'
-import { pathsOf } from '../existing-store.ts'
-import { type Opened, warnIfIncomplete } from '../running.ts'
 
 const NO_SOCKET = 'no backup socket: stop the node before running joinery backup'
 
@@ -16,7 +14,7 @@ const service = {
   compact: () => Promise.reject(new StoreError('STORE_LOCKED', 'a running node compacts its own documents')),
 }
 
-function backupSocketPath(store: string): string | undefined {
+export function backupSocketPath(store: string): string | undefined {
   return controlSocketPath(`${store}.node`)
 }
 
@@ -39,16 +37,4 @@ export async function serveBackups(
     logger.warn({ path, detail: (error as Error).message }, NO_SOCKET)
     return undefined
   }
-}
-
-/** Connects to the node whose lock has caused `error`. Rethrows the error if there is no such node. */
-export async function lockingNode(url: StoreUrl, error: unknown, { stderr }: Environment): Promise<Opened> {
-  if (!(error instanceof StoreError) || error.code !== 'STORE_LOCKED') throw error
-  for (const path of pathsOf(url).flatMap((place) => backupSocketPath(place) ?? [])) {
-    const running = await connectControl(path)
-    if (running === undefined) continue
-    await warnIfIncomplete({ running }, stderr)
-    return { running }
-  }
-  throw error
 }

@@ -4,8 +4,9 @@
  * after a restart. A record is needed only until the issue time has passed or the token has expired.
  */
 import type { Store } from '@joinery/sync'
+import { settingKinds } from '../values/setting-kinds.ts'
 
-const PREFIX = 'future-token/'
+const PREFIX = settingKinds.futureTokens.prefix
 /** Extra time for which records are kept, to allow for servers whose clocks are behind. */
 const MARGIN_MS = 60_000
 /** The number of expired records removed for each new one. Must exceed 1, so that a backlog shrinks. */

@@ -3,8 +3,9 @@
  * a day, so each sign-out is removed soon after that. The store holds only hashes of the affected users.
  */
 import type { Principal, Store } from '@joinery/sync'
-import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { sha256 } from '../sha256.ts'
+import { ALL_USERS, settingKinds } from '../values/setting-kinds.ts'
+import { SharedValues } from '../values/shared-values.ts'
 import { FutureTokens } from './future-tokens.ts'
 import { tokenLifeMsMax } from './token-life.ts'
 
@@ -36,43 +37,28 @@ export interface SignOutsOptions {
   readonly nowMs: () => number
 }
 
-const PREFIX = 'sign-out/'
-const CHANGED = 'sign-outs-changed'
-/** The entry that signs out all users. Backups use it to replace lost sign-outs. Cannot collide with a hash. */
-const ALL = 'all'
-const LOCK = 'sign-outs'
 /** Maximum clock skew. A sign-out dated further ahead is overwritten by the next one, which ends the lockout. */
 const SKEW_MS_MAX = 3_600_000
 
 class StoredSignOuts implements SignOuts {
   readonly #options: SignOutsOptions
-  readonly #watchers = new Set<() => void>()
-  /** Serializes reads and writes, so that a slow read does not undo a write. */
-  readonly #mutex = new KeyedMutex()
+  readonly #times: SharedValues
   readonly #futureTokens: FutureTokens
-  #times: ReadonlyMap<string, number> = new Map()
-  /** The last change marker read. Starts as null to force a load, since a crash can leave sign-outs but no marker. */
-  #changed: string | undefined | null = null
 
   constructor(options: SignOutsOptions, futureTokens: FutureTokens) {
     this.#options = options
+    this.#times = new SharedValues({ ...options, kind: settingKinds.signOuts })
     this.#futureTokens = futureTokens
   }
 
-  add(signOut: SignOut): Promise<number> {
-    const { store, random } = this.#options
-    return this.#mutex.run(LOCK, async () => {
+  async add(signOut: SignOut): Promise<number> {
+    const signedOutMs = await this.#times.edit(async (set) => {
       const atMs = await this.#timeFor(signOut)
-      const times = new Map(this.#times)
-      for (const name of await this.#namesFor(signOut, atMs)) {
-        await store.setValue(PREFIX + name, String(atMs))
-        times.set(name, atMs)
-      }
-      this.#take(times)
-      await store.setValue(CHANGED, Buffer.from(random(8)).toString('hex'))
-      await this.#forgetOld()
+      for (const name of await this.#namesFor(signOut, atMs)) await set(name, String(atMs))
       return atMs
     })
+    await this.#forgetOld()
+    return signedOutMs
   }
 
   /**
@@ -80,9 +66,8 @@ class StoredSignOuts implements SignOuts {
    * stored time back would make revoked tokens valid again.
    */
   async #timeFor(signOut: SignOut): Promise<number> {
-    const { store, nowMs } = this.#options
-    const storedMs = Number(await store.value(PREFIX + nameOf(signOut)))
-    const atMs = nowMs()
+    const storedMs = Number(await this.#times.stored(nameOf(signOut)))
+    const atMs = this.#options.nowMs()
     return storedMs > atMs && storedMs <= atMs + SKEW_MS_MAX ? storedMs : atMs
   }
 
@@ -95,16 +80,17 @@ class StoredSignOuts implements SignOuts {
 
   concerns(principal: Omit<Principal, 'node'>, sinceMs: number): boolean {
     const { tenant, subject: who, token: id, expiresAtMs } = principal
-    if (this.#times.size === 0 || who === undefined) return false
+    const times = this.#times.all
+    if (times.size === 0 || who === undefined) return false
     // Treat a token without `iat` as older than any sign-out.
     const { issuedAtMs = expiresAtMs === undefined ? sinceMs : 0 } = principal
-    if (id !== undefined && this.#times.has(nameOf({ tenant, who, token: id }))) return true
-    const allMs = this.#times.get(ALL) ?? Number.NEGATIVE_INFINITY
+    if (id !== undefined && times.has(nameOf({ tenant, who, token: id }))) return true
+    const allMs = Number(times.get(ALL_USERS) ?? Number.NEGATIVE_INFINITY)
     if (issuedAtMs <= allMs && this.#options.nowMs() <= allMs + tokenLifeMsMax) return true
-    const atMs = this.#times.get(nameOf({ tenant, who }))
-    if (atMs === undefined) return false
+    const time = times.get(nameOf({ tenant, who }))
+    if (time === undefined) return false
     // `iat` has a resolution of one second, so a token from the same second may predate the sign-out.
-    return issuedAtMs <= atMs || this.#times.has(nameOf({ tenant, who, token: issuedAtMs }))
+    return issuedAtMs <= Number(time) || times.has(nameOf({ tenant, who, token: issuedAtMs }))
   }
 
   async recordToken({ tenant, subject: who, issuedAtMs, expiresAtMs }: Omit<Principal, 'node'>): Promise<void> {
@@ -113,42 +99,23 @@ class StoredSignOuts implements SignOuts {
   }
 
   refresh(): Promise<void> {
-    const { store } = this.#options
-    return this.#mutex.run(LOCK, async () => {
-      // Read the marker before the entries, so that a concurrent change is detected by the next refresh.
-      const changed = await store.value(CHANGED)
-      if (changed === this.#changed) return
-      const values = await store.values(PREFIX)
-      this.#take(new Map(values.map(({ name, value }) => [name.slice(PREFIX.length), Number(value)])))
-      this.#changed = changed
-    })
-  }
-
-  #take(times: ReadonlyMap<string, number>): void {
-    this.#times = times
-    for (const onChange of [...this.#watchers]) onChange()
+    return this.#times.refresh()
   }
 
   /** Removes sign-outs that are so old that all tokens they revoke have expired. */
   async #forgetOld(): Promise<void> {
-    const { store, nowMs } = this.#options
-    const oldMs = nowMs() - tokenLifeMsMax
-    const times = new Map(this.#times)
-    for (const [name, knownMs] of this.#times) {
-      if (knownMs >= oldMs) continue
-      // Reread the time, because another server may have signed this user out again.
-      const storedMs = Number((await store.value(PREFIX + name)) ?? knownMs)
-      if (storedMs < oldMs) {
-        await store.setValue(PREFIX + name, undefined)
-        times.delete(name)
-      } else times.set(name, storedMs)
-    }
-    this.#times = times
+    const isOld = (time: string): boolean => Number(time) < this.#options.nowMs() - tokenLifeMsMax
+    const old = [...this.#times.all].filter(([, time]) => isOld(time))
+    if (old.length === 0) return
+    await this.#times.edit(async (set) => {
+      // Reread each time, because another server may have signed this user out again.
+      for (const [name, time] of old) if (isOld((await this.#times.stored(name)) ?? time)) await set(name, undefined)
+    })
+    await this.refresh()
   }
 
   watch(onChange: () => void): () => void {
-    this.#watchers.add(onChange)
-    return () => this.#watchers.delete(onChange)
+    return this.#times.watchAll(() => onChange())
   }
 }
 

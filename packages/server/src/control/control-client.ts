@@ -3,75 +3,25 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import type { Readable } from 'node:stream'
 import { askControl } from '@joinery/control'
-import { DataError, type DataErrorCode, type Scope } from '@joinery/storage/archive'
-import { type DamagedRecord, DamagedStoreError, StoreError, type StoreErrorCode } from '@joinery/sync'
+import { DataError, type DataErrorCode } from '@joinery/storage/archive'
+import { keptVersionsFormat } from '@joinery/storage/internal'
+import {
+  type DamagedRecord,
+  DamagedRecordError,
+  DamagedStoreError,
+  StoreError,
+  type StoreErrorCode,
+} from '@joinery/sync'
 import type { KeyRecord } from '../access/key-record.ts'
+import type { Admin, ControlClient, Listening, OnItem, ReadOptions } from '../admin/admin.ts'
 import type { Folded } from '../base-service.ts'
-import type { Finding, Verified, VerifyOptions } from '../damage/verify.ts'
-import type { DocumentDeletion } from '../features/files/deletions.ts'
-import type { ExpectedFile, ListedFile } from '../features/files/expected-files.ts'
+import type { Finding, Verified } from '../damage/verify.ts'
 import type { FilesOwner } from '../features/files/ownership.ts'
-import type { LimitAdmin, TenantQuota, TenantSettings } from '../features/quotas/types.ts'
+import type { TenantQuota, TenantSettings } from '../features/quotas/types.ts'
 import type { NewKey } from '../keys.ts'
 import { type Incoming, incoming } from './incoming.ts'
-import type { KeyAdmin } from './key-admin.ts'
 import { controlLimits } from './limits.ts'
 import { type ControlAnswer, type ControlRequest, END_OF_ARCHIVE, type ReadRequest } from './requests.ts'
-
-/** Administers a running server through its control socket. */
-export interface ControlClient {
-  /** Creates, lists and revokes the server's API keys. */
-  readonly keys: KeyAdmin
-  /** Reads and changes the quotas of tenants. */
-  readonly limits: LimitAdmin
-  /** Runs `countWebhooks` on the server's store. Returns undefined if the server does not support it. */
-  countWebhooks?(): Promise<ReadonlyMap<string, number> | undefined>
-  /** Returns all webhooks and their secrets as JSON, for a backup. Undefined if the server does not support it. */
-  webhooks?(): Promise<string | undefined>
-  /** Runs `missingWrites` on the server's store. Also returns undefined if the server does not support it. */
-  missingWrites?(): Promise<number | undefined>
-  /** Returns the entries of a person's identity, which encrypted documents use. */
-  identity?(tenant: string, who: string): Promise<readonly string[]>
-  /** Returns the location of the server's file storage, as recorded in its store. */
-  filesPlace(): Promise<string | undefined>
-  /** Runs `filesOwner` on the server's store. Returns undefined if the server does not support it. */
-  filesOwner?(): Promise<FilesOwner | undefined>
-  /** Runs `listedFiles` on the server's store. Returns an empty list if the server does not support it. */
-  listedFiles?(scope: Scope): Promise<readonly ListedFile[]>
-  /** Runs `expectedFiles` on the server's store. Returns an empty list if the server does not support it. */
-  expectedFiles?(scope: Scope): Promise<readonly ExpectedFile[]>
-  /** Runs `documentDeletions` on the server's store. Returns an empty list if the server does not support it. */
-  documentDeletions?(scope: Scope): Promise<readonly DocumentDeletion[]>
-  /**
-   * Streams an archive from the running server. If the server stops or fails, the stream ends early, which the archive
-   * decoder reports as truncation.
-   */
-  read(options: ReadOptions): AsyncGenerator<Uint8Array, void, undefined>
-  /** Compacts document histories. Stops early if `signal` is aborted or the calling process exits. */
-  compact(options: Listening & { readonly scope: Scope; readonly keepVersions: number }): Promise<Folded>
-  /** Runs `verifyStore` on the server's store. Returns undefined if the server does not support it. */
-  verify?(options: Omit<VerifyOptions, 'repair'> & { readonly repairs: boolean }): Promise<Verified | undefined>
-}
-
-/** Progress reporting and cancellation for a long-running command. */
-interface Listening<Progress = Folded> {
-  /** Called with each progress report from the server. */
-  readonly onProgress?: (progress: Progress) => void
-  /** Cancels the work when aborted. */
-  readonly signal?: AbortSignal | undefined
-}
-
-/** Selects what to read from a running server into an archive. */
-export interface ReadOptions {
-  /** Whether to read only documents, or also the store's other records. */
-  readonly content: 'documents' | 'everything'
-  /** The whole store, one tenant, or one document. */
-  readonly scope: Scope
-  /** Whether to include each document's value as JSON as well. */
-  readonly values: boolean
-  /** If set, damaged records are skipped and reported here at the end. Otherwise damage truncates the archive. */
-  readonly onDamaged?: (record: DamagedRecord) => void
-}
 
 /** Sends a request and returns the response stream, which begins with a line of JSON. */
 type Ask = (path: string, request: ControlRequest) => Promise<Readable>
@@ -89,7 +39,12 @@ const askByLine: Ask = async (path, request) => {
 }
 
 /** Connects to a server's control socket. Returns undefined if no server responds. */
-export async function connectControl(path: string): Promise<ControlClient | undefined> {
+export function connectControl(path: string): Promise<ControlClient | undefined> {
+  return connectAdmin(path)
+}
+
+/** Like `connectControl`, with the members that are not published. */
+export async function connectAdmin(path: string): Promise<Admin | undefined> {
   for (const ask of [askByHttp, askByLine]) {
     const client = controlClient((request) => ask(path, request))
     try {
@@ -103,7 +58,7 @@ export async function connectControl(path: string): Promise<ControlClient | unde
   return undefined
 }
 
-export function controlClient(begin: (request: ControlRequest) => Promise<Readable>): ControlClient {
+export function controlClient(begin: (request: ControlRequest) => Promise<Readable>): Admin {
   const ask = async <Progress>(
     request: ControlRequest,
     { onProgress, signal }: Listening<Progress> = {},
@@ -118,12 +73,12 @@ export function controlClient(begin: (request: ControlRequest) => Promise<Readab
       answer.destroy()
     }
   }
-  const list = async <Item>(request: ControlRequest): Promise<readonly Item[]> => {
+  const list = async <Item>(request: ControlRequest, onItem?: OnItem<Item>): Promise<readonly Item[]> => {
     const items: Item[] = []
     let hasBegun = false
-    const onProgress = ({ item }: { readonly item?: Item }): void => {
+    const onProgress = async ({ item }: { readonly item?: Item }): Promise<void> => {
       hasBegun = true
-      if (item !== undefined) items.push(item)
+      if (item !== undefined) await (onItem ? onItem(item) : items.push(item))
     }
     await ask(request, { onProgress }).catch((error: unknown) => {
       // Older servers do not support this command and close the connection immediately.
@@ -148,7 +103,7 @@ export function controlClient(begin: (request: ControlRequest) => Promise<Readab
     },
     countWebhooks: () =>
       ask({ command: 'webhooks.count' }).then(
-        (counts) => new Map(counts as [string, number][]),
+        (counts) => (counts === null ? undefined : new Map(counts as [string, number][])),
         () => {
           // Older servers close the connection on this command. The caller then warns without a count.
           return undefined
@@ -172,9 +127,9 @@ export function controlClient(begin: (request: ControlRequest) => Promise<Readab
       (await ask({ command: 'files.owner' }).catch(() => {
         // Older servers close the connection on this command. The caller treats the owner as unknown.
       })) as FilesOwner | undefined,
-    listedFiles: (scope) => list({ command: 'files.listed', ...scope }),
-    expectedFiles: (scope) => list({ command: 'files.expected', ...scope }),
-    documentDeletions: (scope) => list({ command: 'files.deletions', ...scope }),
+    listedFiles: (scope, onItem) => list({ command: 'files.listed', ...scope }, onItem),
+    expectedFiles: (scope, onItem) => list({ command: 'files.expected', ...scope }, onItem),
+    documentDeletions: (scope, onItem) => list({ command: 'files.deletions', ...scope }, onItem),
     read: (options) => readArchive(begin, options),
     async verify({ scope, extracts, repairs, signal, onFinding, onProgress }) {
       let hasBegun = false
@@ -195,7 +150,7 @@ export function controlClient(begin: (request: ControlRequest) => Promise<Readab
 
 async function* readArchive(
   begin: (request: ControlRequest) => Promise<Readable>,
-  { content, scope, values, onDamaged }: ReadOptions,
+  { content, scope, values, onDamaged, formatMax = keptVersionsFormat }: ReadOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const start = async (request: ReadRequest) => {
     const answer = await begin(request)
@@ -207,13 +162,16 @@ async function* readArchive(
     return { answer, from, skipsDamaged: request.skipsDamaged }
   }
   const request = { command: 'read', content, ...scope, values } as const
-  const { answer, from, skipsDamaged } = await (onDamaged === undefined
-    ? start(request)
-    : start({ ...request, skipsDamaged: true }).catch((error: unknown) => {
-        if (error instanceof DataError || error instanceof StoreError) throw error
-        // Older servers have no checksums and reject `skipsDamaged`, so retry without it.
-        return start(request)
-      }))
+  const skipping = onDamaged === undefined ? request : { ...request, skipsDamaged: true }
+  const latest = content === 'documents' ? { ...skipping, formatMax } : skipping
+  // Older servers reject options that they do not know, so retry with fewer.
+  const retry = (failed: ReadRequest, next: ReadRequest) => (error: unknown) => {
+    if (failed === next || error instanceof DataError || error instanceof StoreError) throw error
+    return start(next)
+  }
+  const { answer, from, skipsDamaged } = await start(latest)
+    .catch(retry(latest, skipping))
+    .catch(retry(skipping, request))
   try {
     yield* from.rest(END_OF_ARCHIVE)
     if (!skipsDamaged) return
@@ -233,7 +191,8 @@ async function answerIn<Progress>(from: Incoming, onProgress?: Listening<Progres
     const said = JSON.parse(await from.line(controlLimits.answerBytesMax)) as ControlAnswer
     if ('answer' in said) return said.answer
     if ('error' in said) {
-      const { name, code, message, isStoreDamaged } = said.error
+      const { name, code, message, isStoreDamaged, record } = said.error
+      if (record) throw new DamagedRecordError(record)
       if (isStoreDamaged) throw new DamagedStoreError(code as StoreErrorCode, message)
       throw name === 'DataError'
         ? new DataError(code as DataErrorCode, message)

@@ -7,24 +7,15 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { type ControlSocket, listenForControl, readText } from '@joinery/control'
 import { shownFailure } from '@joinery/http'
-import { DataError, encodeArchive, readStore } from '@joinery/storage/archive'
+import { archiveFormat, DataError } from '@joinery/storage/archive'
 import { structureOf } from '@joinery/storage/internal'
 import { type DamagedRecord, DamagedRecordError, DamagedStoreError, type Store, StoreError } from '@joinery/sync'
 import type { Logger } from 'pino'
-import { documentShown } from '../api/document-shown.ts'
+import type { Inspection, OnItem } from '../admin/admin.ts'
+import { inspectStore } from '../admin/inspect-store.ts'
 import { DAMAGE } from '../damage/control.ts'
-import { withLeftOut } from '../damage/left-out.ts'
-import { missingWrites, missingWritesNote } from '../damage/missing-writes.ts'
-import { verifyStore } from '../damage/verify.ts'
 import type { DocumentService } from '../document-service.ts'
-import { identityEntries } from '../features/encryption/identities.ts'
-import { documentDeletions } from '../features/files/deletions.ts'
-import { expectedFiles, listedFiles } from '../features/files/expected-files.ts'
-import { filesOwner } from '../features/files/ownership.ts'
-import { filesPlace } from '../features/files/place.ts'
 import type { LimitAdmin } from '../features/quotas/types.ts'
-import { readWebhooks } from '../features/webhooks/carried.ts'
-import { countWebhooks } from '../features/webhooks/webhook-book.ts'
 import type { KeyRing } from '../keys.ts'
 import { type ControlLimits, controlLimits } from './limits.ts'
 import { patient } from './patient.ts'
@@ -61,7 +52,14 @@ export interface ControlOptions {
 /** Listens on the control socket at `path` and handles commands. */
 export function serveControl(path: string, options: ControlOptions): Promise<ControlSocket> {
   const limits = { ...controlLimits, ...options.limits }
-  const context = { ...options, limits }
+  const { store, service, now } = options
+  const admin = inspectStore({
+    store: patient(store, now, limits.readTurnMsMax),
+    nowMs: now,
+    repairer: service[DAMAGE],
+    readLimits: { aheadDocumentsMax: limits.readAheadDocumentsMax, inFlightBytesMax: limits.readAheadBytesMax },
+  })
+  const context = { ...options, limits, admin }
   return listenForControl(path, {
     ...limits,
     answer: (request, response) => void answer(response, requestIn(request, limits.requestBytesMax), context),
@@ -70,7 +68,7 @@ export function serveControl(path: string, options: ControlOptions): Promise<Con
   })
 }
 
-type Context = ControlOptions & { readonly limits: ControlLimits }
+type Context = ControlOptions & { readonly limits: ControlLimits; readonly admin: Inspection }
 type Output = ServerResponse | Socket
 
 /** Parses a `POST /COMMAND` request, whose JSON body holds the arguments. */
@@ -103,8 +101,7 @@ async function answer(output: Output, asked: Promise<ControlRequest>, context: C
     if (isRefusal(error)) {
       const { name, code, message } = error
       if ('headersSent' in output && !output.headersSent) output.statusCode = 400
-      const isStoreDamaged = error instanceof DamagedStoreError && !(error instanceof DamagedRecordError)
-      output.end(lineOf({ error: { name, code, message, ...(isStoreDamaged && { isStoreDamaged }) } }))
+      output.end(lineOf({ error: { name, code, message, ...damageIn(error) } }))
       return
     }
     logger.warn({ failure: shownFailure(error) }, 'a request on the control socket failed')
@@ -113,26 +110,26 @@ async function answer(output: Output, asked: Promise<ControlRequest>, context: C
 }
 
 async function carryOut(request: ControlRequest, output: Output, context: Context): Promise<void> {
-  const { store } = context
+  const { admin } = context
   switch (request.command) {
     case 'files':
-      return send(output, { answer: (await filesPlace(store)) ?? null })
+      return send(output, { answer: (await admin.filesPlace()) ?? null })
     case 'files.owner':
-      return send(output, { answer: await filesOwner(store) })
+      return send(output, { answer: await admin.filesOwner() })
     case 'files.listed':
-      return await sendList(output, (from) => listedFiles(from, scopeOf(request)), context)
+      return await sendList(output, (onItem) => admin.listedFiles(scopeOf(request), onItem))
     case 'files.expected':
-      return await sendList(output, (from) => expectedFiles(from, scopeOf(request)), context)
+      return await sendList(output, (onItem) => admin.expectedFiles(scopeOf(request), onItem))
     case 'files.deletions':
-      return await sendList(output, (from) => documentDeletions(from, scopeOf(request)), context)
+      return await sendList(output, (onItem) => admin.documentDeletions(scopeOf(request), onItem))
     case 'webhooks.count':
-      return send(output, { answer: [...(await countWebhooks(store))] })
+      return send(output, { answer: await admin.countWebhooks().then((counts) => (counts ? [...counts] : null)) })
     case 'webhooks.read':
-      return send(output, { answer: await readWebhooks(store) })
+      return send(output, { answer: JSON.parse((await admin.webhooks())!) })
     case 'missing-writes':
-      return send(output, { answer: (await missingWrites(store)) ?? null })
+      return send(output, { answer: (await admin.missingWrites()) ?? null })
     case 'identity':
-      return send(output, { answer: await identityEntries(store, request.tenant, request.who) })
+      return send(output, { answer: await admin.identity(request.tenant, request.who) })
     case 'read':
       return await sendArchive(output, request, context)
     case 'verify':
@@ -144,36 +141,25 @@ async function carryOut(request: ControlRequest, output: Output, context: Contex
   }
 }
 
+function damageIn(error: Error) {
+  if (error instanceof DamagedRecordError) return { record: error.record }
+  return error instanceof DamagedStoreError ? { isStoreDamaged: true } : {}
+}
+
 function isRefusal(error: unknown): error is DataError | StoreError {
   return error instanceof DataError || error instanceof StoreError
 }
 
 /** Streams the archive with backpressure. A failure after the first bytes truncates the archive. */
-async function sendArchive(output: Output, request: ReadRequest, context: Context): Promise<void> {
-  const { store, service, now, limits } = context
-  const { content, values, skipsDamaged } = request
+async function sendArchive(output: Output, request: ReadRequest, { store, admin }: Context): Promise<void> {
+  const { content, values, skipsDamaged, formatMax = archiveFormat } = request
   const damaged: DamagedRecord[] = []
-  const onDamaged = (error: DamagedRecordError): void => {
-    damaged.push(error.record)
-    service[DAMAGE]?.noticed(error)
-  }
-  const scope = scopeOf(request)
+  const skipping = skipsDamaged && { onDamaged: (record: DamagedRecord) => void damaged.push(record) }
   // Older CLIs, which never set `skipsDamaged`, do not expect progress lines before an archive.
   await structureOf(store)?.checkFiles?.(() => skipsDamaged && keepAlive(output))
-  const nowMs = now()
-  const items = readStore(patient(store, now, limits.readTurnMsMax), {
-    scope,
-    content,
-    expiredMs: nowMs,
-    onDamaged: skipsDamaged ? onDamaged : undefined,
-    limits: { aheadDocumentsMax: limits.readAheadDocumentsMax, inFlightBytesMax: limits.readAheadBytesMax },
-  })
-  const header = { content, scope, storeId: store.identity.storeId, madeAt: new Date(nowMs).toISOString() }
-  const damage = { records: damaged, store: await missingWritesNote(store) }
-  const noted = content === 'everything' && scope.tenant === undefined ? withLeftOut(items, damage, nowMs) : items
   let begun = false
   try {
-    for await (const chunk of encodeArchive(header, noted, values ? { show: documentShown } : {})) {
+    for await (const chunk of admin.read({ content, scope: scopeOf(request), values, formatMax, ...skipping })) {
       if (!begun) send(output, { answer: {} })
       begun = true
       if (!output.write(chunk)) await taken(output)
@@ -191,39 +177,32 @@ function keepAlive(output: Output): void {
   send(output, { progress: {} })
 }
 
-async function sendFindings(output: Output, request: VerifyRequest, context: Context): Promise<void> {
-  const { store, service, now, limits } = context
+async function sendFindings(output: Output, request: VerifyRequest, { store, admin }: Context): Promise<void> {
   const stopping = new AbortController()
   output.once('close', () => stopping.abort())
   send(output, { progress: { documents: 0 } })
   await structureOf(store)?.checkFiles?.(() => keepAlive(output))
-  const verified = await verifyStore(patient(store, now, limits.readTurnMsMax), {
+  const verified = await admin.verify({
     scope: scopeOf(request),
     extracts: request.extracts,
-    repair: request.repairs ? async (key) => (await service[DAMAGE]?.acceptLoss(key)) === true : undefined,
+    repairs: request.repairs,
     signal: stopping.signal,
     onProgress: (documents) => void (output.writableNeedDrain || send(output, { progress: { documents } })),
     async onFinding(finding) {
       send(output, { progress: { finding } })
       if (output.writableNeedDrain) await taken(output)
-      // Notify the document service, which repairs what it can and asks devices for any missing data.
-      if (!finding.isRepaired) service[DAMAGE]?.noticed(new DamagedRecordError(finding.record))
     },
   })
   send(output, { answer: verified })
 }
 
-async function sendList(
-  output: Output,
-  list: (store: Store) => AsyncIterable<object>,
-  { store, now, limits }: Context,
-): Promise<void> {
-  send(output, { progress: {} })
-  for await (const item of list(patient(store, now, limits.readTurnMsMax))) {
+async function sendList(output: Output, list: (onItem: OnItem<object>) => Promise<unknown>): Promise<void> {
+  keepAlive(output)
+  await list(async (item) => {
     send(output, { progress: { item } })
     if (output.writableNeedDrain) await taken(output)
-    if (output.destroyed) return
-  }
+    if (output.destroyed) throw new DataError('DATA_INTERRUPTED', 'the command has disconnected')
+  })
   send(output, { answer: {} })
 }
 

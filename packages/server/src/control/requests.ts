@@ -1,6 +1,6 @@
 /** The requests that CLI commands send to a running server over its control socket. */
 import type { Scope } from '@joinery/storage/archive'
-import { roles } from '@joinery/sync'
+import { type DamagedRecord, roles } from '@joinery/sync'
 import * as z from 'zod'
 import { limitSettings } from '../features/quotas/schemas.ts'
 import type { TenantChange } from '../features/quotas/types.ts'
@@ -24,6 +24,8 @@ export interface ReadRequest extends Part {
   readonly values: boolean
   /** Skips damaged records. The archive is followed by `END_OF_ARCHIVE` and a line that lists them (or an error). */
   readonly skipsDamaged?: boolean | undefined
+  /** The highest archive format that the command reads. Default: 1. */
+  readonly formatMax?: number | undefined
 }
 
 /** No archive contains this byte. */
@@ -107,6 +109,7 @@ const schema: z.ZodType<ControlRequest> = z.union([
       content: z.enum(['documents', 'everything']),
       values: z.boolean(),
       skipsDamaged: z.boolean().optional(),
+      formatMax: z.int().min(1).optional(),
       ...part,
     })
     .refine(isPart),
@@ -131,4 +134,5 @@ interface Refusal {
   readonly message: string
   /** The store's own files are damaged, not just a record. */
   readonly isStoreDamaged?: boolean
+  readonly record?: DamagedRecord
 }

@@ -4,14 +4,29 @@
  */
 import { compareUtf8 } from '@joinery/core'
 import type { StoreItem } from '@joinery/storage/archive'
-import { isCompanionTenant } from '@joinery/sync/internal'
+import {
+  allKinds,
+  kindOf,
+  type Loss,
+  MARKED,
+  namesOfKind,
+  type Settings,
+  settingKinds,
+} from '../values/setting-kinds.ts'
 import type { Damage } from './errors.ts'
-import { documentsAmong, LOST_GRANTS, MARKED, markOf } from './lost-grants.ts'
-import { type Withdrawn, withdrawOutdatedSettings } from './outdated-settings.ts'
+import { documentsAmong, markOf } from './lost-grants.ts'
 import { unnamedMarksOf } from './unnamed-documents.ts'
 
 /** The name of the value that holds a `LeftOut` as JSON. */
 export const leftOutValue = 'left-out-of-backup'
+
+/** The settings that were disabled because lost writes may have revived a revoked key or a removed rule. */
+interface Withdrawn {
+  /** The last readable rules of each tenant, as JSON. They were replaced by an empty list. */
+  readonly outdatedRules?: Readonly<Record<string, string>>
+  /** The number of keys that were revoked. */
+  readonly outdatedKeys?: number
+}
 
 export interface LeftOut extends Damage, Withdrawn {
   /** Tenants whose access rules may be lost, and were replaced with an empty list. */
@@ -21,15 +36,6 @@ export interface LeftOut extends Damage, Withdrawn {
   /** All tokens issued before the backup are revoked. */
   readonly isSignedOut: boolean
 }
-
-const RULES = 'rules/'
-const KEY = 'key/'
-const SIGN_OUT = 'sign-out/'
-const NO_KEY = '0'.repeat(16)
-
-/** Known value names. Any other name may itself be corrupted, so the lost value could be any setting. */
-const PLAUSIBLE_NAME =
-  /^(key\/|identity\/|limits\/|sign-out\/|future-token\/|lost-grants\/|own\/|(keys|rules|limits|sign-outs)-changed$)/
 
 /** Yields all items of a store. If `damage` is non-empty at the end, adds a report and replaces lost settings. */
 export async function* withLeftOut(
@@ -47,60 +53,60 @@ export async function* withLeftOut(
   if (damage.records.length > 0 || damage.store !== undefined) {
     for (const { tenant } of damage.records) if (tenant !== undefined) tenants.add(tenant)
     const withdrawn = damage.store !== undefined && !damage.isCurrent && withdrawOutdatedSettings(values, nowMs)
-    const leftOut: LeftOut = { ...damage, ...withdrawn, ...replaceLostSettings(values, { damage, tenants, nowMs }) }
+    const leftOut: LeftOut = {
+      ...damage,
+      ...withdrawn,
+      ...replaceLostSettings(values, { damage, tenants, nowMs, isBackup: true }),
+    }
     values.set(leftOutValue, JSON.stringify(leftOut))
   }
-  for (const [name, value] of [...values].sort(([a], [b]) => compareUtf8(a, b))) yield { type: 'value', name, value }
+  yield* settingItems(values)
 }
 
-interface Context {
-  readonly damage: Damage
-  /** The tenants that have documents. */
-  readonly tenants: ReadonlySet<string>
-  readonly nowMs: number
+/** Returns settings in the order of an archive. */
+export function settingItems(settings: Settings): StoreItem[] {
+  return [...settings].sort(([a], [b]) => compareUtf8(a, b)).map(([name, value]) => ({ type: 'value', name, value }))
 }
 
-/** Replaces lost rules, keys and sign-outs with restrictive ones, because their absence would grant access. */
-export function replaceLostSettings(
-  values: Map<string, string>,
-  { damage, tenants, nowMs }: Context,
-): Omit<LeftOut, keyof Damage> {
-  const lost = damage.records.filter(({ type }) => type === 'value').map(({ id }) => id)
-  const isPlausible = (name: string) =>
-    name.startsWith(RULES) ? tenants.has(name.slice(RULES.length)) : PLAUSIBLE_NAME.test(name)
-  const unknown = lost.filter((name) => !isPlausible(name))
-  const isUncertain = damage.store !== undefined || unknown.length > 0
-  const under = (prefix: string, names: Iterable<string>) => [...names].filter((name) => name.startsWith(prefix))
-  // Every settings change writes a marker value. If the marker is absent and cannot have been lost, no settings of that
-  // kind ever existed.
-  const isUnused = (prefix: string, marker: string) =>
-    damage.store === undefined &&
-    unknown.length === 1 &&
-    under(prefix, values.keys()).length === 0 &&
-    !values.has(marker) &&
-    !lost.includes(marker)
-  const mayLack = (prefix: string, marker: string) =>
-    under(prefix, lost).length > 0 || (isUncertain && !isUnused(prefix, marker))
+function withdrawOutdatedSettings(values: Settings, nowMs: number): Withdrawn {
+  const before = new Map(values)
+  for (const [name, value] of before) values.set(name, kindOf(name)?.withdraw?.(value, nowMs) ?? value)
+  const changed = [...before.keys()].filter((name) => before.get(name) !== values.get(name))
+  const { rules, keys } = settingKinds
+  const outdated = namesOfKind(rules, changed).map((tenant) => [tenant, before.get(rules.prefix + tenant)!] as const)
+  return { outdatedRules: Object.fromEntries(outdated), outdatedKeys: namesOfKind(keys, changed).length }
+}
 
-  const closed = new Set(under(RULES, lost).map((name) => name.slice(RULES.length)))
-  if (isUncertain && mayLack(RULES, 'rules-changed')) {
-    for (const tenant of tenants) if (!values.has(RULES + tenant) && !isCompanionTenant(tenant)) closed.add(tenant)
+type Context = Pick<Loss, 'tenants' | 'nowMs' | 'isBackup'> & { readonly damage: Damage }
+
+/** Replaces lost settings with restrictive ones, because their absence could grant access. */
+export function replaceLostSettings(values: Settings, { damage, ...context }: Context): Omit<LeftOut, keyof Damage> {
+  const damaged = damage.records.filter(({ type }) => type === 'value').map(({ id }) => id)
+  // A record whose name is corrupted could be a setting of any kind.
+  const unknown = damaged.filter((name) => !isPlausible(name, context.tenants)).length
+  const replaced: string[] = []
+  for (const kind of allKinds) {
+    const { prefix, marker = '', replace } = kind
+    const [lost, intact] = [namesOfKind(kind, damaged), new Set(namesOfKind(kind, values.keys()))]
+    // Every change also writes the marker, so it takes two corrupted names to hide that a kind was used.
+    const isUsed = lost.length + intact.size > 0 || values.has(marker) || damaged.includes(marker)
+    const isUncertain = damage.store !== undefined || unknown >= (isUsed ? 1 : 2)
+    if (replace === undefined || (lost.length === 0 && !isUncertain)) continue
+    for (const [name, value] of replace({ lost, intact, isUncertain, ...context })) {
+      values.set(prefix + name, value)
+      replaced.push(prefix + name)
+    }
   }
-  for (const tenant of closed) values.set(RULES + tenant, '[]')
-
-  const marks = [...documentsAmong(damage.records).map(markOf), ...unnamedMarksOf(damage), ...under(LOST_GRANTS, lost)]
-  for (const name of marks) values.set(name, MARKED)
-
-  const hasNoKeys = mayLack(KEY, 'keys-changed') && under(KEY, values.keys()).length === 0
-  if (hasNoKeys) values.set(...placeholderKey('lost to damage', nowMs))
-
-  const isSignedOut = mayLack(SIGN_OUT, 'sign-outs-changed')
-  if (isSignedOut) for (const name of [...under(SIGN_OUT, lost), `${SIGN_OUT}all`]) values.set(name, String(nowMs))
-  return { closedTenants: [...closed], hasNoKeys, isSignedOut }
+  for (const name of [...documentsAmong(damage.records).map(markOf), ...unnamedMarksOf(damage)])
+    values.set(name, MARKED)
+  return {
+    closedTenants: namesOfKind(settingKinds.rules, replaced),
+    hasNoKeys: namesOfKind(settingKinds.keys, replaced).length > 0,
+    isSignedOut: namesOfKind(settingKinds.signOuts, replaced).length > 0,
+  }
 }
 
-/** Returns the name and value of a revoked key, which keeps authentication required in a store without other keys. */
-export function placeholderKey(name: string, nowMs: number): [string, string] {
-  const [at, hash] = [new Date(nowMs).toISOString(), '0'.repeat(64)]
-  return [KEY + NO_KEY, JSON.stringify({ id: NO_KEY, tenant: '', name, createdAt: at, revokedAt: at, hash })]
+function isPlausible(name: string, tenants: ReadonlySet<string>): boolean {
+  const kind = kindOf(name)
+  return kind !== undefined && kind.isPlausible?.(name.slice(kind.prefix.length), tenants) !== false
 }

@@ -6,14 +6,11 @@
 import { type DamagedRecord, DamagedRecordError, type DocumentKey, type Store } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
 import { sha256 } from '../sha256.ts'
+import { MARKED, settingKinds } from '../values/setting-kinds.ts'
 import { unlessDamaged } from './watched-store.ts'
 
-export const LOST_GRANTS = 'lost-grants/'
-/** The value stored to flag a document's grants as lost. Only its presence matters. */
-export const MARKED = 'lost'
-
 export const markOf = ({ tenant, id }: DocumentKey): string =>
-  LOST_GRANTS + sha256('base64url', JSON.stringify([tenant, id]))
+  settingKinds.lostGrants.prefix + sha256('base64url', JSON.stringify([tenant, id]))
 
 /** Returns the keys of the documents that the damaged records belong to. */
 export function documentsAmong(records: readonly DamagedRecord[]): DocumentKey[] {

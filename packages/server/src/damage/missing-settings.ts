@@ -7,8 +7,8 @@
  */
 import { structureOf } from '@joinery/storage/internal'
 import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store } from '@joinery/sync'
-import { tokenLifeMsMax } from '../access/token-life.ts'
-import { GUARDED, type HostValue, SIGN_OUT } from './renamed-settings.ts'
+import { hasExpired, kindOf } from '../values/setting-kinds.ts'
+import type { HostValue } from './renamed-settings.ts'
 import { overriding, unlessDamaged } from './watched-store.ts'
 
 const WITNESS = `${ownValuePrefix}witness/`
@@ -18,13 +18,12 @@ const SKEW_MS = 300_000
 /** False for an in-memory store. */
 const canLoseRows = (store: Store): boolean => store.watch !== undefined || structureOf(store) !== undefined
 
-const isGuarded = (name: string): boolean => GUARDED.some((prefix) => name.startsWith(prefix))
+const isGuarded = (name: string): boolean => kindOf(name)?.isGuarded === true
 
-/** Returns the value stored as proof that a setting exists. For a sign-out, this is its timestamp. */
-const witnessOf = ({ name, value }: HostValue): string => (name.startsWith(SIGN_OUT) ? value : 'present')
+/** Returns the value stored as proof that a setting exists. If the setting expires, this is its own value. */
+const witnessOf = ({ name, value }: HostValue): string => (kindOf(name)?.expiresAtMs ? value : 'present')
 
-const mustExist = ({ name, value }: HostValue, nowMs: number): boolean =>
-  !name.startsWith(SIGN_OUT) || Number(value) > nowMs - tokenLifeMsMax + SKEW_MS
+const mustExist = (setting: HostValue, nowMs: number): boolean => !hasExpired(setting, nowMs + SKEW_MS)
 
 /** Returns the witnesses (proofs that a setting exists) by setting name. Skips damaged ones; they get rewritten. */
 async function readWitnesses(store: Store, prefix: string): Promise<HostValue[]> {

@@ -3,13 +3,9 @@
  * requires a scan of all values (one per uploaded file), so this module decides when a scan is needed.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
-import { tokenLifeMsMax } from '../access/token-life.ts'
+import { allKinds, hasExpired } from '../values/setting-kinds.ts'
 
 export type HostValue = Awaited<ReturnType<Store['values']>>[number]
-
-export const SIGN_OUT = 'sign-out/'
-/** The prefixes of settings whose loss would grant access. */
-export const GUARDED: readonly string[] = ['rules/', 'key/', SIGN_OUT]
 
 export class RenamedSettings {
   /** The values found under each prefix by the previous read. */
@@ -18,12 +14,11 @@ export class RenamedSettings {
 
   /** Whether a full scan is needed: at startup, while there is damage, and after a setting has disappeared. */
   needsSearch(prefix: string, found: readonly HostValue[], nowMs: number): boolean {
-    if (!GUARDED.includes(prefix)) return false
+    if (!allKinds.some((kind) => kind.isGuarded && kind.prefix === prefix)) return false
     const before = this.#listed.get(prefix) ?? []
     this.#listed.set(prefix, found)
     const names = new Set(found.map(({ name }) => name))
-    const hasExpired = ({ value }: HostValue): boolean => prefix === SIGN_OUT && Number(value) < nowMs - tokenLifeMsMax
-    this.#isSuspected ||= before.some((one) => !names.has(one.name) && !hasExpired(one))
+    this.#isSuspected ||= before.some((one) => !names.has(one.name) && !hasExpired(one, nowMs))
     return this.#isSuspected
   }
 

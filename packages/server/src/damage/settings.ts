@@ -7,36 +7,24 @@ import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store, unfinis
 import { pages } from '@joinery/sync/internal'
 import { lostRules } from '../permissions/rule-book.ts'
 import { announceChange } from '../values/announce.ts'
+import { kindOf, markers, type Settings, settingKinds } from '../values/setting-kinds.ts'
 import { replaceLostSettings } from './left-out.ts'
 import { updateWitnesses, withMissingSettings } from './missing-settings.ts'
 import { type HostValue, RenamedSettings } from './renamed-settings.ts'
 import { overriding } from './watched-store.ts'
 
-/** Change markers: each is rewritten whenever a setting of its kind changes. The content is arbitrary. */
-const MARKERS = ['keys', 'rules', 'limits', 'sign-outs', `${ownValuePrefix}webhooks`].map((kind) => `${kind}-changed`)
-
 /** The replacement for values that are only checked for existence or change. Its content is arbitrary. */
 const PRESENT = 'damaged'
 
-const BLOCKED = JSON.stringify({ connections: 0, operationsPerSecond: 0 })
-
-type Values = Map<string, string>
-
-/** Returns the fixed replacement for a lost value, or undefined if there is none. */
-function replacementOf(name: string): string | undefined {
-  if (MARKERS.includes(name) || name === unfinishedValue) return PRESENT
-  // The lost limits may have blocked the tenant. The pattern excludes `limits/`, the defaults for all tenants.
-  if (/^limits\/./s.test(name)) return BLOCKED
-  return /^future-token\/[^/]+\/(\d+)\//.exec(name)?.[1]
-}
-
 /** Returns the values that take the place of lost ones. */
-async function replacementsOf(store: Store, lost: readonly string[], intact: Values, nowMs: number): Promise<Values> {
+async function replacementsOf(
+  store: Store,
+  lost: readonly string[],
+  intact: Settings,
+  nowMs: number,
+): Promise<Settings> {
   const values = new Map(intact)
-  for (const name of lost) {
-    const replacement = replacementOf(name)
-    if (replacement !== undefined) values.set(name, replacement)
-  }
+  for (const name of lost) if (markers.includes(name) || name === unfinishedValue) values.set(name, PRESENT)
   const unreplaced = lost.filter((name) => !values.has(name) && !name.startsWith(ownValuePrefix))
   if (unreplaced.length > 0) {
     const damage = { records: unreplaced.map((id) => ({ type: 'value', id }) as const) }
@@ -72,20 +60,20 @@ export function withReplacedSettings(
   const reported = new Set<string>()
   /** When damage was last detected. Any lost sign-out predates this time. */
   let noticedMs = 0
-  const replace = async (errors: readonly DamagedRecordError[], intact: Values): Promise<Values> => {
+  const replace = async (errors: readonly DamagedRecordError[], intact: Settings): Promise<Settings> => {
     for (const error of errors.filter(({ record }) => !reported.has(record.id))) {
       reported.add(error.record.id)
       noticedMs = nowMs()
       onDamaged(error)
     }
     const replacements = await replacementsOf(store, namesOf(errors), intact, noticedMs)
-    for (const name of replacements.keys()) if (name.startsWith('rules/')) replacements.set(name, lostRules)
+    for (const name of replacements.keys()) if (kindOf(name) === settingKinds.rules) replacements.set(name, lostRules)
     return replacements
   }
   const renamed = new RenamedSettings()
   /** The replacements computed by the last full scan. */
-  let standIns: Values = new Map()
-  const search = async (): Promise<Values> => {
+  let standIns: Settings = new Map()
+  const search = async (): Promise<Settings> => {
     const { errors, intact } = await readValues(store, '')
     standIns = await replace(errors, intact)
     renamed.searched(namesOf(errors))
@@ -94,7 +82,7 @@ export function withReplacedSettings(
   return overriding(store, {
     value: (name) =>
       store.value(name).then(
-        (value) => value ?? (name.startsWith('rules/') ? standIns.get(name) : undefined),
+        (value) => value ?? (kindOf(name) === settingKinds.rules ? standIns.get(name) : undefined),
         async (error: unknown) => {
           if (!(error instanceof DamagedRecordError)) throw error
           return (await replace([error], new Map())).get(name)
@@ -113,7 +101,7 @@ export function withReplacedSettings(
   })
 }
 
-function under(prefix: string, values: Values): HostValue[] {
+function under(prefix: string, values: Settings): HostValue[] {
   return [...values].filter(([name]) => name.startsWith(prefix)).map(([name, value]) => ({ name, value }))
 }
 
@@ -124,7 +112,7 @@ export async function repairSettings(store: Store, nowMs: number): Promise<Reado
   // Write the replacements before deleting anything, so that an interrupted repair grants no access.
   for (const [name, value] of replacements) await store.setValue(name, value)
   for (const name of namesOf(errors)) if (!replacements.has(name)) await store.setValue(name, undefined)
-  for (const name of MARKERS) if (intact.has(name) || replacements.has(name)) await store.setValue(name, randomUUID())
+  for (const name of markers) if (intact.has(name) || replacements.has(name)) await store.setValue(name, randomUUID())
   await announceChange(store)
   return new Set(namesOf((await readValues(store, '')).errors))
 }

@@ -3,10 +3,11 @@
  * them, so its grants count as lost. A mark is an ordinary value and lasts until an operator removes it.
  */
 import type { DocumentKey, Store } from '@joinery/sync'
+import { MARKED, settingKinds } from '../values/setting-kinds.ts'
 import type { Damage } from './errors.ts'
-import { hasLostGrants, hasMark, LOST_GRANTS, MARKED } from './lost-grants.ts'
+import { hasLostGrants, hasMark } from './lost-grants.ts'
 
-const ALL_TENANTS = `${LOST_GRANTS}unnamed/`
+const ALL_TENANTS = settingKinds.unnamedDocuments.prefix
 const markOf = (tenant: string): string => ALL_TENANTS + tenant
 
 export const isUnnamedMark = (name: string): boolean => name.startsWith(ALL_TENANTS)

@@ -1,5 +1,6 @@
 /** The rules of all tenants: kept in the store, one value per tenant, and held in memory. */
 import { ServerError } from '../errors.ts'
+import { settingKinds } from '../values/setting-kinds.ts'
 import { SharedValues, type SharedValuesOptions } from '../values/shared-values.ts'
 import { type RuleKey, type TenantRule, type TenantRules, unknownRules } from './tenant-rules.ts'
 
@@ -28,7 +29,7 @@ class StoredRules implements RuleBook {
   readonly #rules = new Map<string, readonly TenantRule[]>()
 
   constructor(options: RuleBookOptions) {
-    this.#values = new SharedValues({ ...options, prefix: 'rules/', marker: 'rules-changed' })
+    this.#values = new SharedValues({ ...options, kind: settingKinds.rules })
     this.#values.watch((tenant) => {
       try {
         this.#rules.set(tenant, parse(this.#values.all.get(tenant)))

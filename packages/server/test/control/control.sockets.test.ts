@@ -5,6 +5,7 @@ import { type IncomingMessage, request } from 'node:http'
 import { connect, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { checkArchive } from '@joinery/storage/archive'
@@ -12,6 +13,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { pino } from 'pino'
 import { afterAll, afterEach, describe, expect, test } from 'vitest'
+import { controlClient } from '../../src/control/control-client.ts'
 import { patient } from '../../src/control/patient.ts'
 import {
   type ControlLimits,
@@ -141,6 +143,21 @@ describe('what it takes', () => {
     ).toMatchObject({ documents: 2 })
     const refused = await said(path, '{"command":"read","content":"documents","values":false,"tenant":"nobody"}\n')
     expect(JSON.parse(refused)).toMatchObject({ error: { name: 'DataError', code: 'DATA_NOT_FOUND' } })
+  })
+
+  test('a command of an earlier release gets an export in a format that it reads', async () => {
+    const { path, store } = await started()
+    const [key, entries] = [{ tenant: '\u0001t', id: '"d"/0' }, [{ change: Uint8Array.of(1), attributes: '' }]]
+    await store.commit({ key, kind: 'begin', expectedVersion: 0, incarnation: 'i', entries })
+    expect((await posted(path, 'read', '{"content":"documents","values":false}'))[1]).toContain('"format":1')
+  })
+
+  test.each(['formatMax', 'skipsDamaged'])('a server that rejects %s is asked without it', async (option) => {
+    const client = controlClient(async (asked) => {
+      if (option in asked) throw new Error('closed')
+      return Readable.from([Buffer.from('{"answer":{}}\narchive\0{"answer":[]}\n')])
+    })
+    expect(await text(client.read({ content: 'documents', scope: {}, values: true, onDamaged() {} }))).toBe('archive')
   })
 
   test('a server of an earlier release is asked by a line of JSON', async () => {

@@ -6,8 +6,8 @@ import { type Store, StoreError } from '@joinery/sync'
 import { startPostgres } from '@joinery/test-servers'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { sql } from '../../../storage/test/postgres-helpers.ts'
+import { acceptLoss, type Finding, verifyStore } from '../../src/damage/verify.ts'
 import { overriding } from '../../src/damage/watched-store.ts'
-import { acceptLoss, type Finding, verifyStore } from '../../src/internal.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 
 const postgres = await startPostgres()

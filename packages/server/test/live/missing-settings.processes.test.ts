@@ -7,7 +7,7 @@ import { sql } from '../../../storage/test/postgres-helpers.ts'
 import { openSignOuts } from '../../src/access/sign-outs.ts'
 import { tokenLifeMsMax } from '../../src/access/token-life.ts'
 import { withReplacedSettings } from '../../src/damage/settings.ts'
-import { verifyStore } from '../../src/internal.ts'
+import { verifyStore } from '../../src/damage/verify.ts'
 import { openKeyRing } from '../../src/keys.ts'
 import { startPeople } from './people.ts'
 

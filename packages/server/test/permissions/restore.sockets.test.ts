@@ -3,8 +3,8 @@ import { defineSchema, text } from '@joinery/core'
 import { migrate } from '@joinery/storage/archive'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
+import { restoredInvitations } from '../../src/features/sharing/restored-invitations.ts'
 import type { AuditEntry, SyncServerOptions } from '../../src/index.ts'
-import { restoredInvitations } from '../../src/internal.ts'
 import { startPeople } from '../live/people.ts'
 
 const schema = defineSchema({ notes: text() })

@@ -8,6 +8,7 @@ import { requireNone } from '../../permissions/require.ts'
 import { isDescribed, isWho } from '../../permissions/who.ts'
 import { sha256 } from '../../sha256.ts'
 import type { Caller } from '../../types.ts'
+import { settingKinds } from '../../values/setting-kinds.ts'
 import { identityBytesMax, identityEntryBytesMax, requireSize } from './limits.ts'
 import type { Identities, IdentityAppend } from './types.ts'
 
@@ -77,7 +78,8 @@ export async function identityEntries(
 }
 
 /** The person's name is hashed, because value names appear in logs and damage reports. */
-const valueName = (tenant: string, who: string): string => `identity/${tenant}/${sha256('hex', who)}`
+const valueName = (tenant: string, who: string): string =>
+  `${settingKinds.identities.prefix}${tenant}/${sha256('hex', who)}`
 
 function mayAppend(caller: Principal, who: string): boolean {
   return caller.subject === who || (!isDescribed(caller) && caller.documents === undefined)

@@ -7,6 +7,7 @@
 import { type DocumentHead, type DocumentKey, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
 import { hasLostGrants } from '../../damage/lost-grants.ts'
 import { unlessDamaged } from '../../damage/watched-store.ts'
+import { settingKinds } from '../../values/setting-kinds.ts'
 import { boundTo, type DocumentState, isBoundElsewhere, lastBoundVersion } from './bindings.ts'
 import { hasEnded, isDeletedSince, readState } from './deletions.ts'
 import { GIVEN_UP } from './marks.ts'
@@ -17,7 +18,7 @@ import { storedFiles } from './stored-files.ts'
 import { referencesOf } from './stored-references.ts'
 import type { FileScope } from './types.ts'
 
-const PREFIX = `${ownValuePrefix}file-list/`
+const PREFIX = settingKinds.fileList.prefix
 
 /** The key under which the store id is saved once the existing files have been added to the list. */
 const LISTED = `${ownValuePrefix}files-listed`

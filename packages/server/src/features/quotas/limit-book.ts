@@ -1,5 +1,6 @@
 /** The configured limits of all tenants, kept in the store and shared by all its servers. */
 
+import { settingKinds } from '../../values/setting-kinds.ts'
 import { SharedValues, type SharedValuesOptions } from '../../values/shared-values.ts'
 import {
   type LimitChange,
@@ -25,7 +26,7 @@ export class LimitBook {
   readonly #own = new Map<string, TenantLimits>()
 
   constructor(options: Pick<SharedValuesOptions, 'store' | 'random'>) {
-    this.#values = new SharedValues({ ...options, prefix: 'limits/', marker: 'limits-changed' })
+    this.#values = new SharedValues({ ...options, kind: settingKinds.limits })
     this.#values.watch(() => this.#apply())
   }
 

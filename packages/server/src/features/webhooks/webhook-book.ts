@@ -5,6 +5,7 @@
 
 import { pushTo } from '@joinery/core/internal'
 import { ownValuePrefix, type Store } from '@joinery/sync'
+import { settingKinds } from '../../values/setting-kinds.ts'
 import { SharedValues, type SharedValuesOptions } from '../../values/shared-values.ts'
 import type { RefusedDocument } from './refused-events.ts'
 import type { WebhookOptions } from './types.ts'
@@ -42,7 +43,6 @@ export interface WebhookPlace {
   readonly replayId?: string
 }
 
-const PREFIX = `${ownValuePrefix}webhooks/`
 const PLACES = `${ownValuePrefix}webhook-places/`
 
 /** A cache of parsed webhooks, with the stored values it was built from. */
@@ -58,7 +58,7 @@ export class WebhookBook {
 
   constructor({ store, random }: Pick<SharedValuesOptions, 'random'> & { readonly store: Store }) {
     this.#store = store
-    this.#values = new SharedValues({ store, random, prefix: PREFIX, marker: `${ownValuePrefix}webhooks-changed` })
+    this.#values = new SharedValues({ store, random, kind: settingKinds.webhooks })
   }
 
   get all(): readonly StoredWebhook[] {
@@ -125,7 +125,7 @@ export class WebhookBook {
 /** Counts the webhooks of each tenant that has any. Backups and migrations do not include webhooks. */
 export async function countWebhooks(store: Pick<Store, 'values'>): Promise<ReadonlyMap<string, number>> {
   const counts = new Map<string, number>()
-  for (const { value } of await store.values(PREFIX)) {
+  for (const { value } of await store.values(settingKinds.webhooks.prefix)) {
     const { tenant } = JSON.parse(value) as StoredWebhook
     counts.set(tenant, (counts.get(tenant) ?? 0) + 1)
   }

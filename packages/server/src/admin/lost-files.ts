@@ -3,9 +3,9 @@
  * reading. The format is unchanged: earlier releases restore a note as a harmless unused piece.
  */
 
-import type { DamagedFile, FilePiece } from '@joinery/server'
-import type { ListedFile } from '@joinery/server/internal'
 import type { DocumentKey } from '@joinery/sync'
+import type { ListedFile } from '../features/files/expected-files.ts'
+import type { DamagedFile, FilePiece } from '../features/files/saved-files.ts'
 
 const NOTES = 'joinery-left-out/'
 

@@ -1,11 +1,17 @@
-/** Splits and joins the settings of backups. A store keeps them as named values that have no tenant of their own. */
-import { compareUtf8 } from '@joinery/core'
-import { placeholderKey } from '@joinery/server/internal'
 import type { StoreItem } from '@joinery/storage/archive'
-import { UsageError } from '../failure.ts'
-import { printable } from '../printable.ts'
+import { settingItems } from '../damage/left-out.ts'
+import { kindOf, namesOfKind, placeholderKey, type Settings, settingKinds } from '../values/setting-kinds.ts'
 
-export type Settings = Map<string, string>
+/** Backups that cannot be restored into one store. */
+export class BackupConflictError extends Error {
+  override readonly name = 'BackupConflictError'
+  readonly advice: string
+
+  constructor(message: string, advice: string) {
+    super(message)
+    this.advice = advice
+  }
+}
 
 /** The settings of one backup, and the tenants that it has data for. */
 export interface BackupSettings {
@@ -13,26 +19,24 @@ export interface BackupSettings {
   readonly tenants: ReadonlySet<string>
 }
 
-const KEY = 'key/'
 /** The name of the default limits, and the prefix of each tenant's own. */
-const LIMITS = 'limits/'
-const NAMES_TENANT = /^(?:(?:rules|limits|lost-grants\/unnamed)\/(.+)|identity\/(.+)\/[0-9a-f]+)$/s
+const LIMITS = settingKinds.limits.prefix
 
 /**
  * Returns the tenant of a setting, which is empty for an operator key. Returns undefined if the setting applies to all
  * tenants, or if its name is a hash, as for sign-outs. Those only restrict access, so every tenant gets them.
  */
 export function tenantOfSetting(name: string, value: string): string | undefined {
-  if (name.startsWith(KEY)) return (JSON.parse(value) as { readonly tenant: string }).tenant
-  const [, tenant, ofIdentity] = NAMES_TENANT.exec(name) ?? []
-  return tenant ?? ofIdentity
+  const kind = kindOf(name)
+  return kind?.tenantOf?.(name.slice(kind.prefix.length), value)
 }
 
-const hasKeys = (settings: Settings): boolean => [...settings.keys()].some((name) => name.startsWith(KEY))
+const hasKeys = (settings: Settings): boolean => namesOfKind(settingKinds.keys, settings.keys()).length > 0
 
 /** Adds a revoked key if there is none, because a server without keys admits everyone. */
 function requireCredentials(settings: Settings): void {
-  if (!hasKeys(settings)) settings.set(...placeholderKey('keeps credentials required', 0))
+  const [id, key] = placeholderKey('keeps credentials required', 0)
+  if (!hasKeys(settings)) settings.set(settingKinds.keys.prefix + id, key)
 }
 
 export function settingsOfTenant(all: Settings, tenant: string): Settings {
@@ -61,12 +65,10 @@ function withoutDefaults({ settings, tenants }: BackupSettings): Settings {
 }
 
 function reconcile(name: string, first: string, second: string): string {
-  if (first === second || name.endsWith('-changed')) return first
-  if (name.startsWith('sign-out/')) return Number(first) > Number(second) ? first : second
-  const revoked = name.startsWith(KEY) && [first, second].find((key) => 'revokedAt' in JSON.parse(key))
-  if (revoked) return revoked
-  throw new UsageError(
-    `the backups have different values for the setting ${printable(JSON.stringify(name))}`,
+  const merged = first === second ? first : kindOf(name)?.merge?.(first, second)
+  if (merged !== undefined) return merged
+  throw new BackupConflictError(
+    `the backups have different values for the setting ${JSON.stringify(name)}`,
     'Nothing was written. Restore them into separate stores.',
   )
 }
@@ -80,10 +82,6 @@ export async function* withoutSettings(items: AsyncIterable<StoreItem>, settings
 }
 
 export type Content = Exclude<StoreItem, { readonly type: 'value' }>
-
-export function settingItems(settings: Settings): StoreItem[] {
-  return [...settings].sort(([a], [b]) => compareUtf8(a, b)).map(([name, value]) => ({ type: 'value', name, value }))
-}
 
 /** For the backup of a Durable Object, which requires credentials even if it has no keys. */
 export async function* requiringCredentials(items: AsyncIterable<StoreItem>): AsyncGenerator<StoreItem> {

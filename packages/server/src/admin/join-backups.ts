@@ -3,14 +3,13 @@ import { compareUtf8 } from '@joinery/core'
 import { DataError, type OpenBytes, type StoreItem } from '@joinery/storage/archive'
 import { type Backup, type OpenBackup, openBackup } from '@joinery/storage/internal'
 import { companionTenant, isCompanionTenant } from '@joinery/sync/internal'
-import { UsageError } from '../failure.ts'
-import { printable } from '../printable.ts'
+import { settingItems } from '../damage/left-out.ts'
+import type { Settings } from '../values/setting-kinds.ts'
 import {
+  BackupConflictError,
   type BackupSettings,
   type Content,
   joinSettings,
-  type Settings,
-  settingItems,
   settingsOfTenant,
   tenantOfSetting,
   withoutSettings,
@@ -38,8 +37,8 @@ async function* joinedItems(backups: readonly Backup[], only: string | undefined
   const seen = new Set<string>()
   for (const tenant of read.flatMap(({ tenants }) => [...tenants])) {
     if (seen.has(tenant)) {
-      const problem = `more than one backup contains the tenant ${printable(JSON.stringify(tenant))}`
-      throw new UsageError(problem, 'Nothing was written. Specify one backup for each tenant.')
+      const problem = `more than one backup contains the tenant ${JSON.stringify(tenant)}`
+      throw new BackupConflictError(problem, 'Nothing was written. Specify one backup for each tenant.')
     }
     seen.add(tenant)
   }
