@@ -26,6 +26,16 @@ export function addServe(program: Command, environment: Environment, done: (stat
     .option('--policy <file>', 'a JavaScript module whose exported "policy" function authorizes requests (env POLICY)')
     .option('--audit <file>', 'log all permission changes to this file (env AUDIT)')
     .option('--private-webhooks', 'let webhooks call this machine and private networks (env PRIVATE_WEBHOOKS=true)')
+    .option(
+      '--webhook-gone <disable|retry>',
+      'what a 410 response does to a webhook (env WEBHOOK_GONE, default disable)',
+      (text) => choice('--webhook-gone (WEBHOOK_GONE)', text, ['disable', 'retry']),
+    )
+    .option(
+      '--lost-documents <closed|open>',
+      'how documents come back after a restore; use open only without roles (env LOST_DOCUMENTS, default closed)',
+      (text) => choice('--lost-documents (LOST_DOCUMENTS)', text, ['closed', 'open']),
+    )
     .option('--demo', 'serve the sample application at / and create its first list (env DEMO=true)')
     .option(
       '--demo-people',

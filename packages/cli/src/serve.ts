@@ -66,6 +66,10 @@ export interface ServeOptions
   readonly earlyRelay?: 'on' | 'off'
   /** Let webhooks call this machine and private networks. */
   readonly privateWebhooks?: boolean
+  /** Whether a 410 response disables a webhook, or is retried like any other refusal. Default: `disable`. */
+  readonly webhookGone?: 'disable' | 'retry' | undefined
+  /** Whether documents that devices bring back after a restore wait for an administrator. Default: closed. */
+  readonly lostDocuments?: 'closed' | 'open'
   /** Serve the sample application at `/` and create its first list. */
   readonly demo: boolean
   /** Let people sign in to the sample application by choosing a name. */
@@ -107,6 +111,8 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
       fileLimits: fileLimitsOf(options),
       earlyRelay: options.earlyRelay && options.earlyRelay === 'on',
       privateWebhooks: options.privateWebhooks,
+      webhookGone: options.webhookGone,
+      lostDocuments: options.lostDocuments,
     })
     const { store, keys, service } = opened
     if (options.demo && (await seedDemo(service, store))) logger.info('created the list of the sample application')

@@ -72,6 +72,13 @@ export interface BackendOptions {
   readonly earlyRelay?: boolean | undefined
   /** Tells the server when to evict documents from memory. */
   readonly memoryPressure?: MemoryPressure | undefined
+  /**
+   * Whether documents that devices bring back after a restore wait for an administrator. `open` applies only to
+   * documents without grants in tenants without rules, and is safe only if no roles are granted. Default: `closed`.
+   */
+  readonly lostDocuments?: 'closed' | 'open' | undefined
+  /** Whether a 410 response disables a webhook, or is retried like any other refusal. Default: `disable`. */
+  readonly webhookGone?: 'disable' | 'retry' | undefined
   /** Allows webhooks to call this machine and private networks. */
   readonly privateWebhooks?: boolean | undefined
   /** Overrides individual limits for webhook deliveries. */
@@ -163,6 +170,7 @@ async function start(options: StartOptions, platform: Platform, started: Resourc
     quotas,
     webhooks,
     rules,
+    lostDocuments: options.lostDocuments,
     signOuts,
     keys,
     lease,

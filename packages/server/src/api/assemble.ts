@@ -90,7 +90,7 @@ export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadCon
   const watched = watchedStore(options.store, (error) => damage.noticed(error))
   const store = observer === undefined ? watched : observedStore(watched, { observer, nowMs })
   const mutex = new KeyedMutex()
-  const permissions = new Permissions(options.rules)
+  const permissions = new Permissions(options.rules, options.lostDocuments)
   const hooks = new Hooks(onWarning)
   const peers = Peers && peersOf(Peers, options, hooks, () => ({ registry, writer, live }))
   const context = { store, mutex, limits, nowMs, permissions, hooks, peers, observer, audit, onWarning }

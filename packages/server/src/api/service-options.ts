@@ -33,6 +33,11 @@ export interface BaseServiceOptions {
   readonly policy?: PreviewingPolicy
   /** The tenants' access rules. Defaults to none. */
   readonly rules?: RuleBook
+  /**
+   * Whether documents that devices bring back after a restore wait for an administrator. `open` applies only to
+   * documents without grants in tenants without rules, and is safe only if no roles are granted. Default: `closed`.
+   */
+  readonly lostDocuments?: 'closed' | 'open' | undefined
   /** Revoked tokens. */
   readonly signOuts?: SignOuts
   /** @internal Set when other servers share the store and can change keys, rules and sign-outs. */

@@ -23,6 +23,8 @@ export interface SyncObjectOptions
     | 'allowOrigins'
     | 'webrtc'
     | 'privateWebhooks'
+    | 'webhookGone'
+    | 'lostDocuments'
     | 'limits'
     | 'serviceLimits'
     | 'sessionLimits'
@@ -80,6 +82,8 @@ const checks: Readonly<Record<string, Check>> = {
   allowOrigins: ['an array of origins', Array.isArray],
   webrtc: ['false or valid ICE options', (value) => value === false || (isObject(value) && !webRtcProblem(value))],
   privateWebhooks: ['true or false', (value) => typeof value === 'boolean'],
+  webhookGone: ['disable or retry', (value) => value === 'disable' || value === 'retry'],
+  lostDocuments: ['closed or open', (value) => value === 'closed' || value === 'open'],
   limits: limits(defaultServerLimits),
   serviceLimits: limits(serviceLimits),
   sessionLimits: limits(sessionLimits),

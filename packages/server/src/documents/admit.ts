@@ -118,7 +118,7 @@ export function admitAll(
       const lost = isChange ? (isFirst ? lostAuthors : undefined) : applied.map(([actor]) => actor)
       const left =
         isFirst && isUnprotected
-          ? rights.closeToAll()
+          ? rights.closeToAll(principal)
           : lost &&
             rights.recovered(principal, {
               mayLackGrants: lost.some((actor) => isServerActor(actor, arrivals)),

@@ -17,6 +17,8 @@ const types: Readonly<Record<keyof SyncServerOptions, string | object>> = {
   insecure: 'boolean',
   earlyRelay: 'boolean',
   privateWebhooks: 'boolean',
+  lostDocuments: 'string',
+  webhookGone: 'string',
   authenticate: 'function',
   policy: 'function',
   tokens: 'object',

@@ -29,6 +29,8 @@ export async function serverOptionsOf(
     tracer,
     earlyRelay: options.earlyRelay === undefined ? undefined : isEnabled(options.earlyRelay),
     webrtc: webRtcOf(options),
+    lostDocuments: choiceOf('lostDocuments', options.lostDocuments, ['closed', 'open']),
+    webhookGone: choiceOf('webhookGone', options.webhookGone, ['disable', 'retry']),
     limits,
     random: randomBytes,
     nowMs: Date.now,
@@ -38,6 +40,11 @@ export async function serverOptionsOf(
 /** Parses a flag that lifts a restriction. Strings such as "false", as from environment variables, count as off. */
 export function isEnabled(option: unknown): boolean {
   return Boolean(option) && !/^\s*(false|0|no|off)?\s*$/i.test(String(option))
+}
+
+function choiceOf<C extends string>(name: string, value: C | undefined, choices: readonly C[]): C | undefined {
+  if (value === undefined || choices.includes(value)) return value
+  throw new TypeError(`option "${name}" must be ${choices.join(' or ')}, got ${JSON.stringify(value)}`)
 }
 
 function webRtcOf({ webrtc = {} }: SyncServerOptions): WebRtcOptions | false {

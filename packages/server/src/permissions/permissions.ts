@@ -36,9 +36,16 @@ export class Permissions {
   readonly rules: TenantRules
   /** Caches results, since every change is checked. Grants and rules are immutable, so `===` detects updates. */
   readonly #known = new WeakMap<Principal, Map<string, Known>>()
+  readonly #lostDocuments: 'closed' | 'open'
 
-  constructor(rules: TenantRules = noRules) {
+  constructor(rules: TenantRules = noRules, lostDocuments: 'closed' | 'open' = 'closed') {
     this.rules = rules
+    this.#lostDocuments = lostDocuments
+  }
+
+  /** Whether a lost document comes back open. Any grant or rule shows that roles are used, and overrides the option. */
+  comesBackOpen(tenant: string, grants: Grants | undefined): boolean {
+    return this.#lostDocuments === 'open' && grants === undefined && this.rules.of(tenant) === undefined
   }
 
   /** Returns a principal's permission. `grants` is undefined if the document has none or does not exist. */

@@ -71,6 +71,7 @@ export class Rights {
    */
   recovered(principal: Principal, { mayLackGrants, hasWritten }: Recovered): Closed | undefined {
     const { permissions, document, grants, suspended } = this.#options
+    if (permissions.comesBackOpen(principal.tenant, grants ?? suspended)) return undefined
     const sender = { ...this.of(principal), principal, hasWritten }
     // If a non-owner restores the document, suspend its grants, so that it is listed for administrators to review.
     const lacksOwner = !this.#exists && sender.role !== permissions.ofCreator(principal, document).role
@@ -83,7 +84,8 @@ export class Rights {
   }
 
   /** Suspends access for everybody, including the client restoring the document. Must be called before `applied`. */
-  closeToAll(): Closed {
+  closeToAll({ tenant }: Principal): Closed | undefined {
+    if (this.#options.permissions.comesBackOpen(tenant, undefined)) return undefined
     const nothing: Grants = { [RULES]: 'none' }
     this.#closed = { access: nothing, suspended: nothing }
     return this.#closed

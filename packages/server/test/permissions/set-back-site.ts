@@ -4,6 +4,7 @@ import { defineSchema, defineSeed, list } from '@joinery/core'
 import { migrate } from '@joinery/storage/archive'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { ownValuePrefix, type Store, type StoreEvent } from '@joinery/sync'
+import type { SyncServerOptions } from '../../src/embedded/options.ts'
 import { foldStore } from '../../src/fold-store.ts'
 import type { Grant } from '../../src/permissions/grant.ts'
 import { openSocket } from '../live/harness.ts'
@@ -43,10 +44,10 @@ function database() {
   return Object.assign(state, { store })
 }
 
-export async function startSite() {
+export async function startSite(options: SyncServerOptions = {}) {
   const db = database()
   const media = new Map<string, MemoryMedium>()
-  const start = () => startPeople({ store: db.store, sessionLimits: { retryAfterMs: 10 } })
+  const start = () => startPeople({ ...options, store: db.store, sessionLimits: { retryAfterMs: 10 } })
   let beforeDocument = memoryStore()
   let backup = beforeDocument
   let server = await start()

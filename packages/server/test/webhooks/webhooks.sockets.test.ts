@@ -278,6 +278,17 @@ test('a server that keeps no history still has the last event of each document',
   await expect.poll(() => latest(receiver)).toEqual({ first: 1, a: 2 })
 })
 
+test('with webhookGone set to retry, a 410 response is retried and other documents continue', async () => {
+  const at = await start({ webhookGone: 'retry' })
+  const receiver = await hook(at)
+  receiver.answer = (_, response) => {
+    receiver.answer = () => {}
+    response.writeHead(410)
+  }
+  for (const id of ['a', 'b']) await put(at, id)
+  await expect.poll(() => latest(receiver)).toEqual({ a: 1, b: 1 })
+})
+
 test('a new event does not have the id of an earlier one after the files of the store were restored', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'joinery-webhooks-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))

@@ -30,6 +30,8 @@ export interface WebhooksOptions {
   readonly onWarning: (message: string, cause: unknown) => void
   /** Allows receivers on this machine and in private networks. */
   readonly privateWebhooks?: boolean | undefined
+  /** Whether a 410 response disables a webhook, or is retried like any other refusal. Default: `disable`. */
+  readonly webhookGone?: 'disable' | 'retry' | undefined
   readonly webhookLimits?: Partial<WebhookLimits> | undefined
   /** Called after each request to a receiver. */
   readonly onDelivery?: ((isAccepted: boolean) => void) | undefined

@@ -21,6 +21,7 @@ export interface SenderOptions {
   readonly book: Pick<WebhookBook, 'placeOf' | 'setPlace'>
   readonly courier: Courier
   readonly limits: WebhookLimits
+  readonly webhookGone?: 'disable' | 'retry' | undefined
   readonly nowMs: () => number
   /** Called on store failures, and when a webhook is disabled or gives up on events. */
   readonly onWarning: (message: string, cause: unknown) => void
@@ -281,7 +282,7 @@ export class WebhookSender {
     for (const { document, time } of this.#refused.dropExcess()) {
       warn(`no longer lists document ${JSON.stringify(document)} as refused; replay since ${time} to send its events`)
     }
-    const isGone = answer.status === GONE
+    const isGone = answer.status === GONE && this.#options.webhookGone !== 'retry'
     if (this.isDisabled || !(isGone || this.#refused.isReceiverLost(moment))) return
     this.#place = { ...this.#place, disabledAt: new Date(moment.nowMs).toISOString() }
     warn(`is disabled, because its receiver ${isGone ? 'responded with 410 Gone' : 'has accepted nothing for days'}`)
