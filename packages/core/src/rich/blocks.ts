@@ -76,15 +76,21 @@ export function readHead(value: JsonValue | undefined): Required<NodeHead> | und
   const { type, attrs } = (value ?? {}) as { readonly type?: unknown; readonly attrs?: unknown }
   if (typeof type !== 'string') return undefined
   const isObject = typeof attrs === 'object' && attrs !== null && !Array.isArray(attrs)
-  return Object.freeze({ type, attrs: isObject ? (attrs as Attributes) : Object.freeze({}) })
+  return { type, attrs: isObject ? (attrs as Attributes) : {} }
 }
 
 /** Like `readHead`, but also reads the content of an inline node, such as a footnote. */
 export function readEmbed(value: JsonValue): NodeHead | undefined {
   const head = readHead(value)
   const content = head && (value as Attributes).content
-  return head && Array.isArray(content) ? Object.freeze({ ...head, content }) : head
+  return head && Array.isArray(content) ? { ...head, content } : head
 }
+
+/** Copies a cached head for a caller, who may modify it. Attribute values are frozen JSON, and so can be shared. */
+export const copyHead = <H extends NodeHead>(head: H): H => ({ ...head, attrs: { ...head.attrs } })
+
+export const copyRun = ({ text, marks, embed }: Run): Run =>
+  embed ? { text, marks: { ...marks }, embed: copyHead(embed) } : { text, marks: { ...marks } }
 
 /** Returns just a node's type and, if it has any, its attributes. */
 export const headOf = ({ type, attrs = {} }: NodeHead): NodeHead =>

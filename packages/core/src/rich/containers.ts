@@ -9,7 +9,7 @@ import { changedHead, mergedHead, type TimedHead, typeInside } from './merge/hea
 import { isReproducible } from './units.ts'
 
 const AROUND = '/in'
-const NONE: readonly Container[] = Object.freeze([])
+const NONE: readonly Container[] = []
 
 /** The key prefix for attributes of the root node. No container id starts with it. */
 const DOCUMENT = ':'
@@ -69,9 +69,7 @@ export class Containers {
       if (head) found.set(id, head)
     }
     const path = [...found].reverse()
-    return Object.freeze(
-      path.map(([ref, head], i) => Object.freeze({ ref, type: typeInside(path[i - 1]?.[1], head), attrs: head.attrs })),
-    )
+    return path.map(([ref, head], i) => ({ ref, type: typeInside(path[i - 1]?.[1], head), attrs: head.attrs }))
   }
 
   /** Returns the attributes of the root node. */

@@ -18,6 +18,8 @@ import { BlockWriter, type WriteOptions } from './block-writer.ts'
 import {
   type Attributes,
   type Block,
+  copyHead,
+  copyRun,
   EMBED,
   headOf,
   MARKER,
@@ -317,13 +319,20 @@ export class RichText extends Handle {
     return this.#positions.blockAt(position)
   }
 
-  /** Returns the blocks `[first, end)`. */
+  /** Returns copies of the blocks `[first, end)`. */
   slice(first: number, end: number): PlacedBlock[] {
     if (first < 0 || end < 0) return this.blocks().slice(first, end)
     const spans = this.#positions.slice(first, end)
     return this.#index.blocks(first, end).map(({ inside, from, to, type, attrs, runs }, i) => {
       const at = spans?.[i]?.at ?? from
-      return { from: at, to: at + to - from, type, attrs, runs, inside: this.#index.containers.around(inside) }
+      return {
+        from: at,
+        to: at + to - from,
+        type,
+        attrs: { ...attrs },
+        runs: runs.map(copyRun),
+        inside: this.#index.containers.around(inside).map(copyHead),
+      }
     })
   }
 

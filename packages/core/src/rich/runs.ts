@@ -28,8 +28,7 @@ export function coveredBy(formats: readonly Format[], ranges: readonly Range[]):
 }
 
 /**
- * Splits the text in `[from, to)` into runs of equal formatting. The runs are frozen, because they are both cached and
- * returned to applications.
+ * Splits the text in `[from, to)` into runs of equal formatting.
  * @param formats sorted oldest first.
  */
 export function runsOf(text: Text, from: number, to: number, formats: readonly Format[]): readonly Run[] {
@@ -46,7 +45,7 @@ export function runsOf(text: Text, from: number, to: number, formats: readonly F
   for (const [i, start] of sorted.slice(0, -1).entries()) {
     for (const run of runsWith(units.slice(start, sorted[i + 1]), shownAt(inline, from + start))) addRun(runs, run)
   }
-  return Object.freeze(runs.map((run) => Object.freeze(run)))
+  return runs
 }
 
 /** Clamps an offset to the text, and moves it out of a surrogate pair. */
@@ -71,7 +70,7 @@ function shownAt(formats: readonly Format[], unit: number): Shown {
     if (name === EMBEDDED) embed = readEmbed(value)
     else if (value !== null) marks[name] = value
   }
-  return { marks: Object.freeze(marks), embed }
+  return { marks, embed }
 }
 
 /** Splits equally formatted text into text runs and embed runs. */

@@ -92,7 +92,7 @@ function headAt(
   const attrs = Object.entries(rest).map(([name, value]) => [name === MARKS ? name : name.slice(BLOCK.length), value])
   return {
     type: `${type}`,
-    attrs: Object.freeze(Object.fromEntries(attrs)),
+    attrs: Object.fromEntries(attrs),
     inside: typeof inside === 'string' ? inside : undefined,
     place,
   }
