@@ -10,17 +10,25 @@ import type { Spec } from './kernel/spec.ts'
 
 export type { JsonSchema }
 
+declare const console: { warn(message: string): void }
+
+/** Options of `fromJsonSchema`. */
+export interface JsonSchemaOptions {
+  /** Called once per field that reads as empty because its value has another type. Default: a console warning. */
+  readonly onWarning?: (message: string) => void
+}
+
 /**
  * Creates a document schema from a JSON Schema (draft 7 to 2020-12) of an object. Handles are typed if the JSON Schema
  * is inline or `as const`. Objects become records that merge by field, arrays become lists of records or values, and
  * everything else becomes a last-write-wins register. Throws `CORE_SCHEMA_INVALID` with the path of any unsupported
  * part.
  */
-export function fromJsonSchema<const J extends JsonSchema>(schema: J): SchemaFor<J>
+export function fromJsonSchema<const J extends JsonSchema>(schema: J, options?: JsonSchemaOptions): SchemaFor<J>
 /** Overload for a JSON Schema that uses boolean schemas or draft 7 tuples. */
-export function fromJsonSchema<const J extends AnyJsonSchema>(schema: J): SchemaFor<J>
-export function fromJsonSchema(schema: JsonSchema | AnyJsonSchema): Spec {
-  return specFrom(schema as JsonSchema)
+export function fromJsonSchema<const J extends AnyJsonSchema>(schema: J, options?: JsonSchemaOptions): SchemaFor<J>
+export function fromJsonSchema(schema: JsonSchema | AnyJsonSchema, options?: JsonSchemaOptions): Spec {
+  return specFrom(schema as JsonSchema, options?.onWarning ?? ((message) => console.warn(`Joinery: ${message}`)))
 }
 
 /**

@@ -12,7 +12,7 @@ import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import { enableAssignments } from '../kernel/lists/assign.ts'
 import * as $ from '../kernel/members.ts'
-import { type HandleOf, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
+import { type CheckedSpec, type HandleOf, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import { rewriteNodes } from '../map/rewrite.ts'
 import type { Unless } from '../mistakes.ts'
 import { recordSpecs } from '../reads/record-specs.ts'
@@ -297,12 +297,14 @@ function viewOf(fields: FieldSpecs): ViewClass {
       return #struct in view ? view : view[$.self]()
     }
 
-    static getter(name: string, spec: Spec, index: number): PropertyDescriptor & ThisType<View> {
+    static getter(name: string, spec: CheckedSpec, index: number): PropertyDescriptor & ThisType<View> {
+      const { check } = spec
       return {
         enumerable: true,
         get() {
           const view = View.#unwrap(this)
           const struct = view.#struct
+          check?.(struct)
           view.#handles[index] ??= spec.handle(struct.field(name, spec))
           const handle = view.#handles[index]
           return struct[$.place].site.onRead?.(struct, struct.field(name, spec), handle, spec) ?? handle

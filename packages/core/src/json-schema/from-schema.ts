@@ -5,6 +5,7 @@ import { refuse } from '../errors.ts'
 import type { Spec } from '../kernel/spec.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { TypedField } from './handle-types.ts'
+import { checkedField, type Warn } from './hidden-values.ts'
 import type { JsonSchema } from './keywords.ts'
 import { openList, openMap, openRecord, withPlainValues } from './open-types.ts'
 import { type Outline, Outlines, type Part } from './outline.ts'
@@ -27,7 +28,7 @@ const plainTypes = {
   json,
 } as const satisfies Partial<Record<TypedField, () => Spec>>
 
-export function specFrom(schema: JsonSchema): Spec {
+export function specFrom(schema: JsonSchema, warn: Warn): Spec {
   const outlines = new Outlines(new References(schema))
   const root = outlines.root(schema)
   const isObject = root.schema.type === undefined ? root.fields?.size : [root.schema.type].flat().includes('object')
@@ -36,7 +37,7 @@ export function specFrom(schema: JsonSchema): Spec {
       schema.$ref?.startsWith('#') === false ? `pass the schema at "${schema.$ref}"` : 'wrap it in an object'
     refuse('CORE_SCHEMA_INVALID', `#: expected type "object" (a document is an object): ${advice}`)
   }
-  const builder = new Builder(outlines)
+  const builder = new Builder(outlines, warn)
   const spec = withPlainValues(builder.specFor(root))
   sources.set(spec, { schema, optional: builder.optional })
   return spec
@@ -46,10 +47,12 @@ class Builder {
   /** For each schema, the properties that documents omit while they are empty. */
   readonly optional = new Map<JsonSchema, Set<string>>()
   readonly #outlines: Outlines
+  readonly #warn: Warn
   readonly #specs = new Map<Outline, Spec>()
   readonly #building = new Set<Outline>()
 
-  constructor(outlines: Outlines) {
+  constructor(outlines: Outlines, warn: Warn) {
+    this.#warn = warn
     this.#outlines = outlines
   }
 
@@ -96,8 +99,15 @@ class Builder {
   }
 
   #record(outline: Outline, parts: ReadonlyMap<string, Part>): Spec {
+    const isOwn = (name: string): boolean => Object.hasOwn(outline.schema.properties ?? {}, name)
+    // Use only the record's own definitions: `anyOf` and similar branches may disagree on a property's type.
+    const schemaOf = (name: string): JsonSchema | undefined =>
+      isOwn(name) ? parts.get(name)?.outline.schema : undefined
     const fields: types.FieldSpecs = Object.fromEntries(
-      [...parts].map(([name, part]) => [name, this.#below(outline, part)]),
+      [...parts].map(([name, part]) => [
+        name,
+        checkedField(name, this.#below(outline, part), schemaOf(name), this.#warn),
+      ]),
     )
     const { required, additionalProperties, patternProperties } = outline.schema
     const isValue = (name: string): boolean => parts.has(name) && fields[name]?.tag === tags.lww
@@ -105,13 +115,9 @@ class Builder {
     for (const source of outline.sources) {
       this.optional.set(source, new Set([...(this.optional.get(source) ?? []), ...containers]))
     }
-    const isOwn = (name: string): boolean => Object.hasOwn(outline.schema.properties ?? {}, name)
     const record = types.struct(fields, {
       required: Array.isArray(required) ? required.filter(isOwn).filter(isValue) : [],
     })
-    // Use only the record's own definitions: `anyOf` and similar branches may disagree on a property's type.
-    const schemaOf = (name: string): JsonSchema | undefined =>
-      isOwn(name) ? parts.get(name)?.outline.schema : undefined
     return openRecord(record, additionalProperties === false && patternProperties === undefined, schemaOf)
   }
 

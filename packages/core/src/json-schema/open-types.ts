@@ -28,7 +28,7 @@ function typeOf({ tag }: Spec): string | undefined {
 }
 
 /** Whether `schema` allows a value that `spec` cannot store. An undefined schema allows everything. */
-function isOtherKind(value: JsonValue, spec: Spec, schema: JsonSchema | undefined): boolean {
+export function isOtherKind(value: JsonValue, spec: Spec, schema: JsonSchema | undefined): boolean {
   const kind = value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value
   if (kind === (typeOf(spec) ?? kind)) return false
   if (schema?.type === undefined) return schema?.['x-joinery'] === undefined
