@@ -80,7 +80,7 @@ export function readHead(value: JsonValue | undefined): Required<NodeHead> | und
 }
 
 /** Like `readHead`, but also reads the content of an inline node, such as a footnote. */
-export function readEmbed(value: JsonValue): NodeHead | undefined {
+export function readEmbed(value: JsonValue): (NodeHead & { readonly content?: JsonValue }) | undefined {
   const head = readHead(value)
   const content = head && (value as Attributes).content
   return head && Array.isArray(content) ? { ...head, content } : head
