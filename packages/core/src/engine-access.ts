@@ -1,7 +1,8 @@
 /** Gives other packages access to container internals. All but `keepPresent` and `unwrite` are read-only. */
 import { replicaOf } from './causality/actor.ts'
-import { dotActor } from './causality/dot.ts'
+import { type Dot, dotActor, dotCounter } from './causality/dot.ts'
 import { isSameJson } from './codec/difference.ts'
+import { tagsOf } from './document/find.ts'
 import { retirementBy } from './document/retired-fields.ts'
 import type { Container, Place } from './kernel/container.ts'
 import * as $ from './kernel/members.ts'
@@ -79,6 +80,17 @@ export function isEditedElsewhereAfter(map: OrMap, key: string, timeMicros: numb
   const last = map.presence(key)
   const nameOf = (actor: number): string => replicaOf(map[$.place].site.actors.id(actor))
   return last !== undefined && last.time > timeMicros && nameOf(dotActor(last.dot)) !== nameOf(SELF)
+}
+
+/** Returns the live tags of a map value and of its key. Except in migrations, every edit of the value adds one. */
+export function tagsOfValue(value: Container): Dot[] {
+  const { parent, step, site } = value[$.place]
+  const { actors } = site
+  const presence = (parent as OrMap).slots.get(`${step}`, value[$.tag])?.state.live() ?? []
+  return [
+    ...presence.map(({ dot }) => ({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) })),
+    ...tagsOf(value),
+  ]
 }
 
 /** Yields a tree's deleted nodes, at any depth, if they still have content. */

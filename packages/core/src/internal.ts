@@ -39,6 +39,7 @@ export {
   placeOf,
   removedValuesIn,
   tagOf,
+  tagsOfValue,
   textPathOf,
   unwrite,
 } from './engine-access.ts'

@@ -90,7 +90,10 @@ export function entriesOf(
 }
 
 function changesOf(caller: Caller, doc: Doc, task: Task & Part, moment: Moment): Made[] {
-  const { copy, split } = task.view
+  const { copy, split, unaffected } = task.view
+  if (unaffected?.has(task.op)) {
+    return [changePresent(caller, doc, { ...task, view: { ...seeingAll(task.view), seenIds: undefined } }, moment)]
+  }
   const { newer, rest } = split?.(task.op) ?? { rest: task.op }
   const made: Made[] = []
   if (rest !== undefined) {

@@ -15,6 +15,8 @@ export interface WriteContext extends OperationContext {
   readonly addsPlain?: boolean
   /** Set for an operation with `strict`, whose new map values follow the types of their siblings. */
   readonly isStrict?: boolean
+  /** Whether an element that does not fit its inferred type is stored as plain JSON instead of being refused. */
+  readonly allowsPlain?: boolean
   /** Where each list element came from. Set for a JSON Patch, where equal content does not imply the same element. */
   readonly lineage?: Lineage
 }

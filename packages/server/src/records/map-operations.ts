@@ -1,5 +1,5 @@
 /** Map operations that preserve typed values. The operations in `@joinery/sync` would replace them with plain JSON. */
-import { Doc, type JsonValue, OrMap, type Stamp, Struct, specOf } from '@joinery/core'
+import { Doc, type JsonValue, OrMap, Struct, specOf } from '@joinery/core'
 import {
   below,
   childOf,
@@ -9,16 +9,16 @@ import {
   isSameJson,
   type JsonObject,
   jsonOf,
-  keepPresent,
-  lastEditTime,
 } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
-import { applyOperation, type Operation, OperationError } from '@joinery/sync'
+import { applyOperation, type Operation } from '@joinery/sync'
 import { array, member, onlyMembers, stampOf, text } from '@joinery/sync/internal'
 import { hasContent, isTransfer } from '../rich-text/content.ts'
 import { copiesIn, withCopies } from '../rich-text/copies.ts'
 import { type Past, refuse, type WriteContext } from './context.ts'
 import { withEmptyLists } from './empty-lists.ts'
+import { clearRegister, mirrorPatched, writeHiddenRegister } from './hidden-registers.ts'
+import { isMisfit } from './inferred-writes.ts'
 import { lineageOf, type Trace } from './lineage.ts'
 import { mergePatch, mergeRecord } from './patch.ts'
 import { isContainer } from './places.ts'
@@ -26,8 +26,16 @@ import { presentPointer, tokensOf } from './pointers.ts'
 import { requireFit } from './require-fit.ts'
 import { Shape } from './shape.ts'
 import { keepTypes, transfersIn } from './transferred-types.ts'
-import { holdsTyped, isTypedMember, isTypedStep, pointersOf, setsContainer, setsRecords } from './typed-values.ts'
-import { specFor, takes } from './types.ts'
+import {
+  editsRecordField,
+  holdsTyped,
+  isTypedMember,
+  isTypedStep,
+  pointersOf,
+  setsContainer,
+  setsRecords,
+} from './typed-values.ts'
+import { takes } from './types.ts'
 import { memberType, removeKey, writeKey, writeMember } from './write.ts'
 import { writeJson } from './write-json.ts'
 
@@ -37,14 +45,15 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
   const shape = Shape.of(map, context)
   // Added scalars stay plain, since existing clients read them with `getLww`. Moved or copied values keep their type.
   const addsPlain = !context.isStrict && (op.type !== 'patch' || !array(op, 'patch').some(isTransfer))
-  const patching = { ...context, addsPlain }
+  const allowsPlain = !context.isStrict && !editsRecordField(map, op)
+  const patching = { ...context, addsPlain, allowsPlain }
   if (op.type === 'patch') return patch(map, op, shape, patching)
   if (op.type === 'merge') {
     onlyMembers(op, 'value')
     if (isObject(op.value)) merge(map, op.value, shape, patching)
     return isObject(op.value)
   }
-  return set(map, op, shape, context)
+  return set(map, op, shape, { ...context, allowsPlain })
 }
 
 /**
@@ -65,7 +74,7 @@ function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): bo
   }
   if (!setsContainer(map, op)) return false
   if (timeMicros !== undefined && timeMicros < (map.writes(key)[0]?.timeMicros ?? 0)) return true
-  if (map.getLww(key) !== undefined) map.open(key, specFor('lww')).observedReset()
+  clearRegister(map, key)
   if (!writeTyped(map, key, value, shape.inner, context)) {
     if (!fits(below(map, key), value)) {
       removeKey(map, key, context)
@@ -85,15 +94,6 @@ function setLikeSiblings(map: OrMap, key: string, value: JsonValue, shape: Shape
   if (shape.storage === 'json') writeJson(map, [key], value, context)
   else writeKey(map, key, { type, value, shape: shape.inner }, context)
   return true
-}
-
-/** Also stores the value in a hidden register, because existing clients rely on `getLww` and its timestamp. */
-function writeHiddenRegister(map: OrMap, key: string, value: JsonValue, stamp: Stamp): void {
-  const shown = childOf(map, key)
-  if (shown === undefined || map.getLww(key) !== undefined) return
-  keepPresent(shown)
-  const latest = lastEditTime(map, key) - 1
-  map.setLww(key, value, { ...stamp, timeMicros: Math.min(latest, stamp.timeMicros ?? latest) })
 }
 
 function merge(map: OrMap, members: Operation, shape: Shape, context: WriteContext): void {
@@ -125,9 +125,13 @@ function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, conte
   else if (present instanceof OrMap && isObject(value))
     merge(present, value, shape.isTyped ? shape : shape.at(present), context)
   else if (present instanceof Struct && isObject(value) && !shape.isRichTextFor(value)) {
-    mergeRecord(present, value, shape, context)
-  } else
-    writePatched(map, key, mergePatch(present instanceof Struct ? undefined : present?.toJSON(), value), shape, context)
+    mergeRecord(present, value, shape, { ...context, allowsPlain: false })
+  } else {
+    const before = present instanceof Struct ? undefined : present?.toJSON()
+    const after = mergePatch(before, value)
+    writePatched(map, key, after, shape, context)
+    mirrorPatched(map, { [key]: before ?? null }, { [key]: after }, context)
+  }
 }
 
 /** Writes a map value with its inferred type. Except in maps of records, falls back to JSON on a mismatch. */
@@ -137,8 +141,6 @@ function writePatched(map: OrMap, key: string, value: JsonValue, shape: Shape, c
   else if (!writeTyped(map, key, value, shape, context)) writeJson(map, [key], value, context)
 }
 
-const MISFITS = ['VALUE_INVALID', 'VALUE_UNREACHABLE', 'OP_INVALID']
-
 function writeTyped(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): boolean {
   const found = below(map, key)
   const type = memberType(found, value, shape)
@@ -147,7 +149,7 @@ function writeTyped(map: OrMap, key: string, value: JsonValue, shape: Shape, con
     writeMember(map, key, value, shape, context)
     return true
   } catch (error) {
-    if (!(error instanceof OperationError) || !MISFITS.includes(error.code)) throw error
+    if (!isMisfit(error)) throw error
     if (context.isStrict && error.code !== 'VALUE_UNREACHABLE') throw error
     // Recreate a grow-only counter to lower it. For other mismatches, the caller validates and writes plain JSON.
     removeKey(map, key, context)
@@ -225,6 +227,7 @@ function patchTyped(map: OrMap, op: Operation, shape: Shape, context: WriteConte
   }
   for (const key of keys) if (!Object.hasOwn(after, key)) removeKey(map, key, context)
   keepTypes(map, after, transfers, context)
+  mirrorPatched(map, before, after, context)
 }
 
 function patched(members: JsonObject, op: Operation, { node, nowMicros, driftMsMax }: WriteContext): JsonObject {

@@ -18,6 +18,7 @@ import { isContent } from '../rich-text/content.ts'
 import { isRichText, mayBeRichText } from '../rich-text/stored.ts'
 import { suggestReplacement } from '../rich-text/suggest-replacement.ts'
 import { refuse, type WriteContext } from './context.ts'
+import { mirrorPut } from './hidden-registers.ts'
 import { applyToList } from './list-operations.ts'
 import { applyToMap } from './map-operations.ts'
 import { mergeRecord, patchRecord, patchRichText } from './patch.ts'
@@ -78,7 +79,8 @@ export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: Wr
 }
 
 function apply(target: Container, type: ContentType, op: Operation, context: WriteContext): Operation {
-  requireShown(target, type, kindOf(op) === 'create' && target instanceof Rga)
+  const makesRecords = kindOf(op) === 'create' && target instanceof Rga
+  if (context.isStrict || makesRecords || target instanceof Struct) requireShown(target, type, makesRecords)
   context.examples.add(target)
   if (type === 'richtext' && op.type === 'suggest') return applySuggestion(target, op, context)
   if (type === 'record' || type === 'richtext') return applyToStruct(target, type, op, context)
@@ -131,11 +133,12 @@ function applyToTree(tree: Tree, op: Operation, context: WriteContext): Operatio
   const nodeOf = (id: string): Struct => tree.byId(id) ?? refuse('OP_INVALID', `unknown node ${JSON.stringify(id)}`)
   if (op.type === 'update') return update(op, (key, type) => nodeOf(text(op, 'id')).field(key, specFor(type)), context)
   if (op.type !== 'create') return undefined
-  const { values = {}, types = {}, ...bare } = op
-  const fields = fieldsIn(values)
+  const { values, types = {}, ...bare } = op
+  const fields = fieldsIn(values ?? {})
   for (const name of Object.keys(fields)) requireFieldOfNode(name)
   const id = applyOperation(tree, bare, context).id as string
-  writeRecord(nodeOf(id), fields, Shape.of(tree, context, ['tree', fieldsIn(types)]).inner, context, true)
+  const shape = Shape.of(tree, context, ['tree', fieldsIn(types)]).inner
+  writeRecord(nodeOf(id), fields, shape, { ...context, allowsPlain: !context.isStrict }, true)
   return { ...op, id }
 }
 
@@ -181,6 +184,9 @@ function putValue(target: Container, value: JsonValue, declared: JsonValue | und
       : target instanceof Struct ||
         target instanceof Tree ||
         (target instanceof OrMap && (!shape.isJson || shape.inner.elementType !== undefined))
-  if (shape.declaredType || isTyped || target instanceof Text) write(target, value, shape, context)
+  const allowsPlain = declared === undefined && !(target instanceof Struct)
+  const before = allowsPlain && target instanceof OrMap ? (target.toJSON() as JsonObject) : undefined
+  if (shape.declaredType || isTyped || target instanceof Text) write(target, value, shape, { ...context, allowsPlain })
   else writeValue(target, value, context)
+  if (before !== undefined) mirrorPut(target as OrMap, before, value as JsonObject, context)
 }

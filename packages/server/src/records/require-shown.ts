@@ -1,6 +1,7 @@
 /**
  * Rejects operations that use the wrong type for a record field. Fields of different types can share a name, but GET
  * shows only one and none can be removed. Such an operation would hide data permanently or write invisible data.
+ * Only strict operations and those on records are checked: others may follow a schema that has changed the type.
  */
 import { type Container, OrMap, Struct, Tree } from '@joinery/core'
 import { childOf, isUnwritten, placeOf, tagOf } from '@joinery/core/internal'

@@ -33,6 +33,7 @@ import { isContent } from '../rich-text/content.ts'
 import { isRichText, richTextOf } from '../rich-text/stored.ts'
 import { arrange } from './arrange.ts'
 import { convertersOf, misfit, type Origins, type WriteContext } from './context.ts'
+import { tryInferred } from './inferred-writes.ts'
 import { isContainer } from './places.ts'
 import { ID, recordIdOf } from './record-ids.ts'
 import { expectedValues, requireFit } from './require-fit.ts'
@@ -57,6 +58,9 @@ export function write(target: Container, value: JsonValue, shape: Shape, context
   else if (value.length === 0) clear(target, context)
   else if (!isSameJson(target.toJSON(), value)) writeValue(target, value[0] as JsonValue, context)
 }
+
+const tryWrite = (target: Container, value: JsonValue, shape: Shape, context: WriteContext): boolean =>
+  tryInferred(value, shape, context, () => write(target, value, shape, context))
 
 /** Whether a field already has this value, as returned by GET. */
 export function holds(field: Container, value: JsonValue): boolean {
@@ -116,9 +120,19 @@ export function writeRecord(
     if (present !== undefined && !context.lineage?.has(present) && holds(present, value)) continue
     const type = fieldTypeIn(record, name, shape)
     const mayDiffer = isLenient && !context.isStrict && present === undefined && !shape.field(name).declaredType
-    const isRegister = mayDiffer && !takes(type, value)
-    writeField(record.field(name, specFor(isRegister ? 'lww' : type)), value, shape.field(name), context)
+    if (mayDiffer) addField(record, name, { type, value, shape: shape.field(name) }, context)
+    else writeField(record.field(name, specFor(type)), value, shape.field(name), context)
   }
+}
+
+/** Adds a field to a tree node. Values that do not fit their inferred type become registers, at any depth. */
+function addField(record: Struct, name: string, { type, value, shape }: Element, context: WriteContext): void {
+  const isFitting = type === 'tree' ? shows(type, value) : takes(type, value)
+  const field = record.field(name, specFor(isFitting ? type : 'lww'))
+  if (context.allowsPlain && field instanceof Struct && !shape.isRichTextFor(value)) {
+    context.examples.add(field)
+    writeRecord(field, value as JsonObject, shape, context, true)
+  } else writeField(field, value, shape, context)
 }
 
 /** Writes a field. A null value clears any field except a register. */
@@ -148,8 +162,7 @@ function writeList(list: Rga, values: readonly JsonValue[], shape: Shape, contex
     if ((type !== undefined && storedType(typeOf(element)) !== storedType(type)) || !takes(typeOf(element), value)) {
       return undefined
     }
-    if (!isUnchanged(element, value, context)) write(element, value, shape.inner, context)
-    return from
+    return isUnchanged(element, value, context) || tryWrite(element, value, shape.inner, context) ? from : undefined
   })
   const kept = new Set(origins)
   const dropped = Array.from({ length: list.length }, (_, index) => (kept.has(index) ? undefined : below(list, index)))
@@ -183,9 +196,11 @@ export interface Element {
 /** Inserts a typed element. A mismatched value is inserted as plain JSON, or rejected if the type is declared. */
 export function insertElement(list: Rga, index: number, { type, value, shape }: Element, context: WriteContext): void {
   requireFit(list, value, shape, context)
-  if (takes(type, value)) write(list.create(index, specFor(type)), value, shape, context)
-  else if (shape.declaredType !== undefined) misfit(list, `${valuesOf(type)} as each element`)
-  else list.insertAll(index, [value])
+  if (takes(type, value)) {
+    if (tryWrite(list.create(index, specFor(type)), value, shape, context)) return
+    list.delete(index)
+  } else if (shape.declaredType !== undefined) misfit(list, `${valuesOf(type)} as each element`)
+  list.insertAll(index, [value])
 }
 
 function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteContext): void {
@@ -272,5 +287,8 @@ export function writeKey(map: OrMap, key: string, { type, value, shape }: Elemen
     map.remove(key)
     keepPresent(target)
   }
-  write(target, value, shape, context)
+  if (tryWrite(target, value, shape, context)) return
+  removeKey(map, key, context)
+  // A new container may take what the existing one cannot, such as a lower value in a grow-only field.
+  writeKey(map, key, { type: isPresent ? type : 'lww', value, shape }, context)
 }

@@ -14,6 +14,7 @@ import type { DocumentType, Operation } from '../types.ts'
 import { type Parts, splitNewer } from './changed-targets.ts'
 import { OfflineCopy } from './offline-copy.ts'
 import { type Part, plan } from './plan.ts'
+import { isUnaffected, unchangedSince } from './unaffected.ts'
 import { innermost, overwritesRecord, setsRecord, targetOf } from './whole-values.ts'
 
 export interface AuthorView {
@@ -24,6 +25,8 @@ export interface AuthorView {
   readonly nextParts?: () => readonly Part[] | undefined
   /** A copy of the document at `since`, if an edit needs one. The other properties then refer to the copy. */
   readonly copy?: OfflineCopy
+  /** The operations that apply to the current document, because the version at `since` is compacted but not needed. */
+  readonly unaffected?: ReadonlySet<Operation>
   readonly split?: (op: Operation) => Parts
 }
 
@@ -45,18 +48,22 @@ export async function authorView(
   if (since === 0 || since >= head.version) return PRESENT
   const setsValue = (op: Operation): boolean => setsContainer(targetOf(doc, request.type, op), innermost(op))
   const past = needsPast(request) || request.ops.some(setsValue) ? (await pasts.at(head, since))?.doc : undefined
-  const parts = planFor(request, doc, past)
+  const saw: Observed['sees'] = (dot) => arrivals.versionOf(dot) <= since
+  const isMergeable = past !== undefined && !hasMigrationBeyond(doc, past)
+  const parts = isMergeable ? plan(doc, past, request.type, request.ops) : []
+  const unaffected = isMergeable ? undefined : unaffectedOf(request, doc, past, saw)
   const copy = past && parts.flat().some(({ isOnCopy }) => isOnCopy) ? new OfflineCopy(doc, past) : undefined
   const own = doc.version().get(doc.actor.id)
   const isOwn: Observed['sees'] = ({ actor, counter }) =>
     actor === copy?.doc.actor.id || (actor === doc.actor.id && counter > own)
-  const find: Past['find'] = (container) => counterpart(container, copy?.doc ?? pastDocument(past))
+  const find: Past['find'] = (container) => counterpart(container, copy?.doc ?? past ?? refuseCompacted())
   return {
     past: { find },
-    observed: { sees: (dot) => isOwn(dot) || arrivals.versionOf(dot) <= since, find },
+    observed: { sees: (dot) => isOwn(dot) || saw(dot), find },
     seenIds: idsIn(past, copy),
     nextParts: () => parts.shift(),
     ...(copy && { copy }),
+    ...(!past && unaffected && { unaffected }),
     split(op) {
       if (past === undefined) return setsValue(op) ? { newer: op } : { rest: op }
       return splitNewer({ present: doc, past, seen: copy?.doc ?? past }, request.type, op)
@@ -64,16 +71,20 @@ export async function authorView(
   }
 }
 
-/** Decides which edits run on a copy of `past`. After a migration none do, as they would write obsolete fields. */
-function planFor({ type, ops }: Request, present: Doc, past: Doc | undefined): Part[][] {
-  const needsCopy = ops.some((op) => setsRecord(op) || overwritesRecord(present, type, op))
-  if (needsCopy && hasMigrationBeyond(present, pastDocument(past))) {
-    throw new ServerError(
-      'PRECONDITION_FAILED',
-      'the document was migrated after the version in "since": read the document again',
-    )
-  }
-  return past === undefined || hasMigrationBeyond(present, past) ? [] : plan(present, past, type, ops)
+/**
+ * Returns the operations that later edits do not affect, and throws if another one writes a record. Called if there can
+ * be no copy: `past` is compacted, or precedes a migration, so that a copy would write obsolete fields.
+ */
+function unaffectedOf({ type, ops }: Request, present: Doc, past: Doc | undefined, saw: Observed['sees']) {
+  const isUnchanged = unchangedSince(past, saw)
+  const unaffected = new Set(ops.filter((op) => op.strict !== true && isUnaffected(present, type, op, isUnchanged)))
+  const needsCopy = ops.some((op) => setsRecord(op) || (overwritesRecord(present, type, op) && !unaffected.has(op)))
+  if (!needsCopy) return unaffected
+  if (past === undefined) refuseCompacted()
+  throw new ServerError(
+    'PRECONDITION_FAILED',
+    'the document was migrated after the version in "since": read the document again',
+  )
 }
 
 /** Returns a lookup of the element ids of each list or text, as the author sees it. */
@@ -91,8 +102,7 @@ function idsIn(past: Doc | undefined, copy: OfflineCopy | undefined): (sequence:
   }
 }
 
-function pastDocument(past: Doc | undefined): Doc {
-  if (past !== undefined) return past
+function refuseCompacted(): never {
   throw new ServerError(
     'SINCE_COMPACTED',
     'this operation needs the document as of "since", but that version has been compacted',

@@ -21,8 +21,14 @@ const VALUES: [string, Spec<unknown>, JsonValue, JsonValue][] = [
   ['map of records', orMap(card), { x: { title: 'one' } }, { x: { title: 'two' }, y: { title: 'three' } }],
 ]
 
-/** The register that `set` writes behind anything but records. */
-const hiddenBy = (type: string, value: JsonValue) => (type.includes('record') ? [] : [value])
+/** The types behind which each kind of request also writes a register, for `getLww`. */
+const MIRRORED: Record<string, string[]> = {
+  set: ['text', 'counter', 'flag', 'set', 'list', 'map'],
+  merge: ['counter', 'flag'],
+  patch: ['counter', 'flag'],
+  PUT: ['text', 'counter', 'flag', 'set'],
+}
+const hiddenBy = (how: string, type: string, value: JsonValue) => (MIRRORED[how]?.includes(type) ? [value] : [])
 
 type Write = (requests: Pick<ReturnType<typeof holding>, 'send' | 'put'>, value: JsonValue) => unknown
 
@@ -36,7 +42,7 @@ describe.each<[string, Write]>([
     const requests = holding(spec, before)
     await write(requests, after)
     const { map } = requests.device.root
-    const hidden = how === 'set' ? hiddenBy(type, after) : []
+    const hidden = hiddenBy(how, type, after)
     expect([map.toJSON().a, map.getLww('a'), map.conflicts('a')]).toEqual([after, hidden[0], hidden])
   })
 
@@ -109,5 +115,5 @@ test.each(VALUES)('set with since writes into a %s that others have added', asyn
   requests.edit(({ map }) => map.set('b', before as never))
   await requests.send([setKey('b', after)], 1)
   const { map } = requests.device.root
-  expect([map.toJSON().b, map.conflicts('b')]).toEqual([after, hiddenBy(type, after)])
+  expect([map.toJSON().b, map.conflicts('b')]).toEqual([after, hiddenBy('set', type, after)])
 })

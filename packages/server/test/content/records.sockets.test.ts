@@ -140,7 +140,7 @@ test('what a record cannot use is refused with its place, and changes nothing', 
     [{ ...cards, type: 'create', values: { x: 1 }, types: { x: 'number' } }, 'TYPE_UNKNOWN', 'number'],
     [{ ...cards, type: 'create', index: 5 }, 'POSITION_INVALID', '5'],
     [{ ...cards, type: 'move', id: 'nobody' }, 'POSITION_INVALID', 'nobody'],
-    [{ path: ['cards', id, 'title'], of: 'lww', set: 'Bread' }, 'OP_INVALID', '"text", not "lww"'],
+    [{ path: ['cards', id, 'title'], of: 'lww', set: 'Bread', strict: true }, 'OP_INVALID', '"text", not "lww"'],
     [{ path: ['cards', id], of: 'richtext', type: 'set', markdown: 'x' }, 'OP_INVALID', 'found a record'],
     [{ path: ['cards'], of: 'record', type: 'set', values: {} }, 'OP_INVALID', '"rga", not "record"'],
   ]

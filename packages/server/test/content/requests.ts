@@ -16,7 +16,8 @@ export class Requests<S extends FieldSpecs> {
   readonly device: SchemaDoc<S>
   readonly server: Doc = new Doc({ actor: actor('server'), incarnation: 'one' })
   readonly #log: Uint8Array[] = []
-  readonly #arrivals = new Arrivals()
+  #arrivals = new Arrivals()
+  #compactedVersion = 0
 
   /** @param fill makes version 1. */
   constructor(fields: S, fill: (root: SchemaDoc<S>['root']) => void) {
@@ -42,8 +43,14 @@ export class Requests<S extends FieldSpecs> {
     this.device.apply(change)
   }
 
+  compact(): void {
+    this.#compactedVersion = this.#log.length
+    this.#arrivals = this.#arrivals.pruned(this.server.tags(), this.#compactedVersion)
+  }
+
   async send(ops: readonly Operation[], since = 0): Promise<void> {
-    const sources = { loadConverters, pasts: { at: async () => ({ doc: this.#at(since) }) } } as never
+    const at = async () => (since < this.#compactedVersion ? undefined : { doc: this.#at(since) })
+    const sources = { loadConverters, pasts: { at } } as never
     const existing = { head: { version: this.#log.length }, doc: this.server, arrivals: this.#arrivals }
     const sent = { type: 'doc', ops, since: { version: since } } as OpsRequest
     const view = await prepare(sources, existing as ExistingDocument, sent)
