@@ -198,6 +198,27 @@ const amendments = {
       'unusable \\"since\\": latest is version 3,',
     ]),
   ],
+  e16ee86a: [
+    {
+      reason: "The repeats in workerd build their Worker from the release's internal modules.",
+      edits: [['vitest.config.ts', /project\('release-workerd', \{.*?\}\),/s, '']],
+    },
+    {
+      reason: 'What 6d19412f accepted is refused only with `strict`.',
+      edits: [
+        [
+          'packages/server/test/content/records.sockets.test.ts',
+          /set: 'Bread'(?= \}, 'OP_INVALID')/,
+          '$&, strict: true',
+        ],
+        [
+          'packages/server/test/content/since.sockets.test.ts',
+          /\['pages', 'a', 'id'\], of: 'lww'|\['people'\], of: 'text'|\['shapes'\], of: 'ormap'/g,
+          '$&, strict: true',
+        ],
+      ],
+    },
+  ],
 }
 
 /** @param {string} release @param {string} folder its checkout */

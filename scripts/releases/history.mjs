@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs'
 import { root } from '../package/packages.mjs'
 
 /** Their commits, the oldest first. */
-export const RELEASES = ['ab281bc', '6d19412f']
+export const RELEASES = ['ab281bc', '6d19412f', 'e16ee86a']
 
 /**
  * Writes the files of a release into a folder.

@@ -1,16 +1,31 @@
 /** Finds out which names of a released package were public, and in which source modules they are defined. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { nameInJoinery, readManifest } from '../package/packages.mjs'
 
 const REEXPORT = /^export (?:\{([^}]*)\}|\*) from '(\.[^']+)'/gm
 
 /**
- * @typedef {{ source: string, built: string, specifier: string }} Entry `specifier` imports it from today's `joinery`.
+ * @typedef {object} Entry
+ * @property {string} source
+ * @property {string} built
+ * @property {string} specifier imports it from today's `joinery`
+ * @property {string[]} [names] its public values, unless all of them are public
  */
 
-/** @param {string} folder of the package @returns {Entry[]} */
+/** Returns the published entries of a package. Releases without a list published all. @param {string} folder */
 export function entriesOf(folder) {
+  const list = join(folder, '../../scripts/package/entries.json')
+  if (!existsSync(list)) return exportsOf(folder)
+  const { documented, frozen } = JSON.parse(readFileSync(list, 'utf8'))
+  return exportsOf(folder).flatMap((entry) => {
+    if (documented.includes(entry.specifier)) return [entry]
+    return entry.specifier in frozen ? [{ ...entry, names: frozen[entry.specifier].values?.split(' ') ?? [] }] : []
+  })
+}
+
+/** @param {string} folder of the package @returns {Entry[]} */
+function exportsOf(folder) {
   return Object.entries(readManifest(folder).exports).flatMap(
     ([path, { '@joinery/source': source, default: built }]) => {
       const modules = path.endsWith('*') ? readdirSync(join(folder, dirname(source))) : ['']
@@ -46,7 +61,9 @@ export function reexportsOf(entries) {
       visit(join(dirname(file), from), specifier, list === undefined ? undefined : publicOf(list, names))
     }
   }
-  for (const { source, specifier } of entries) visit(source, specifier, undefined)
+  for (const { source, specifier, names } of entries) {
+    visit(source, specifier, names && new Map(names.map((name) => [name, name])))
+  }
   return new Map([...modules].map(([file, statements]) => [file, new Set(statements.values())]))
 }
 

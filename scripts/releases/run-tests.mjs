@@ -1,6 +1,6 @@
 /**
  * Runs the examples and public-API tests of each release against today's build, which must exist.
- * `node scripts/releases/run-tests.mjs [--release COMMIT] [--workers N] [--keep] [PART_OF_PATH…]`
+ * `node scripts/releases/run-tests.mjs [--release COMMIT] [--workers N] [--keep] [--list] [PART_OF_PATH…]`
  */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
@@ -17,6 +17,7 @@ const { values, positionals: filters } = parseArgs({
   options: {
     release: { type: 'string', multiple: true, default: RELEASES },
     workers: { type: 'string', default: '2' },
+    list: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
   },
 })
@@ -80,6 +81,10 @@ async function testRelease(release, folder) {
   for (const file of wanted) if (await isPublicTest(folder, file, publicCode)) files.push(file)
   console.log(`${release}: ${files.length} of ${wanted.length} test files use only the public API`)
   if (files.length === 0) return filters.length > 0
+  if (values.list) {
+    console.log(files.join('\n'))
+    return true
+  }
   return judge(release, runVitest(folder, files))
 }
 

@@ -7,13 +7,17 @@ import { build } from 'esbuild'
 const NOT_ABOUT_THE_API = [
   // The repository of the release: its tools, manifests, sources and generated pages.
   /^scripts\/test\/(install|links|lint-rules|manifest|mutants|package-managers|released-build)\./,
+  /^scripts\/test\/(package-entries|test-sets|web-package)\./,
   /^packages\/test-servers\//,
   /^packages\/cli\/templates\//,
   /^packages\/cli\/test\/(bundle|container|services|templates|old-node|young-generation|upgrade\/upgrade)\./,
   /^packages\/(http-)?client\/test\/(package|platform)\./,
   /^packages\/core\/test\/errors\.test/,
+  // They build earlier releases from the git history, which a staged release lacks.
+  /^scripts\/test\/(earlier-\w+|compressed-stores|power-cuts)\./,
   // They replace modules, which has no effect on an installed package.
   /^packages\/(transport\/test\/libp2p\/missing|server\/test\/embedded\/failed-start)\./,
+  /^packages\/(core\/test\/(fast-paths|json-ld\/missing-package)|client\/test\/(encrypted\/dishonest|files\/owners))\./,
   /\/(historical-bugs|typing)\.(processes\.)?test\.ts$/,
   // The pages that the command serves, which are free to change.
   /^apps\/console\//,
@@ -23,6 +27,7 @@ const NOT_ABOUT_THE_API = [
 /** Internal modules with which shared helpers set up public parts. They are taken from the release. */
 const FIXTURES = [
   'cli/src/store-url.ts',
+  'server/src/features/quotas/open-quotas.ts',
   'server/src/permissions/rule-book.ts',
   'server/src/quotas/open-quotas.ts',
   'storage/src/testing/assert.ts',
@@ -44,6 +49,10 @@ export async function isPublicTest(folder, test, publicCode) {
   const onlyPublicNames = {
     name: 'only-public-names',
     setup({ onResolve, onLoad }) {
+      // Follow imports of the workspace's packages, since not all of their entries and names are published.
+      onResolve({ filter: /^[^./]/ }, ({ path }) =>
+        /^@joinery\/(?!test-servers)/.test(path) ? undefined : { external: true },
+      )
       onResolve({ filter: /^\..*\/src\// }, ({ path, resolveDir }) => {
         return FIXTURES.includes(relative(join(folder, 'packages'), join(resolveDir, path)))
           ? { external: true }
@@ -65,7 +74,7 @@ export async function isPublicTest(folder, test, publicCode) {
       write: false,
       format: 'esm',
       platform: 'node',
-      packages: 'external',
+      conditions: ['@joinery/source'],
       tsconfigRaw: {},
       logLevel: 'silent',
     })

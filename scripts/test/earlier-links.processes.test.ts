@@ -6,7 +6,6 @@ import { secretAuthentication } from '../../packages/transport/src/nodes.ts'
 import { tcpTransport } from '../../packages/transport/src/tcp.ts'
 import { scheduler } from '../../packages/transport/test/nodes/networks.ts'
 import { testPlacement } from '../../packages/transport/test/nodes/placement-cases.ts'
-import { RELEASES } from '../releases/history.mjs'
 import { temporaryDirectory } from '../vitest/temporary-directory.ts'
 import { bundleRelease } from './bundle.ts'
 
@@ -16,7 +15,8 @@ const folder = temporaryDirectory()
 const secret = randomBytes(32)
 const options = { region: 'eu', cluster: 'test', listen: 'tcp://127.0.0.1:0', scheduler, randomBytes }
 
-for (const release of RELEASES) {
+// These releases predate placement.
+for (const release of ['ab281bc', '6d19412f']) {
   const file = join(folder, `${release}.mjs`)
   writeFileSync(file, await bundleRelease(release, ENTRY, { platform: 'node' }))
   const released: typeof today = await import(file)

@@ -92,8 +92,8 @@ test.each(RELEASES)('a tab of %s and new ones keep their edits, whichever holds 
   expect([await reloaded.items(), await reloaded.format()]).toEqual([['a', 'b', 'c', 'd', 'e', 'f'], format])
 })
 
-test('compression waits for a tab of the last release, which refuses the database afterwards', async () => {
-  const [name, last, long] = ['compressed', RELEASES.at(-1) as string, 'c'.repeat(5_000)]
+test('compression waits for a tab of 0.2.0, which refuses the database afterwards', async () => {
+  const [name, last, long] = ['compressed', '6d19412f', 'c'.repeat(5_000)]
   const first = await openTab(last, name)
   await first.add('a')
   const compressing = await openTab('today', name, true)
