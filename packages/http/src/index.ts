@@ -54,7 +54,15 @@ export { component, flag } from './schemas.ts'
 export { type Api, type ServeApiOptions, serveApi } from './serve-api.ts'
 export { type OpenSockets, type ShutDownOptions, shutDown, within } from './shut-down.ts'
 export { readSite, type Site, type SiteOptions } from './site.ts'
-export { type AddressChoice, type Bound, type ChosenAddress, checkOrigin, chooseAddress, tryAddress } from './start.ts'
+export {
+  type AddressChoice,
+  type Bound,
+  type ChosenAddress,
+  checkOrigin,
+  chooseAddress,
+  tryAddress,
+  warnOfNullOrigin,
+} from './start.ts'
 export { StartError, type StartErrorCode } from './start-error.ts'
 export { type Instrument, instrument, metricsText } from './status-metrics.ts'
 export { headerText, isDotSegment, isUsableText, segmentText, type TextRule } from './text.ts'

@@ -13,7 +13,7 @@ import type { TlsIdentity } from './listener.ts'
 import { boundedLog } from './log/bounded-log.ts'
 import { type ApiInfo, addDescription, addHealthRoutes, addMetricsRoute } from './meta.ts'
 import { readSite, type SiteOptions } from './site.ts'
-import { checkOrigin, chooseAddress } from './start.ts'
+import { checkOrigin, chooseAddress, warnOfNullOrigin } from './start.ts'
 
 /** Options set by the operator. */
 export interface ServeApiOptions {
@@ -64,13 +64,15 @@ export async function serveApi<Code extends string>(options: ServeApiOptions, ap
   const { keys, logger, now, tls, site, metrics, version, insecure = false } = options
   const limits = { ...defaultHttpLimits, ...api.limits, ...options.limits }
   const address = chooseAddress({ address: options.address, keysRequired: keys.required(), insecure })
+  const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
+  warnOfNullOrigin(allowOrigins, logger)
   const log = boundedLog({ logger, now, limits })
   const { app, load, seal } = hostApp({
     ...options,
     ...api,
     limits,
     log,
-    allowOrigins: (options.allowOrigins ?? []).map(checkOrigin),
+    allowOrigins,
     loopbackOnly: address.loopbackOnly,
     tls: tls !== undefined,
     site: site && readSite(site, limits.siteBytesMax),

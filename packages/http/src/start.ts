@@ -2,6 +2,7 @@
 
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server } from 'node:net'
+import type { Logger } from 'pino'
 import { formatOrigin, isLoopbackHost, type ListenAddress, parseAddress } from './address.ts'
 import type { Listener } from './listener.ts'
 import { StartError } from './start-error.ts'
@@ -70,6 +71,12 @@ export function checkOrigin(text: string): string {
     )
   }
   return origin
+}
+
+/** Warns if `null` is among the allowed origins. */
+export function warnOfNullOrigin(allowOrigins: readonly string[], logger: Logger): void {
+  if (!allowOrigins.includes('null')) return
+  logger.warn('the origin "null" is allowed, so any website can call this server from a sandboxed frame')
 }
 
 export interface Bound {

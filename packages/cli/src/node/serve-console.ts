@@ -58,7 +58,7 @@ export async function serveConsole(
     parameters: {},
     routeOf: (path) => (path === STATUS || path === WATCH ? path : 'other'),
     asRefusal,
-    storeLost: () => node.storeLost,
+    storeLost: () => node.storeLost ?? node.storeFull,
     addRoutes(to) {
       addJsonEndpoint(to, `GET ${STATUS}`, {
         operationId: 'getPlacement',

@@ -1,7 +1,7 @@
 /** Assembles the server of one tenant. It runs only while the object is awake. */
 
 import { randomBytes as random } from 'node:crypto'
-import { boundedLog, within } from '@joinery/http'
+import { boundedLog, warnOfNullOrigin, within } from '@joinery/http'
 import type { FileStore, Scheduler, Store } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { Access } from '../access/access.ts'
@@ -116,6 +116,7 @@ function appOf(parts: TenantParts, backend: StartedBackend): App {
   const { adminKey, allowOrigins = [] } = options
   const limits = { ...defaultServerLimits, ...objectLimits.limits, ...options.limits }
   const now = Date.now
+  warnOfNullOrigin(allowOrigins, logger)
   const log = boundedLog({ logger, now, limits })
   const access = tenantAccess(accessOf(parts, backend, { limits, log }), { tenant, adminKey, onAdmitted })
   const network = { allowOrigins, loopbackOnly: false, tls: false, mountPath: mountPathOf(tenant) }

@@ -17,6 +17,7 @@ import {
   Pending,
   shownFailure,
   shutDown,
+  warnOfNullOrigin,
   watchConnections,
 } from '@joinery/http'
 import type { Store, StoreError } from '@joinery/sync'
@@ -106,6 +107,7 @@ function served(opened: Opened): SyncServer {
   const { options, mountPath, allowOrigins, logger, metrics, backend, end } = opened
   const limits = { ...defaultServerLimits, ...options.limits }
   const now = Date.now
+  warnOfNullOrigin(allowOrigins, logger)
   const log = boundedLog({ logger, now, limits, onLeftOut: metrics.logLineLeftOut })
   const app = createSyncApp({
     service: backend.service,

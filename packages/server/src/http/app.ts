@@ -14,6 +14,7 @@ import { isTagged } from '../entity-tag.ts'
 import type { HttpOptions, ResolvedOptions } from './context.ts'
 import { CredentialWatch } from './credential-watch.ts'
 import type { HttpHooks } from './endpoint.ts'
+import { readinessFailure } from './readiness.ts'
 import { addDocumentRoutes } from './routes/documents.ts'
 import { addEventRoutes } from './routes/events.ts'
 import { addLinkRoutes, LINK_PATH } from './routes/links.ts'
@@ -65,7 +66,7 @@ export function createAppWith<Routed extends RoutedApp>(
   given: HttpOptions,
   { host, hooks }: { readonly host: AppHost<Routed>; readonly hooks: readonly HttpHooks[] },
 ): App {
-  const { service, storeClosed, limits, keys, metrics, access = accessByKey(keys) } = given
+  const { service, limits, keys, metrics, access = accessByKey(keys) } = given
   const options: ResolvedOptions = { ...given, access }
   const required = (): boolean => !access.isOpen()
   const { app, load, seal } = host.create({
@@ -97,7 +98,7 @@ export function createAppWith<Routed extends RoutedApp>(
   for (const each of hooks) each.routes?.(endpoints)
   const links = httpLinks(options, sessions)
   addLinkRoutes(endpoints, links)
-  addHealthRoutes(app, load, () => service.storeLost ?? service.storeFull ?? service.auditFailure ?? storeClosed?.())
+  addHealthRoutes(app, load, () => readinessFailure(options))
   host.addRoutes(app, options)
   const nameOf: (path: string) => string = routeNames(app.routes)
   seal()

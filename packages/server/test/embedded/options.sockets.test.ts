@@ -62,6 +62,16 @@ test('a misspelt tenant limit is reported and not stored', async () => {
   expect(warnings()).toEqual([expect.stringContaining('unknown tenant limit "docs"')])
 })
 
+test('the origin null is allowed with a warning', async () => {
+  const { lines, logger } = recordedLog()
+  await start({ logger, allowOrigins: ['https://app.example'] })
+  expect(lines.join()).not.toContain('any website')
+  const sync = await start({ logger, allowOrigins: ['null'] })
+  expect(lines.join()).toContain('any website')
+  const { headers } = await sync.fetch(new Request('http://localhost/healthz', { headers: { Origin: 'null' } }))
+  expect(headers.get('access-control-allow-origin')).toBe('null')
+})
+
 test('a server warns if another one still uses its store', async () => {
   const [store, { lines, logger }] = [memoryStore(), recordedLog()]
   await (await start({ store, logger })).close()

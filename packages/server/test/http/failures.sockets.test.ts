@@ -2,7 +2,8 @@
 import { CoreError } from '@joinery/core'
 import { problemOf } from '@joinery/http'
 import { StoreError } from '@joinery/sync'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { AccessLease } from '../../src/access/lease.ts'
 import { asServerError } from '../../src/as-server-error.ts'
 import { ServerError } from '../../src/errors.ts'
 import { testApp } from './harness.ts'
@@ -88,6 +89,26 @@ test('a server whose store has to be opened again is not ready', async () => {
   const at = await testApp({ service: { storeLost: new StoreError('STORE_IO', 'm') } })
   expect((await at.call('GET', '/readyz')).json).toMatchObject({ code: 'STORE_UNAVAILABLE', status: 503 })
   expect((await at.call('GET', '/healthz')).status).toBe(200)
+})
+
+test('a server is not ready while its database fails or does not respond', async () => {
+  let nowMs = 0
+  const read = vi.fn(async () => {})
+  const lease = new AccessLease({ reads: [read], nowMs: () => nowMs })
+  const at = await testApp({ service: { lease } })
+  const readiness = async () => (await at.call('GET', '/readyz')).json
+  const unready = { status: 503, code: 'STORE_UNAVAILABLE', detail: expect.stringContaining('database') }
+
+  read.mockRejectedValueOnce(new StoreError('STORE_IO', 'm'))
+  await expect(lease.renew()).rejects.toThrow()
+  expect(await readiness()).toMatchObject(unready)
+  expect((await at.call('GET', '/healthz')).status).toBe(200)
+  await lease.renew()
+  expect(await readiness()).toEqual({ status: 'ready' })
+
+  read.mockReturnValue(new Promise(() => {}))
+  nowMs += 5_000
+  expect(await readiness()).toMatchObject(unready)
 })
 
 test('a server whose disk is full is not ready until there is room', async () => {
