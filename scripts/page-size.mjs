@@ -3,6 +3,7 @@ import { weigh } from '../bench/lib/weigh.mjs'
 import { weighPage } from './size/bundlers.mjs'
 import { withPackedProject } from './size/packed.mjs'
 import { pages } from './size/pages.mjs'
+import { report } from './size/report.mjs'
 
 const budgets = [
   { page: 'text, no storage', bundler: 'esbuild', first: 79_500, all: 90_100 },
@@ -21,12 +22,6 @@ const typical = `
   export { createClient } from 'joinery/client'
   export { browserStorage } from 'joinery/client/browser'
 `
-
-/** @param {string} name @param {number} limitBytes @param {number} bytes */
-function report(name, limitBytes, bytes) {
-  console.log(`  ${name}: ${bytes} B, ${bytes > limitBytes ? 'ABOVE the limit of' : 'limit'} ${limitBytes} B`)
-  if (bytes > limitBytes) process.exitCode = 1
-}
 
 await withPackedProject(async (home) => {
   for (const { page, bundler, first, all } of budgets) {

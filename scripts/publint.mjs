@@ -1,18 +1,18 @@
 /** Checks every package as it is published, after a build. Any error or warning fails. */
-import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { publint } from 'publint'
 import { formatMessage } from 'publint/utils'
-import { pack } from './package/pack.mjs'
+import { writeAliases } from './package/aliases.mjs'
+import { writeWebPackage } from './package/web.mjs'
+import { withPackedProject } from './size/packed.mjs'
 
-let failed = 0
-
-for (const tarball of pack()) {
-  const { buffer } = new Uint8Array(readFileSync(tarball))
-  const { messages, pkg } = await publint({ strict: true, pack: { tarball: buffer } })
-  const problems = messages.filter(({ type }) => type !== 'suggestion')
-  failed += problems.length
-  console.log(`publint ${pkg.name}: ${problems.length === 0 ? 'good' : `${problems.length} problems`}`)
-  for (const message of messages) console.error(`  ${formatMessage(message, pkg)}`)
-}
-
-process.exitCode = failed > 0 ? 1 : 0
+await withPackedProject(async (project) => {
+  const others = [...writeAliases(project), writeWebPackage(join(project, 'web'))]
+  for (const pkgDir of [join(project, 'node_modules/joinery'), ...others]) {
+    const { messages, pkg } = await publint({ pkgDir, strict: true, pack: false })
+    const problems = messages.filter(({ type }) => type !== 'suggestion')
+    if (problems.length > 0) process.exitCode = 1
+    console.log(`publint ${pkg.name}: ${problems.length === 0 ? 'good' : `${problems.length} problems`}`)
+    for (const message of messages) console.error(`  ${formatMessage(message, pkg)}`)
+  }
+})

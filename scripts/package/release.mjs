@@ -3,8 +3,9 @@
  * With `-- --dry-run` it stops there, and the tarballs are in `release/`.
  */
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { pack } from './pack.mjs'
 import { packages, readManifest, root } from './packages.mjs'
 
 /**
@@ -37,12 +38,8 @@ requireDescribed(version)
 if (!dryRun) requirePushed()
 run('npm', 'run', '--silent', 'check')
 
-// Packed by the checks. `joinery` comes first: the others depend on it.
-const release = join(root, 'release')
-const tarballs = readdirSync(release)
-  .filter((file) => file.endsWith('.tgz'))
-  .sort((a, b) => Number(b === `joinery-${version}.tgz`) - Number(a === `joinery-${version}.tgz`) || (a < b ? -1 : 1))
-  .map((file) => join(release, file))
+// `joinery` comes first: the others depend on it.
+const tarballs = pack()
 for (const tarball of tarballs) {
   run('npm', 'exec', '--yes', `--package=${TYPES_CHECK}`, '--', 'attw', '--profile', 'esm-only', '--quiet', tarball)
 }

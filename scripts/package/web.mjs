@@ -115,13 +115,16 @@ function blankLineComments(file) {
   if (existsSync(`${file}.map`)) writeFileSync(file, readFileSync(file, 'utf8').replace(/^ *\/\/ .*$/gm, ''))
 }
 
-/** Drops the mappings of spaces and closing punctuation, at which no stack frame points. @param {string} file */
+/**
+ * Keeps the mappings of line starts and words. A position at punctuation maps to the word before it.
+ * @param {string} file
+ */
 function thinMappings(file) {
   if (!existsSync(`${file}.map`)) return
   const lines = readFileSync(file, 'utf8').split('\n')
   const map = JSON.parse(readFileSync(`${file}.map`, 'utf8'))
   const kept = decode(map.mappings).map((segments, line) =>
-    segments.filter(([column]) => /[^\s,;:)\]]/.test(lines[line]?.[column] ?? '')),
+    segments.filter(([column], index) => index === 0 || /[\w$#]/.test(lines[line]?.[column] ?? '')),
   )
   writeFileSync(`${file}.map`, JSON.stringify({ ...map, mappings: encode(kept) }))
 }

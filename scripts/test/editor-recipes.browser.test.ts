@@ -1,7 +1,7 @@
 // Release test: installs the package and three editors.
 /** The recipes of docs/guides/tiptap.md, compiled and run in an application that has installed the packed package. */
 import { execFile } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -9,8 +9,10 @@ import { promisify } from 'node:util'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startPageHost } from '../../packages/client/test/support/page-host.ts'
+import { archivePackage } from '../package/archive.mjs'
 import { root } from '../package/packages.mjs'
 import { codeBlocks } from '../vitest/guides.ts'
+import { createProject, npmInstall } from '../vitest/npm.ts'
 
 const run = promisify(execFile)
 const INSTALL_MS = 600_000
@@ -26,14 +28,9 @@ let app = ''
 
 beforeAll(async () => {
   app = mkdtempSync(join(tmpdir(), 'joinery-recipes-'))
-  writeFileSync(join(app, 'package.json'), '{"private":true,"type":"module"}')
-  // An application does not have the npm settings of this repository.
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
-  await run('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', app], { cwd: root })
-  const tarballs = readdirSync(app).filter((name) => name.endsWith('.tgz'))
+  createProject(app)
   // npm cannot resolve BlockNote's optional peers, which are prereleases of Yjs.
-  const flags = ['--prefer-offline', '--no-audit', '--ignore-scripts', '--legacy-peer-deps']
-  await run('npm', ['install', ...flags, ...tarballs, ...EDITORS], { cwd: app, env })
+  await npmInstall(app, '--ignore-scripts', '--legacy-peer-deps', archivePackage(root, app), ...EDITORS)
   const guide = readFileSync(join(root, 'docs/guides/tiptap.md'), 'utf8')
   for (const [, name = '', code = ''] of guide.matchAll(/```ts\n\/\/ (\S+)\n([\s\S]*?)```/g)) {
     writeFileSync(join(app, name), code.replace("'http://localhost:8080'", 'location.hash.slice(1)'))

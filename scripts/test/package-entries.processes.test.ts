@@ -5,11 +5,11 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { gzipSync } from 'node:zlib'
 import { type BuildOptions, build, buildSync, type Platform } from 'esbuild'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { entries } from '../package/entries.mjs'
 import { readManifest, root } from '../package/packages.mjs'
+import { bundleWorker } from '../size/worker.mjs'
 
 let app = ''
 
@@ -157,17 +157,8 @@ test('a bundle keeps the modules that turn off the native parts of ws', async ()
   expect(modules).toEqual(['transport/dist/plain-ws.js', 'transport/dist/ws.js'])
 })
 
-test('a Worker needs only portable dependencies, and keeps its size', async () => {
-  const { metafile, outputFiles } = await build({
-    stdin: { contents: "export * from 'joinery/cloudflare'", resolveDir: app },
-    bundle: true,
-    minify: true,
-    write: false,
-    metafile: true,
-    format: 'esm',
-    conditions: ['workerd', 'worker', 'browser'],
-    external: ['node:*'],
-  })
+test('a Worker needs only portable dependencies', async () => {
+  const { metafile } = await bundleWorker(app)
   const packagesOf = (paths: string[]) =>
     [...new Set(paths.flatMap((path) => /.*node_modules\/((@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []))].sort()
   // A bundler must resolve every module that it reaches, even if it uses none of its code.
@@ -180,5 +171,4 @@ test('a Worker needs only portable dependencies, and keeps its size', async () =
   const { inputs, imports } = Object.values(metafile.outputs)[0]!
   expect(packagesOf(Object.keys(inputs))).toEqual(['hono', 'joinery', 'jose', 'lossless-json', 'zod'])
   expect(imports.filter(({ path }) => /^node:(fs|http|os|v8|worker_threads|child_process)/.test(path))).toEqual([])
-  expect(gzipSync(outputFiles[0]!.contents).length).toBeLessThan(440_000)
 })

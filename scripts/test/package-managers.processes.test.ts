@@ -7,9 +7,10 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { pack } from '../package/pack.mjs'
+import { npmInstall, npmVariables } from '../vitest/npm.ts'
 
 const run = promisify(execFile)
-const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
+const env = { ...process.env, ...npmVariables }
 const TARBALL = './joinery.tgz'
 const MANAGERS = ['pnpm@10.34.10', 'yarn@1.22.22', '@yarnpkg/cli-dist@4.18.1', 'bun@1.5.0', 'deno@2.9.6']
 const program = `
@@ -81,7 +82,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'joinery-managers-'))
   tarball = pack(() => false)[0] as string
   writeFileSync(join(folder, 'package.json'), '{"private":true}')
-  await run('npm', ['install', '--no-audit', '--no-fund', ...MANAGERS], { cwd: folder, env })
+  await npmInstall(folder, ...MANAGERS)
 }, 600_000)
 
 afterAll(() => {

@@ -1,15 +1,16 @@
 // Release test: installs the package, and needs Bun and Deno.
 /** Runs the programs in `runtimes/` with the packed package on Bun, Deno and `workerd`. */
-import { execFileSync, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort, installed, startWorkerd } from '@joinery/test-servers'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
-import { packFolder } from '../package/pack.mjs'
+import { archivePackage } from '../package/archive.mjs'
 import { root } from '../package/packages.mjs'
 import { codeBlocks } from '../vitest/guides.ts'
+import { createProject, npmInstall } from '../vitest/npm.ts'
 import { temporaryDirectory } from '../vitest/temporary-directory.ts'
 
 const app = temporaryDirectory()
@@ -18,11 +19,10 @@ const SERVE = ['../node_modules/joinery/lib/cli/bin/joinery.js', 'serve', '--add
 const env = { HOME: app, NO_COLOR: '1', DENO_NO_UPDATE_CHECK: '1', DO_NOT_TRACK: '1' }
 const size = 100_000
 
-beforeAll(() => {
+beforeAll(async () => {
   cpSync(join(import.meta.dirname, 'runtimes'), app, { recursive: true })
-  writeFileSync(join(app, 'package.json'), '{"private":true,"type":"module"}')
-  const flags = ['--prefix', app, '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund']
-  execFileSync('npm', ['install', ...flags, packFolder(root, app)], { cwd: app })
+  createProject(app)
+  await npmInstall(app, '--ignore-scripts', archivePackage(root, app))
 }, 600_000)
 
 const newFolder = () => mkdtempSync(join(app, 'run-'))

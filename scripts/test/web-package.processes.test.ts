@@ -1,44 +1,37 @@
 // Release test: installs the package.
 /** `@joinery/web`, installed under the name `joinery` beside the alias `@joinery/core`. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startServer } from '../../packages/client/test/support/server-process.ts'
 import { writeAliases } from '../package/aliases.mjs'
+import { archivePackage } from '../package/archive.mjs'
 import { readManifest, root } from '../package/packages.mjs'
 import { writeWebPackage } from '../package/web.mjs'
+import { createProject, npmInstall } from '../vitest/npm.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'joinery-web-'))
 const app = join(folder, 'app')
 const modules = join(app, 'node_modules')
-const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
-const run = (command: string, ...words: string[]) =>
-  execFileSync(command, words, { cwd: app, env, encoding: 'utf8' }).trim()
+const run = (command: string, ...words: string[]) => execFileSync(command, words, { cwd: app, encoding: 'utf8' }).trim()
 const node = (program: string) => run(process.execPath, '--input-type=module', '-e', program)
 
-beforeAll(() => {
-  mkdirSync(app)
-  writeFileSync(join(app, 'package.json'), '{"private":true,"type":"module"}')
+beforeAll(async () => {
+  createProject(app)
   writeAliases(folder)
-  writeWebPackage(join(folder, 'web'))
-  const [web, core] = run('npm', 'pack', '--silent', '../web', '../core').split('\n')
-  run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', `joinery@file:${web}`, `./${core}`)
+  const web = archivePackage(writeWebPackage(join(folder, 'web')), folder)
+  await npmInstall(app, `joinery@file:${web}`, archivePackage(join(folder, 'core'), folder))
   // Provides the optional peers.
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
 }, 180_000)
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-test('installs no other package, and less than 10 MB', () => {
+test('installs no other package', () => {
   expect(readdirSync(modules)).toEqual(['.package-lock.json', '@joinery', 'joinery'])
-  // The size of a directory depends on the file system.
-  const files = readdirSync(modules, { recursive: true, encoding: 'utf8' })
-    .map((path) => statSync(join(modules, path)))
-    .filter((entry) => entry.isFile())
-  expect(files.reduce((bytes, { size }) => bytes + size, 0)).toBeLessThan(10e6)
 })
 
 test('shares its core with packages that depend on joinery', () => {

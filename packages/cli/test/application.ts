@@ -3,11 +3,11 @@ import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { processesOf } from '../../../scripts/browser/chromium.ts'
 import { type Program, startProgram } from '../../../scripts/browser/programs.ts'
+import { npmVariables } from '../../../scripts/vitest/npm.ts'
 import { joinery, temporaryDirectory } from './joinery.ts'
 
-/** Removes the settings that npm passes to its child processes, such as these tests. */
 const env: Record<string, string | undefined> = {
-  ...Object.fromEntries(Object.keys(process.env).flatMap((name) => (/^npm_/i.test(name) ? [[name, undefined]] : []))),
+  ...npmVariables,
   // Vitest sets this to `test`, which would override the mode of Vite and Next.js.
   NODE_ENV: undefined,
   NO_COLOR: '1',
@@ -24,8 +24,7 @@ export interface Application {
 
 const COMMAND_MS = 300_000
 
-/** Installs the dependencies of an application. By default, npm waits five minutes before it retries a request. */
-const INSTALL = ['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--fetch-timeout=60000']
+const INSTALL = ['npm', 'install']
 
 /**
  * Creates an application and installs its dependencies.

@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { freePort, type PostgresServer, startPostgres } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { npmSettings } from '../../../scripts/vitest/npm.ts'
 import { command, ROOT, type Running, spawnCommand } from './joinery.ts'
 
 type Variables = Record<string, string>
@@ -27,8 +28,6 @@ interface Services {
 const FOLDER = join(ROOT, 'deploy/server')
 /** The build steps that the test does itself. */
 const DONE = ['npm ci', 'npm run build']
-/** Makes npm use its cache. */
-const CACHED = { npm_config_prefer_offline: 'true' }
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone', 'Content-Type': 'application/json' }
 
 const port = await freePort()
@@ -47,7 +46,7 @@ beforeAll(async () => {
       folder = here(value)
       mkdirSync(folder, { recursive: true })
     } else if (name === 'RUN' && !DONE.includes(value)) {
-      const { code, stderr } = await command('/bin/sh', ['-c', `cd '${folder}' && ${here(value)}`], CACHED)
+      const { code, stderr } = await command('/bin/sh', ['-c', `cd '${folder}' && ${here(value)}`], npmSettings)
       expect([value, code, stderr]).toEqual([value, 0, expect.any(String)])
     } else if (name === 'ENV') {
       const [variable = '', content = ''] = here(value).split(/=(.*)/)

@@ -45,14 +45,7 @@ class Tutorial {
   }
 }
 
-const shell = (script: string) => [
-  'env',
-  'npm_config_audit=false',
-  'npm_config_prefer_offline=true',
-  'sh',
-  '-ec',
-  script,
-]
+const shell = (script: string) => ['sh', '-ec', script]
 const shows = (page: Page, text: string) => page.getByText(text, { exact: true }).waitFor()
 const notesOf = (page: Page) => page.getByRole('textbox', { name: 'Notes' })
 const hasNotes = (page: Page, text: string) => expect.poll(() => notesOf(page).inputValue(), { timeout }).toBe(text)
