@@ -26,9 +26,16 @@ const reworded = (file, ...phrases) => ({
   edits: phrases.map(([from, to]) => [file, from, to]),
 })
 
+/** @type {Amendment} */
+const withoutBundlerCondition = {
+  reason: 'The export condition `module` selects a build of `@opentelemetry/api` that only bundlers can load.',
+  edits: [['vitest.config.ts', /'module', /g, '']],
+}
+
 /** @type {Record<string, Amendment[]>} */
 const amendments = {
   ab281bc: [
+    withoutBundlerCondition,
     awaitingCompaction('packages/cli/test/compact.test.ts'),
     reworded('packages/cli/test/documents.test.ts', ['not the address', 'not a valid server URL']),
     reworded('packages/cli/test/postgres.test.ts', [/cannot be read/g, 'invalid PostgreSQL URL']),
@@ -45,6 +52,7 @@ const amendments = {
     ]),
   ],
   '6d19412f': [
+    withoutBundlerCondition,
     {
       reason: 'An async function in `change` compiles again, as in the first release.',
       edits: [

@@ -27,6 +27,7 @@ const NOT_ABOUT_THE_API = [
 /** Internal modules with which shared helpers set up public parts. They are taken from the release. */
 const FIXTURES = [
   'cli/src/store-url.ts',
+  'server/src/access/sign-outs.ts',
   'server/src/features/quotas/open-quotas.ts',
   'server/src/permissions/rule-book.ts',
   'server/src/quotas/open-quotas.ts',
