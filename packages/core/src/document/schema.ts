@@ -12,7 +12,7 @@ import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import { enableAssignments } from '../kernel/lists/assign.ts'
 import * as $ from '../kernel/members.ts'
-import { type CheckedSpec, type HandleOf, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
+import { type HandleOf, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import { rewriteNodes } from '../map/rewrite.ts'
 import type { Unless } from '../mistakes.ts'
 import { recordSpecs } from '../reads/record-specs.ts'
@@ -263,7 +263,7 @@ export function defineSchema<S extends FieldSpecs>(fields: S): Schema<S> {
  * A class with a getter per field, shared by all handles of a schema. The struct is private, so that fields may have
  * any name.
  */
-function viewOf(fields: FieldSpecs): ViewClass {
+export function viewOf(fields: FieldSpecs): ViewClass {
   class View extends Handle {
     readonly #struct: Struct
     readonly #handles: unknown[] = []
@@ -297,14 +297,12 @@ function viewOf(fields: FieldSpecs): ViewClass {
       return #struct in view ? view : view[$.self]()
     }
 
-    static getter(name: string, spec: CheckedSpec, index: number): PropertyDescriptor & ThisType<View> {
-      const { check } = spec
+    static getter(name: string, spec: Spec, index: number): PropertyDescriptor & ThisType<View> {
       return {
         enumerable: true,
         get() {
           const view = View.#unwrap(this)
           const struct = view.#struct
-          check?.(struct)
           view.#handles[index] ??= spec.handle(struct.field(name, spec))
           const handle = view.#handles[index]
           return struct[$.place].site.onRead?.(struct, struct.field(name, spec), handle, spec) ?? handle

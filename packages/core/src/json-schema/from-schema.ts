@@ -5,7 +5,7 @@ import { refuse } from '../errors.ts'
 import type { Spec } from '../kernel/spec.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { TypedField } from './handle-types.ts'
-import { checkedField, type Warn } from './hidden-values.ts'
+import { type Warn, withWarnings } from './hidden-values.ts'
 import type { JsonSchema } from './keywords.ts'
 import { openList, openMap, openRecord, withPlainValues } from './open-types.ts'
 import { type Outline, Outlines, type Part } from './outline.ts'
@@ -104,10 +104,7 @@ class Builder {
     const schemaOf = (name: string): JsonSchema | undefined =>
       isOwn(name) ? parts.get(name)?.outline.schema : undefined
     const fields: types.FieldSpecs = Object.fromEntries(
-      [...parts].map(([name, part]) => [
-        name,
-        checkedField(name, this.#below(outline, part), schemaOf(name), this.#warn),
-      ]),
+      [...parts].map(([name, part]) => [name, this.#below(outline, part)]),
     )
     const { required, additionalProperties, patternProperties } = outline.schema
     const isValue = (name: string): boolean => parts.has(name) && fields[name]?.tag === tags.lww
@@ -118,7 +115,8 @@ class Builder {
     const record = types.struct(fields, {
       required: Array.isArray(required) ? required.filter(isOwn).filter(isValue) : [],
     })
-    return openRecord(record, additionalProperties === false && patternProperties === undefined, schemaOf)
+    const isClosed = additionalProperties === false && patternProperties === undefined
+    return openRecord(withWarnings(record, schemaOf, this.#warn), isClosed, schemaOf)
   }
 
   /** Builds a tree spec. The built-in `id` and `children` properties are excluded from the node's fields. */

@@ -2,33 +2,47 @@
  * A field's type is derived from the JSON Schema, so a small edit of the schema can change it unnoticed. The field then
  * reads as empty, although the document still has the value under its former type.
  */
+import { type StructFields, type StructSpec, viewOf } from '../document/schema.ts'
 import * as $ from '../kernel/members.ts'
-import type { CheckedSpec, Spec } from '../kernel/spec.ts'
+import type { Spec } from '../kernel/spec.ts'
+import type { Struct } from '../types/struct.ts'
 import type { JsonSchema } from './keywords.ts'
 import { isOtherKind } from './open-types.ts'
-import { sources } from './to-schema.ts'
 
 export type Warn = (message: string) => void
 
-/** Extends a field's spec to warn, once, if the field is accessed while it hides a stored value. */
-export function checkedField(name: string, spec: Spec, schema: JsonSchema | undefined, warn: Warn): CheckedSpec {
-  let hasWarned = false
-  const checked: CheckedSpec = {
-    ...spec,
-    check(record) {
-      const stored = hasWarned ? undefined : record[$.find]?.(name)
-      if (stored === undefined || stored[$.tag] === spec.tag) return
-      if (record[$.find]?.(name, spec.tag)?.isBottom() === false) return
-      const value = stored.toJSON()
-      if (value === null || isOtherKind(value, spec, schema)) return
-      hasWarned = true
-      warn(
-        `the field ${JSON.stringify(stored.path())} reads as empty, because its value is stored with another type: ` +
-          'name that type in "x-joinery", or migrate the document',
-      )
-    },
+/** Extends a record's handles to warn, once per field, if a field is accessed while it hides a stored value. */
+export function withWarnings(
+  record: StructSpec,
+  schemaOf: (name: string) => JsonSchema | undefined,
+  warn: Warn,
+): StructSpec {
+  const View = viewOf(record.fields)
+  class CheckedView extends View {}
+  for (const [name, spec] of Object.entries(record.fields)) {
+    const schema = schemaOf(name)
+    let hasWarned = false
+    Object.defineProperty(CheckedView.prototype, name, {
+      enumerable: true,
+      get(this: { readonly [$.parts]: readonly [Struct] }): unknown {
+        const [struct] = this[$.parts]
+        if (!hasWarned && hidesValue(struct, name, spec, schema)) {
+          hasWarned = true
+          warn(
+            `the field ${JSON.stringify([...struct.path(), name])} reads as empty, because its value is stored ` +
+              'with another type: name that type in "x-joinery", or migrate the document',
+          )
+        }
+        return Reflect.get(View.prototype, name, this)
+      },
+    })
   }
-  const source = sources.get(spec)
-  if (source !== undefined) sources.set(checked, source)
-  return checked
+  return { ...record, handle: (struct) => (struct as Struct).view(CheckedView) as StructFields<StructSpec['fields']> }
+}
+
+function hidesValue(struct: Struct, name: string, spec: Spec, schema: JsonSchema | undefined): boolean {
+  const stored = struct[$.find](name)
+  if (stored === undefined || struct[$.find](name, spec.tag)?.isBottom() === false) return false
+  const value = stored.toJSON()
+  return value !== null && !isOtherKind(value, spec, schema)
 }

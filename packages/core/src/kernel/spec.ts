@@ -37,11 +37,6 @@ export interface RequiringSpec extends Spec {
   readonly required: readonly string[]
 }
 
-/** A spec for a field that is checked whenever the application accesses it. Separate to keep `Spec` compatible. */
-export interface CheckedSpec extends Spec {
-  check?(record: Container): void
-}
-
 /** Updates a container from its current data, `present`, to `value` by writing only the difference. */
 export type Rewrite = (container: Container, spec: Spec, present: JsonValue | undefined, value: JsonValue) => void
 
