@@ -10,7 +10,7 @@ const NOT_ABOUT_THE_API = [
   /^scripts\/test\/(package-entries|test-sets|web-package)\./,
   /^packages\/test-servers\//,
   /^packages\/cli\/templates\//,
-  /^packages\/cli\/test\/(bundle|container|services|templates|old-node|young-generation|upgrade\/upgrade)\./,
+  /^packages\/cli\/test\/(bundle|commands-page|container|services|templates|old-node|young-generation|upgrade\/upgrade)\./,
   /^packages\/(http-)?client\/test\/(package|platform)\./,
   /^packages\/core\/test\/errors\.test/,
   // They build earlier releases from the git history, which a staged release lacks.
