@@ -41,6 +41,8 @@ function sourcesOf(name) {
 }
 
 async function bundleApplications() {
+  // With any other value, Vite would bundle the development build of React.
+  process.env.NODE_ENV = 'production'
   for (const name of APPLICATIONS) {
     await runIfChanged(root, {
       name,

@@ -14,7 +14,7 @@ const INSTALL_MS = 600_000
 /** What is only installed by those who import the entries that need it. */
 const PEERS = [
   ...['@codemirror/state@6', '@codemirror/view@6', 'prosemirror-model@1', 'prosemirror-state@1', 'prosemirror-view@1'],
-  ...['@tiptap/core@3', '@tiptap/pm@3', 'mqtt@5', 'vue@3'],
+  ...['@tiptap/core@3', '@tiptap/pm@3', 'fast-check@4', 'mqtt@5', 'vue@3'],
 ]
 const TYPES = ['@types/node@20', '@types/react@19', '@types/ws@8']
 
