@@ -84,9 +84,8 @@ async function tryInspector(page: Page): Promise<void> {
 }
 
 async function editSchema({ folder }: Application, pages: readonly Page[]): Promise<void> {
-  const reloads = pages.map((page) => page.waitForEvent('load'))
-  appendFileSync(join(folder, 'src/list.ts'), '// Edited.\n')
-  await Promise.all(reloads)
+  appendFileSync(join(folder, 'src/list.ts'), 'Object.assign(globalThis, { isEdited: true })\n')
+  for (const page of pages) await page.waitForFunction('globalThis.isEdited')
   for (const page of pages) await statusIs(page, 'Saved')
 }
 

@@ -6,6 +6,10 @@
 import type { FieldSpecs, Schema, Seed } from '@joinery/core'
 import type { Client } from '../client/types.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
+import { closeOutdated } from './hot-reload.ts'
+
+/** Bundlers replace `process.env.NODE_ENV`, and drop the code for development. */
+declare const process: { readonly env: { readonly NODE_ENV?: string } }
 
 export interface Handle<S extends FieldSpecs> {
   readonly doc: OpenDoc<S>
@@ -33,18 +37,29 @@ export function handleOf<S extends FieldSpecs>(
 ): Handle<S> {
   const open = handles.get(client) ?? new Map<string, unknown>()
   handles.set(client, open)
-  const known = open.get(id) as Handle<S> | undefined
+  let known = open.get(id) as Handle<S> | undefined
+  if (known && /* @__PURE__ */ conflicts(known, schema, options) && process.env.NODE_ENV !== 'production') {
+    closeOutdated(client, id)
+    known = undefined
+  }
   const { seed = known?.seed, migrations = known?.migrations } = options
-  const isKnown = known?.schema === schema && seed?.actor === known.seed?.actor && !migrations === !known.migrations
-  if (isKnown) return known
+  if (known?.schema === schema && seed?.actor === known.seed?.actor && !migrations === !known.migrations) return known
   const doc = client.open(id, schema, options)
   const mayClose = (): boolean => {
     const { durable, pending } = doc.status
     return durable === 0 && (pending === 0 || client.status.storage.durable)
   }
-  const handle = newHandle({ doc, schema, seed, migrations }, mayClose, () => open.delete(id))
+  const handle: Handle<S> = newHandle(
+    { doc, schema, seed, migrations },
+    mayClose,
+    () => open.get(id) === handle && open.delete(id),
+  )
   open.set(id, handle)
   return handle
+}
+
+function conflicts<S extends FieldSpecs>(known: Handle<S>, schema: Schema<S>, { seed }: OpenOptions): boolean {
+  return known.schema !== schema || (!!seed && !!known.seed && seed.actor !== known.seed.actor)
 }
 
 function newHandle<S extends FieldSpecs>(

@@ -19,6 +19,7 @@ export interface UseDocOptions extends OpenOptions {
  * placeholder that is not ready.
  *
  * @param schema must be defined outside of components. Throws `CLIENT_ARGUMENT` if `id` is open with another schema.
+ *   In development, the document is reopened instead, for hot reloading.
  */
 export function useDoc<S extends FieldSpecs>(id: string, schema: Schema<S>, options: UseDocOptions = {}): OpenDoc<S> {
   const client = useClient()

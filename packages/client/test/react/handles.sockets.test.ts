@@ -1,6 +1,6 @@
 /** Handles of components, without the components: when they close. */
 import { defineMigration, defineSchema, defineSeed, lww } from '@joinery/core'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startServer } from '../../../server/test/live/harness.ts'
 import { handleOf } from '../../src/binding/handles.ts'
@@ -75,4 +75,40 @@ it('a component that brings the migrations has them taken', async () => {
   await page.doc.loaded
   expect(header.doc.root.title.value).toBe('PLAN')
   expect(handleOf(client, 'plan', schema, { migrations: [...migrations] })).toBe(page)
+})
+
+const editedSchema = () => defineSchema({ title: lww<string>(), room: lww<string>() })
+
+function silenceWarnings(): void {
+  const warn = vi.spyOn(console, 'warn').mockReturnValue()
+  onTestFinished(() => warn.mockRestore())
+}
+
+it('a hot reload reopens the document with the new schema and the unsent edits', async () => {
+  silenceWarnings()
+  const client = connect(closedUrl, 'anna', { storage: flakyStore().store })
+  const before = handleOf(client, 'plan', schema, {})
+  await client.open('plan', schema).ready
+  before.doc.change(({ title }) => title.set('Plan'))
+  const edited = editedSchema()
+  const after = handleOf(client, 'plan', edited, {})
+  after.hold()
+  await after.doc.ready
+  await until(() => before.isClosed, 'the outdated handle')
+  after.doc.change(({ room }) => room.set('Attic'))
+  expect(after.doc.toJSON()).toEqual({ title: 'Plan', room: 'Attic' })
+  expect(handleOf(client, 'plan', edited, {})).toBe(after)
+})
+
+it.each([
+  ['development', 100],
+  ['production', 2],
+])('in %s, a new schema on every render is an error', (mode, renders) => {
+  silenceWarnings()
+  vi.stubEnv('NODE_ENV', mode)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const client = connect(closedUrl, 'anna')
+  expect(() => {
+    for (let i = 0; i < renders; i += 1) handleOf(client, 'plan', editedSchema(), {})
+  }).toThrow('is open with another schema')
 })

@@ -1,6 +1,4 @@
 import './style.css'
-// Makes Vite reload the page when the schema is edited, since an open document cannot change its schema.
-import './list.ts'
 import { joinery } from 'joinery/client/vue'
 import { createApp } from 'vue'
 import App from './app.vue'
