@@ -35,6 +35,8 @@ test('the main entry imports nothing of Node', () => {
     '@joinery/core/internal/forward-rounds',
     '@joinery/core/internal/narrow-reads',
     '@joinery/http-client/internal',
+    '@joinery/http-client/internal/errors',
+    '@joinery/http-client/internal/host',
     '@joinery/http-client/internal/send',
     '@joinery/sync/internal',
     '@joinery/sync/internal/device',

@@ -26,3 +26,15 @@ export function* batches<T>(all: Iterable<T>, size: number): Generator<T[], unde
   }
   if (batch.length > 0) yield batch
 }
+
+/** Returns the first index below `count` for which a monotonic predicate holds, or `count`. Binary search. */
+export function firstWhere(count: number, holds: (place: number) => boolean): number {
+  let low = 0
+  let high = count
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (holds(middle)) high = middle
+    else low = middle + 1
+  }
+  return low
+}

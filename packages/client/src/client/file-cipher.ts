@@ -5,7 +5,7 @@ type Value = Readonly<{ hash: string; size: number; type: string; name: string; 
 type Progress = { readonly onProgress?: (received: number) => void }
 
 /** An open document in the form that the server stores. */
-export type SyncedDocument = Pick<Document, 'incarnation' | 'status' | 'shown' | 'snapshot'>
+export type SyncedDocument = Pick<Document, 'incarnation' | 'status' | 'shown'>
 
 interface SealedFile {
   readonly bytes: ArrayBuffer

@@ -13,20 +13,18 @@ export function drawActor(node: string, wallMs: () => number, randomBytes?: Rand
 }
 
 /** Calls `listener` on events that suggest a network change. Returns a function that unsubscribes. */
-export function onNetwork(listener: () => void): () => void {
+export const onNetwork = (listener: () => void): (() => void) =>
+  onPage(['online', 'offline', 'visibilitychange'], listener)
+
+/** Calls `listener` when the page may be about to unload. Returns a function that unsubscribes. */
+export const onHide = (listener: () => void): (() => void) => onPage(['pagehide'], listener)
+
+function onPage(events: readonly PageEvent[], listener: () => void): () => void {
   const { addEventListener: add, removeEventListener: remove } = globalThis as Partial<EventSource>
-  const events = ['online', 'offline', 'visibilitychange'] as const
   for (const event of events) add?.(event, listener)
   return () => {
     for (const event of events) remove?.(event, listener)
   }
-}
-
-/** Calls `listener` when the page may be about to unload. Returns a function that unsubscribes. */
-export function onHide(listener: () => void): () => void {
-  const { addEventListener: add, removeEventListener: remove } = globalThis as Partial<EventSource>
-  add?.('pagehide', listener)
-  return () => remove?.('pagehide', listener)
 }
 
 type PageEvent = 'online' | 'offline' | 'visibilitychange' | 'pagehide'

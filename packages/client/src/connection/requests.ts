@@ -1,11 +1,13 @@
 /** The client's HTTP requests. Loaded on demand in browsers. */
-import { ClientError, systemFetch } from '@joinery/http-client/common'
+
 import {
   type DocumentRequestOptions,
   deleteDocument,
   migrateDocument,
   readHistory,
 } from '@joinery/http-client/document-requests'
+import { ClientError } from '@joinery/http-client/internal/errors'
+import { systemFetch } from '@joinery/http-client/internal/host'
 import { send as sendRequest } from '@joinery/http-client/internal/send'
 import type { ClientContext } from '../client/context.ts'
 import type { ClientOptions } from '../client/types.ts'

@@ -16,7 +16,8 @@ export class ServerClock {
   #known = false
   /** Whether this device reached the server in an earlier run. */
   #hadContact = false
-  #firstOffsetMs = 0
+  /** The offset measured at first contact with the server. Timestamps from before then are off by this amount. */
+  firstOffsetMs = 0
 
   constructor(host: Host, { clockToleranceMs }: LiveLimits) {
     this.#host = host
@@ -30,11 +31,6 @@ export class ServerClock {
     return this.#known || this.#hadContact
   }
 
-  /** The offset measured at first contact with the server. Timestamps from before then are off by this amount. */
-  get firstOffsetMs(): number {
-    return this.#firstOffsetMs
-  }
-
   /** Loads the offset from `store` and saves future offsets there. */
   resume(store: Store): Promise<void> {
     this.#store = store
@@ -45,7 +41,7 @@ export class ServerClock {
   async read(store: Pick<Store, 'value'>): Promise<void> {
     const kept = await store.value(CLOCK_NAME)
     this.#hadContact = kept !== NO_CONTACT
-    if (this.#hadContact) this.#firstOffsetMs = Number((await store.value(FIRST_OFFSET_NAME)) ?? 0)
+    if (this.#hadContact) this.firstOffsetMs = Number((await store.value(FIRST_OFFSET_NAME)) ?? 0)
     if (this.#known) this.#keep()
     else if (this.#hadContact) this.#offsetMs = Number(kept ?? 0)
   }
@@ -56,7 +52,7 @@ export class ServerClock {
     const offsetMs = Math.abs(apart) <= this.#toleranceMs ? 0 : apart
     const isFirst = !this.isKnown
     this.#known = true
-    if (isFirst) this.#firstOffsetMs = offsetMs
+    if (isFirst) this.firstOffsetMs = offsetMs
     // Ignore differences that network latency can explain.
     const isSame =
       Math.abs(offsetMs - this.#offsetMs) <= this.#toleranceMs && (offsetMs === 0) === (this.#offsetMs === 0)
@@ -68,7 +64,7 @@ export class ServerClock {
   #keep(): void {
     const store = this.#store
     if (store === undefined) return
-    const first = this.#firstOffsetMs === 0 ? undefined : String(this.#firstOffsetMs)
+    const first = this.firstOffsetMs === 0 ? undefined : String(this.firstOffsetMs)
     // Write `CLOCK_NAME` last, because it marks the value under `FIRST_OFFSET_NAME` as valid.
     store
       .setValue(FIRST_OFFSET_NAME, first)

@@ -12,33 +12,22 @@ export function mayWrite({ role, fields }: Pick<AccessState, 'role' | 'fields'>,
   return fields.find(({ name }) => name === field)?.mayWrite ?? isWriter
 }
 
-export class DocumentAccess implements DocAccess {
-  readonly #state: Watched<AccessState>
-
+export class DocumentAccess extends Watched<AccessState> implements DocAccess {
   constructor(read: () => AccessState | undefined) {
-    this.#state = new Watched(() => read() ?? everythingAllowed)
+    super(() => read() ?? everythingAllowed)
   }
 
   get role(): Role {
-    return this.#state.value.role
+    return this.value.role
   }
 
   get reason(): string {
-    return this.#state.value.reason
+    return this.value.reason
   }
 
   mayWrite(path: Path = []): boolean {
-    return mayWrite(this.#state.value, path[0] === undefined ? undefined : String(path[0]))
+    return mayWrite(this.value, path[0] === undefined ? undefined : String(path[0]))
   }
 
-  readonly subscribe = (listener: () => void): (() => void) => this.#state.listen(listener)
-
-  /** Signals that the access state may have changed. */
-  touch(): void {
-    this.#state.touch()
-  }
-
-  close(): void {
-    this.#state.clear()
-  }
+  readonly subscribe = (listener: () => void): (() => void) => this.listen(listener)
 }

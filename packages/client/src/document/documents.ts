@@ -174,15 +174,6 @@ export class Documents {
     look()
   }
 
-  /** Retries a refused document after access was granted. */
-  readmit(id: string): void {
-    const document = this.#documents.get(id)?.document
-    if (document?.access.role === 'none')
-      document.refused.retry().catch(() => {
-        // Ignore a repeated refusal: `doc.refused` and `doc.status` report it.
-      })
-  }
-
   /** Switches users. Unsent edits of closed documents stay in storage until their author signs in again. */
   changeUser(): void {
     this.#unsent.clear()
@@ -198,10 +189,11 @@ export class Documents {
     const opened = this.#documents.get(id)
     if (this.isOpen(id)) refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is still open`)
     if (opened !== undefined) void this.#end(id, opened)
-    const over = Promise.resolve(this.#ending.get(id)).then(run)
     await this.#holdBack(
       id,
-      over.then(() => void this.#unsent.delete(id)),
+      Promise.resolve(this.#ending.get(id))
+        .then(run)
+        .then(() => void this.#unsent.delete(id)),
     )
     this.removed.emit(id)
   }

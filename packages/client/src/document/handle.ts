@@ -234,7 +234,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#parts.isClosed = true
     this.#parts.onEvent?.()
     this.#presence.close()
-    this.#access.close()
+    this.#access.clear()
     this.#events.clear()
     this.#status.clear()
     this.#endHide()

@@ -2,8 +2,8 @@
  * Computes one migration from the synchronized state and submits it. The server accepts only the first migration with a
  * given name, and distributes it like any other change.
  */
-import type { FieldSpecs, SchemaDoc, TypeTable } from '@joinery/core'
-import { ClientError } from '@joinery/http-client/common'
+import type { FieldSpecs, JsonValue, SchemaDoc, TypeTable } from '@joinery/core'
+import { ClientError } from '@joinery/http-client/internal/errors'
 import type { ClientContext } from '../client/context.ts'
 import type { DocReplica } from '../client/storage-provider.ts'
 
@@ -15,7 +15,7 @@ export interface Step {
   /** The migration's name. Absent if the step is only a bookkeeping change. */
   readonly name?: string
   isDone(doc: Pick<SchemaDoc, 'version' | 'incarnation'>): boolean
-  change(doc: Pick<SchemaDoc, 'snapshot' | 'incarnation'>, types: TypeTable, warn: Warn): Uint8Array
+  change<S extends FieldSpecs>(doc: SchemaDoc<S, JsonValue>, types: TypeTable, warn: Warn): Uint8Array
 }
 
 export interface MigrateOptions<S extends FieldSpecs> {
@@ -50,7 +50,12 @@ export async function migrate<S extends FieldSpecs>(
   while (isOpen()) await changed()
 }
 
-function changeOf(step: Step, doc: Parameters<Step['change']>[0], types: TypeTable, warn: Warn): Uint8Array {
+function changeOf<S extends FieldSpecs>(
+  step: Step,
+  doc: SchemaDoc<S, JsonValue>,
+  types: TypeTable,
+  warn: Warn,
+): Uint8Array {
   try {
     return step.change(doc, types, warn)
   } catch (cause) {

@@ -4,7 +4,7 @@
  */
 import type { FieldSpecs, Migration } from '@joinery/core'
 import type { planOf } from '@joinery/core/internal'
-import { ClientError } from '@joinery/http-client/common'
+import { ClientError } from '@joinery/http-client/internal/errors'
 import type { ClientContext } from '../client/context.ts'
 import type { DocReplica } from '../client/storage-provider.ts'
 import type { showsOnlySeed } from '../local/replica-state.ts'
@@ -175,9 +175,13 @@ function stepsOf(
   const later = migrations.slice(first)
   const steps = later.map((migration): Step => {
     const isDone: Step['isDone'] = (doc) => migration.isDone(doc)
-    const skip = planOf(migration)?.skip
-    if (isNew && skip) return { isDone, change: skip }
-    return { name: migration.name, isDone, change: (doc, ...rest) => migration.change(doc.snapshot(), ...rest) }
+    const plan = planOf(migration)
+    if (isNew && plan) return { isDone, change: plan.skip }
+    return {
+      name: migration.name,
+      isDone,
+      change: (doc, ...rest) => migration.change(plan?.snapshot(doc) ?? doc.snapshot(), ...rest),
+    }
   })
   const marks = later.flatMap((migration, i) => planOf(migration)?.retirements(first + i) ?? [])
   return [...steps, ...marks]

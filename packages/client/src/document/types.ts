@@ -22,8 +22,8 @@ export interface OpenOptions {
   /** The document's type on the server. Defaults to `doc`, which allows any fields. */
   readonly type?: string
   /**
-   * Field types to decode beyond those in the schema, such as `allTypes` from `@joinery/core`. Without them, a document
-   * that has such fields is refused.
+   * Field types to decode beyond those in the schema, such as `allTypes`. Fields of other types are
+   * kept unread. A document that has any is not compacted on this device, and its `snapshot()` throws.
    */
   readonly types?: TypeTable
   /**

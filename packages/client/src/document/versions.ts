@@ -27,7 +27,7 @@ export async function readVersion<S extends FieldSpecs, J extends JsonValue>(
   const plain = (await context.decrypt?.(doc.id, bytes)) ?? bytes
   // A dummy actor suffices, since this copy is never edited.
   const actor = { id: context.drawActorId(), clock: new HybridClock(() => 0) }
-  return SchemaDoc.load(plain, { schema, actor, ...(types && { types }) }).toJSON() as J
+  return SchemaDoc.load(plain, { schema, actor, keepUnknownTypes: true, ...(types && { types }) }).toJSON() as J
 }
 
 /** A person or device that edited or named a version. */

@@ -4,8 +4,8 @@
  */
 import type { ClientError } from '@joinery/http-client/common'
 import type { ClientParts } from '../client/parts.ts'
+import { usableStorage } from '../local/storage-error.ts'
 import { unsentIn } from '../local/unsent.ts'
-import { usableStorage } from '../local/usable-storage.ts'
 import { openDocument } from './origin.ts'
 import type { KeptFile } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'

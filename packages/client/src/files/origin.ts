@@ -49,7 +49,7 @@ export async function presentOrigin(parts: ClientParts, id: string): Promise<Ori
   const record = await storedRecord(context, id)
   const open = syncedDocument(parts, id)
   if (open?.incarnation !== undefined) {
-    const dots = dotsIn(open.snapshot()).filter(isCertain)
+    const dots = [...open.shown.version().entries()].filter(isCertain)
     const stored =
       open.status.pending === 0 && open.status.refused === 0 ? dots : [...dots.filter(isForeign), ...ownDots(record)]
     return { incarnation: open.incarnation, seen: seenOf(stored, context.nodeId) }

@@ -5,7 +5,7 @@
 
 import type { ClientContext } from '../client/context.ts'
 import type { Turn } from '../connection/device-user.ts'
-import { usableStorage } from '../local/usable-storage.ts'
+import { usableStorage } from '../local/storage-error.ts'
 import { hasCopyOf, wasAddedHere } from './earlier-files.ts'
 import type { FileLedger } from './ledger.ts'
 import { isFull } from './room.ts'

@@ -2,8 +2,8 @@
 import type { DocumentHead, StoredContent } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import { type DocRecord, documentKey, readRecord, recordName } from '../local/records.ts'
+import { usableStorage } from '../local/storage-error.ts'
 import { OWN, readStored } from '../local/stored-log.ts'
-import { usableStorage } from '../local/usable-storage.ts'
 
 export interface StoredCopy extends StoredContent {
   readonly head: DocumentHead

@@ -10,7 +10,7 @@ import type { DocReplica, OpenStorage, ServerContact } from '../client/storage-p
 import { countEdits, countForPeople, unwritten } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
-import { usableStorage } from '../local/usable-storage.ts'
+import { usableStorage } from '../local/storage-error.ts'
 import { closedError } from '../recovery/refused-error.ts'
 import type { TabReplicaOptions } from '../tabs/tab-replica.ts'
 import { EarlyCopy } from './early-copy.ts'

@@ -6,7 +6,7 @@ import type { LiveClient } from '../client/live-client.ts'
 import { SyncBackend } from '../client/sync-backend.ts'
 import type { ClientOptions } from '../client/types.ts'
 import type { DeviceUser } from '../connection/device-user.ts'
-import { usableStorage } from '../local/usable-storage.ts'
+import { usableStorage } from '../local/storage-error.ts'
 
 /** @param hasRead whether the page has already read the device's user from the storage. */
 export function startBackend(

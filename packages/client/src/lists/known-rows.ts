@@ -2,7 +2,7 @@
 
 import type { ClientContext } from '../client/context.ts'
 import { listName } from '../local/records.ts'
-import { usableStorage } from '../local/usable-storage.ts'
+import { usableStorage } from '../local/storage-error.ts'
 import type { Shown } from './shown-fields.ts'
 
 export interface KnownRowsOptions {

@@ -7,8 +7,9 @@ import { Watched } from '../client/listeners.ts'
 import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { Turn } from '../connection/device-user.ts'
+import { partsOfDocument } from '../document/parts.ts'
 import { sharedName } from '../local/records.ts'
-import { usableStorage } from '../local/usable-storage.ts'
+import { usableStorage } from '../local/storage-error.ts'
 
 /** A document that the user may open. */
 export interface SharedDocument {
@@ -127,7 +128,13 @@ class SharedList implements SharedDocuments {
     void this.#keep()
     // Defer the call, because the session is in the middle of handling a frame.
     void Promise.resolve().then(() => {
-      for (const { id } of readmitted) this.#parts.documents.readmit(id)
+      const ids = new Set(readmitted.map(({ id }) => id))
+      for (const { id, access, refused, facade } of this.#parts.documents.living) {
+        if (!ids.has(id) || access.role !== 'none' || partsOfDocument(facade).isClosed) continue
+        refused.retry().catch(() => {
+          // Ignore a repeated refusal: `doc.refused` and `doc.status` report it.
+        })
+      }
     })
   }
 

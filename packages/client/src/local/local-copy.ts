@@ -8,14 +8,15 @@ import {
   applyRecords,
   type ChangeRecord,
   CoreError,
+  type DocOptions,
   type FieldSpecs,
   readChangeRecord,
   type Schema,
   SchemaDoc,
   type Seed,
-  type TypeTable,
   VersionVector,
 } from '@joinery/core'
+import { wholeParts } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import type { AccessState, AuthorName, Position, RemoteDocument } from '@joinery/sync'
 import type { ReplicaOptions } from '../client/context.ts'
@@ -32,7 +33,7 @@ import { isSynced, type LoadedReplica, noteOpening } from './load.ts'
 import type { LogWriter } from './log-writer.ts'
 import { type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
 import { type ParkedEdit, withStored } from './records.ts'
-import { baseOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
+import { baseOf, baseSnapshotOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
 import { SaveWaiters } from './save-waiters.ts'
 import type { LogSource } from './stored-document.ts'
 import { writePosition } from './stored-log.ts'
@@ -155,9 +156,9 @@ export class LocalCopy<S extends FieldSpecs> {
     return SchemaDoc.load<S>(parts, this.#docOptions(actor))
   }
 
-  #docOptions(actor: Actor): { actor: Actor; schema: Schema<S>; copies: true; types?: TypeTable } {
+  #docOptions(actor: Actor): DocOptions<S> {
     const { schema, types } = this.#options
-    return { actor, schema, copies: true, ...(types && { types }) }
+    return { actor, schema, copies: true, keepUnknownTypes: true, ...(types && { types }) }
   }
 
   /** Replaces the state with the one loaded from storage. */
@@ -181,10 +182,8 @@ export class LocalCopy<S extends FieldSpecs> {
     this.left = []
     this.takeLeftBehind(leftBehind)
     this.behind?.recover()
-    const { id, context } = this.#options
-    for (const change of lackingIn(undefined, leftBehind)) {
-      if (!lacking.some(({ bytes }) => bytes === change.bytes)) context.writeAhead?.drop(this.#scope, id, change)
-    }
+    const stored = lackingIn(undefined, leftBehind).filter(({ bytes }) => !lacking.some((each) => each.bytes === bytes))
+    this.dropWrittenAhead(stored)
   }
 
   /**
@@ -202,13 +201,13 @@ export class LocalCopy<S extends FieldSpecs> {
       throw error
     }
     const known = version ?? (parts.length === 0 ? new VersionVector() : this.load(parts, this.drawActor()).version())
-    const updates = state.seed === undefined ? unstoredUpdates(state, known) : undefined
-    if (updates !== undefined || isSynced(loaded)) state.synced = true
+    const updates = state.seed === undefined ? unstoredUpdates(state, known) : []
+    if (updates.length > 0 || isSynced(loaded)) state.synced = true
     this.hasSeenServer ||= state.synced
     const made = unwritten(state.pending)
     state.pending = joinPending(state, pending)
     this.#open(loaded)
-    if (updates !== undefined) this.#writeUpdate(updates, undefined)
+    for (const update of updates) this.#writeUpdate(update, undefined)
     this.#written(
       state,
       made.filter((change) => change.state !== 'made'),
@@ -238,7 +237,7 @@ export class LocalCopy<S extends FieldSpecs> {
         return state.pending
       },
       snapshot() {
-        const [change] = baseOf(state) ?? []
+        const [change] = baseSnapshotOf(state) ?? []
         return change && { change, attributes: writePosition((state.remote ?? state).position) }
       },
       written: (changes) => {
@@ -437,7 +436,7 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Rewrites the document and all its parked edits to a new storage, after the previous one was lost. */
   async move(storage: OpenStorage, parked: readonly ParkedEdit[]): Promise<void> {
     const { doc, pending, remote } = this.#state
-    const base = baseOf(this.#state) ?? [doc.snapshot()]
+    const base = baseOf(this.#state) ?? wholeParts(doc)
     await this.#log?.move(storage, { base, pending: [...pending], position: remote?.position, parked })
   }
 

@@ -8,6 +8,7 @@ import {
   type SchemaDoc,
   VersionVector,
 } from '@joinery/core'
+import { wholeParts } from '@joinery/core/internal'
 import type { Position, RemoteDocument, SessionRefusal } from '@joinery/sync'
 import type { LocalChange } from './pending-changes.ts'
 import type { ParkedEdit } from './records.ts'
@@ -62,13 +63,21 @@ export function storedVersion<S extends FieldSpecs>({ doc, pending }: Contents<S
  * Returns the document without its pending changes, as loadable parts. Returns no parts if that leaves it empty, and
  * undefined if its history does not go back far enough.
  */
-export function baseOf<S extends FieldSpecs>({ doc, pending }: Contents<S>): readonly Uint8Array[] | undefined {
+export function baseOf<S extends FieldSpecs>(
+  { doc, pending }: Contents<S>,
+  encode: typeof wholeParts = wholeParts,
+): readonly Uint8Array[] | undefined {
   const stored = storedVersion({ doc, pending })
   if (stored.size === 0) return []
   try {
-    return [pending.length === 0 ? doc.snapshot() : doc.at(stored).snapshot()]
+    return encode(pending.length === 0 ? doc : doc.at(stored))
   } catch (error) {
     if (error instanceof CoreError) return undefined
     throw error
   }
+}
+
+/** Like `baseOf`, but returns at most one part, and undefined if the document has unknown types. */
+export function baseSnapshotOf<S extends FieldSpecs>(contents: Contents<S>): readonly Uint8Array[] | undefined {
+  return baseOf(contents, (doc) => [doc.snapshot()])
 }

@@ -1,4 +1,4 @@
-/** Converts storage failures to `ClientError`. */
+/** Handles storage failures. */
 import { CoreError } from '@joinery/core'
 import { ClientError, type ClientErrorCode } from '@joinery/http-client/common'
 import { StoreError } from '@joinery/sync/internal/device'
@@ -22,4 +22,12 @@ export function storageError(cause: unknown): ClientError {
 /** Returns the code of a `StoreError`, or undefined for other errors. */
 export function storeCode(error: unknown): string | undefined {
   return error instanceof StoreError ? error.code : undefined
+}
+
+/** Returns the storage, or undefined if there is none or it cannot be opened. Never rejects. */
+export function usableStorage<S>(context: { storage(): Promise<S> }): Promise<S | undefined> {
+  return context.storage().catch(() => {
+    // `client.status` has the error.
+    return undefined
+  })
 }

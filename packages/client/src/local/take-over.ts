@@ -1,5 +1,6 @@
 /** Merges this tab's copy of a document with the stored one after the leader tab has closed. */
 import { encodeBundle, type FieldSpecs, readBundle, type VersionVector } from '@joinery/core'
+import { wholeParts } from '@joinery/core/internal'
 import { type LocalChange, localChange, nameOf } from './pending-changes.ts'
 import type { ReplicaState } from './replica-state.ts'
 
@@ -11,12 +12,12 @@ import type { ReplicaState } from './replica-state.ts'
 export function unstoredUpdates<S extends FieldSpecs>(
   { doc, pending }: ReplicaState<S>,
   known: VersionVector,
-): Uint8Array | undefined {
+): readonly Uint8Array[] {
   const own = new Set(pending.map(nameOf))
   const bundle = doc.changesSince(known)
-  if (bundle === undefined) return doc.snapshot()
+  if (bundle === undefined) return wholeParts(doc)
   const lacking = readBundle(bundle).filter((bytes) => !own.has(nameOf(localChange(bytes, 0, 'written'))))
-  return lacking.length === 0 ? undefined : encodeBundle(lacking)
+  return lacking.length === 0 ? [] : [encodeBundle(lacking)]
 }
 
 /**

@@ -70,6 +70,8 @@ export class ParkedEdits<S extends FieldSpecs> {
   /** Keeps the whole document as one parked edit, since no other copy may exist. The caller must store the result. */
   takeCopy(): readonly ParkedEdit[] {
     const { state, storedAtMs } = this.#copy
+    // With unknown types there may be several parts, and the first alone would be an outdated copy.
+    const [whole, more] = earliestBaseOf(state)
     const copy: ParkedEdit = {
       id: this.#copy.drawName(),
       code: 'incarnation_mismatch',
@@ -77,7 +79,7 @@ export class ParkedEdits<S extends FieldSpecs> {
       madeAtMs: storedAtMs ?? Math.floor(state.actor.clock.wallMicros() / 1000),
       patches: [],
       value: state.doc.toJSON() as JsonValue,
-      change: toBase64(earliestBaseOf(state)[0] ?? new Uint8Array()),
+      change: whole && !more ? toBase64(whole) : '',
     }
     this.#add([copy])
     this.#copy.waiters.rejectParked(refusedError(copy))

@@ -1,7 +1,7 @@
 /** Decides how the client reacts to a server refusal, and whether the application must be asked. */
 import type { FieldSpecs } from '@joinery/core'
 import type { RefusalCode } from '@joinery/sync'
-import { baseOf, type ReplicaState } from '../local/replica-state.ts'
+import { baseSnapshotOf, type ReplicaState } from '../local/replica-state.ts'
 
 export type RefusalAction =
   /** The failure is temporary: resubscribe later. */
@@ -56,7 +56,7 @@ export function actionFor<S extends FieldSpecs>(
     case 'missing_dependencies':
       // After a restore from backup, the server may lack other clients' changes. Give those clients time to resend.
       if (attempts === 0) return 'resubscribe'
-      if (baseOf(state) === undefined) return 'cannot-restore'
+      if (baseSnapshotOf(state) === undefined) return 'cannot-restore'
       return attempts < OTHERS_ATTEMPTS ? 'wait' : 'ask-and-wait'
     default:
       return 'ask'

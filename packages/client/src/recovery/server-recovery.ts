@@ -1,10 +1,9 @@
 /** Resends document data that the server has lost, for example after a restore from backup. */
-import { CoreError, type FieldSpecs, type VersionVector } from '@joinery/core'
-import { partsAt } from '@joinery/core/internal'
+import type { FieldSpecs, VersionVector } from '@joinery/core'
 import type { StoredThere, SyncSession } from '@joinery/sync'
 import { supports } from '@joinery/sync/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { baseOf, storedVersion } from '../local/replica-state.ts'
+import { baseOf, baseSnapshotOf, storedVersion } from '../local/replica-state.ts'
 import { earliestBaseOf } from './earliest-base.ts'
 
 type Copy<S extends FieldSpecs> = Pick<LocalCopy<S>, 'state' | 'access' | 'own'>
@@ -29,30 +28,17 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   }
 
   snapshot(): Uint8Array | undefined {
-    return this.refusedBy === this.#session.welcome ? undefined : baseOf(this.#copy.state)?.[0]
+    return this.refusedBy === this.#session.welcome ? undefined : baseSnapshotOf(this.#copy.state)?.[0]
   }
 
   history(): readonly Uint8Array[] | undefined {
     const { welcome } = this.#session
     if (this.refusedBy === welcome || !supports(welcome, 'histories')) return undefined
-    try {
-      return partsAt(this.#copy.state.doc, this.version())
-    } catch (error) {
-      if (error instanceof CoreError) return this.#withPending()
-      throw error
-    }
-  }
-
-  /**
-   * Returns recovery data including pending edits, for when a snapshot merge has made it impossible to exclude them.
-   * Returns undefined if there is nothing to send; the application is then notified when an edit is refused.
-   */
-  #withPending(): readonly Uint8Array[] | undefined {
     const { state, own } = this.#copy
-    // Never send a change before it has been written to local storage, nor another device's provisional change.
-    const parts = state.pending.some((change, i) => change.state === 'made' || change !== own[i])
-      ? []
-      : earliestBaseOf(state)
+    // After a snapshot merge, pending edits cannot be excluded. They may be sent along only if they are written to
+    // local storage, and none is another device's provisional change.
+    const isHeld = state.pending.some((change, i) => change.state === 'made' || change !== own[i])
+    const parts = isHeld ? (baseOf(state) ?? []) : earliestBaseOf(state)
     return parts.length > 0 ? parts : undefined
   }
 

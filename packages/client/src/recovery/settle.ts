@@ -1,6 +1,6 @@
 /** Discards or retries refused edits. Loaded on demand when the server first refuses one. */
 import type { FieldSpecs } from '@joinery/core'
-import { refuse } from '@joinery/http-client/common'
+import { refuse } from '@joinery/http-client/internal/errors'
 import type { SessionRefusal } from '@joinery/sync'
 import type { Subscription } from '../document/subscription.ts'
 import type { LocalCopy } from '../local/local-copy.ts'

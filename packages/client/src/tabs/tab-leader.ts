@@ -343,10 +343,7 @@ export class TabLeader<S extends FieldSpecs> {
     else this.#sendState(tab, goesOn, base, pending)
   }
 
-  /**
-   * Sends the state as read from storage. Used when no snapshot can be encoded, because the document contains unknown
-   * types or its unwritten changes can no longer be excluded.
-   */
+  /** Sends the state as read from storage. Used when the unwritten changes can no longer be excluded. */
   async #stateAsStored(tab: string, goesOn: boolean): Promise<void> {
     const { copy } = this.#options
     const name = this.#name

@@ -5,7 +5,7 @@
  *
  * Actors are `ActorTable` indices. A document applies changes in causal order, so its context has only prefixes.
  */
-import { firstWhere } from '../search.ts'
+import { firstWhere } from '../lists.ts'
 import { dotActor, dotCounter } from './dot.ts'
 
 /** A set of known dots, stored for each actor as a gapless prefix and the runs beyond it. */

@@ -2,16 +2,18 @@
 import type { JsonValue } from './json.ts'
 import { isObject } from './json-shapes.ts'
 
-/** Whether two JSON values are deeply equal. */
+/** Whether two JSON values are deeply equal. Undefined properties of `b` count as absent. */
 export function isSameJson(a: JsonValue | undefined, b: JsonValue): boolean {
   if (a === b) return true
   if (Array.isArray(a)) {
     return Array.isArray(b) && a.length === b.length && a.every((item, i) => isSameJson(item, b[i] as JsonValue))
   }
   if (!isObject(a) || !isObject(b)) return false
-  const names = Object.keys(a)
   const isSameMember = (name: string): boolean => Object.hasOwn(b, name) && isSameJson(a[name], b[name] as JsonValue)
-  return names.length === Object.keys(b).length && names.every(isSameMember)
+  return (
+    Object.keys(a).every(isSameMember) &&
+    Object.keys(b).every((name) => Object.hasOwn(a, name) || b[name] === undefined)
+  )
 }
 
 /** The lengths of the common prefix and common suffix of two sequences. */

@@ -7,7 +7,7 @@ import * as limits from '../limits.ts'
 import * as JsonKind from './json-kinds.ts'
 import { readFloat64, readSigned, writeFloat64, writeSigned } from './numbers.ts'
 import type { Reader } from './reader.ts'
-import { isWellFormed, takesMore } from './utf8.ts'
+import { checkString } from './utf8.ts'
 import { Writer } from './writer.ts'
 
 /** Any value that JSON can represent. */
@@ -37,16 +37,13 @@ export function jsonKind(value: JsonValue): number {
 }
 
 /**
- * Validates a value and converts it to its replicated form: `-0` becomes `0`, and objects and arrays are copied and
- * frozen, so the caller can keep modifying the original. Throws `CORE_VALUE_INVALID`, with the path of the invalid
- * part, if the value is not JSON.
+ * Validates a value and converts it to its replicated form: `-0` becomes `0`, undefined properties are omitted, and
+ * objects and arrays are copied and frozen, so the caller can keep modifying the original. Throws `CORE_VALUE_INVALID`,
+ * with the path of the invalid part, if the value is not JSON.
  */
 export function normalizeJson<T>(value: T, depth = 0): T {
   if (typeof value === 'string') {
-    if (!isWellFormed(value)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
-    if (takesMore(value, limits.valueBytesMax)) {
-      refuse('CORE_LIMIT_EXCEEDED', 'limits.valueBytesMax exceeded')
-    }
+    checkString(value, limits.valueBytesMax, 'valueBytesMax')
     return value
   }
   if (typeof value === 'number') {
@@ -88,7 +85,7 @@ function located(error: unknown, value: unknown, depth: number): unknown {
 /** Returns the path of the first invalid part of a value. Only called after an error. */
 function faultIn(value: unknown, depth: number): string {
   if (typeof value !== 'object' || value === null || depth >= limits.jsonDepthMax) return ''
-  for (const [step, item] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
+  for (const [step, item] of Array.isArray(value) ? value.entries() : sortedEntries(value)) {
     try {
       normalizeJson(item, depth + 1)
     } catch {
@@ -115,12 +112,17 @@ function normalizeNested(value: unknown, depth: number): JsonValue {
     return Object.freeze(Array.from(value, (item: JsonValue) => normalizeJson(item, depth + 1)))
   }
   if (!isPlain(value)) refuse('CORE_VALUE_INVALID', `${nameOf(value)} is not JSON`)
-  const copy: [string, JsonValue][] = Object.entries(value).map(([key, item]) => [
-    normalizeJson(key),
-    normalizeJson(item as JsonValue, depth + 1),
-  ])
-  return Object.freeze(Object.fromEntries(copy.sort(([a], [b]) => (a < b ? -1 : 1))))
+  const copy = sortedEntries(value).map(([key, item]) => [normalizeJson(key), normalizeJson(item, depth + 1)])
+  return Object.freeze(Object.fromEntries(copy))
 }
+
+/** Returns an object's entries without the undefined ones, which `JSON.stringify` omits too. */
+export const definedEntries = (value: object): [string, JsonValue][] =>
+  Object.entries(value).filter(([, item]) => item !== undefined)
+
+/** Like `definedEntries`, in the canonical order of keys. */
+export const sortedEntries = (value: object): [string, JsonValue][] =>
+  definedEntries(value).sort(([a], [b]) => (a < b ? -1 : 1))
 
 /** Whether an object is plain. Also works across realms (frames, `vm`, Jest), where `Object.prototype` differs. */
 export function isPlain(value: unknown): boolean {
@@ -170,7 +172,7 @@ function writeArray(writer: Writer, items: readonly JsonValue[]): void {
 
 function writeObject(writer: Writer, value: object): void {
   // Integer-like keys come first in a JavaScript object, so its own order is not the canonical one.
-  const entries: [string, JsonValue][] = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))
+  const entries = sortedEntries(value)
   writer.varint(entries.length)
   for (const [key, item] of entries) {
     writer.string(key)

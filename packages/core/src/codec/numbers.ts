@@ -1,4 +1,4 @@
-/** Encodings of signed integers and fixed-width numbers. */
+/** Encodings of signed integers, fixed-width numbers and length-prefixed bytes. */
 import type { Reader } from './reader.ts'
 import type { Writer } from './writer.ts'
 
@@ -35,4 +35,14 @@ export function writeFloat64(writer: Writer, value: number): void {
 export function readFloat64(reader: Reader): number {
   const { buffer, byteOffset, byteLength } = reader.view(8)
   return new DataView(buffer, byteOffset, byteLength).getFloat64(0, true)
+}
+
+export function writeBlock(writer: Writer, bytes: Uint8Array): void {
+  writer.varint(bytes.length)
+  writer.append(bytes)
+}
+
+/** Reads length-prefixed bytes and returns a copy. */
+export function readBlock(reader: Reader, bytesMax: number): Uint8Array {
+  return reader.view(reader.varint(bytesMax)).slice()
 }

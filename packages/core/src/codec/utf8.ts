@@ -143,3 +143,9 @@ export function takesMore(text: string, bytesMax: number): boolean {
   }
   return bytes > bytesMax
 }
+
+/** Throws unless a string is well-formed and fits in `bytesMax`, the value of the limit named `limit`. */
+export function checkString(text: string, bytesMax: number, limit: string): void {
+  if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
+  if (takesMore(text, bytesMax)) refuse('CORE_LIMIT_EXCEEDED', `limits.${limit} exceeded`)
+}

@@ -2,7 +2,7 @@
  * `Map` keys for JSON values, such as set elements. A `Map` compares primitives by value but objects by identity. So a
  * primitive is its own key, and the key of an object is its canonical JSON text prefixed with `MARK`.
  */
-import type { JsonValue } from './json.ts'
+import { type JsonValue, sortedEntries } from './json.ts'
 
 export type ValueKey = string | number | boolean | null
 
@@ -14,13 +14,12 @@ export function valueKey(value: JsonValue): ValueKey {
   return typeof value === 'object' && value !== null ? MARK + canonicalText(value) : value
 }
 
-function canonicalText(value: object): string {
+/** Serialises a value so that equal values give equal strings, regardless of key order. */
+export function canonicalText(value: JsonValue): string {
   // Use entry arrays to keep keys sorted, because objects list integer-like keys first. The `entries` wrapper
   // distinguishes an object from an array of pairs.
   return JSON.stringify(value, (_, item: JsonValue) =>
-    typeof item === 'object' && item !== null && !Array.isArray(item)
-      ? { entries: Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)) }
-      : item,
+    typeof item === 'object' && item !== null && !Array.isArray(item) ? { entries: sortedEntries(item) } : item,
   )
 }
 

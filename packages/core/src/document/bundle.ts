@@ -1,5 +1,5 @@
 /** Several changes in one block, in causal order: `kind  count  blocks`. */
-import { writeBlock } from '../codec/blocks.ts'
+import { writeBlock } from '../codec/numbers.ts'
 import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
 import { KIND_BUNDLE, readKind } from '../kernel/frame.ts'

@@ -8,8 +8,7 @@ import { subtractRuns } from '../causality/causal-context.ts'
 import type { Dot } from '../causality/dot.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
-import { pushTo } from '../lists.ts'
-import { firstWhere } from '../search.ts'
+import { firstWhere, pushTo } from '../lists.ts'
 import { type ChangeRecord, lastOf } from './change.ts'
 
 /** A range of an actor's counters, `from..to`, that this replica is missing. */

@@ -4,7 +4,7 @@
  */
 
 import { Slab } from '../codec/slab.ts'
-import { firstWhere } from '../search.ts'
+import { firstWhere } from '../lists.ts'
 import {
   ACTOR,
   END,

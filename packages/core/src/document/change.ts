@@ -7,10 +7,10 @@
  */
 
 import type { ActorId, ActorTable } from '../causality/actor.ts'
-import { readBlock, writeBlock } from '../codec/blocks.ts'
 import { checksumOf } from '../codec/checksum.ts'
+import { readBlock, writeBlock } from '../codec/numbers.ts'
 import { plainBytes, Reader } from '../codec/reader.ts'
-import { isWellFormed, takesMore } from '../codec/utf8.ts'
+import { checkString, isWellFormed, takesMore } from '../codec/utf8.ts'
 import { borrowView } from '../codec/words.ts'
 import { putVarint, type Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
@@ -82,19 +82,12 @@ export function checkIncarnation(name: string): void {
 export function checkNote(note: ChangeNote & { readonly timeMicros?: number }): void {
   const { author, message, schemaVersion, signature, timeMicros } = note
   if (timeMicros !== undefined) checkMicros(timeMicros)
-  for (const text of [author, message]) {
-    if (text === undefined) continue
-    if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
-    if (takesMore(text, limits.noteBytesMax)) noteTooLong()
-  }
-  if (signature !== undefined && signature.length > limits.noteBytesMax) noteTooLong()
+  for (const text of [author, message]) if (text !== undefined) checkString(text, limits.noteBytesMax, 'noteBytesMax')
+  if (signature !== undefined && signature.length > limits.noteBytesMax)
+    refuse('CORE_LIMIT_EXCEEDED', 'limits.noteBytesMax exceeded')
   if (schemaVersion !== undefined && !(Number.isSafeInteger(schemaVersion) && schemaVersion >= 0)) {
     refuse('CORE_VALUE_INVALID', 'invalid schema version')
   }
-}
-
-function noteTooLong(): never {
-  return refuse('CORE_LIMIT_EXCEEDED', 'limits.noteBytesMax exceeded')
 }
 
 export function flagsOf({ author, message, schemaVersion, signature }: ChangeNote): number {

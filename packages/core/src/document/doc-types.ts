@@ -14,9 +14,14 @@ export interface DocOptions<S extends FieldSpecs> {
   readonly actor: Actor
   /**
    * The container types that can be decoded. Defaults to the schema's types, or to all types in a `Doc`. A document
-   * keeps changes that contain other types, but cannot create or load snapshots that contain them.
+   * keeps changes that contain other types, but then cannot create snapshots.
    */
   readonly types?: TypeTable
+  /**
+   * Whether to accept snapshots despite types that cannot be decoded. Their content stays unread in the history. By
+   * default, `apply` and `load` throw `CORE_FORMAT_UNSUPPORTED`.
+   */
+  readonly keepUnknownTypes?: boolean
   /**
    * Whether `change` and events return copies of the bytes. Enable this to transfer or modify the buffers, or to keep
    * only a few of many changes. By default the bytes are views of the log, which are cheaper but read-only.

@@ -37,6 +37,7 @@ import { PAST_ACTOR, patchesOf, replay } from './history.ts'
 import { type ChainEntry, NO_ACTOR } from './past.ts'
 import { Replica } from './replica.ts'
 import { type FieldSpecs, type Fields, type JsonOf, type Schema, struct, typesIn } from './schema.ts'
+import { encodeSnapshot } from './snapshot.ts'
 import { UndoManager, type UndoOptions } from './undo-manager.ts'
 
 /**
@@ -56,12 +57,12 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
 
   constructor(options: NewDocOptions<S>) {
     super()
-    const { actor, schema, incarnation, types = typesIn(schema), history = false } = options
+    const { actor, schema, incarnation, types = typesIn(schema) } = options
     checkIncarnation(incarnation)
     this.#actor = actor
     this.#schema = schema
     this.#copies = options.copies === true
-    this.#replica = new Replica(actor, types, incarnation, history)
+    this.#replica = new Replica(options, types)
     this.#site = this.#replica.site
   }
 
@@ -265,9 +266,14 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
    */
   at(version: VersionVector): SchemaDoc<S, J> {
     const actor = { id: PAST_ACTOR, clock: this.#site.clock }
-    const schema = this.#schema
-    const options = { actor, incarnation: this.incarnation, types: this.#site.types ?? typesIn(schema) }
-    const past = new SchemaDoc<S, J>(schema === undefined ? options : { ...options, schema })
+    const options = {
+      actor,
+      incarnation: this.incarnation,
+      keepUnknownTypes: true,
+      types: this.#site.types,
+      schema: this.#schema,
+    }
+    const past = new SchemaDoc<S, J>(options as NewDocOptions<S>)
     replay(past, partsAt(this, version))
     return past
   }
@@ -311,7 +317,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
 
   /** Replaces the log with a snapshot. Older replicas then need a snapshot to catch up. Throws like `snapshot`. */
   compact(): void {
-    this.#replica.history.restart(this.snapshot())
+    this.#replica.compact()
   }
 
   /**
@@ -345,4 +351,16 @@ export function partsAt<S extends FieldSpecs, J extends JsonValue>(
 ): readonly Uint8Array[] {
   const { history } = doc[$.replica]
   return [...history.base, ...history.changesUpTo(version)]
+}
+
+/** Returns a whole document as read-only parts for `load`: a snapshot or, if it has unknown types, its history. */
+export function wholeParts<S extends FieldSpecs>(doc: SchemaDoc<S>): readonly Uint8Array[] {
+  const { history, opaque } = doc[$.replica]
+  return opaque ? history.parts() : [doc.snapshot()]
+}
+
+/** Returns a snapshot without the containers of unknown types. Never store or send it: merging it would delete them. */
+export function readableSnapshot<S extends FieldSpecs>(doc: SchemaDoc<S, JsonValue>): Uint8Array {
+  const { root, incarnation, past } = doc[$.replica]
+  return encodeSnapshot(root, incarnation, past)
 }

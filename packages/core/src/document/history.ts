@@ -18,8 +18,6 @@ export const PAST_ACTOR: ActorId = 'past~----------------' as ActorId
 /** An empty version that all documents share to save memory, because servers hold many small documents. */
 const NOTHING = new VersionVector()
 
-/** The maximum number of parts in the base state. Re-encoding it as one part on every merge would double the cost. */
-const BASE_PARTS_MAX = 4
 /** With the `history` option off, the log may grow to this multiple of the size of the base state. */
 const LOG_PER_BASE = 8
 /** Jitter on the log limit, as a fraction, so that one edit does not make all replicas compact at once. */
@@ -59,17 +57,9 @@ export class History {
     return this.log.memoryBytes > this.#logBytesMax
   }
 
-  /** Begins a new log after a snapshot of the whole document. */
-  restart(base: Uint8Array): void {
-    this.#begin([base])
-  }
-
-  /** Starts a new log after merging a snapshot. Returns false and does nothing if the base has too many parts. */
-  join(snapshot: Uint8Array): boolean {
-    const log = this.log.count === 0 ? [] : [encodeBundle(this.log.select(() => true))]
-    if (this.base.length + log.length >= BASE_PARTS_MAX) return false
-    this.#begin([...this.base, ...log, snapshot])
-    return true
+  /** Returns the base state and the log, as parts for `load`. */
+  parts(): readonly Uint8Array[] {
+    return this.log.count === 0 ? this.base : [...this.base, encodeBundle(this.log.select(() => true))]
   }
 
   /**
@@ -97,7 +87,8 @@ export class History {
     return this.base.reduce((sum, part) => sum + part.length, 0)
   }
 
-  #begin(base: readonly Uint8Array[]): void {
+  /** Begins a new log after a base state that has the whole document. */
+  restart(...base: readonly Uint8Array[]): void {
     this.base = base
     this.baseVersion = this.#past.version()
     this.log.truncate(0)
@@ -107,17 +98,20 @@ export class History {
     this.#logBytesMax = this.#share * Math.min(wanted, limits.logBytesMax)
   }
 
+  #isPruned(version: VersionVector): boolean {
+    for (const [actor, counter] of this.baseVersion.entries()) if (version.get(actor) < counter) return true
+    return false
+  }
+
   /** Returns the changes not in `version` as one bundle, or undefined if the log does not go back that far. */
   changesSince(version: VersionVector): Uint8Array | undefined {
-    for (const [actor, counter] of this.baseVersion.entries()) if (version.get(actor) < counter) return undefined
+    if (this.#isPruned(version)) return undefined
     return encodeBundle(this.log.select((actor, last) => version.get(this.#actors.id(actor)) < last))
   }
 
   /** Returns the logged changes in `version`. Throws `CORE_PRECONDITION_FAILED` for a pruned or unknown version. */
   changesUpTo(version: VersionVector): Uint8Array[] {
-    for (const [actor, counter] of this.baseVersion.entries()) {
-      if (version.get(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'the version is older than the log')
-    }
+    if (this.#isPruned(version)) refuse('CORE_PRECONDITION_FAILED', 'the version is older than the log')
     for (const [actor, counter] of version.entries()) {
       if (this.#past.known(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'unknown version')
     }

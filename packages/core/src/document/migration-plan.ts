@@ -2,6 +2,7 @@
  * Migration internals used by the client SDK. They are attached to the migration object, so that bundlers can drop them
  * from applications without migrations.
  */
+import type { readableSnapshot } from './doc.ts'
 import type { Versioned } from './migration-marks.ts'
 
 /** An empty change that is applied to a document once. */
@@ -15,6 +16,8 @@ export interface MigrationPlan {
   readonly suffix: string
   /** A change that marks a document as migrated without running the migration function. */
   readonly skip: Mark['change']
+  /** Returns the input of the migration, which need not include fields of unknown types. */
+  readonly snapshot: typeof readableSnapshot
   /**
    * Returns one marker change for each field whose type changes.
    * @param position the index of the migration in the application's list.

@@ -15,6 +15,7 @@ import { LwwRegister } from '../types/lww-register.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { type Change, openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent } from './content-actor.ts'
+import { readableSnapshot } from './doc.ts'
 import { beganWith, emptyMigration, hasAuthor, incarnationSuffix, type Versioned } from './migration-marks.ts'
 import { type MigrationPlan, PLAN } from './migration-plan.ts'
 import { absentRecords, loadCopy, migrateDeletedNodes, SCRATCH } from './migration-trees.ts'
@@ -105,6 +106,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
   const plan: MigrationPlan = {
     suffix: incarnationSuffix(replica),
     skip: ({ incarnation }) => emptyMigration(replica, incarnation),
+    snapshot: readableSnapshot,
     retirements: (position) =>
       retirementAuthors(from, to, position).map((author) => ({
         isDone: (doc) => hasAuthor(doc, author),

@@ -1,7 +1,6 @@
 /** All supported container types by tag, for documents and tools without a schema. */
 import type { Container, Place } from '../kernel/container.ts'
-import { requireResettable, type Spec } from '../kernel/spec.ts'
-import { specIn } from '../kernel/spec-in.ts'
+import { requireResettable, type Spec, specIn } from '../kernel/spec.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
 import { GCounter } from '../types/g-counter.ts'
 import { GSet } from '../types/g-set.ts'

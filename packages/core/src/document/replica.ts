@@ -19,16 +19,21 @@ import { CausalBuffer } from './causal-buffer.ts'
 import { type ChangeHeader, type ChangeRecord, copyOf, lastOf, NO_HEADERS } from './change.ts'
 import { ChangeReader } from './change-reader.ts'
 import { checkChanges, forked, otherIncarnation } from './check-changes.ts'
-import type { ApplyOptions, ApplyResult } from './doc-types.ts'
+import type { ApplyOptions, ApplyResult, NewDocOptions } from './doc-types.ts'
 import { Events } from './events.ts'
 import { History } from './history.ts'
 import { NO_ACTOR, Past } from './past.ts'
 import { encodeSnapshot, isSnapshot, readRoot, readSnapshot } from './snapshot.ts'
 
+type ReplicaOptions = Omit<NewDocOptions<never>, 'schema' | 'types'>
+
 interface Outcome {
   readonly applied: ChangeHeader[]
   readonly refused: ChangeHeader[]
 }
+
+/** The maximum number of parts in the base state. Re-encoding it as one part on every merge would double the cost. */
+const BASE_PARTS_MAX = 4
 
 export class Replica {
   declare readonly site: ContainerSite
@@ -40,23 +45,24 @@ export class Replica {
   declare incarnation: string
   /** Callbacks to run before the state is reloaded. They may create containers for the new state to fill. */
   readonly beforeReload: (() => void)[] = []
-  /** Whether the document contains unknown types. A snapshot would lose them, so the changes must be kept. */
+  /** Whether the document contains unknown types. A snapshot would lose them, so the history must be kept. */
   opaque = false
   /** The number of actor table entries that must be kept, because applied changes refer to them. */
   actorsKept = 0
   /** Whether parts of a stored snapshot may be decoded lazily. */
   #isLazy = FAST_PATHS
+  readonly #keepsUnknown: boolean | undefined
   readonly #actor: Actor
   #reader: ChangeReader | undefined
 
-  /** @param keepsPast whether to keep as much of the log as the limits allow. */
-  constructor(actor: Actor, types: TypeTable, incarnation: string, keepsPast: boolean) {
+  constructor({ actor, incarnation, history = false, keepUnknownTypes }: ReplicaOptions, types: TypeTable) {
+    this.#keepsUnknown = keepUnknownTypes
     this.#actor = actor
     this.incarnation = incarnation
     this.site = new ContainerSite(actor, false)
     this.site.types = types
     this.past = new Past(this.site)
-    this.history = new History(this.site.actors, this.past, keepsPast)
+    this.history = new History(this.site.actors, this.past, history)
     this.root = new Struct(rootPlace(this.site))
   }
 
@@ -71,9 +77,13 @@ export class Replica {
     return encodeSnapshot(this.root, this.incarnation, this.past, this.history.snapshotBytes)
   }
 
+  compact(): void {
+    this.history.restart(this.snapshot())
+  }
+
   /** Compacts an oversized log into a snapshot, unless recent changes may still be rolled back. */
   boundLog(): void {
-    if (this.history.isLong && !this.opaque && !this.events.holding) this.history.restart(this.snapshot())
+    if (this.history.isLong && !this.opaque && !this.events.holding) this.compact()
   }
 
   /**
@@ -84,7 +94,10 @@ export class Replica {
     const { site, past, root, history } = this
     // Disable the limit on future timestamps: the changes replayed below were already accepted.
     site.timeMax = Number.POSITIVE_INFINITY
-    const rebuilt = new Replica(this.#actor, site.types as TypeTable, this.incarnation, false)
+    const rebuilt = new Replica(
+      { actor: this.#actor, incarnation: this.incarnation, keepUnknownTypes: true },
+      site.types as TypeTable,
+    )
     rebuilt.site.resuming = true
     // Decode eagerly, so that corrupt stored state throws before this replica is modified.
     rebuilt.#isLazy = false
@@ -99,7 +112,7 @@ export class Replica {
     site.abandon()
     // The containers are now empty, so the snapshot merged next must be treated as entirely new.
     past.context.clear()
-    readRoot(root, snapshot)()
+    readRoot(root, snapshot)[0]()
     past.restore(snapshot)
     history.log.truncate(count)
   }
@@ -279,10 +292,11 @@ export class Replica {
     if (history.contradicts(snapshot)) forked()
     // A stored document is decoded lazily; snapshots from peers are decoded immediately.
     const lazy = this.#isLazy && site.resuming && history.log.count === 0 && history.base.length === 0
-    const apply = readRoot(root, snapshot, lazy)
+    const [apply, opaque] = readRoot(root, snapshot, lazy)
+    if (!this.#keepsUnknown && (opaque || (this.opaque && news.length > 0))) unknownTypes()
     this.incarnation = snapshot.incarnation
     if (news.length === 0) return this.#nothing()
-    if (this.opaque) unknownTypes()
+    this.opaque ||= opaque
     const patches = events.record(site)
     apply()
     site.patches = undefined
@@ -290,7 +304,8 @@ export class Replica {
     past.join(snapshot, news)
     this.actorsKept = site.actors.ids.length
     site.clock.observe(snapshot.timeMicros)
-    if (!history.join(bytes)) history.restart(this.snapshot())
+    history.restart(...history.parts(), bytes)
+    if (history.base.length > BASE_PARTS_MAX && !this.opaque) this.compact()
     events.emit({ origin: 'remote', header: undefined, bytes: undefined, patches })
     const queue: ChangeRecord[] = []
     const outcome: Outcome = { applied: [], refused: [] }

@@ -12,7 +12,7 @@ import { readUint32, writeUint32 } from '../codec/numbers.ts'
 import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
-import { Decoder, Encoder, unknownTypes } from '../kernel/codec.ts'
+import { Decoder, Encoder } from '../kernel/codec.ts'
 import type { Container } from '../kernel/container.ts'
 import type { Apply, State } from '../kernel/contract.ts'
 import { actorsOf, KIND_SNAPSHOT, readActors, readKind, writeActors } from '../kernel/frame.ts'
@@ -67,17 +67,16 @@ export function encodeSnapshot(root: State, incarnation: string, past: PastState
 }
 
 /**
- * Decodes the root and returns a function that merges it. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`.
+ * Decodes the root. Returns a function that merges it, and whether unknown types were skipped. Throws `CORE_DECODE_*`.
  * @param lazy whether large parts may be decoded on first use.
  */
-export function readRoot(root: Container, { actors, context, reader }: Snapshot, lazy = false): Apply {
+export function readRoot(root: Container, { actors, context, reader }: Snapshot, lazy = false): [Apply, boolean] {
   const { site } = root[$.place]
   const ownLast = site.resuming ? context.prefix(SELF) : site.last
   const input = new Decoder(reader, site, { actors, context, claim: context, ownLast, lazy })
   const apply = root[$.read](input)
   reader.finish()
-  if (input.opaque) unknownTypes()
-  return apply
+  return [apply, input.opaque]
 }
 
 /** The part of a snapshot that precedes the root container. */

@@ -4,7 +4,7 @@
  */
 
 import { isSameJson } from '../codec/difference.ts'
-import type { JsonValue } from '../codec/json.ts'
+import { definedEntries, type JsonValue } from '../codec/json.ts'
 import type { JsonArray } from '../codec/json-shapes.ts'
 import { list, lww, orMap, type StructSpec } from '../document/schema.ts'
 import * as $ from '../kernel/members.ts'
@@ -81,7 +81,7 @@ export function openRecord(
 export function openMap(inner: Spec, schema: JsonSchema | undefined): Spec {
   return writing(orMap(inner), {
     fill(container, values) {
-      for (const [key, value] of Object.entries(values as object) as [string, JsonValue][]) {
+      for (const [key, value] of definedEntries(values as object)) {
         if (isOtherKind(value, inner, schema)) (container as OrMap).setLww(key, value)
         else {
           const made = (container as OrMap).open(key, bare(inner))
@@ -121,7 +121,7 @@ export function openList(inner: Spec, schema: JsonSchema | undefined): Spec {
 }
 
 function split(members: JsonValue, isPlain: (value: JsonValue, name: string) => boolean) {
-  const all: [string, JsonValue][] = Object.entries(members as object).filter(([, value]) => value !== undefined)
+  const all = definedEntries(members as object)
   return {
     plain: all.filter(([name, value]) => isPlain(value, name)),
     typed: Object.fromEntries(all.filter(([name, value]) => !isPlain(value, name))),

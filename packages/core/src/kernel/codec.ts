@@ -152,5 +152,5 @@ export function reusedActor(): never {
 
 /** Throws for input or a snapshot that contains types unknown to this build. */
 export function unknownTypes(): never {
-  return refuse('CORE_FORMAT_UNSUPPORTED', 'unknown types in the data: upgrade Joinery')
+  return refuse('CORE_FORMAT_UNSUPPORTED', 'unknown types: use allTypes, or upgrade')
 }

@@ -3,7 +3,7 @@
  * restoring a long text needs very few entries.
  */
 import * as limits from '../limits.ts'
-import { firstWhere } from '../search.ts'
+import { firstWhere } from '../lists.ts'
 
 /** Maps `count` consecutive element ids starting at `first` to consecutive copy ids starting at `copy`. */
 export interface CopyRun {

@@ -83,3 +83,12 @@ export function requireResettable({ resettable }: Pick<Spec, 'resettable'>): voi
 
 /** Returns a copy of a spec whose handle is the container itself. */
 export const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made })
+
+/** Returns the spec for a type tag. Its `create` throws `CORE_SCHEMA_INVALID` if the tag is not in `types`. */
+export function specIn(types: TypeTable | undefined, tag: number): Spec<Container> {
+  const create = (place: Place): Container => types?.(tag, place) ?? refuse('CORE_SCHEMA_INVALID', 'unknown type')
+  return { tag, resettable: true, create, handle: (made) => made }
+}
+
+/** The specs created by `struct`, as opposed to other types that are stored as structs but have their own handles. */
+export const recordSpecs: WeakSet<Spec> = new WeakSet()

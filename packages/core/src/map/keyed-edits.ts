@@ -14,7 +14,7 @@ import {
   persistOthersEdit,
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
-import { specIn } from '../kernel/spec-in.ts'
+import { specIn } from '../kernel/spec.ts'
 import { KeyedValues } from '../types/keyed-values.ts'
 import { NOTHING } from '../types/presences.ts'
 import { isRegister } from '../types/registers.ts'

@@ -4,7 +4,7 @@
  */
 
 import { isSameJson } from '../codec/difference.ts'
-import { type JsonValue, normalizeJson } from '../codec/json.ts'
+import { definedEntries, type JsonValue, normalizeJson } from '../codec/json.ts'
 import { isObject, type JsonArray } from '../codec/json-shapes.ts'
 import { valueKey } from '../codec/value-key.ts'
 import { refuse } from '../errors.ts'
@@ -117,8 +117,8 @@ function rewriteFields(to: Target, { fields = {} }: Spec, present: Members, valu
 
 function rewriteKeys(to: Target, present: Members, values: Members): void {
   for (const key of Object.keys(present)) if (memberOf(values, key) === undefined) to.remove(key)
-  for (const [key, value] of Object.entries(values)) {
-    if (value !== undefined && !isSameJson(memberOf(present, key), value)) to.set(key, value)
+  for (const [key, value] of definedEntries(values)) {
+    if (!isSameJson(memberOf(present, key), value)) to.set(key, value)
   }
 }
 

@@ -4,9 +4,9 @@
  */
 import { findContainer } from '../document/find.ts'
 import { childOf, placeOf, tagOf } from '../engine-access.ts'
+import { recordSpecs } from '../kernel/spec.ts'
 import { ormap, rga, struct, tree } from '../types/tag-numbers.ts'
 import { isPlain } from './is-plain.ts'
-import { recordSpecs } from './record-specs.ts'
 import { observe, recordOf, rootKeyOf } from './root-fields.ts'
 
 export interface ReadTools {

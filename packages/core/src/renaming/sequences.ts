@@ -6,7 +6,7 @@ import { dotOrder } from '../kernel/dots.ts'
 import { type Item, readItems, writeItem } from '../kernel/lists/items.ts'
 import { inDocument, loadRuns, readPart } from '../kernel/lists/run-block.ts'
 import { firstDot, type Run, sliceRun, writeColumns } from '../kernel/lists/runs.ts'
-import { firstWhere } from '../search.ts'
+import { firstWhere } from '../lists.ts'
 import { RunColumns } from '../sequence/run-columns.ts'
 import * as tags from '../types/tag-numbers.ts'
 

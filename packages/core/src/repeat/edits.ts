@@ -8,14 +8,21 @@ import type { SchemaDoc } from '../document/doc.ts'
 import type { ChangeOptions } from '../document/doc-types.ts'
 import type { Anchoring } from '../kernel/container.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
-import type { Spec } from '../kernel/spec.ts'
-import { specIn } from '../kernel/spec-in.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Tree } from '../types/tree.ts'
 import { RepeatedElements } from './elements.ts'
 import * as $ from './keys.ts'
 import { RepeatedNodes } from './nodes.ts'
-import { type Guard, isSame, type Merging, type Repetition, type Target, type Typing, type Writes } from './target.ts'
+import {
+  type Guard,
+  isSame,
+  type Merging,
+  type Repetition,
+  specFrom,
+  type Target,
+  type Typing,
+  type Writes,
+} from './target.ts'
 
 type AnyDoc = Pick<SchemaDoc, 'find'>
 
@@ -215,7 +222,7 @@ export class RepeatedEdits {
     } else if (hasShown ? tag === tags.struct && present === undefined : this.#reverts(value, present))
       this.#edit.skip()
     else {
-      const made = to.open(name, specIn(to[$.place].site.types, tag) as Spec<Target>)
+      const made = to.open(name, specFrom(is, tag))
       // Ensures that the key exists even if the value is empty.
       if (!hasShown) made[$.touch]()
       this.repeatIn(former, value, made)

@@ -1,9 +1,7 @@
 /** Reapplies edits to a list or text. */
-import type { Spec } from '../kernel/spec.ts'
-import { specIn } from '../kernel/spec-in.ts'
 import * as tags from '../types/tag-numbers.ts'
 import * as $ from './keys.ts'
-import { isSame, type Repetition, type Target } from './target.ts'
+import { isSame, type Repetition, specFrom, type Target } from './target.ts'
 
 /** For each index, the id of the corresponding element in the target sequence, if there is one. */
 type Counterparts = (string | undefined)[]
@@ -115,7 +113,7 @@ export class RepeatedElements {
     const child = is[$.find](from)
     if (child === undefined) return to.insertAfter(last, this.renamed(is.get(from)))
     const index = last === undefined ? 0 : (to.indexOf(last) as number) + 1
-    this.#edit.repeat(undefined, child, to.create(index, specIn(to[$.place].site.types, child[$.tag]) as Spec<Target>))
+    this.#edit.repeat(undefined, child, to.create(index, specFrom(is, child[$.tag])))
     return [to.idAt(index)]
   }
 }

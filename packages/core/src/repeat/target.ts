@@ -115,3 +115,14 @@ export interface Repetition {
 }
 
 export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+
+/** Returns the spec for a type that `source` contains. Unlike `specIn`, it cannot fail, and so needs no imports. */
+export function specFrom(source: Container, tag: number): Spec<Target> {
+  const { types } = source[$.place].site
+  return {
+    tag,
+    resettable: true,
+    create: (place) => types?.(tag, place) as Container,
+    handle: (made) => made as Target,
+  }
+}

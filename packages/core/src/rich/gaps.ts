@@ -1,7 +1,6 @@
 /** Diffs the current blocks of a text against the target blocks. */
 import { type Difference, difference } from '../codec/difference.ts'
-import { pushTo } from '../lists.ts'
-import { firstWhere } from '../search.ts'
+import { firstWhere, pushTo } from '../lists.ts'
 import type { Block } from './blocks.ts'
 
 /** The maximum number of block pairs that are compared individually. */

@@ -1,6 +1,6 @@
 /** Tracks line lengths as a text is edited. A `Line` object is replaced whenever its content changes. */
 
-import { firstWhere } from '../search.ts'
+import { firstWhere } from '../lists.ts'
 import type { Content } from './stored-blocks.ts'
 
 export class Line {

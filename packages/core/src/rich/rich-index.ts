@@ -1,5 +1,5 @@
 /** Caches the visible blocks of a rich text. Only the blocks that an edit touches are recomputed. */
-import { firstWhere } from '../search.ts'
+import { firstWhere } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Text } from '../types/text.ts'
 import { Containers } from './containers.ts'

@@ -1,7 +1,7 @@
 /** Splits text into runs according to the formats that cover it. */
 import { isSameJson, isSecondHalf } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { firstWhere } from '../search.ts'
+import { firstWhere } from '../lists.ts'
 import type { Text } from '../types/text.ts'
 import { EMBED, fromUnits, type Marks, type NodeHead, type Run, readEmbed } from './blocks.ts'
 import { byAge, type Format, type Value } from './formats.ts'

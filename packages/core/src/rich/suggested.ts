@@ -1,8 +1,7 @@
 /** Locates suggestions, and computes the text without the suggested content. */
 
 import { isObject } from '../codec/json-shapes.ts'
-import { pushTo } from '../lists.ts'
-import { firstWhere } from '../search.ts'
+import { firstWhere, pushTo } from '../lists.ts'
 import type { Block, Run } from './blocks.ts'
 import type { FormatIndex } from './format-index.ts'
 import type { Format } from './formats.ts'

@@ -1,5 +1,5 @@
 /** Converts rich text to and from ProseMirror's JSON node tree, which many editors and renderers can read. */
-import type { JsonValue } from '../codec/json.ts'
+import { definedEntries, type JsonValue } from '../codec/json.ts'
 import {
   type Attributes,
   type Block,
@@ -46,8 +46,7 @@ export function nodeOfHead({ type, attrs: { [MARKS]: marks, ...attrs } = {} }: N
 }
 
 /** Drops `undefined` values, which editors use for unset attributes. */
-const defined = (attrs: Attributes = {}): Attributes =>
-  Object.fromEntries(Object.entries(attrs).filter(([, value]) => value !== undefined))
+const defined = (attrs: Attributes = {}): Attributes => Object.fromEntries(definedEntries(attrs))
 
 export function headOfNode({ type, attrs, marks = [] }: RichNode): Required<NodeHead> {
   return { type, attrs: { ...defined(attrs), ...(marks.length > 0 && { [MARKS]: marks as JsonValue }) } }

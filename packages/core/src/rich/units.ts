@@ -4,7 +4,7 @@ import { isReservedActor } from '../causality/reserved-actors.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
-import { firstWhere } from '../search.ts'
+import { firstWhere } from '../lists.ts'
 import { ROOT } from '../sequence/spans.ts'
 import type { Text } from '../types/text.ts'
 

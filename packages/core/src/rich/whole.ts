@@ -3,7 +3,7 @@
  * module reorders them for display to keep containers contiguous: blocks that continue the preceding containers come
  * first, and blocks that start the following containers come last.
  */
-import { firstWhere } from '../search.ts'
+import { firstWhere } from '../lists.ts'
 import type { Wrapper } from './blocks.ts'
 
 /** Queries about blocks, by their index in the stored text. */

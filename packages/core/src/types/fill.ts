@@ -1,5 +1,5 @@
 /** Fills newly created containers with initial values given as plain data. */
-import { isPlain, type JsonValue, normalizeJson } from '../codec/json.ts'
+import { definedEntries, isPlain, type JsonValue, normalizeJson } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
@@ -82,7 +82,7 @@ export function fillNodes(to: Nodes, type: Spec, nodes: readonly Members[], pare
 }
 
 function fillKeys(to: Target, type: Spec | undefined, values: Members): void {
-  for (const [key, value] of Object.entries(values) as [string, JsonValue][]) {
+  for (const [key, value] of definedEntries(values)) {
     if (type === undefined) to.setLww(key, value)
     else {
       const made = to.open(key, bare(type))

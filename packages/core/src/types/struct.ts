@@ -8,17 +8,15 @@
  */
 
 import type { JsonValue } from '../codec/json.ts'
-import { isWellFormed, takesMore } from '../codec/utf8.ts'
+import { checkString } from '../codec/utf8.ts'
 import type { Writer } from '../codec/writer.ts'
-import { refuse } from '../errors.ts'
 import { type Container, type Decoder, type Encoder, isTakenBack, type Parent } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { LazyContainer, passPart } from '../kernel/lazy-container.ts'
 import * as $ from '../kernel/members.ts'
 import { beginPart, emptyPart, endPart, ListOrder, readPart, skipPart } from '../kernel/parts.ts'
 import type { Path } from '../kernel/patch.ts'
-import { jsonBy, type Spec } from '../kernel/spec.ts'
-import { specIn } from '../kernel/spec-in.ts'
+import { jsonBy, type Spec, specIn } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
 import type { LwwRegister } from './lww-register.ts'
@@ -335,8 +333,5 @@ function beginField(writer: Writer, name: string, tag: number): number {
 
 /** Throws unless a field name or map key is a well-formed string within `limits.keyBytesMax`. */
 export function checkKey(name: string): void {
-  if (!isWellFormed(name)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
-  if (takesMore(name, limits.keyBytesMax)) {
-    refuse('CORE_LIMIT_EXCEEDED', 'limits.keyBytesMax exceeded')
-  }
+  checkString(name, limits.keyBytesMax, 'keyBytesMax')
 }

@@ -3,7 +3,7 @@
  * nodes added to a concurrently deleted parent are not lost.
  */
 
-import { firstWhere } from '../search.ts'
+import { firstWhere } from '../lists.ts'
 import { ROOT } from '../tree/root.ts'
 
 export { ROOT }

@@ -125,7 +125,7 @@ describe('JSON values', () => {
       '\ud800',
       ['\udc00'],
       { '\ud800': 1 },
-      { a: undefined },
+      { a: [undefined] },
       undefined,
       1n,
       () => 1,
@@ -140,16 +140,16 @@ describe('JSON values', () => {
   })
 
   it('reports the path and the class of the refused part', () => {
-    const deep = { user: { address: [{ street: undefined }], born: 'x' } }
+    const deep = { user: { address: [{ flat: undefined, street: 1n }], born: 'x' } }
     const cases: readonly (readonly [unknown, string])[] = [
-      [deep, 'undefined is not JSON, at user.address[0].street'],
+      [deep, 'bigint is not JSON, at user.address[0].street'],
       [[1, new Date(0)], 'Date is not JSON, at [1]'],
       [{ a: { b: Number.NaN } }, 'NaN is not JSON, at a.b'],
       [undefined, 'undefined is not JSON'],
       [new Map(), 'Map is not JSON'],
     ]
     for (const [input, message] of cases) expect(refusal(() => normalizeJson(input))?.message).toBe(message)
-    expect(refusal(() => normalizeAll([1, deep]))?.message).toBe('undefined is not JSON, at [1].user.address[0].street')
+    expect(refusal(() => normalizeAll([1, deep]))?.message).toBe('bigint is not JSON, at [1].user.address[0].street')
     const circle: { self?: unknown } = {}
     circle.self = circle
     expect(refused(circle)).toBe('CORE_VALUE_INVALID')

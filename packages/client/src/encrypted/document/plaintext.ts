@@ -32,7 +32,14 @@ export function loadDoc<S extends FieldSpecs>(
   onCreated?: (doc: InnerDoc<S>) => void,
 ): InnerDoc<S> {
   const actor = { id, clock: new HybridClock(context.clock.nowMs) }
-  const doc = new InnerDoc<S>({ actor, schema, copies: true, incarnation: INCARNATION, ...(types && { types }) })
+  const doc = new InnerDoc<S>({
+    actor,
+    schema,
+    copies: true,
+    keepUnknownTypes: true,
+    incarnation: INCARNATION,
+    ...(types && { types }),
+  })
   onCreated?.(doc)
   return doc.resume(steps.map(({ bytes }) => bytes))
 }

@@ -38,7 +38,7 @@ export function fileCipher(document: string, replicaOf: (facade: object) => Encr
     },
     carrier({ facade, status }) {
       const { incarnation, doc } = replicaOf(facade).bridge.carrier
-      return { incarnation, status, shown: doc, snapshot: () => doc.snapshot() }
+      return { incarnation, status, shown: doc }
     },
   }
 }

@@ -1,5 +1,6 @@
 /** Decrypts a document at an earlier version, and replays later entries of the carrier's history on it. */
 import { type ChangeHeader, type FieldSpecs, HybridClock, type Patch, SchemaDoc } from '@joinery/core'
+import { readableSnapshot } from '@joinery/core/internal'
 import {
   type CarrierFields,
   carrierSchema,
@@ -71,7 +72,7 @@ export class Past {
     return this.#edits.splice(0)
   }
 
-  /** Returns the decrypted document. Throws `ENCRYPTION_NO_HISTORY` rather than return a part of it. */
+  /** Returns the decrypted document, for reading. Throws `ENCRYPTION_NO_HISTORY` rather than return a part of it. */
   snapshot(): Uint8Array {
     const { doc, isBlank, waiting } = this.#plaintext
     if (this.#isWithheld()) fail('ENCRYPTION_NO_HISTORY', 'this version is from before you were given the key')
@@ -80,7 +81,7 @@ export class Past {
       fail('ENCRYPTION_NO_HISTORY', 'the keys of this version have not reached this device yet')
     if (waiting.length > 0 || (isBlank && this.#envelopes.length > 0))
       fail('ENCRYPTION_NO_HISTORY', 'this version has content that is missing, damaged or under an unknown key')
-    return doc.snapshot()
+    return readableSnapshot(doc)
   }
 
   /** Whether content is withheld that no snapshot of a later epoch replaces. */

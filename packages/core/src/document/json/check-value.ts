@@ -1,6 +1,6 @@
 /** Validates a value before any of it is written, to fail fast with an error that includes the path. */
 
-import { type JsonValue, jsonKind, normalizeJson } from '../../codec/json.ts'
+import { definedEntries, type JsonValue, jsonKind, normalizeJson } from '../../codec/json.ts'
 import * as JsonKind from '../../codec/json-kinds.ts'
 import { isArray, isObject } from '../../codec/json-shapes.ts'
 import { isWellFormed } from '../../codec/utf8.ts'
@@ -56,7 +56,7 @@ export function leastBytes(value: JsonValue, path: Path): number {
       bytes += scalarBytes(item)
       return
     }
-    const members = isArray(item) ? [...item.entries()] : Object.entries(item)
+    const members = isArray(item) ? [...item.entries()] : definedEntries(item)
     const overhead = isObject(item) ? OBJECT_BYTES : inArray ? ARRAY_IN_ARRAY_BYTES : ARRAY_IN_OBJECT_BYTES
     bytes += 1 + (members.length > 0 ? overhead + (inArray ? 2 : 1) * varintBytes(elements) : 0)
     for (const [step, member] of members) {

@@ -1,6 +1,6 @@
 /** Writes JSON into maps, lists and texts by diffing it against their current content. */
 import { isSameJson } from '../../codec/difference.ts'
-import { type JsonValue, normalizeJson } from '../../codec/json.ts'
+import { definedEntries, type JsonValue, normalizeJson } from '../../codec/json.ts'
 import { isArray, isObject, isScalar, type JsonArray, type JsonObject } from '../../codec/json-shapes.ts'
 import type { Container } from '../../kernel/container.ts'
 import { assignElement } from '../../kernel/lists/assign.ts'
@@ -112,8 +112,8 @@ export function withTextWriter<R>(writer: typeof writeText, run: () => R): R {
 }
 
 function writeMembers(map: OrMap, members: JsonObject): void {
-  for (const key of map.keys()) if (!Object.hasOwn(members, key)) map.remove(key)
-  for (const [key, value] of Object.entries(members)) writeMember(map, key, value)
+  for (const key of map.keys()) if (!Object.hasOwn(members, key) || members[key] === undefined) map.remove(key)
+  for (const [key, value] of definedEntries(members)) writeMember(map, key, value)
 }
 
 /** Updates a list to match `values`. Elements that the change's author had not seen are left alone. */

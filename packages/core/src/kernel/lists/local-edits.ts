@@ -200,12 +200,6 @@ export abstract class LocalEdits<C> extends ElementIds {
     this[$.sequence].remove(actor, counter, count, this.#cuts)
   }
 
-  /** Removes an element from its old position for a move, without recording a deletion. @internal */
-  protected [$.takeOut](position: number): void {
-    this[$.sequence].delete(position, 1, () => {})
-    this[$.cut](position, 1)
-  }
-
   /** Deletes an element by id. Returns false if already deleted. Throws `CORE_POSITION_INVALID` for an unknown id. */
   deleteById(id: string): boolean {
     return this[$.deleteElement](this[$.known](id))

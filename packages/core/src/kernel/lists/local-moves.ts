@@ -49,6 +49,12 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     this[$.takeOut](from)
   }
 
+  /** Removes an element from its old position for a move, without recording a deletion. @internal */
+  protected [$.takeOut](position: number): void {
+    this[$.sequence].delete(position, 1, () => {})
+    this[$.cut](position, 1)
+  }
+
   #arrive(element: number, item: Item, slot: number, to: number): void {
     // Use a later timestamp than the previous move, even if that move's author has a fast clock.
     const former = this[$.moves].at(this[$.moves].slotOf(element))?.time ?? 0

@@ -9,11 +9,12 @@
  *
  * If equally many old and new elements remain between the same neighbours, they count as replaced, not edited.
  */
+
 import { difference, isSameJson } from '../../codec/difference.ts'
-import type { JsonValue } from '../../codec/json.ts'
+import { definedEntries, type JsonValue } from '../../codec/json.ts'
 import { isArray, isObject, isScalar, type JsonArray } from '../../codec/json-shapes.ts'
-import { pushTo } from '../../lists.ts'
-import { firstWhere } from '../../search.ts'
+import { canonicalText } from '../../codec/value-key.ts'
+import { firstWhere, pushTo } from '../../lists.ts'
 
 /** Where an element of the new array comes from. */
 export interface Origin {
@@ -136,10 +137,12 @@ class Matching {
   /** Pairs equal elements. Among duplicates, picks the next in order to minimise moves. */
   pairEqual(): void {
     if (this.#isDone) return
-    const candidates = indicesBy(this.#before, (value, from) => (this.#taken.has(from) ? undefined : canonical(value)))
+    const candidates = indicesBy(this.#before, (value, from) =>
+      this.#taken.has(from) ? undefined : canonicalText(value),
+    )
     let last = -1
     for (const [to, value] of this.#after.entries()) {
-      const equal = this.origins[to] === undefined ? candidates.get(canonical(value)) : undefined
+      const equal = this.origins[to] === undefined ? candidates.get(canonicalText(value)) : undefined
       if (equal?.length) {
         const next = firstWhere(equal.length, (i) => (equal[i] as number) > last)
         this.pair(equal.splice(next % equal.length, 1)[0] as number, to)
@@ -200,18 +203,10 @@ export function indicesBy<T>(
   return indices
 }
 
-/** Serialises a value so that equal values give equal strings, regardless of key order. */
-function canonical(value: JsonValue): string {
-  if (isArray(value)) return `[${value.map(canonical)}]`
-  if (!isObject(value)) return JSON.stringify(value)
-  const members = Object.entries(value).map(([key, member]) => JSON.stringify(key) + canonical(member))
-  return `{${members.sort()}}`
-}
-
 /** Serialises the string members of a value and its nested objects. Returns undefined if there are none. */
 function stringsOf(value: JsonValue): string | undefined {
   if (isScalar(value)) return undefined
-  const strings = Object.entries(value as object).flatMap(([key, member]: [string, JsonValue]) => {
+  const strings = definedEntries(value as object).flatMap(([key, member]: [string, JsonValue]) => {
     const text = typeof member === 'string' ? JSON.stringify(member) : isObject(member) && stringsOf(member)
     return text ? [JSON.stringify(key) + text] : []
   })
@@ -222,7 +217,7 @@ function stringsOf(value: JsonValue): string | undefined {
 function leavesOf(value: JsonValue, path = '', leaves = new Set<string>()): Set<string> {
   if (isArray(value)) for (const item of value) leavesOf(item, `${path}/`, leaves)
   else if (isObject(value))
-    for (const [key, member] of Object.entries(value)) leavesOf(member, `${path}.${key}`, leaves)
+    for (const [key, member] of definedEntries(value)) leavesOf(member, `${path}.${key}`, leaves)
   else if (path !== '') leaves.add(`${path}=${JSON.stringify(value)}`)
   return leaves
 }

@@ -6,7 +6,7 @@
  * A losing slot never becomes visible again, because the winning timestamp only grows. Space: one entry per move.
  */
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
-import { firstWhere } from '../../search.ts'
+import { firstWhere } from '../../lists.ts'
 import { Copies } from '../copies.ts'
 import type { Site } from '../site.ts'
 

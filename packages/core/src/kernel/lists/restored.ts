@@ -18,7 +18,7 @@
  */
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import * as limits from '../../limits.ts'
-import { firstWhere } from '../../search.ts'
+import { firstWhere } from '../../lists.ts'
 import type { Sequence } from '../../sequence/sequence.ts'
 import { Copies } from '../copies.ts'
 import { SELF, type Site } from '../site.ts'

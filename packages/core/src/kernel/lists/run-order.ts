@@ -3,8 +3,7 @@
  * runs are unordered. Retrying in rounds instead would take quadratic time for a list built by prepending.
  */
 import { packDot } from '../../causality/dot.ts'
-import { pushTo } from '../../lists.ts'
-import { firstWhere } from '../../search.ts'
+import { firstWhere, pushTo } from '../../lists.ts'
 import { firstDot, type Ids, type Run, sliceRun } from './runs.ts'
 
 export interface Placed {

@@ -11,7 +11,7 @@
 import { dotActor } from '../../causality/dot.ts'
 import { type JsonValue, readJson } from '../../codec/json.ts'
 import { FAST_PATHS } from '../../fast-paths.ts'
-import { firstWhere } from '../../search.ts'
+import { firstWhere } from '../../lists.ts'
 import type { Decoder, Encoder } from '../codec.ts'
 import { readDot, readOwnDot, writeDots } from '../dots.ts'
 import { isPending, isPrivate, knows, sees } from '../seen.ts'

@@ -3,7 +3,7 @@
  * packed into numbers, which engines sort several times faster than with a comparator.
  */
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
-import { firstWhere } from '../../search.ts'
+import { firstWhere } from '../../lists.ts'
 import type { Site } from '../site.ts'
 
 export interface WriteRows {

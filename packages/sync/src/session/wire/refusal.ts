@@ -43,7 +43,7 @@ export type RefusalCode =
 export const quotaExceeded: RefusalCode = 'quota_exceeded' as string as RefusalCode
 
 /** The known refusal codes, for checking a string at runtime. */
-export const refusalCodes: ReadonlySet<string> = new Set<RefusalCode>([
+export const refusalCodes: ReadonlySet<string> = /* @__PURE__ */ new Set<RefusalCode>([
   quotaExceeded,
   'unauthenticated',
   'permission_denied',
