@@ -117,7 +117,7 @@ export function useStatus(doc?: DocSource<WithStatus>): Current<ClientStatus | D
 /**
  * Returns the other clients in a document with their states.
  *
- * @param mine this client's state, sent as JSON until the component is destroyed. Only one component may pass it.
+ * @param mine merged into this client's state, as JSON, until the component is destroyed.
  */
 export function usePresence<P = JsonValue>(
   doc: DocSource<Pick<OpenDoc, 'presence'>>,

@@ -133,7 +133,7 @@ export function useStatus(doc?: MaybeRefOrGetter<WithStatus>): ReadonlyRef<Clien
 /**
  * Returns the other clients in a document with their states.
  *
- * @param mine this client's state, sent as JSON until the component is destroyed. Only one component may pass it.
+ * @param mine merged into this client's state, as JSON, until the component is destroyed.
  */
 export function usePresence<P = JsonValue>(
   doc: MaybeRefOrGetter<Pick<OpenDoc, 'presence'>>,

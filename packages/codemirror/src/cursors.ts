@@ -2,6 +2,7 @@
 import { type EditorState, type Extension, type Range, StateEffect, StateField } from '@codemirror/state'
 import { Decoration, type DecorationSet, EditorView, ViewPlugin, WidgetType } from '@codemirror/view'
 import { type CaretPlace, type CaretPresence, type CaretUser, caretSender, caretsOf } from '@joinery/core/carets'
+import { fieldHash } from '@joinery/core/internal'
 import { shownText } from './shared-text.ts'
 
 const show = StateEffect.define<DecorationSet>()
@@ -33,7 +34,7 @@ export function cursors(presence: CaretPresence, user: CaretUser): Extension {
       destroy() {
         isOver = true
         end()
-        presence.set(undefined)
+        tell.close()
       },
     }
   })
@@ -44,12 +45,12 @@ function placeOf(state: EditorState): CaretPlace | undefined {
   const text = state.facet(shownText)()
   const { anchor, head } = state.selection.main
   if (text === undefined || Math.max(anchor, head) > text.length) return undefined
-  return { anchor: text.cursorAt(anchor, 'former'), head: text.cursorAt(head, 'former') }
+  return { anchor: text.cursorAt(anchor, 'former'), head: text.cursorAt(head, 'former'), caretField: fieldHash(text) }
 }
 
 function decorations(state: EditorState, presence: CaretPresence): DecorationSet {
   const text = state.facet(shownText)()
-  const carets = caretsOf(presence, (cursor) => text?.resolveCursor(cursor))
+  const carets = caretsOf(presence, (cursor) => text?.resolveCursor(cursor), text && fieldHash(text))
   const ranges = carets.flatMap(({ name, color, anchor, head }): Range<Decoration>[] => {
     if (Math.max(anchor, head) > state.doc.length) return []
     const caret = Decoration.widget({ widget: new Caret(name, color), side: 1 }).range(head)

@@ -7,6 +7,9 @@ import {
   type Extension,
   Facet,
   type Text as Lines,
+  Prec,
+  StateEffect,
+  StateField,
   Transaction,
 } from '@codemirror/state'
 import { type EditorView, logException, type PluginValue, ViewPlugin, type ViewUpdate } from '@codemirror/view'
@@ -28,13 +31,28 @@ export interface BoundDocument<R> {
   subscribe(listener: (event: { readonly origin: string; readonly patches: readonly Patch[] }) => void): () => void
 }
 
-/** The text that an editor shows, for other extensions; undefined before the document is loaded. */
+/** The text that an editor shows, for other extensions; undefined while it is loading or does not exist. */
 export const shownText: Facet<() => Text | undefined, () => Text | undefined> = Facet.define({
   combine: ([read = () => undefined]) => read,
 })
 
 /** Marks transactions that apply document changes to the editor, so that they are not written back. */
 const shown = Annotation.define<true>()
+
+const setAbsent = StateEffect.define<boolean>()
+
+/** Whether the text does not exist. The editor then accepts no edits. */
+const absent = StateField.define<boolean>({
+  create: () => false,
+  update: (isAbsent, tr) => tr.effects.find((effect) => effect.is(setAbsent))?.value ?? isAbsent,
+  provide: (field) =>
+    Prec.highest([
+      EditorState.readOnly.computeN([field], (state) => (state.field(field) ? [true] : [])),
+      EditorState.changeFilter.of(({ startState }) => !startState.field(field)),
+    ]),
+})
+
+const remote = [shown.of(true), Transaction.remote.of(true), Transaction.addToHistory.of(false)]
 
 /** How long to wait after an IME composition ends for CodeMirror to read its last change. */
 const COMPOSED_MS = 60
@@ -43,14 +61,17 @@ const COMPOSED_MS = 60
  * Binds an editor to a shared text. Use the document's undo, which reverts only local edits, instead of `history()`.
  *
  *     new EditorView({ extensions: [sharedText(doc, (root) => root.notes), undoKeys(doc.undo)] })
+ *
+ * @param select returns the text. While it returns undefined, the editor is empty and read-only.
  */
-export function sharedText<R>(doc: BoundDocument<R>, select: (root: R) => Text): Extension {
+export function sharedText<R>(doc: BoundDocument<R>, select: (root: R) => Text | undefined): Extension {
   const read = (): Text | undefined => (doc.isReady === false ? undefined : select(doc.root))
   return [
     // Treat carriage returns as ordinary characters, so that positions match in the editor and the shared text.
     EditorState.lineSeparator.of('\n'),
     wholeLineEndings,
     dropCurrentText,
+    absent,
     shownText.of(read),
     ViewPlugin.define((view) => new SharedText(view, doc, read)),
   ]
@@ -95,7 +116,11 @@ class SharedText<R> implements PluginValue {
   #show(patches: readonly Patch[]): void {
     this.#events += 1
     const text = this.#read()
-    if (text === undefined || this.#isWriting || this.#isOver || this.#turn === 'compare') return
+    if (this.#isWriting || this.#isOver || this.#turn === 'compare') return
+    if (text === undefined) {
+      if (this.#doc.isReady !== false) this.#beginTurn('compare')
+      return
+    }
     const place = text.path()
     // Include patches to ancestors, which may have moved or replaced the text.
     const related = patches.filter(({ path }) => startsWith(place, path))
@@ -140,9 +165,8 @@ class SharedText<R> implements PluginValue {
       return
     }
     this.#deferred = undefined
-    const annotations = [shown.of(true), Transaction.remote.of(true), Transaction.addToHistory.of(false)]
     // Skip transaction filters, which are meant for the user's edits.
-    this.#view.dispatch({ changes, annotations, filter: false })
+    this.#view.dispatch({ changes, annotations: remote, filter: false })
   }
 
   /** Polls, because an interrupted composition ends without an event. */
@@ -154,10 +178,20 @@ class SharedText<R> implements PluginValue {
 
   #compare(): void {
     const text = this.#read()
-    if (text === undefined || this.#isOver) return
-    this.#isCurrent = true
+    if (this.#isOver || this.#doc.isReady === false) return
+    this.#setAbsent(text === undefined)
+    this.#isCurrent = text !== undefined
+    if (text === undefined) return
     this.#deferred = this.#missing(this.#view.state.doc, text)
     this.#catchUp()
+  }
+
+  #setAbsent(isAbsent: boolean): void {
+    const { state } = this.#view
+    if (state.field(absent) === isAbsent) return
+    this.#deferred = undefined
+    const changes = { from: 0, to: state.doc.length }
+    this.#view.dispatch({ changes, effects: setAbsent.of(isAbsent), annotations: remote, filter: false })
   }
 
   /** Returns the changes that turn `lines` into `text`, or undefined if they are equal. */

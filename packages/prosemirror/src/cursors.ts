@@ -1,5 +1,6 @@
 /** Remote users' carets and selections in a rich text. */
 import { type CaretPlace, type CaretPresence, type CaretUser, caretSender, caretsOf } from '@joinery/core/carets'
+import { fieldHash } from '@joinery/core/internal'
 import { type EditorState, Plugin, PluginKey, TextSelection } from 'prosemirror-state'
 import { Decoration, DecorationSet, type EditorView } from 'prosemirror-view'
 import { attached } from './editor/attachment.ts'
@@ -41,7 +42,7 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
         },
         destroy() {
           end()
-          presence.set(undefined)
+          send.close()
         },
       }
     },
@@ -65,18 +66,23 @@ function placeOf(view: EditorView): CaretPlace | undefined {
   const { text, binding } = editor
   const [from, to] = textEndsOf(view.state).map((position) => binding.unitAt(text, position))
   if (from === undefined || to === undefined) return undefined
-  return { anchor: text.cursorAt(from, 'former'), head: text.cursorAt(to, 'former') }
+  return {
+    anchor: text.cursorAt(from, 'former'),
+    head: text.cursorAt(to, 'former'),
+    caretField: fieldHash(text.parts.text),
+  }
 }
 
 function decorations(view: EditorView, presence: CaretPresence): Decoration[] {
   const editor = attached.get(view)
   if (!editor?.isReady) return []
   const { text, binding } = editor
-  const carets = caretsOf(presence, (cursor) => {
+  const positionOf = (cursor: string): number | undefined => {
     const position = binding.positionOf(text, text.resolveCursor(cursor))
     // During IME composition, the view can contain edits that the binding has not seen yet.
     return position === undefined || position > view.state.doc.content.size ? undefined : position
-  })
+  }
+  const carets = caretsOf(presence, positionOf, fieldHash(text.parts.text))
   return carets.flatMap(({ session, anchor, head, ...user }) => {
     const key = `${session} ${user.name} ${user.color}`
     const side = 10 * widgetSide(view.state.doc, head)

@@ -3,7 +3,7 @@ import type { Path, RichText } from '@joinery/core'
 import { Plugin } from 'prosemirror-state'
 import { Attachment, attached, type Source } from './editor/attachment.ts'
 import { beginComposition, endComposition, ignoreExit } from './editor/composition.ts'
-import { isRemoteTransaction, key, transactionLog, unhandled } from './editor/transactions.ts'
+import { isAbsent, isRemoteTransaction, key, syncState, unhandled } from './editor/transactions.ts'
 import { handleNativeUndo } from './undo.ts'
 import { keepsText } from './write/reaction.ts'
 
@@ -45,10 +45,12 @@ export interface RichTextPluginOptions {
  * undo reverts only what was done on this device.
  *
  *     EditorState.create({ schema, plugins: [richTextPlugin(doc, (root) => root.body), …] })
+ *
+ * @param select returns the text. While it returns undefined, the editor is empty and read-only.
  */
 export function richTextPlugin<R>(
   doc: BoundDocument<R>,
-  select: (root: R) => RichText,
+  select: (root: R) => RichText | undefined,
   { onError = reportLater, checkAccess = false, separateStarts = false }: RichTextPluginOptions = {},
 ): Plugin {
   let isLoaded = doc.loaded === undefined
@@ -63,20 +65,22 @@ export function richTextPlugin<R>(
       return select(doc.root)
     },
     get mayWrite() {
-      return doc.access?.mayWrite(this.text.parts.text.path()) !== false
+      const { text } = this
+      return text !== undefined && doc.access?.mayWrite(text.parts.text.path()) !== false
     },
     change(mutate, options) {
       if (checkAccess && !this.mayWrite)
         throw Object.assign(new Error('the user is not allowed to edit this text'), { code: 'CLIENT_READ_ONLY' })
-      doc.change((root) => mutate(select(root)), options)
+      doc.change(mutate, options)
     },
     separateStarts,
     onError,
   }
   return new Plugin({
     key,
-    state: transactionLog,
+    state: syncState,
     filterTransaction(tr, state) {
+      if (isAbsent(state) && tr.docChanged) return false
       const previous = unhandled(state).at(-1)
       return !(tr.docChanged && previous && isRemoteTransaction(previous)) || keepsText(tr.before, tr)
     },
@@ -104,6 +108,7 @@ export function richTextPlugin<R>(
       }
     },
     props: {
+      editable: (state) => !isAbsent(state),
       handleDOMEvents: {
         beforeinput: (view, event) =>
           handleNativeUndo(event, doc.undo, view.editable && (!checkAccess || source.mayWrite)),

@@ -1,5 +1,5 @@
 /** The extension's options, and accessors for the document fields that they name. */
-import { RichText, Tree } from '@joinery/core'
+import { type Path, RichText, Tree } from '@joinery/core'
 import type { BoundDocument, CaretPresence, CaretUser, UndoSteps } from '@joinery/prosemirror'
 import type { SuggestionsOptions } from '@joinery/prosemirror/suggestions'
 import type { Editor } from '@tiptap/core'
@@ -16,14 +16,17 @@ export interface CollaborationDocument extends BoundDocument<object> {
 export interface CollaborationOptions {
   /** The open document. Required. */
   readonly document: CollaborationDocument | undefined
-  /** The name of a `richText()` field, or a function that returns a nested one. The default is `body`. */
-  readonly field: string | (() => RichText)
+  /**
+   * The name of a `richText()` field, or a function that returns a nested one. While the function returns undefined,
+   * the editor is empty and read-only. The default is `body`.
+   */
+  readonly field: string | (() => RichText | undefined)
   /** The user's name and colour. Without it, carets are neither sent nor shown. */
   readonly user: CaretUser | undefined
   /** The options of `suggestionsPlugin`. `by` defaults to the user's initial name. */
   readonly suggestions: Partial<SuggestionsOptions>
   /** The name of a `commentThreads()` field, or a function that returns one. Without it, comments are disabled. */
-  readonly comments: string | (() => CommentThreads) | undefined
+  readonly comments: string | (() => CommentThreads | undefined) | undefined
   /** Called when an edit cannot be stored. By default the error is thrown in a microtask. */
   readonly onError: (error: unknown) => void
 }
@@ -36,25 +39,31 @@ export function documentOf({ document }: CollaborationOptions): CollaborationDoc
   return document
 }
 
-export function textOf(options: CollaborationOptions): RichText {
-  const text = find(options, options.field)
-  if (text instanceof RichText) return text
-  throw new TypeError(`expected the option "field" to name a richText() field, got "${options.field}"`)
+/** Returns the text, or undefined if its record does not exist. */
+export function textOf(options: CollaborationOptions): RichText | undefined {
+  const { field } = options
+  const text = find(options, field)
+  if (text instanceof RichText || (text === undefined && typeof field !== 'string')) return text
+  throw new TypeError(`expected the option "field" to name a richText() field, got "${field}"`)
+}
+
+/** Returns the threads, or undefined if comments are disabled or their record does not exist. */
+export function threadsOf(options: CollaborationOptions): CommentThreads | undefined {
+  const { comments } = options
+  const threads = comments && find(options, comments)
+  if (threads instanceof Tree || (threads === undefined && typeof comments !== 'string')) return threads
+  throw new TypeError(`expected the option "comments" to name a commentThreads() field, got "${comments}"`)
 }
 
 /** Whether both the editor and the user's role allow editing the text. */
 export const mayEdit = ({ isEditable }: Editor, options: CollaborationOptions): boolean =>
-  isEditable && documentOf(options).access?.mayWrite(textOf(options).parts.text.path()) !== false
+  isEditable && mayWrite(options, textOf(options)?.parts.text.path())
 
 /** Whether comments are enabled, and the user's role allows them. */
-export const mayComment = (options: CollaborationOptions): boolean =>
-  options.comments !== undefined && documentOf(options).access?.mayWrite(threadsOf(options).path()) !== false
+export const mayComment = (options: CollaborationOptions): boolean => mayWrite(options, threadsOf(options)?.path())
 
-export function threadsOf(options: CollaborationOptions): CommentThreads {
-  const threads = options.comments && find(options, options.comments)
-  if (threads instanceof Tree) return threads
-  throw new TypeError(`expected the option "comments" to name a commentThreads() field, got "${options.comments}"`)
-}
+const mayWrite = (options: CollaborationOptions, path: Path | undefined): boolean =>
+  path !== undefined && documentOf(options).access?.mayWrite(path) !== false
 
 function find(options: CollaborationOptions, field: string | (() => unknown)): unknown {
   return typeof field === 'string' ? Reflect.get(documentOf(options).root, field) : field()

@@ -6,10 +6,14 @@ import { afterDispatch, changeAsStep } from './effects.ts'
 import { type CollaborationOptions, mayEdit, textOf } from './options.ts'
 
 export function suggestionCommands(options: CollaborationOptions): Partial<RawCommands> {
+  const stored = (): ReturnType<typeof suggestions> | undefined => {
+    const text = textOf(options)
+    return text && suggestions(text)
+  }
   // When dispatching, read suggestions from the document: the editor state lacks those made by this chain.
   const hasSuggestion = ({ state, tr, dispatch }: CommandProps, only?: { readonly id: string }): boolean => {
     if (only === undefined && tr.docChanged && isSuggesting(state)) return true
-    const open = dispatch ? suggestions(textOf(options)).all : shownSuggestions(state)
+    const open = dispatch ? (stored()?.all ?? []) : shownSuggestions(state)
     return open.some(({ id }) => only === undefined || id === only.id)
   }
   const settle =
@@ -17,7 +21,7 @@ export function suggestionCommands(options: CollaborationOptions): Partial<RawCo
     (props) =>
       mayEdit(props.editor, options) &&
       hasSuggestion(props, only) &&
-      afterDispatch(props, () => changeAsStep(options, () => suggestions(textOf(options))[verdict](only?.id)))
+      afterDispatch(props, () => changeAsStep(options, () => stored()?.[verdict](only?.id)))
   return {
     toggleSuggesting:
       () =>

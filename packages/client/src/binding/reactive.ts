@@ -115,9 +115,6 @@ export function reactiveStatus(
   }))
 }
 
-/** The component that last set each presence, so that destroying an older component does not clear the state. */
-const presenceOwners = new WeakMap<object, unknown>()
-
 export function reactivePresence<P>(
   reactivity: Reactivity,
   doc: Getter<Pick<OpenDoc, 'presence'>>,
@@ -128,15 +125,12 @@ export function reactivePresence<P>(
   // Serializing reads every property, so nested changes are tracked too.
   const json = derived((): string | undefined => JSON.stringify(mine()))
   const target = derived(() => (json() === undefined ? undefined : presence()))
+  const owner = {}
   effect(() => {
     const shown = target()
-    if (shown === undefined) return
-    presenceOwners.set(shown, target)
-    return () => {
-      if (presenceOwners.get(shown) === target) shown.set(undefined)
-    }
+    return () => shown?.setPart(owner, undefined)
   })
-  effect(() => void target()?.set(JSON.parse(json() as string) as JsonValue))
+  effect(() => void target()?.setPart(owner, JSON.parse(json() as string) as JsonValue))
   return follow(reactivity, presence, (current) => ({
     read: () => [...current.others.values()] as unknown as readonly PresencePeer<P>[],
     subscribe: (listener) => current.subscribe(listener),

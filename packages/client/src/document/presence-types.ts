@@ -22,10 +22,15 @@ type NotJson =
 /** Shares this client's presence state and exposes that of the other clients that have the document open. */
 export interface Presence<P = JsonValue> {
   /**
-   * Replaces this client's state, such as cursor, name and colour; undefined removes it. Only the latest state is sent,
-   * at most every `presenceMsMin`. Throws `CLIENT_ARGUMENT` if the state exceeds `presenceBytesMax`.
+   * Replaces what `set` and `update` have published, such as cursor, name and colour; undefined removes it. Only the
+   * latest state is sent, at most every `presenceMsMin`. Throws `CLIENT_ARGUMENT` if it exceeds `presenceBytesMax`.
    */
   set(state: P | undefined): void
+  /**
+   * Like `set`, for the part of the state that belongs to `owner`, which can be any object. Others see all parts merged
+   * by property, and the part that was set last wins. Each editor and each `usePresence` owns a part.
+   */
+  setPart(owner: object, part: Partial<P> | undefined): void
   /** Peers by session id, as a new map after each change. Peers that are silent for `presenceMsMax` are removed. */
   readonly others: ReadonlyMap<string, PresencePeer<P>>
   /** Calls `listener` when `others` changes. Returns a function that unsubscribes. */

@@ -32,6 +32,7 @@ export class PresenceState implements DocPresence {
   /** The public object given to the application. */
   readonly facade: DocPresence = facadeOf(this as PresenceState, [
     'set',
+    'setPart',
     'update',
     'state',
     'others',
@@ -42,6 +43,8 @@ export class PresenceState implements DocPresence {
   readonly #listeners = new Listeners<[]>()
   readonly #heard = new Map<string, Heard>()
   #others: ReadonlyMap<string, PresencePeer> = new Map()
+  /** The parts of the local state by owner, oldest first. This object owns what `set` and `update` write. */
+  #parts = new Map<object, unknown>()
   #state: Uint8Array = GONE
   /** Who receives the state: 0 nobody, 1 directly connected pages, 2 also the server. */
   #reach = 0
@@ -68,13 +71,27 @@ export class PresenceState implements DocPresence {
   update(part: object): void {
     const { state = {} } = this
     if (!isObject(state) || !isObject(part)) refuse('CLIENT_ARGUMENT', 'presence.update() merges only objects')
-    this.set({ ...state, ...part })
+    // A removed property must not show through from another owner's part.
+    for (const [name, value] of Object.entries(part))
+      for (const [, each] of this.#parts) if (value === undefined && isObject(each)) delete each[name]
+    this.set({ ...(this.#parts.get(this) as object), ...part })
   }
 
   set(state: unknown): void {
-    const bytes = state === undefined ? GONE : encodeUtf8(JSON.stringify(state))
+    this.setPart(this, state)
+  }
+
+  setPart(owner: object, part: unknown): void {
+    const parts = new Map(this.#parts)
+    parts.delete(owner)
+    const copy = readState(encodeState(part))
+    if (copy !== undefined) parts.set(owner, copy)
+    let state: unknown
+    for (const [, each] of parts) state = isObject(state) && isObject(each) ? { ...state, ...each } : each
+    const bytes = encodeState(state)
     const { presenceBytesMax } = this.#options.limits
     if (bytes.length > presenceBytesMax) refuse('CLIENT_ARGUMENT', `presence must be at most ${presenceBytesMax} bytes`)
+    this.#parts = parts
     this.#state = bytes
     this.#sendSoon()
   }
@@ -89,7 +106,9 @@ export class PresenceState implements DocPresence {
    *   and is kept, unless it was already sent over another tab's connection.
    */
   changeUser(isAtStart: boolean): void {
-    if (!isAtStart || this.#sentMs > Number.NEGATIVE_INFINITY) this.#state = GONE
+    if (isAtStart && this.#sentMs === Number.NEGATIVE_INFINITY) return
+    this.#parts.clear()
+    this.#state = GONE
   }
 
   /**
@@ -149,9 +168,8 @@ export class PresenceState implements DocPresence {
     this.#cancelSweep = host.setTimer(Math.max(1, soonest - host.nowMs()), () => {
       this.#cancelSweep = undefined
       const nowMs = host.nowMs()
-      const silent = [...this.#heard].filter(([, { untilMs }]) => untilMs <= nowMs)
-      for (const [session] of silent) this.#heard.delete(session)
-      if (silent.length > 0) this.#tell()
+      for (const [session, { untilMs }] of this.#heard) if (untilMs <= nowMs) this.#heard.delete(session)
+      if (this.#heard.size < this.#others.size) this.#tell()
       this.#sweepLater()
     })
   }
@@ -163,9 +181,11 @@ export class PresenceState implements DocPresence {
   }
 }
 
-function isObject(value: unknown): value is object {
+function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
+
+const encodeState = (state: unknown): Uint8Array => encodeUtf8(JSON.stringify(state) ?? '')
 
 /** Decodes a client's presence state. Returns undefined if the client has left or the state is invalid. */
 function readState(bytes: Uint8Array): JsonValue | undefined {

@@ -18,17 +18,27 @@ import { isComposing } from './composition.ts'
 import { keepDragCurrent } from './drag.ts'
 import { PluginValues } from './plugin-values.ts'
 import { readCaret } from './read-caret.ts'
-import { bindingAfter, dispatchRemote, isUndoable, markHandled, nextBatch, unhandled } from './transactions.ts'
+import {
+  bindingAfter,
+  dispatchRemote,
+  isAbsent,
+  isUndoable,
+  markHandled,
+  nextBatch,
+  setAbsent,
+  unhandled,
+} from './transactions.ts'
 
 /** The rich text of a document. */
 export interface Source {
   readonly isReady: boolean
   /** Whether this device has received the server's copy of the document. */
   readonly isLoaded: boolean
-  readonly text: RichText
+  /** Undefined if the text does not exist. */
+  readonly text: RichText | undefined
   readonly mayWrite: boolean
   readonly separateStarts: boolean
-  change(mutate: (text: RichText) => void, options: { readonly undo: boolean }): void
+  change(mutate: () => void, options: { readonly undo: boolean }): void
   onError(error: unknown): void
 }
 
@@ -98,13 +108,14 @@ export class Attachment {
     return this.#binding
   }
 
+  /** Whether there is a text to show. `shown` and `text` may be read only then. */
   get isReady(): boolean {
-    return !this.#isOver && this.#source.isReady
+    return !this.#isOver && this.#source.isReady && this.#source.text !== undefined
   }
 
   /** The rich text, addressed by the positions that applications use. */
   get shown(): RichText {
-    return this.#source.text
+    return this.#source.text as RichText
   }
 
   /** The rich text, addressed by stored indices, which avoids converting positions on each keystroke. */
@@ -118,7 +129,9 @@ export class Attachment {
    */
   show(isOwn = false): void {
     const view = this.#view
-    if (this.#isWriting || !this.isReady) return
+    if (this.#isWriting || this.#isOver || !this.#source.isReady) return
+    this.#showAbsence()
+    if (!this.isReady) return
     readCaret(view)
     const composing = isComposing(view)
     if (!this.#flush(composing)) return
@@ -145,6 +158,18 @@ export class Attachment {
       else if (state.storedMarks) tr.setStoredMarks(state.storedMarks)
       keepDragCurrent(view, tr, () => dispatchRemote(view, tr, binding))
     }
+  }
+
+  /** Locks or unlocks the editor if the text has disappeared or returned. */
+  #showAbsence(): void {
+    const { state } = this.#view
+    const absent = this.#source.text === undefined
+    if (absent === isAbsent(state)) return
+    // A restored record may be a copy, in which cursors into the deleted text mean nothing.
+    this.#caret = undefined
+    this.#repairs = new Repairs()
+    const tr = setAbsent(state, absent)
+    dispatchRemote(this.#view, tr, Binding.of(tr.doc))
   }
 
   #followChange(tr: Transaction, binding: Binding): void {
@@ -338,8 +363,8 @@ export class Attachment {
     this.#isWriting = true
     try {
       this.#source.change(
-        ({ parts }) => {
-          const text = parts.storedView()
+        () => {
+          const { text } = this
           settleTables(text)
           mutate(text)
         },

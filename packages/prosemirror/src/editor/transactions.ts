@@ -3,22 +3,41 @@ import { type EditorState, PluginKey, type StateField, type Transaction } from '
 import type { EditorView } from 'prosemirror-view'
 import type { Binding } from '../binding.ts'
 
-export const key: PluginKey<readonly Transaction[]> = new PluginKey('joinery')
+interface SyncState {
+  /** Transactions are queued until a view shows the resulting state, because some states are never shown. */
+  readonly log: readonly Transaction[]
+  /** Whether the text does not exist, for example because its record was deleted. */
+  readonly isAbsent: boolean
+}
+
+export const key: PluginKey<SyncState> = new PluginKey('joinery')
 
 /** The meta key of transactions that render the stored text. Applications read it, so do not rename it. */
 const REMOTE = 'joinery$'
+/** The meta key that sets `isAbsent`. */
+const ABSENT = 'joinery-absent'
 
 const handled = new WeakSet<Transaction>()
 const bindings = new WeakMap<Transaction, Binding>()
 
-/** Queues transactions until a view shows the resulting state, because some states are never shown. */
-export const transactionLog: StateField<readonly Transaction[]> = {
-  init: () => [],
-  apply: (tr, log) => (tr.docChanged ? [...log.filter((each) => !handled.has(each)), tr] : log),
+export const syncState: StateField<SyncState> = {
+  init: () => ({ log: [], isAbsent: false }),
+  apply: (tr, { log, isAbsent }) => ({
+    log: tr.docChanged ? [...log.filter((each) => !handled.has(each)), tr] : log,
+    isAbsent: tr.getMeta(ABSENT) ?? isAbsent,
+  }),
+}
+
+export const isAbsent = (state: EditorState): boolean => key.getState(state)?.isAbsent === true
+
+/** Returns a transaction that empties and locks the editor, or unlocks it. */
+export function setAbsent({ tr, doc }: EditorState, absent: boolean): Transaction {
+  if (absent) tr.replaceWith(0, doc.content.size, doc.type.createAndFill()?.content ?? [])
+  return tr.setMeta(ABSENT, absent)
 }
 
 export const unhandled = (state: EditorState): Transaction[] =>
-  key.getState(state)?.filter((tr) => !handled.has(tr)) ?? []
+  key.getState(state)?.log.filter((tr) => !handled.has(tr)) ?? []
 
 export function markHandled(transactions: readonly Transaction[]): void {
   for (const tr of transactions) handled.add(tr)

@@ -30,7 +30,7 @@ export interface RichTextHistoryProps<R, V extends EarlierVersion> {
   /** The open document that contains the rich text. */
   readonly doc: Omit<BoundDocument<R>, 'subscribe'> & EditedDocument<R>
   /** Selects the rich text field from the document's root. */
-  readonly select: (root: R) => RichText
+  readonly select: (root: R) => RichText | undefined
   /** Reads an earlier version: `async (version) => ({ text: (await readVersion(doc, version)).body })`. */
   readonly read: (version: number) => Promise<V>
   /** Lists named versions and checkpoints: `() => listVersions(doc)`. Without it, only recent changes are shown. */
@@ -65,12 +65,13 @@ function History<R, V extends EarlierVersion>(props: RichTextHistoryProps<R, V>)
   const { entries, next, versions, isUnreachable, loadOlder, reload } = useHistory(doc, props.versions)
   const [shown, setShown] = useState<Row>()
   const remove = shown?.kind === 'named' && !readOnly ? onDeleteVersion : undefined
-  const [field] = textPathOf(select(doc.root))
+  const text = select(doc.root)
+  const [field] = text ? textPathOf(text) : []
   const restore = (then: V, message: string): void => {
     // Make the restore a separate undo step.
     doc.undo?.stopGrouping()
     if (props.onRestore) props.onRestore(then, message)
-    else doc.change((root) => select(root).set(then.text ?? EMPTY), { message })
+    else doc.change((root) => select(root)?.set(then.text ?? EMPTY), { message })
     doc.undo?.stopGrouping()
   }
   return (
@@ -103,7 +104,7 @@ function History<R, V extends EarlierVersion>(props: RichTextHistoryProps<R, V>)
           key={shown.version}
           time={timeOf(shown)}
           read={() => read(shown.version)}
-          now={() => select(doc.root).toJSON()}
+          now={() => select(doc.root)?.toJSON() ?? EMPTY}
           schema={schema}
           plugins={plugins}
           above={above}

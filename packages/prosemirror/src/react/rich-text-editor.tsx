@@ -8,7 +8,7 @@ export interface RichTextEditorProps<R> extends UseRichTextOptions {
   /** The open document that contains the rich text. */
   readonly doc: RichTextDocument<R>
   /** Selects the rich text field from the document's root. */
-  readonly select: (root: R) => RichText
+  readonly select: (root: R) => RichText | undefined
 }
 
 /** A collaborative rich text editor with a formatting toolbar. */

@@ -47,7 +47,7 @@ export interface SuggestionListProps<R> {
   /** The open document that contains the rich text. */
   readonly doc: BoundDocument<R> & { readonly undo?: { stopGrouping?(): void } }
   /** Selects the rich text field from the document's root. */
-  readonly select: (root: R) => RichText
+  readonly select: (root: R) => RichText | undefined
   /** Returns a display name, for when the plugin's `by` option is a user id. */
   readonly nameOf?: (by: string) => string
   /** The id of the suggestion that gets `aria-current`. */
@@ -64,9 +64,11 @@ export function SuggestionList<R>(props: SuggestionListProps<R>): ReactElement |
   const refused = state && refusedSuggestion(state)
   if (all.length === 0 && refused === undefined) return null
   const settle = (does: 'accept' | 'reject', id?: string): void => {
+    const text = select(doc.root)
+    if (text === undefined) return
     // Make this decision a separate undo step.
     doc.undo?.stopGrouping?.()
-    doc.change((root) => suggestions(select(root))[does](id))
+    doc.change(() => suggestions(text)[does](id))
     doc.undo?.stopGrouping?.()
   }
   const canWrite = view?.editable === true

@@ -48,7 +48,7 @@ export interface RichTextEditing {
  */
 export function useRichText<R>(
   doc: RichTextDocument<R>,
-  select: (root: R) => RichText,
+  select: (root: R) => RichText | undefined,
   options: UseRichTextOptions = {},
 ): RichTextEditing {
   const ref = useRef<HTMLDivElement>(null)

@@ -42,11 +42,12 @@ const hasThread = ({ state }: Editor, id: string): boolean => shownComments(stat
 
 function startThread(editor: Editor, options: CollaborationOptions, comment: NewComment, selection: Selection): void {
   const { view, schema } = editor
-  const [selected, text] = [selectedText(view, selection), textOf(options)]
+  const [selected, text, threads] = [selectedText(view, selection), textOf(options), threadsOf(options)]
+  if (!text || !threads) return
   const place = selected && { start: text.cursorAt(selected.from), end: text.cursorAt(selected.to, 'former') }
   let id = ''
   const create = (): void => {
-    id = threadsOf(options).create({ ...comment, ...place }).id
+    id = threads.create({ ...comment, ...place }).id
   }
   documentOf(options).change(create, { undo: false })
   if (!mayEdit(editor, options)) return
@@ -56,13 +57,13 @@ function startThread(editor: Editor, options: CollaborationOptions, comment: New
 }
 
 function reply(options: CollaborationOptions, parent: string, comment: NewComment): void {
-  documentOf(options).change(() => void threadsOf(options).create(comment, { parent }), { undo: false })
+  documentOf(options).change(() => void threadsOf(options)?.create(comment, { parent }), { undo: false })
 }
 
 function resolve(options: CollaborationOptions, id: string): void {
   changeAsStep(options, () => {
     const text = textOf(options)
-    threadsOf(options).delete(id)
-    text.mark(0, text.length, `comment/${id}`, null)
+    threadsOf(options)?.delete(id)
+    text?.mark(0, text.length, `comment/${id}`, null)
   })
 }

@@ -56,7 +56,8 @@ function follow(view: EditorView, options: CollaborationOptions): PluginView {
 }
 
 function refresh(view: EditorView, options: CollaborationOptions): void {
-  const located = locate(view, textOf(options), threadsOf(options).toJSON())
+  const [text, threads] = [textOf(options), threadsOf(options)]
+  const located = text && threads ? locate(view, text, threads.toJSON()) : NO_THREADS
   const highlights = located.threads.flatMap(({ id, range }) =>
     range && !located.marked.includes(id) ? [Decoration.inline(range.from, range.to, highlightOf(id))] : [],
   )

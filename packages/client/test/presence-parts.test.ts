@@ -1,0 +1,42 @@
+/** Several owners contribute to the presence of one client. */
+import { caretSender } from '@joinery/core/carets'
+import { expect, test } from 'vitest'
+import { type PresenceOptions, PresenceState } from '../src/document/presence.ts'
+
+const open = () => new PresenceState({ limits: { presenceBytesMax: 100 } } as PresenceOptions)
+const user = { name: 'Ann', color: 'red' }
+const place = { anchor: 'a', head: 'b' }
+
+test('each editor removes only what it published', () => {
+  const { facade } = open()
+  const [focused, other] = [caretSender(facade, user), caretSender(facade, user)]
+  focused(place)
+  other(undefined)
+  facade.set({ name: 'Ann' })
+  facade.update({ tool: 'pen' })
+  other.close()
+  expect(facade.state).toEqual({ ...user, ...place, tool: 'pen' })
+  focused.close()
+  expect(facade.state).toEqual({ name: 'Ann', tool: 'pen' })
+  facade.set(undefined)
+  expect(facade.state).toBeUndefined()
+})
+
+test('the latest part wins, and an oversized one changes nothing', () => {
+  const [presence, owner] = [open(), {}]
+  presence.set({ x: 1 })
+  presence.setPart(owner, { x: 2, y: 2 })
+  expect(() => presence.setPart(owner, { y: 'y'.repeat(100) })).toThrow('at most 100 bytes')
+  presence.update({ x: 3 })
+  expect(presence.state).toEqual({ x: 3, y: 2 })
+  presence.update({ x: undefined })
+  expect(presence.state).toEqual({ y: 2 })
+})
+
+test('no part outlasts its user', () => {
+  const presence = open()
+  presence.setPart({}, user)
+  presence.changeUser(false)
+  presence.update({ x: 1 })
+  expect(presence.state).toEqual({ x: 1 })
+})
