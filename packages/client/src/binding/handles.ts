@@ -37,34 +37,31 @@ export function handleOf<S extends FieldSpecs>(
 ): Handle<S> {
   const open = handles.get(client) ?? new Map<string, unknown>()
   handles.set(client, open)
-  let known = open.get(id) as Handle<S> | undefined
-  if (known && /* @__PURE__ */ conflicts(known, schema, options) && process.env.NODE_ENV !== 'production') {
-    closeOutdated(client, id)
-    known = undefined
-  }
+  const known = open.get(id) as Handle<S> | undefined
   const { seed = known?.seed, migrations = known?.migrations } = options
   if (known?.schema === schema && seed?.actor === known.seed?.actor && !migrations === !known.migrations) return known
-  const doc = client.open(id, schema, options)
-  const mayClose = (): boolean => {
-    const { durable, pending } = doc.status
-    return durable === 0 && (pending === 0 || client.status.storage.durable)
+  let doc: OpenDoc<S>
+  try {
+    doc = client.open(id, schema, options)
+  } catch (error) {
+    if (!known) throw error
+    if (process.env.NODE_ENV !== 'production') {
+      closeOutdated(client, id)
+      open.delete(id)
+      return handleOf(client, id, schema, options)
+    }
+    throw error
   }
-  const handle: Handle<S> = newHandle(
-    { doc, schema, seed, migrations },
-    mayClose,
-    () => open.get(id) === handle && open.delete(id),
-  )
+  const handle = newHandle(client, { doc, schema, seed, migrations }, () => {
+    if (open.get(id) === handle) open.delete(id)
+  })
   open.set(id, handle)
   return handle
 }
 
-function conflicts<S extends FieldSpecs>(known: Handle<S>, schema: Schema<S>, { seed }: OpenOptions): boolean {
-  return known.schema !== schema || (!!seed && !!known.seed && seed.actor !== known.seed.actor)
-}
-
 function newHandle<S extends FieldSpecs>(
+  client: Client,
   opened: Pick<Handle<S>, 'doc' | 'schema' | 'seed' | 'migrations'>,
-  mayClose: () => boolean,
   onClose: () => void,
 ): Handle<S> {
   const { doc } = opened
@@ -75,20 +72,21 @@ function newHandle<S extends FieldSpecs>(
     clearTimeout(ending)
     ending = setTimeout(() => {
       if (holders > 0 || handle.isClosed) return
+      const { durable, pending } = doc.status
       // Postpone closing if it would lose edits, or would block reopening until the storage has space for them.
-      if (!mayClose()) return endWhenKept()
+      if (durable > 0 || (pending > 0 && !client.status.storage.durable)) {
+        const unlisten = doc.onStatus(() => {
+          unlisten()
+          endSoon()
+        })
+        return
+      }
       handle.isClosed = true
       onClose()
       doc.close().catch(() => {
         // Ignore close errors: `client.status` reports them.
       })
     }, LINGER_MS)
-  }
-  const endWhenKept = (): void => {
-    const unlisten = doc.onStatus(() => {
-      unlisten()
-      endSoon()
-    })
   }
   function hold(): () => void {
     holders += 1

@@ -7,7 +7,6 @@ import { Watched } from '../client/listeners.ts'
 import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { Turn } from '../connection/device-user.ts'
-import { partsOfDocument } from '../document/parts.ts'
 import { sharedName } from '../local/records.ts'
 import { usableStorage } from '../local/storage-error.ts'
 
@@ -79,15 +78,15 @@ class SharedList implements SharedDocuments {
   }
 
   get list(): readonly SharedDocument[] {
-    return this.#watched.value.list
+    return this.#state.list
   }
 
   get isLive(): boolean {
-    return this.#watched.value.isLive
+    return this.#state.isLive
   }
 
   get refusal(): string | undefined {
-    return this.#watched.value.refusal
+    return this.#state.refusal
   }
 
   readonly subscribe = (listener: () => void): (() => void) => this.#watched.listen(listener)
@@ -104,7 +103,7 @@ class SharedList implements SharedDocuments {
     if (welcome === undefined && this.#state.isLive) this.#set({ isLive: false })
     if (welcome?.session === this.#asked) return
     this.#asked = welcome?.session
-    if (supports(session.welcome, 'lists')) session.send({ kind: 'list' })
+    if (supports(welcome, 'lists')) session.send({ kind: 'list' })
   }
 
   #take({ isFirst, isLast, documents, refusal }: Listed): void {
@@ -122,15 +121,14 @@ class SharedList implements SharedDocuments {
       if (role === 'none') this.#documents.delete(id)
       else this.#documents.set(id, { id, type, role })
     }
-    const readmitted = this.#coming.filter(({ role }) => role !== 'none')
-    this.#coming = []
+    const readmitted = this.#coming.splice(0).filter(({ role }) => role !== 'none')
     this.#set({ list: this.#sorted(), isLive: true, refusal: undefined })
     void this.#keep()
     // Defer the call, because the session is in the middle of handling a frame.
     void Promise.resolve().then(() => {
-      const ids = new Set(readmitted.map(({ id }) => id))
-      for (const { id, access, refused, facade } of this.#parts.documents.living) {
-        if (!ids.has(id) || access.role !== 'none' || partsOfDocument(facade).isClosed) continue
+      const { documents } = this.#parts
+      for (const { id, access, refused } of documents.living) {
+        if (access.role !== 'none' || documents.isEnding(id) || !readmitted.some((each) => each.id === id)) continue
         refused.retry().catch(() => {
           // Ignore a repeated refusal: `doc.refused` and `doc.status` report it.
         })
