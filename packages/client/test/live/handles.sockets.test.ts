@@ -114,7 +114,7 @@ test('handles offer nothing internal', async () => {
   expect(Object.fromEntries(members.map(([name, handle]) => [name, membersOf(handle).join(' ')]))).toEqual({
     doc: 'access change close durable history id isReady loaded onStatus presence ready refused root saved select snapshot status subscribe toJSON undo',
     client: 'close connectNow delete forget onStatus open status unsent',
-    presence: 'as others set state subscribe update',
+    presence: 'as others set setPart state subscribe update',
     access: 'mayWrite reason role subscribe',
     files: 'add close read saved uploads url',
     uploads: 'discard list retry subscribe',
