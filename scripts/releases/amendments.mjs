@@ -208,6 +208,10 @@ const amendments = {
   ],
   e16ee86a: [
     {
+      reason: 'Presence has a further method.',
+      edits: [['packages/client/test/live/handles.sockets.test.ts', /as others set/, '$& setPart']],
+    },
+    {
       reason: "The repeats in workerd build their Worker from the release's internal modules.",
       edits: [['vitest.config.ts', /project\('release-workerd', \{.*?\}\),/s, '']],
     },
