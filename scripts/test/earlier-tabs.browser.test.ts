@@ -40,7 +40,7 @@ beforeAll(async () => {
   await once(site.listen(0, '127.0.0.1'), 'listening')
   server = await startServer('memory:', undefined, ['--allow-origin', origin()])
   browser = await startBrowser()
-}, 120_000)
+})
 
 afterEach(async () => {
   for (const page of browser.context.pages()) if (page.url() !== 'about:blank') await page.close()

@@ -84,7 +84,7 @@ test('its server keeps two clients in sync', async () => {
       createClient({ url: '${url}', tenant: 'home', nodeId, openSocket }).open('trip', schema))
     await Promise.all([ann.ready, bob.ready])
     ann.change((root) => root.notes.insert(0, 'by train'))
-    while (bob.root.notes.toString() === '') await new Promise((resolve) => setTimeout(resolve, 20))
+    while (bob.root.notes.toString() === '') await new Promise((resolve) => setTimeout(resolve))
     console.log(bob.root.notes.toString())
     process.exit()`
   expect(await node(program)).toBe('by train')

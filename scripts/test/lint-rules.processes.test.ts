@@ -3,7 +3,7 @@
  * Every rule of the linter that STYLE names is seen to fire, in a copy of the configuration with files that break it.
  */
 import { spawnSync } from 'node:child_process'
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -35,9 +35,8 @@ function at(path: string): Diagnostic[] {
 }
 
 beforeAll(() => {
-  const plugins = readdirSync(root).filter((name) => name.endsWith('.grit'))
-  for (const name of ['biome.json', '.gitignore', 'package.json', ...plugins]) {
-    copyFileSync(join(root, name), join(folder, name))
+  for (const name of ['biome.json', '.gitignore', 'package.json', 'scripts/lint-rules']) {
+    cpSync(join(root, name), join(folder, name), { recursive: true })
   }
   for (const name of readdirSync(join(root, 'packages'))) {
     mkdirSync(join(folder, 'packages', name), { recursive: true })

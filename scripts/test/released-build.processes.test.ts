@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { freePort } from '@joinery/test-servers'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { patienceMs } from '../vitest/patience.ts'
 
 const RELEASED = 'ab281bc'
 const today = fileURLToPath(new URL('../..', import.meta.url))
@@ -35,7 +36,7 @@ async function startServer(
   const child = spawn(process.execPath, [command, ...options, '--addr', new URL(url).host], {
     stdio: 'ignore',
   })
-  await vi.waitFor(async () => expect((await fetch(`${url}/readyz`)).status).toBe(200), 60_000)
+  await vi.waitFor(async () => expect((await fetch(`${url}/readyz`)).status).toBe(200), patienceMs)
   const stop = () =>
     new Promise<void>((resolve) => {
       child.once('exit', () => resolve())
@@ -79,7 +80,7 @@ describe.runIf(process.env.JOINERY_SOAK)('the released build and this one', () =
       first.doc.change(({ body }) => body.insert(0, 'plan: '))
       await first.doc.saved()
       const second = await openOn(today, server.url, 'new-phone')
-      await vi.waitFor(() => expect(second.doc.root.body.toString()).toBe('plan: '), 30_000)
+      await vi.waitFor(() => expect(second.doc.root.body.toString()).toBe('plan: '), patienceMs)
       for (let i = 0; i < 300; i += 1) {
         const { doc } = i % 2 === 0 ? first : second
         doc.change(({ body, votes, props }) => {
@@ -90,7 +91,7 @@ describe.runIf(process.env.JOINERY_SOAK)('the released build and this one', () =
         if (i % 5 === 0) await doc.saved()
       }
       await Promise.all([first.doc.saved(), second.doc.saved()])
-      await vi.waitFor(() => expect(first.doc.toJSON()).toEqual(second.doc.toJSON()), 30_000)
+      await vi.waitFor(() => expect(first.doc.toJSON()).toEqual(second.doc.toJSON()), patienceMs)
       expect(second.doc.root.body.length).toBe(306)
       expect(second.doc.root.votes.value).toBe(43)
       await Promise.all([first.client.close(), second.client.close()])
@@ -121,5 +122,5 @@ describe.runIf(process.env.JOINERY_SOAK)('the released build and this one', () =
       await server.stop()
     }
     rmSync(data, { recursive: true })
-  }, 120_000)
+  })
 })

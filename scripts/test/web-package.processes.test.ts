@@ -26,7 +26,7 @@ beforeAll(async () => {
   await npmInstall(app, `joinery@file:${web}`, archivePackage(join(folder, 'core'), folder))
   // Provides the optional peers.
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
-}, 180_000)
+})
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 

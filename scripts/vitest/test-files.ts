@@ -24,7 +24,8 @@ export interface TestFile {
   readonly mocksModules: boolean
 }
 
-export function findTestFiles(root: string): TestFile[] {
+/** Returns the tests and their helpers, relative to the repository. */
+export function findTestSources(root: string): string[] {
   const workspaces = ['packages', 'apps', 'examples'].flatMap((group) =>
     readdirSync(join(root, group)).map((name) => join(group, name)),
   )
@@ -34,6 +35,11 @@ export function findTestFiles(root: string): TestFile[] {
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)),
     )
+    .filter((path) => path.endsWith('.ts'))
+}
+
+export function findTestFiles(root: string): TestFile[] {
+  return findTestSources(root)
     .filter((path) => path.endsWith('.test.ts'))
     .map((path) => {
       const text = readFileSync(join(root, path), 'utf8')

@@ -1,9 +1,9 @@
 /** A sync server with its console, and devices that edit documents of two tenants. */
-import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, createClient } from '@joinery/client'
 import { openSocket } from '@joinery/client/node'
 import { defineSchema, list, lww, text } from '@joinery/core'
 import { type ConsoleServer, startConsole } from '../../../packages/server/test/console/console-server.ts'
+import { pace } from '../../../scripts/vitest/pace.ts'
 import { FOLDER, isPictured, stopping } from './pages.ts'
 
 export const planSchema = defineSchema({
@@ -68,7 +68,7 @@ export function work(at: ServerPage): () => Promise<void> {
         const headers = { 'X-API-Key': at.webKey, 'X-Tenant-ID': 'acme', 'X-Node-ID': 'reports' }
         await (await fetch(`${at.server.url}/v1/docs?limit=20`, { headers })).arrayBuffer()
       }
-      await delay(30 + 70 * (1 + Math.sin(Date.now() / 4_000 + i / 3)))
+      await pace(30 + 70 * (1 + Math.sin(Date.now() / 4_000 + i / 3)))
     }
   })
   const end = async (): Promise<void> => {

@@ -5,6 +5,7 @@ import { fromMarkdown } from '@joinery/prosemirror/markdown'
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { startReceiver } from '../../../packages/server/test/webhooks/receiver.ts'
+import { pace } from '../../../scripts/vitest/pace.ts'
 import { accessible, isPictured, live, type Opening, openPage, picture, shows } from './pages.ts'
 import { connect, planSchema, type ServerPage, startServerPage, work } from './server-stage.ts'
 
@@ -32,7 +33,7 @@ it(
     const at = await startServerPage()
     const end = work(at)
     // The charts of the pictures are full.
-    if (isPictured) await new Promise((resolve) => setTimeout(resolve, 44_000))
+    if (isPictured) await pace(44_000)
     const page = await open(at, at.operatorKey)
     await shows(() => page.locator('.chart').count()).toBe(6)
     await shows(() => page.locator('.chart .line').first().getAttribute('d')).toMatch(/L/)

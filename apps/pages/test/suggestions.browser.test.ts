@@ -35,6 +35,7 @@ async function go(page: Page, key: 'Home' | 'End', other: Page): Promise<void> {
   await vi.waitFor(
     async () => {
       await page.keyboard.press(`Control+${key}`)
+      // Timed: ends one attempt, which is then repeated.
       await other.locator(`.ProseMirror > ${block} .joinery-caret`).waitFor({ timeout: 2000 })
     },
     { timeout: patienceMs },

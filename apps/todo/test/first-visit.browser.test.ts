@@ -20,9 +20,9 @@ it.each(['firefox', 'webkit'] as const)(
       await engine.goto(server.url)
       const text = await engine.evaluate(async () => {
         const { active } = await navigator.serviceWorker.ready
-        while (active?.state !== 'activated') await new Promise((resolve) => setTimeout(resolve, 20))
+        while (active?.state !== 'activated') await new Promise(requestAnimationFrame)
         // The page is notified and updated in later turns of the event loop.
-        for (let i = 0; i < 10; i += 1) await new Promise((resolve) => setTimeout(resolve, 20))
+        for (let i = 0; i < 10; i += 1) await new Promise(requestAnimationFrame)
         return document.body.innerText
       })
       expect(text).toContain('New list')

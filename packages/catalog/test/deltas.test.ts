@@ -101,7 +101,7 @@ describe('in any order, with duplicates', () => {
       ),
       { numRuns: RUNS },
     )
-  }, 120_000)
+  })
 
   test('one of the two deltas of an addition contains the whole change', async () => {
     const [a, b] = [await catalog('a'), await catalog('b')]

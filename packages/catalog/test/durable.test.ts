@@ -4,6 +4,7 @@ import { type Store, StoreError } from '@joinery/sync'
 import { ReplicationError } from '@joinery/sync/replication'
 import { memoryNetwork } from '@joinery/transport/memory'
 import { expect, test, vi } from 'vitest'
+import { drainEventLoop } from '../../../scripts/vitest/pace.ts'
 import type { EntryKey } from '../src/index.ts'
 import { documentOf, shardOf } from '../src/model/shards.ts'
 import { bytesOf, catalog, closing, contentOf, everyDelta, scheduler, until, wired } from './catalogs.ts'
@@ -57,7 +58,7 @@ test('a delta is confirmed only when it is durable, even if it arrives twice', a
   const first = a.apply(deltas).then(({ applied }) => confirmed.push(`applied ${applied}`))
   await until(() => commits() > 0)
   const second = a.apply(deltas).then(({ stale }) => confirmed.push(`stale ${stale}`))
-  await new Promise((resolve) => setTimeout(resolve, 50))
+  await drainEventLoop()
   expect(confirmed).toEqual([])
   release()
   await Promise.all([first, second])

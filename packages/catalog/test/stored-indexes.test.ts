@@ -100,7 +100,7 @@ test('the answers are those of the documents after any changes, restarts and cra
     }),
     { numRuns: 25 },
   )
-}, 120_000)
+})
 
 test('a catalog starts and answers whichever name in an index is damaged', async () => {
   const inner = closing(memoryStore())

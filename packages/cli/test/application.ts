@@ -66,7 +66,7 @@ export async function interrupt(program: Program): Promise<void> {
   const group = program.child.pid as number
   process.kill(-group, 'SIGINT')
   await exited(program, 60_000)
-  await expect.poll(() => processesOf(group), { timeout: 20_000 }).toEqual([])
+  await expect.poll(() => processesOf(group)).toEqual([])
 }
 
 async function exited({ child }: Program, timeout: number): Promise<void> {

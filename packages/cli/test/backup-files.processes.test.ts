@@ -213,7 +213,7 @@ test('a server reports a schema for files that it may not create, and creates it
   await sql(postgres.url, 'CREATE ROLE modest LOGIN')
   const place = Object.assign(new URL(`${postgres.url}?schema=later`), { username: 'modest' })
   const server = await serve(['--store', `sqlite:${join(temporaryDirectory(), 'app.sqlite')}`, '--files', place.href])
-  await expect.poll(server.stderr, { timeout: 20_000 }).toMatch(/no schema \\?"later/)
+  await expect.poll(server.stderr).toMatch(/no schema \\?"later/)
   await sql(postgres.url, `GRANT CREATE ON DATABASE ${place.pathname.slice(1)} TO modest`)
   await expectPictures(server, await addPictures(server))
   await server.stop()

@@ -1,12 +1,15 @@
 // Release test: starts many processes.
 /** `joinery backup` and `joinery restore`: of an unused store, and of a running server. */
+
+import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { openChange } from '@joinery/core'
 import { joineryCommand, startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
+import { until } from '../../../scripts/vitest/until.ts'
 import { fill, fillLarge, isUnfinished, withStore } from './data-helpers.ts'
 import { command, joinery, joineryHere, type Serving, serve, spawnJoinery, temporaryDirectory } from './joinery.ts'
 
@@ -115,7 +118,7 @@ describe('an unused store', () => {
       to = `leveldb:${join(directory, `to-${attempt}`)}`
       const restoring = spawnJoinery(['restore', file, '--store', to])
       await restoring.says(/writing {2}0%/)
-      await delay(30 / attempt)
+      await pace(30 / attempt)
       restoring.child.kill('SIGKILL')
       await restoring.exited
     }
@@ -185,12 +188,13 @@ describe('a running server', () => {
     Object.assign(headers, { 'X-API-Key': key })
     const state = { isOver: false }
     const writers = Array.from({ length: WRITERS }, (_, writer) => writeAlong(server, writer, state))
-    await delay(300)
+    for (const writer of writers.keys()) {
+      await until(async () => (await fetch(`${server.url}/v1/docs/live-${writer}`, { headers })).ok)
+    }
     const file = join(directory, 'backup.jsonl')
     const beganMs = Date.now()
     const finished = await joinery(['backup', '--store', from, file, '--json', '--hashes'])
     const endedMs = Date.now()
-    await delay(100)
     state.isOver = true
     const acknowledged = await Promise.all(writers)
     expect(finished).toMatchObject({ code: 0 })
@@ -253,7 +257,7 @@ describe('a running server', () => {
     const socket = connect(`${path}.control`)
     socket.on('error', () => {})
     socket.write(`${JSON.stringify({ command: 'read', content: 'everything', values: false })}\n`)
-    await delay(300)
+    await once(socket, 'readable')
     expect(await server.stop()).toBe(0)
     socket.destroy()
   })

@@ -1,10 +1,8 @@
 /** Adds many entries over HTTP. */
-import { setTimeout as delay } from 'node:timers/promises'
 import { expect } from 'vitest'
 
 /** The number of concurrent requests, well below the limit of a node for one client. */
 const AT_ONCE = 128
-const PATIENCE_MS = 45_000
 
 /** Adds images with concurrent requests. Each is durable when its request is answered. */
 export async function addMany(url: string, count: number): Promise<void> {
@@ -23,13 +21,12 @@ export async function addMany(url: string, count: number): Promise<void> {
 
 /** Waits until a node has this number of images; resolves to the actual number. */
 export async function imagesOf(url: string, count: number): Promise<number> {
-  const endMs = performance.now() + PATIENCE_MS
-  for (;;) {
-    const { entries } = (await (await fetch(`${url}/catalog/status`)).json()) as {
-      readonly entries: { images: number }
-    }
-    if (entries.images === count) return entries.images
-    if (performance.now() > endMs) expect(entries.images, url).toBe(count)
-    await delay(50)
+  let images = 0
+  const read = async () => {
+    const { entries } = (await (await fetch(`${url}/catalog/status`)).json()) as { entries: { images: number } }
+    images = entries.images
+    return images
   }
+  await expect.poll(read, { message: url }).toBe(count)
+  return images
 }

@@ -9,7 +9,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { freePorts, startSerf } from '@joinery/test-servers'
 import { afterEach, expect, test } from 'vitest'
 import { addMany, imagesOf } from './catalog-burst.ts'
@@ -18,7 +17,6 @@ import { joinery, joineryHere, ROOT, type Serving, serve, temporaryDirectory } f
 const BLOCK = /```bash( background)?\n(.*)\n```\n(?:```txt\n([\s\S]*?)```)?/g
 const PORT = /(?<=:|\/tcp\/)\d{4}\b/g
 const ADDS = process.env.JOINERY_SOAK === undefined ? 300 : 5_000
-const PATIENCE_MS = 20_000
 
 const agents: ChildProcess[] = []
 afterEach(() => {
@@ -33,13 +31,7 @@ function words(line: string): string[] {
 
 /** Repeats the command, since writes of other nodes arrive a moment later. */
 async function answered(args: readonly string[], expected: string): Promise<void> {
-  const endMs = performance.now() + PATIENCE_MS
-  for (;;) {
-    const { stdout, stderr } = await joineryHere(args)
-    if (stdout === expected) return
-    if (performance.now() > endMs) expect({ stdout, stderr }).toEqual({ stdout: expected, stderr: '' })
-    await delay(50)
-  }
+  await expect.poll(() => joineryHere(args)).toMatchObject({ stdout: expected })
 }
 
 /** Replaces the ports of the page, which may be in use here. */

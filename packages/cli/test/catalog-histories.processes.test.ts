@@ -9,7 +9,6 @@
  */
 
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { startCatalog } from '@joinery/catalog'
 import { levelStore } from '@joinery/storage/leveldb'
 import { freePorts } from '@joinery/test-servers'
@@ -17,6 +16,7 @@ import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { type FaultProxy, makeTrouble, openFaultProxy, type Trouble } from '@joinery/transport/testing'
 import { afterEach, expect, test } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
 const WRITERS = 12
@@ -81,7 +81,7 @@ async function harm(random: SeededRandom, done: Done, isOver: () => boolean): Pr
       await start(member)
       done.killed += 1
     }
-    await delay(random.below(300))
+    await pace(random.below(300))
   }
   for (const { proxy } of members) {
     proxy.release()
@@ -117,7 +117,7 @@ async function insist(
     const status = await ask(member, method, path, body)
     if (status !== undefined && done.includes(status)) return
     expect([undefined, 503], `${method} ${path}`).toContain(status)
-    await delay(50)
+    await pace(50)
   }
 }
 
@@ -157,14 +157,11 @@ async function read<T>(member: Member, path: string): Promise<T> {
 }
 
 async function converged(): Promise<void> {
-  const endMs = performance.now() + PATIENCE_MS
-  for (;;) {
-    const statuses = await Promise.all(members.map((member) => read<{ versions: object }>(member, '/catalog/status')))
-    const versions = new Set(statuses.map((status) => JSON.stringify(status.versions)))
-    if (versions.size === 1) return
-    if (performance.now() > endMs) throw new Error(`they stay apart: ${[...versions].join('\n')}`)
-    await delay(100)
-  }
+  const versionsOf = async (member: Member) =>
+    JSON.stringify((await read<{ versions: object }>(member, '/catalog/status')).versions)
+  await expect
+    .poll(async () => [...new Set(await Promise.all(members.map(versionsOf)))], { timeout: PATIENCE_MS })
+    .toHaveLength(1)
 }
 
 async function bytesOf({ name, data }: Member): Promise<string> {

@@ -1,9 +1,9 @@
 // Release test: starts many processes.
 /** The stored indexes of a catalog are never believed over its documents, whenever the node was killed. */
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
 import { type Serving, serve, temporaryDirectory } from './joinery.ts'
 
 const ROUNDS = 3
@@ -46,7 +46,7 @@ test('after any kill, queries find exactly what was written', { timeout: 240_000
         await send(`${node.url}/images/add/${id}`, 'POST', metadata)
         expected.set(id, { ...expected.get(id), ...metadata })
       }
-      if (i === WRITES / 2) await delay(below(LIFE_MS_MAX))
+      if (i === WRITES / 2) await pace(below(LIFE_MS_MAX))
     }
     node.signal('SIGKILL')
     await node.exited

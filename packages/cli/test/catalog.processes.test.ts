@@ -3,10 +3,10 @@
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { freePorts, selfSigned } from '@joinery/test-servers'
 import { describe, expect, test } from 'vitest'
 import { closedAddress, closedUrl } from '../../../scripts/vitest/closed-port.ts'
+import { until } from '../../../scripts/vitest/until.ts'
 import { begin } from './data-helpers.ts'
 import { command, joinery, joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
@@ -203,13 +203,10 @@ async function equal(a: Serving, b: Serving): Promise<void> {
     const status = (await (await fetch(`${url}/catalog/status`)).json()) as { readonly versions: object }
     return JSON.stringify(status.versions)
   }
-  const endMs = performance.now() + PATIENCE_MS
-  while (performance.now() < endMs) {
+  await until(async () => {
     const [one, other] = await Promise.all([a, b].map(versions))
-    if (one === other && one !== '{}') return
-    await delay(50)
-  }
-  throw new Error('the nodes did not become equal')
+    return one === other && one !== '{}'
+  }, 'equal nodes')
 }
 
 describe('reports errors with advice', () => {

@@ -43,7 +43,7 @@ test('duplicate ids and extra machines cause warnings, and do not change the exi
   await start('compare', file, '--url', url, '--every', '3600').says(/"duplicates":\["a"\]/)
   replace(file, '{"id":"a"}')
   expect(await ask('compare')).toMatchObject(warning(/^Warning.*not in the file: b, c, .* and 2 more\n$/))
-}, 120_000)
+})
 
 test('a mirror follows the file, survives bad exports and removes nothing; without it, drift stays', async () => {
   const { file, node, url } = await startCluster()
@@ -70,7 +70,7 @@ test('a mirror follows the file, survives bad exports and removes nothing; witho
   const metrics = await textAt(`${await watcher.url()}/metrics`)
   expect(metrics).toContain('joinery_inventory_drift_vms{kind="changed"} 1\n')
   expect(metrics).toMatch(/joinery_inventory_rounds_total\{outcome="failed"\} [1-9]/)
-}, 120_000)
+})
 
 test('a signal ends a round whose node does not respond', async () => {
   const silent = createServer()
@@ -127,4 +127,4 @@ test('a repeated --tag requires all tags', async () => {
   replace(file, '{"id":"a","tags":["x"]}\n{"id":"b","tags":["x","y"]}\n{"id":"c","tags":["y"]}')
   await joineryHere(['cluster', 'import', file, '--url', url])
   expect((await joineryHere(['cluster', 'vms', '--tag', 'x', '--tag', 'y', '--url', url])).stdout).toMatch(/^b .*\n$/)
-}, 120_000)
+})

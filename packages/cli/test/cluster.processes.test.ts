@@ -31,7 +31,7 @@ test('the demonstration ends with all nodes equal', async () => {
   expect([digests.length, new Set(digests).size]).toEqual([3, 1])
   // Both sides of the partition wrote the same machines.
   expect(stdout).toMatch(/10 fields were written concurrently/)
-}, 120_000)
+})
 
 test('credits of a copied store are taken over once the user confirms that the original is gone', async () => {
   const directory = temporaryDirectory()

@@ -118,7 +118,7 @@ describe('the automatic compaction of joinery serve', () => {
     await write(killed, 'a', 50)
     // Compaction runs in the background.
     const firstVersion = async () => (await fetch(`${killed.url}/v1/docs/a?version=1`, { headers })).status
-    await expect.poll(firstVersion, { timeout: 20_000 }).toBe(410)
+    await expect.poll(firstVersion).toBe(410)
     await write(killed, 'a', 90)
     killed.signal('SIGKILL')
     await killed.exited

@@ -57,10 +57,10 @@ describe('joinery docs', () => {
     child.stderr.on('data', (data) => {
       stderr += data
     })
-    await expect.poll(() => stderr, { timeout: 20_000 }).toContain('title is at version 2')
+    await expect.poll(() => stderr).toContain('title is at version 2')
     await apply(server, 'title', { set: 3 })
     await apply(server, 'title', { set: 4 })
-    await expect.poll(() => stdout, { timeout: 20_000 }).toMatch(/^3\t[^\n]*\{"set":3[^\n]*\n4\t/)
+    await expect.poll(() => stdout).toMatch(/^3\t[^\n]*\{"set":3[^\n]*\n4\t/)
     child.kill('SIGINT')
     expect(await new Promise((resolve) => child.on('exit', resolve))).toBe(0)
     await server.stop()

@@ -1,14 +1,14 @@
 /** Runs the built command in a separate process, with a free port and a temporary directory. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { joineryCommand } from '@joinery/test-servers'
 import { cleanUpAfterEach, directoryForTest } from '../../../scripts/vitest/cleanup.ts'
+import { patienceMs } from '../../../scripts/vitest/patience.ts'
+import { until } from '../../../scripts/vitest/until.ts'
 import { run } from '../src/program.ts'
 
 export const ROOT: string = fileURLToPath(new URL('../../../', import.meta.url))
-const STOP_MS = 15_000
 
 const running = new Set<ChildProcess>()
 
@@ -111,7 +111,7 @@ export function spawnCommand(file: string, args: readonly string[], variables: V
       void exited.then(() => {
         isGone = true
       })
-      while (!isGone && !what.test(said)) await delay(2)
+      await until(() => isGone || what.test(said), `output that matches ${what}`)
     },
   }
 }
@@ -171,7 +171,7 @@ export async function serve(
     exited,
     async stop() {
       child.kill('SIGTERM')
-      const force = setTimeout(() => child.kill('SIGKILL'), STOP_MS)
+      const force = setTimeout(() => child.kill('SIGKILL'), patienceMs)
       const { code } = await exited
       clearTimeout(force)
       return code

@@ -31,7 +31,7 @@ test('limits are set, listed and shown, and a running server follows at once', a
     /^documents\t2\tno limit\nbytes\t\d+\tof 2097152\nconnections\t0\tno limit\noperationsPerSecond\t\d+\tof 50\n$/,
   )
   expect(await server.stop()).toBe(0)
-}, 60_000)
+})
 
 test.each([
   [['set', 'acme'], 'no limit was specified'],

@@ -7,6 +7,8 @@ import { ClientSession, type FollowedDocument } from '@joinery/sync'
 import { connectWebSocket, type WebSocketLike } from '@joinery/transport/websocket'
 import { expect } from 'vitest'
 import { WebSocket } from 'ws'
+import { pace } from '../../../scripts/vitest/pace.ts'
+import { until } from '../../../scripts/vitest/until.ts'
 
 export const DOCUMENTS: readonly string[] = ['one', 'two']
 
@@ -103,6 +105,18 @@ export function acknowledgements(writers: readonly Writer[]): number[][] {
   return writers.map(({ followed }) => followed.map(({ stored }) => stored))
 }
 
+/** Waits until the server has acknowledged further changes of every writer. */
+export async function progress(writers: readonly Writer[]): Promise<void> {
+  const before = acknowledgements(writers).flat()
+  await until(
+    () =>
+      acknowledgements(writers)
+        .flat()
+        .every((count, i) => count > before[i]!),
+    'acknowledgements',
+  )
+}
+
 /** Checks that the server has all acknowledged changes of each writer. Returns their number. */
 export async function audit(
   port: number,
@@ -117,7 +131,7 @@ export async function audit(
       const acknowledged = stored[w]?.[i] as number
       // What another server has stored arrives a moment later.
       await expect
-        .poll(() => auditor.followed[i]?.doc?.known((doc as Doc).actor.id) ?? 0, { timeout: 10_000 })
+        .poll(() => auditor.followed[i]?.doc?.known((doc as Doc).actor.id) ?? 0)
         .toBeGreaterThanOrEqual(acknowledged)
       sum += acknowledged
     }
@@ -136,14 +150,9 @@ export async function checkVersions(port: number): Promise<void> {
 
 export async function settled(writers: readonly Writer[]): Promise<void> {
   await Promise.all(writers.flatMap(({ followed }) => followed.map((each) => each.saved())))
-  const end = Date.now() + 30_000
-  for (const i of DOCUMENTS.keys()) {
-    for (;;) {
-      const hashes = new Set(writers.map(({ followed }) => followed[i]?.doc?.versionHash()))
-      if (hashes.size === 1) break
-      if (Date.now() > end) throw new Error(`replicas of ${DOCUMENTS[i]} do not end equal`)
-      await new Promise((resolve) => setTimeout(resolve, 10))
-    }
+  for (const [i, id] of DOCUMENTS.entries()) {
+    const hashes = () => new Set(writers.map(({ followed }) => followed[i]?.doc?.versionHash()))
+    await until(() => hashes().size === 1, `equal replicas of ${id}`)
   }
 }
 
@@ -153,7 +162,7 @@ export function writing(writers: readonly Writer[]): { stop(): Promise<void> } {
   const work = (async () => {
     while (busy) {
       for (const { followed } of writers) for (const { doc } of followed) write(doc as Doc)
-      await new Promise((resolve) => setTimeout(resolve, 3))
+      await pace(3)
     }
   })()
   return {
@@ -174,7 +183,7 @@ export function writingPlain(port: number): { added(): number; stop(): Promise<v
       const url = `http://127.0.0.1:${port}/v1/docs/one/ops?snapshot=false`
       const answer = await fetch(url, { method: 'POST', headers, body }).catch(() => undefined)
       if (answer?.status === 200) added += 1
-      else await new Promise((resolve) => setTimeout(resolve, 20))
+      else await pace(20)
     }
   })()
   return {

@@ -5,6 +5,8 @@
  */
 import { freePort, type PostgresServer, startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
+import { until } from '../../../scripts/vitest/until.ts'
 import { type Serving, serve, temporaryDirectory } from './joinery.ts'
 import {
   acknowledgements,
@@ -12,6 +14,7 @@ import {
   begin,
   checkVersions,
   connect,
+  progress,
   settled,
   writing,
   writingPlain,
@@ -51,7 +54,8 @@ describe.each(stores)('%s, killed while clients write', (name, storeUrl) => {
       const [before, work, plain] = [written(), writing(writers), writingPlain(port)]
       let acknowledged = 0
       for (let kill = 0; kill < KILLS; kill += 1) {
-        await new Promise((resolve) => setTimeout(resolve, 200 + Math.random() * 600))
+        await progress(writers)
+        await pace(Math.random() * 600)
         server.signal('SIGKILL')
         await server.exited
         const stored = acknowledgements(writers)
@@ -84,18 +88,19 @@ describe('two servers on one PostgreSQL', () => {
     const writers = [await begin(ports[0], 'a0'), await connect(ports[0], 'a1')]
     writers.push(await connect(ports[1], 'b0'), await connect(ports[1], 'b1'))
     const [work, plain] = [writing(writers), writingPlain(ports[1])]
-    await new Promise((resolve) => setTimeout(resolve, 1_000))
+    await progress(writers)
+    await until(() => plain.added() >= 10)
     await Promise.all([work.stop(), plain.stop()])
     await settled(writers)
     await checkVersions(ports[0])
     await checkVersions(ports[1])
     const again = writing(writers)
-    await new Promise((resolve) => setTimeout(resolve, 500))
+    await progress(writers)
     servers[0]?.signal('SIGKILL')
     await servers[0]?.exited
     const stored = acknowledgements(writers)
     await audit(ports[1], 'auditor', writers, stored)
-    await new Promise((resolve) => setTimeout(resolve, 300))
+    await progress(writers.slice(2))
     servers[0] = await serve(argsOf(ports[0]))
     await again.stop()
     await settled(writers)

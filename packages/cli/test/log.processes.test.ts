@@ -5,9 +5,9 @@ import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
-import { setTimeout as delay } from 'node:timers/promises'
 import { freePort, joineryCommand } from '@joinery/test-servers'
 import { afterEach, expect, test } from 'vitest'
+import { until } from '../../../scripts/vitest/until.ts'
 import { section } from '../../core/test/source-tables.ts'
 import { createLog } from '../src/log.ts'
 import { lostLines, withLog } from '../src/log-metrics.ts'
@@ -81,7 +81,7 @@ test.each([
   child.stderr?.destroy()
   const ended = once(child, 'exit')
   const ask = async (path: string, method = 'GET') => (await fetch(`http://${address}${path}`, { method })).text()
-  while (child.exitCode === null && !(await ask('/readyz').catch(() => '')).includes('ready')) await delay(50)
+  await until(async () => child.exitCode !== null || (await ask('/readyz').catch(() => '')).includes('ready'))
   // Each request writes a log line.
   while (!/\njoinery_log_lines_lost_total [1-9]/.test(await ask('/metrics'))) await ask('/nothing', 'PUT')
   child.kill('SIGTERM')

@@ -2,10 +2,11 @@
 /** `joinery migrate`: copies a store, also after interruptions. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Store } from '@joinery/sync'
 import { startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
+import { until } from '../../../scripts/vitest/until.ts'
 import { fill, isUnfinished, withStore } from './data-helpers.ts'
 import { joinery, joineryHere, serve, spawnJoinery, temporaryDirectory } from './joinery.ts'
 
@@ -55,7 +56,7 @@ async function stoppedMidway(
     await running.says(documents > 10_000 ? /copying {2}(3|4|5)\d%/ : /copying {2}0%/)
     // A shared store can be read at the same time.
     if (to.startsWith('postgres:')) await withStore(to, someAreThere)
-    else await delay(60 / attempt)
+    else await pace(60 / attempt)
     running.child.kill(signal)
     const { code } = await running.exited
     // On a busy machine, the command may be complete before the signal: then the test tries again with another store.
@@ -64,7 +65,7 @@ async function stoppedMidway(
 }
 
 async function someAreThere(store: Store): Promise<void> {
-  while ((await documentsIn(store)) === 0) await delay(5)
+  await until(async () => (await documentsIn(store)) > 0)
 }
 
 async function documentsIn(store: Store): Promise<number> {

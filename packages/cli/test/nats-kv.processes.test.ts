@@ -4,10 +4,10 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { entriesOf, openBucket, verifySites, withConnection, writeAll } from '@joinery/nats-kv'
 import { freePorts, type NatsSites, type RefusingServer, startNatsSites, startRefusing } from '@joinery/test-servers'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
 import { command, joineryHere, ROOT, type Running, spawnJoinery, temporaryDirectory } from './joinery.ts'
 
 const isSoak = process.env.JOINERY_SOAK !== undefined
@@ -56,7 +56,7 @@ describe('two sites', () => {
       }),
     )
     for (let i = 0; i < KILLS; i += 1) {
-      await delay(50 + 97 * (i % 5))
+      await pace(50 + 97 * (i % 5))
       const at = i % 2
       agents[at]?.child.kill('SIGKILL')
       await agents[at]?.exited
@@ -66,7 +66,7 @@ describe('two sites', () => {
     await Promise.all(users)
     await withConnection({ servers: url(0) }, (a) =>
       withConnection({ servers: url(1) }, async (b) => {
-        await expect.poll(async () => (await verifySites(a, b, 'config')).differences, { timeout: 15_000 }).toEqual([])
+        await expect.poll(async () => (await verifySites(a, b, 'config')).differences).toEqual([])
         for (const site of [a, b]) {
           const values = new Map<string, string>()
           for await (const entry of entriesOf(await openBucket(site, 'config'))) values.set(entry.key, entry.string())
@@ -94,9 +94,9 @@ describe('two sites', () => {
     const isReady = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).status
     expect(await isReady()).toBe(200)
     await servers.leaves[0]?.stop()
-    await expect.poll(isReady, { timeout: 20_000 }).toBe(503)
+    await expect.poll(isReady).toBe(503)
     await servers.leaves[0]?.start()
-    await expect.poll(isReady, { timeout: 20_000 }).toBe(200)
+    await expect.poll(isReady).toBe(200)
     child.kill('SIGTERM')
     expect((await exited).code).toBe(0)
   })
@@ -257,4 +257,4 @@ it('the scripts of deploy/nats succeed', async () => {
   } finally {
     await run('99_down')
   }
-}, 120_000)
+})

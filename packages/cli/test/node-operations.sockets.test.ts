@@ -100,7 +100,7 @@ test('status, set and ls explain the state of a rule with one copy', async () =>
   await b.stop()
   const stderr = expect.stringContaining('of eu/* (256 shards), because b did not respond')
   expect(await a.run('node', 'ls')).toEqual({ code: 1, stdout: 'kept\n', stderr })
-}, 120_000)
+})
 
 test('a node reports that the author of the rules is not a signer, and recovers when it is added', async () => {
   const { at, start } = await site()
@@ -113,4 +113,4 @@ test('a node reports that the author of the rules is not a signer, and recovers 
   writeFileSync(at('only-b'), readFileSync(at('nodes')))
   await expect.poll(() => b.text('place')).toContain('eu/*')
   expect(await b.text('status')).not.toContain('add its key')
-}, 120_000)
+})

@@ -7,8 +7,9 @@ import { statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePorts } from '@joinery/test-servers'
 import { describe, expect, test } from 'vitest'
+import { patienceMs } from '../../../scripts/vitest/patience.ts'
 import { command, joinery, joineryHere, temporaryDirectory } from './joinery.ts'
-import { PATIENCE_MS, playPage, running, shell, start } from './tour.ts'
+import { playPage, running, shell, start } from './tour.ts'
 
 test('every command of docs/guides/nodes.md prints the documented output', async () => {
   const cwd = await playPage('docs/guides/nodes.md', [7421, 7422, 7423], 12)
@@ -22,7 +23,7 @@ test('every command of docs/guides/nodes.md prints the documented output', async
     )
     return statuses.map(({ stdout }) => (JSON.parse(stdout) as { replication: { digest: string } }).replication.digest)
   }
-  const endMs = performance.now() + PATIENCE_MS
+  const endMs = performance.now() + patienceMs
   while (new Set(await digests()).size > 1) expect(performance.now(), 'they have the same').toBeLessThan(endMs)
   const metrics = await shell('joinery node metrics --store sqlite:paris.sqlite')
   expect(metrics.stdout).toMatch(/\njoinery_node_peers [12]\n/)

@@ -5,10 +5,10 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { freePorts, type PostgresServer, startPostgres } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { closedAddress } from '../../../scripts/vitest/closed-port.ts'
+import { pace } from '../../../scripts/vitest/pace.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 import { acknowledgements, audit, begin, checkVersions, connect, settled, type Writer, write } from './live-clients.ts'
 
@@ -61,7 +61,7 @@ function measuring(writers: readonly Writer[]): { times: Write[][]; stop(): Prom
       for (const { doc } of followed) if (doc !== undefined) write(doc)
       await Promise.all(followed.map((each) => each.saved()))
       times[i]?.push({ atMs, ms: performance.now() - atMs })
-      await delay(10)
+      await pace(10)
     }
   })
   return {
@@ -96,23 +96,23 @@ test(
     const writers = [await begin(ports[0]!, 'n0')]
     for (let i = 1; i < 6; i += 1) writers.push(await connect(ports[i % 3]!, `n${i}`))
     for (const server of servers) {
-      await expect.poll(() => metric(server, 'joinery_servers_running'), { timeout: 20_000 }).toBe(2)
-      await expect.poll(() => metric(server, 'joinery_servers_unreachable'), { timeout: 20_000 }).toBe(0)
+      await expect.poll(() => metric(server, 'joinery_servers_running')).toBe(2)
+      await expect.poll(() => metric(server, 'joinery_servers_unreachable')).toBe(0)
     }
     /** Writes at the other servers from 3 s after a kill. */
     const later: Write[] = []
     const load = measuring(writers)
     for (let kill = 0; kill < KILLS; kill += 1) {
-      await delay(300 + Math.random() * 700)
+      await pace(300 + Math.random() * 700)
       const killed = Math.floor(Math.random() * 3)
       servers[killed]?.signal('SIGKILL')
       await servers[killed]?.exited
       const stored = acknowledgements(writers)
       const other = (killed + 1) % 3
       if (isSoak) {
-        await delay(3_000)
+        await pace(3_000)
         const fromMs = performance.now()
-        await delay(3_000)
+        await pace(3_000)
         const others = load.times.filter((_, i) => i % 3 !== killed)
         later.push(...others.flat().filter(({ atMs }) => atMs >= fromMs))
       }

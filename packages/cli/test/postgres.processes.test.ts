@@ -68,10 +68,10 @@ describe('servers on one database', () => {
     const key = created.stdout.trim()
     const ask = async (more: Record<string, string>): Promise<number> =>
       (await fetch(`${server.url}/v1/docs`, { headers: { ...headers, ...more } })).status
-    await expect.poll(() => ask({}), { timeout: 10_000 }).toBe(401)
+    await expect.poll(() => ask({})).toBe(401)
     expect(await ask({ 'X-API-Key': key })).toBe(200)
     await joineryHere(['keys', 'revoke', '--store', store, key.slice(3, 19)])
-    await expect.poll(() => ask({ 'X-API-Key': key }), { timeout: 10_000 }).toBe(401)
+    await expect.poll(() => ask({ 'X-API-Key': key })).toBe(401)
     expect(await server.stop()).toBe(0)
   })
 })

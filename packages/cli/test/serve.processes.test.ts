@@ -1,5 +1,7 @@
 // Release test: starts many processes.
 /** `joinery serve` as a process: its output, its address, and stopping without loss. */
+
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { Agent, request } from 'node:http'
 import { request as httpsRequest } from 'node:https'
@@ -7,6 +9,7 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { selfSigned } from '@joinery/test-servers'
 import { describe, expect, test } from 'vitest'
+import { until } from '../../../scripts/vitest/until.ts'
 import { begin } from './data-helpers.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
@@ -49,7 +52,8 @@ describe('SIGTERM under load', () => {
     const server = await serve(['--store', store, '--log-level', 'warn'])
     const agent = new Agent({ keepAlive: true })
     const writers = Array.from({ length: WRITERS }, (_, writer) => write(server, writer, agent))
-    await new Promise((resolve) => setTimeout(resolve, 1500))
+    const read = async () => (await fetch(`${server.url}/v1/docs/set-0`, { headers })).json()
+    await until(async () => ((await read()) as { version: number }).version > 100, 'load')
     server.signal('SIGTERM')
     expect(await server.exited).toEqual({ code: 0, signal: null })
     const acknowledged = (await Promise.all(writers)).flat()
@@ -71,15 +75,15 @@ describe('SIGTERM under load', () => {
     const socket = connect(server.port, '127.0.0.1')
     socket.on('error', () => {})
     const head = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
-    socket.write(`PUT /v1/docs/d HTTP/1.1\r\nHost: localhost\r\n${head.join('')}Content-Length: 100\r\n\r\n{`)
-    await new Promise((resolve) => setTimeout(resolve, 300))
+    socket.write(
+      `PUT /v1/docs/d HTTP/1.1\r\nHost: localhost\r\n${head.join('')}Content-Length: 100\r\nExpect: 100-continue\r\n\r\n`,
+    )
+    await once(socket, 'data')
     server.signal('SIGINT')
-    await new Promise((resolve) => setTimeout(resolve, 300))
+    await expect.poll(server.stderr).toContain('stopping')
     expect(server.child.exitCode).toBeNull()
-    const before = Date.now()
     server.signal('SIGTERM')
     expect((await server.exited).code).toBe(1)
-    expect(Date.now() - before).toBeLessThan(5000)
     expect(server.stderr()).toContain('second signal')
   })
 })

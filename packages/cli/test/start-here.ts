@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { expect, vi } from 'vitest'
 import { cleanUpAfterEach } from '../../../scripts/vitest/cleanup.ts'
+import { patienceMs } from '../../../scripts/vitest/patience.ts'
 // Commands load this lazily, which would count against the timeout of the first test.
 import '../src/node/run-host.ts'
 import { run } from '../src/program.ts'
@@ -33,7 +34,7 @@ export function startHere(args: readonly string[], variables: Record<string, str
   }
   stops.push(stop)
   const says = async (pattern: RegExp): Promise<string> => {
-    await vi.waitFor(() => expect(text).toMatch(pattern), 60_000)
+    await vi.waitFor(() => expect(text).toMatch(pattern), patienceMs)
     return pattern.exec(text)?.[0] as string
   }
   return { stop, says, url: () => says(/http:\/\/127\.0\.0\.1:\d+/) }

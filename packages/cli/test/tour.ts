@@ -4,7 +4,6 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { freePorts, joineryCommand } from '@joinery/test-servers'
 import { expect } from 'vitest'
 import { cleanUpAfterEach } from '../../../scripts/vitest/cleanup.ts'
@@ -12,7 +11,6 @@ import { command, type Finished, joineryHere, ROOT, temporaryDirectory } from '.
 
 const MAIN = joineryCommand()
 const BLOCK = /```sh( background| kill=\w+)?\n([\s\S]*?)```\n(?:```json\n([\s\S]*?)```)?/g
-export const PATIENCE_MS = 45_000
 
 export const running: Map<string, ChildProcess> = new Map()
 cleanUpAfterEach(async () => {
@@ -71,14 +69,7 @@ export async function shell(script: string): Promise<Finished> {
 
 /** Repeats the last command, since writes of other nodes arrive a moment later. */
 async function answers(script: string, expected: string): Promise<void> {
-  const endMs = performance.now() + PATIENCE_MS
-  for (;;) {
-    const { code, stdout, stderr } = await shell(script)
-    if (stdout === expected && code === 0) return
-    if (performance.now() > endMs)
-      expect({ stdout, stderr, code }, script).toEqual({ stdout: expected, stderr: '', code: 0 })
-    await delay(100)
-  }
+  await expect.poll(() => shell(script), { message: script }).toMatchObject({ stdout: expected, code: 0 })
 }
 
 /** Runs all commands of a script except the last one, which may have to be repeated. Returns the last one. */

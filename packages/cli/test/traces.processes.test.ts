@@ -31,7 +31,7 @@ test('with the standard variables, and with options', async () => {
   const withSpans = messages.filter((message) => !message.includes('"spans":[]'))
   expect(withSpans).toEqual([expect.stringMatching(/^\/v1\/traces Bearer abc .*"my-server".*"name":"edit"/)])
   expect(messages.join()).not.toContain('secret')
-}, 60_000)
+})
 
 const refusal = async (args: readonly string[], variables: Readonly<Record<string, string>> = {}): Promise<string> => {
   const { code, stderr } = await joineryHere(

@@ -40,7 +40,7 @@ test('add, test, list and remove', async () => {
   const failed = await webhooks('test', failing.id, '--json')
   expect([failed.code, JSON.parse(failed.stdout).delivered]).toEqual([2, false])
   expect(await server.stop()).toBe(0)
-}, 60_000)
+})
 
 test('refused events are listed with the answer, and sent again on request', async () => {
   const received: string[] = []
@@ -60,13 +60,13 @@ test('refused events are listed with the answer, and sent again on request', asy
   const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'n', 'Content-Type': 'application/json' }
   await fetch(`${server.url}/v1/docs/a`, { method: 'PUT', headers, body: '{"type":"lww","value":1}' })
   const refused = async () => (await webhooks('refused', id)).stdout
-  await expect.poll(refused, { timeout: 10_000 }).toMatch(/^a\tdocument.created 1\t.*status 500\tno such plan\n$/)
+  await expect.poll(refused).toMatch(/^a\tdocument.created 1\t.*status 500\tno such plan\n$/)
   isMended = true
   expect((await webhooks('replay', id, '--last', '1h')).stdout).toContain(id)
-  await expect.poll(() => received, { timeout: 10_000 }).toContain('a')
-  await expect.poll(refused, { timeout: 10_000 }).toBe('')
+  await expect.poll(() => received).toContain('a')
+  await expect.poll(refused).toBe('')
   expect(await server.stop()).toBe(0)
-}, 60_000)
+})
 
 test('events that wait while the server is killed are sent after its restart', async () => {
   const received: Received[] = []
@@ -88,7 +88,7 @@ test('events that wait while the server is killed are sent after its restart', a
   await joineryHere(['webhooks', 'add', `http://127.0.0.1:${port}/`, '--url', server.url, '--tenant', 'acme'])
   await put('a', 1)
   const latest = () => Object.fromEntries(received.map(({ data }) => [data.document, data.version]))
-  await expect.poll(latest, { timeout: 10_000 }).toEqual({ a: 1 })
+  await expect.poll(latest).toEqual({ a: 1 })
   receiver.closeAllConnections()
   await new Promise((resolve) => receiver.close(resolve))
   for (let value = 2; value <= 5; value += 1) for (const id of ['a', 'b']) await put(id, value)
@@ -96,6 +96,6 @@ test('events that wait while the server is killed are sent after its restart', a
   await server.exited
   await startReceiver(port, received)
   const again = await serve(options)
-  await expect.poll(latest, { timeout: 20_000 }).toEqual({ a: 5, b: 4 })
+  await expect.poll(latest).toEqual({ a: 5, b: 4 })
   expect(await again.stop()).toBe(0)
-}, 60_000)
+})

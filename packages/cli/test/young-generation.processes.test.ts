@@ -10,6 +10,7 @@ function grownBytes(before: string): number {
   const script = `
     import { boundYoungGeneration, youngBytes } from ${JSON.stringify(built)}
     ${before}
+    // Timed: timers fire in order, so the size has been checked before this one ends.
     await new Promise((resolve) => setTimeout(resolve, 600))
     const kept = []
     for (let i = 0; i < 1_000_000; i += 1) kept.push({ i })

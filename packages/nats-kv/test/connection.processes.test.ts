@@ -49,7 +49,7 @@ describe('a write that is in transit when a connection breaks', () => {
     link.hold()
     await here.put('last', '1')
     link.cut()
-    await eventually(async () => expect((await there.get('last'))?.string()).toBe('1'), 10_000)
+    await eventually(async () => expect((await there.get('last'))?.string()).toBe('1'))
   })
 
   it('is reported to watchers of the bucket once', async () => {
@@ -65,7 +65,7 @@ describe('a write that is in transit when a connection breaks', () => {
     link.hold()
     await bucket.put('last', '1')
     link.cut()
-    await eventually(async () => expect(seen).toEqual(['first', 'last']), 10_000)
+    await eventually(async () => expect(seen).toEqual(['first', 'last']))
     await bucket.put('end', '1')
     await watching
     expect(seen).toEqual(['first', 'last', 'end'])

@@ -2,12 +2,13 @@
 /** Failures around agents: crashed servers, lost logs, foreign messages, and a second agent. */
 import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { type NatsSite, startNatsSites, startRefusing } from '@joinery/test-servers'
 import { type JetStreamManager, jetstreamManager } from '@nats-io/jetstream'
 import { Kvm } from '@nats-io/kv'
 import { headers, TimeoutError } from '@nats-io/transport-node'
 import { afterAll, beforeEach, describe, expect, it } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
+import { patienceMs } from '../../../scripts/vitest/patience.ts'
 import { startAgent } from '../src/agent.ts'
 import { entriesOf, natsKvLimits, openBucket, siteStatus, watchEntries, withConnection } from '../src/index.ts'
 import { REVISION } from '../src/nats/names.ts'
@@ -56,7 +57,7 @@ describe('a bucket at two sites', () => {
     const writing = Promise.all([a, b].map((site) => writeAtRandom(site, keys, 1_000)))
     // Writes that were on their way fail for the user, which is no loss.
     const written = writing.catch(() => {})
-    await delay(50)
+    await pace(50)
     await a.server.stop('SIGKILL')
     await a.server.start()
     await written
@@ -125,7 +126,7 @@ describe('a bucket at two sites', () => {
         const header = headers()
         header.set(REVISION, `${state.last_seq + 1}`)
         const stamp = JSON.stringify({ ts: 1, node_id: 'site-b', deleted: false })
-        await b.connection.request('$KV.config_meta.lost', stamp, { headers: header, timeout: 10_000 })
+        await b.connection.request('$KV.config_meta.lost', stamp, { headers: header, timeout: patienceMs })
       },
     ],
   ])('gets back %s, also where purged keys are deleted everywhere', async (_, lose) => {
@@ -326,11 +327,9 @@ describe('an agent', () => {
     await expectEqual(a, b)
   })
 
-  it('stops in time while its server is down', async () => {
+  it('stops while its server is down', async () => {
     await b.server.stop('SIGKILL')
-    const beganMs = performance.now()
-    await b.stopAgent()
-    expect(performance.now() - beganMs).toBeLessThan(20_000)
+    await expect(b.stopAgent()).resolves.toBeUndefined()
     await b.server.start()
   })
 

@@ -3,7 +3,6 @@
  * bucket, a durable consumer, and periodic publication of the whole state. It uses no headers and ignores the messages
  * of other agents.
  */
-import { setTimeout as delay } from 'node:timers/promises'
 import {
   AckPolicy,
   type ConsumerMessages,
@@ -15,6 +14,7 @@ import {
 } from '@nats-io/jetstream'
 import { type KV, type KvEntry, Kvm, type KvWatchEntry } from '@nats-io/kv'
 import { connect, headers, type NatsConnection, type QueuedIterator } from '@nats-io/transport-node'
+import { until } from '../../../scripts/vitest/until.ts'
 
 interface Stamp {
   readonly ts: number
@@ -77,7 +77,7 @@ export class ForeignAgent {
     await this.#messages?.close()
     await this.#work
     // After a restart, its own writes must not look like those of users.
-    while (this.#own.size > 0) await delay(10)
+    await until(() => this.#own.size === 0)
     this.#watch?.stop()
     await this.#work
     await this.#connection.close()

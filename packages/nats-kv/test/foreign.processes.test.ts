@@ -2,11 +2,11 @@
 /**
  * Agents of this package together with an independent implementation of the protocol: buckets and stamps become equal.
  */
-import { setTimeout as delay } from 'node:timers/promises'
 import { type NatsSite, type NatsSites, startNatsSites } from '@joinery/test-servers'
 import { type KV, Kvm } from '@nats-io/kv'
 import { connect, type NatsConnection } from '@nats-io/transport-node'
 import { describe, expect, it, type TestContext } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
 import { entriesOf, startAgent } from '../src/index.ts'
 import { ForeignAgent } from './foreign-agent.ts'
 import { agentOptions, BUCKET, eventually } from './sites.ts'
@@ -139,7 +139,7 @@ describe.each([
     await servers.hub.stop()
     await Promise.all(sites.map(({ bucket, server }) => bucket.put(`cut.off.${server.name}`, '1')))
     await at(0).bucket.delete('color')
-    await delay(OUTAGE_MS)
+    await pace(OUTAGE_MS)
     await startHub(servers)
     await equal({ 'cut.off.a': '1', 'cut.off.b': '1', color: undefined })
   })
@@ -155,7 +155,7 @@ it('a site can switch between both implementations during writes, without losing
     for (let i = 0; isWriting; i += 1) {
       await bucket.put(`own.${site}.${i % 5}`, `${i}`)
       last[site] = `${i}`
-      await delay(150)
+      await pace(150)
     }
   })
   for (const [i, kind] of (['ours', 'foreign', 'ours'] as const).entries()) {

@@ -125,6 +125,7 @@ export function eventually(check: () => Promise<void>, timeout = patienceMs): Pr
 export async function expectEqual(a: TestSite, b: TestSite, waitMs?: number): Promise<void> {
   await eventually(async () => {
     // A server that restarts in the meantime forgets its readers.
+    // Timed: ends one attempt, which is then repeated.
     const late = delay(DUMP_MS_MAX, undefined, { ref: false }).then(() => {
       throw new Error('a site did not answer')
     })

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { levelStore } from '@joinery/storage/leveldb'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import type { Store } from '@joinery/sync'
 import { replicationLimits } from '@joinery/sync/replication'
 import { describe, expect, test } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
 import type { JoineryNode } from '../src/index.ts'
 import {
   closing,
@@ -181,7 +181,7 @@ describe('nodes', () => {
     const writing = (async () => {
       while (isLeaving) {
         await set(b, 'other', increment('n'))
-        await delay(100)
+        await pace(100)
       }
     })()
     await a.stop({ leave: true }).finally(() => {

@@ -2,6 +2,7 @@
 import { actorId, Doc, HybridClock, orMap, replicaId } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { describe, expect, test } from 'vitest'
+import { drainEventLoop } from '../../../scripts/vitest/pace.ts'
 import type { JoineryNode } from '../src/index.ts'
 import { closing, testNetwork, until } from './nodes.ts'
 
@@ -66,7 +67,7 @@ describe('submit', () => {
     const change = author('someone').write('k', 1)
     const resolved: string[] = []
     const both = ['first', 'again'].map((name) => a.submit('page', [change]).then(() => resolved.push(name)))
-    await new Promise((resolve) => setTimeout(resolve, 50))
+    await drainEventLoop()
     expect(resolved).toEqual([])
     release()
     await Promise.all(both)

@@ -55,6 +55,7 @@ async function click(page: Page, at: 'start' | 'end'): Promise<void> {
   await vi.waitFor(
     async () => {
       await page.keyboard.press(at === 'end' ? 'Control+End' : 'Control+Home')
+      // Timed: ends one attempt, which is then repeated.
       await expect.poll(isThere, { timeout: 500 }).toBe(true)
     },
     { timeout: patienceMs },

@@ -7,6 +7,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync 
 import { join } from 'node:path'
 import { DamagedStoreError, type Store } from '@joinery/sync'
 import { describe, expect, test, vi } from 'vitest'
+import { patienceMs } from '../../../scripts/vitest/patience.ts'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { sqliteStore } from '../src/sqlite.ts'
@@ -44,7 +45,7 @@ async function killedStore(open: (path: string) => Promise<Store>, name: string)
     rmSync(killed, { recursive: true, force: true })
     cpSync(live, killed, { recursive: true })
     expect(readdirSync(live, { recursive: true })).toEqual(files)
-  }, 60_000)
+  }, patienceMs)
   await store.close()
   return killed
 }

@@ -81,7 +81,7 @@ test.each([
 test.each([
   ['is silent', () => {}],
   ['asks for a pause', failure(503, 'SlowDown', { 'Retry-After': '50' })],
-] as [string, Reply][])('closing ends a request to a bucket that %s', { timeout: 20_000 }, async (_, reply) => {
+] as [string, Reply][])('closing ends a request to a bucket that %s', async (_, reply) => {
   const { files, requests } = await bucket(reply)
   const failed = expect(files.read('a')).rejects.toThrow('was closed')
   await expect.poll(() => requests).toHaveLength(1)

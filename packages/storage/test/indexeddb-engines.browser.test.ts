@@ -41,7 +41,7 @@ describe.each(['firefox', 'webkit'] as const)('%s', (name) => {
     stores = await servePage(new URL('indexeddb/store-page.ts', import.meta.url))
     engine = await startEngine(name)
     await engine.goto(suite.url)
-  }, 120_000)
+  })
 
   afterAll(async () => {
     await engine?.remove()

@@ -1,7 +1,8 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Store, StoreEvent } from '@joinery/sync'
 import { startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
+import { until } from '../../../scripts/vitest/until.ts'
 import { postgresStore } from '../src/postgres.ts'
 import { killCases, processes, soak } from './crash/kill-cases.ts'
 import { nobodyConnected } from './postgres-helpers.ts'
@@ -36,7 +37,7 @@ describe('a server that crashes', () => {
         acknowledged.push(version)
       } catch (error) {
         refusals.add((error as { code: string }).code)
-        await delay(20)
+        await pace(20)
       }
     }
     return { key, acknowledged, refusals }
@@ -49,14 +50,16 @@ describe('a server that crashes', () => {
     const state = { isOver: false }
     const writers = Array.from({ length: 10 }, (_, i) => writeAlong(store, `doc ${i}`, state))
     const counts: number[] = []
+    const count = async () => (await store.tenantLog('tenant', { after: 0, limit: 1e6 }).catch(() => [])).length
+    const progress = () => expect.poll(count).toBeGreaterThan(Math.max(0, ...counts) + 100)
     for (let crash = 0; crash < (soak ? 10 : 2); crash += 1) {
-      await delay(300)
+      await progress()
       await server.crash()
-      await delay(50)
       await server.start()
-      counts.push((await store.tenantLog('tenant', { after: 0, limit: 1e6 }).catch(() => [])).length)
+      counts.push(await count())
     }
-    await delay(1500)
+    await progress()
+    await until(() => events.some(({ type }) => type === 'gap'))
     state.isOver = true
     let total = 0
     for (const { key, acknowledged, refusals } of await Promise.all(writers)) {

@@ -2,6 +2,7 @@
 import type { Store, StoreEvent } from '@joinery/sync'
 import { startPostgres } from '@joinery/test-servers'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
+import { patienceMs } from '../../../scripts/vitest/patience.ts'
 import type { PostgresLimits } from '../src/postgres/limits.ts'
 import { postgresStore } from '../src/postgres.ts'
 import { sql } from './postgres-helpers.ts'
@@ -28,7 +29,7 @@ async function owners(count: number, limits: Partial<PostgresLimits> = patient):
 /** So many owners wait for a lock that another one has. */
 async function waiting(count: number): Promise<void> {
   const text = "SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted"
-  await vi.waitFor(async () => expect(await sql(url, text)).toHaveLength(count), { timeout: 10_000 })
+  await vi.waitFor(async () => expect(await sql(url, text)).toHaveLength(count), { timeout: patienceMs })
 }
 
 test('locks are granted to one owner after the other, in the order of asking', async () => {
@@ -80,5 +81,5 @@ test('an owner that cannot win a race notifies the others', async () => {
   b!.watch!((event) => heard.push(event))
   const end = await a!.turn!(doc, true)
   end()
-  await vi.waitFor(() => expect(heard).toEqual([{ type: 'commit', key: doc, version: 0 }]), { timeout: 10_000 })
+  await vi.waitFor(() => expect(heard).toEqual([{ type: 'commit', key: doc, version: 0 }]), { timeout: patienceMs })
 })

@@ -1,6 +1,5 @@
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { StoreEvent } from '@joinery/sync'
 import { startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
@@ -63,11 +62,11 @@ async function commitCutter() {
       }
       isDeaf ||= isCommit
       upstream.write(data)
-      // The server has long answered by then.
-      if (isCommit) setTimeout(cutAll, 150)
     })
     upstream.on('data', (data) => {
-      if (!isDeaf && !state.silenced.has(client)) client.write(data)
+      // This is the response to the COMMIT.
+      if (isDeaf) cutAll()
+      else if (!state.silenced.has(client)) client.write(data)
     })
     client.on('close', () => upstream.destroy())
     upstream.on('close', () => client.destroy())
@@ -126,9 +125,8 @@ describe('a commit that is not answered', () => {
     const { schema, store } = await open({ url: proxy.url, limits: { outcomeAttemptsMax: 3, reconnectWaitMs: 10 } })
     await write(store, 1)
     proxy.state.cut = 'after'
-    const committing = codesOf([store.commit(change(doc, 1))])
-    await delay(50)
     proxy.state.isOpen = false
+    const committing = codesOf([store.commit(change(doc, 1))])
     expect(await committing).toEqual(['STORE_UNKNOWN'])
     proxy.state.isOpen = true
     // It was stored, which the caller was told to find out by reading.

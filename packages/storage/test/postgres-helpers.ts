@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { Client } from 'pg'
+import { until } from '../../../scripts/vitest/until.ts'
 
 /** Runs statements as an administrator would, over a connection of its own. */
 export async function sql<Row extends object = Record<string, unknown>>(
@@ -28,9 +28,5 @@ export async function holding(url: string, statement: string): Promise<() => Pro
 /** Resolves when no store is connected to the server any more. */
 export async function nobodyConnected(url: string): Promise<void> {
   const count = "SELECT count(*)::int AS count FROM pg_stat_activity WHERE application_name = 'joinery'"
-  for (let i = 0; i < 200; i += 1) {
-    if ((await sql<{ count: number }>(url, count))[0]!.count === 0) return
-    await delay(20)
-  }
-  throw new Error('a store stays connected')
+  await until(async () => (await sql<{ count: number }>(url, count))[0]!.count === 0, 'no connected store')
 }

@@ -1,8 +1,8 @@
 // Release test: starts many processes.
 import { statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { diceOf } from '../src/testing/random.ts'
@@ -36,7 +36,7 @@ describe('a disk that lied about a flush', () => {
       const journal = new Journal()
       const running = startWriter(writerAt(path, 100_000), journal, dice(2 ** 31))
       await running.committed
-      await delay(200 + dice(200))
+      await pace(200 + dice(200))
       await running.kill()
       const wal = `${path}-wal`
       const { size } = statSync(wal)

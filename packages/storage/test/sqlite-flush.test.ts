@@ -2,7 +2,9 @@ import { copyFileSync, mkdirSync, readFileSync, statSync, truncateSync } from 'n
 import { dirname, join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
+import { drainEventLoop } from '../../../scripts/vitest/pace.ts'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
+import { until } from '../../../scripts/vitest/until.ts'
 import { openLogFile } from '../src/sqlite/log-file.ts'
 import { type LogFile, sqliteStore } from '../src/sqlite.ts'
 import { diceOf } from '../src/testing/random.ts'
@@ -15,8 +17,6 @@ function newPath(): string {
   count += 1
   return join(directory, `${count}`, 'store.sqlite')
 }
-
-const turns = (ms = 20): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 /** A real log whose flushes wait until they are let go, or fail. */
 function heldLog(): { open: (path: string) => LogFile; held: (() => void)[]; failWith: Error | undefined } {
@@ -39,7 +39,7 @@ async function settled(promises: readonly Promise<unknown>[]): Promise<boolean[]
       () => (done[i] = true),
       () => (done[i] = true),
     )
-  await turns()
+  await drainEventLoop()
   return done
 }
 
@@ -68,7 +68,7 @@ describe('a flush under way', () => {
     const store = await sqliteStore({ path, openLog: log.open })
     const before = fenceOf(path)
     const commit = store.commit(change(doc, 0))
-    await turns()
+    await drainEventLoop()
     expect(log.held.length).toBe(1)
     const reads = readsOf(store)
     expect(await settled([commit, ...reads])).toEqual([commit, ...reads].map(() => false))
@@ -86,14 +86,14 @@ describe('a flush under way', () => {
     const path = newPath()
     const store = await sqliteStore({ path, openLog: log.open })
     const first = store.commit(change(doc, 0))
-    await turns()
+    await drainEventLoop()
     const before = fenceOf(path)
     const others = Array.from({ length: 20 }, (_, i) => store.commit(change({ tenant: 'tenant', id: `${i}` }, 0)))
-    await turns()
+    await drainEventLoop()
     expect(log.held.length).toBe(1)
     log.held.shift()!()
     await first
-    await turns()
+    await drainEventLoop()
     expect(log.held.length).toBe(1)
     log.held.shift()!()
     await Promise.all(others)
@@ -106,7 +106,7 @@ describe('a flush under way', () => {
     const path = newPath()
     const store = await sqliteStore({ path, openLog: log.open })
     const commit = store.commit(change(doc, 0))
-    await turns()
+    await drainEventLoop()
     const closed = store.close()
     expect(await settled([commit, closed])).toEqual([false, false])
     log.held.shift()!()
@@ -131,14 +131,14 @@ describe('a flush that fails', () => {
     const log = heldLog()
     const store = await sqliteStore({ path, openLog: log.open })
     const kept = store.commit(change({ tenant: 'tenant', id: 'kept' }, 0))
-    await turns()
+    await drainEventLoop()
     log.held.shift()!()
     await kept
     const before = fenceOf(path)
     log.failWith = new Error('EIO: i/o error, fdatasync')
     const lost = store.commit(change(doc, 0)).catch((error) => error)
     const lostToo = store.commit(change(doc, 7)).catch((error) => error)
-    await turns()
+    await drainEventLoop()
     const seen = store.head(doc).catch((error) => error)
     log.held.shift()!()
     expect(await lost).toMatchObject({ name: 'StoreError', code: 'STORE_IO', cause: log.failWith })
@@ -190,8 +190,7 @@ describe('loss of power', () => {
       // So many commits later, however long the disk takes for them.
       const enough = dice(250)
       const stored = (): number => [...acknowledged.values()].reduce((sum, version) => sum + version, 0)
-      do await turns(1)
-      while (stored() < enough)
+      await until(() => stored() > enough)
       // The disk as it is at this moment: no more of the log than was flushed is sure to be there.
       const copy = newPath()
       mkdirSync(dirname(copy))

@@ -1,6 +1,7 @@
 // Release test: takes over ten seconds.
 import type { Commit, DocumentHead, LogEntry, Store, StoredSnapshot } from '@joinery/sync'
 import { expect, test } from 'vitest'
+import { pace } from '../../../scripts/vitest/pace.ts'
 import { memoryMedium, memoryStore } from '../src/memory.ts'
 import { type TestRunner, testStore } from '../src/testing.ts'
 
@@ -106,7 +107,7 @@ const faults: Readonly<Record<string, Fault>> = {
   }),
   'answers before it has stored': (store) => ({
     commit: async (commit) => {
-      await new Promise((resolve) => setTimeout(resolve, 1))
+      await pace(1)
       const stored = store.commit(commit)
       stored.catch(() => {})
       const head = await store.head(commit.key)
@@ -116,7 +117,7 @@ const faults: Readonly<Record<string, Fault>> = {
   'reads first and writes later': (store) => ({
     commit: async (commit) => {
       const last = (await store.head(commit.key))?.version ?? 0
-      await new Promise((resolve) => setTimeout(resolve, 1))
+      await pace(1)
       return store.commit(commit.expectedVersion === last ? await onLastVersion(store, commit) : commit)
     },
   }),
@@ -126,7 +127,7 @@ const faults: Readonly<Record<string, Fault>> = {
     return {
       commit: async (commit) => {
         commits.push(commit)
-        turn ??= new Promise((resolve) => setTimeout(resolve, 0)).then(() => {
+        turn ??= pace(0).then(() => {
           const taken = commits
           turn = undefined
           commits = []

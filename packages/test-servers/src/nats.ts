@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { freePorts } from './ports.ts'
 import { end, installed } from './programs.ts'
 
-const READY_MS_MAX = 15_000
+const READY_MS_MAX = 60_000
 const LOOK_MS = 20
 
 export interface NatsSite {

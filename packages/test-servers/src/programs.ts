@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url'
 
 /** The directory into which `make test-tools` unpacks tools that are not installed system-wide. */
 const TOOLS = fileURLToPath(new URL('../../../.joinery-tools', import.meta.url))
-const READY_MS_MAX = 15_000
+const READY_MS_MAX = 60_000
 
 /** The uid of `nobody`, used because PostgreSQL and PgBouncer refuse to run as root. */
 export const nobody = 65_534

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net'
 import type { Link } from '@joinery/sync'
 import { afterEach, describe, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
+import { until } from '../../../scripts/vitest/until.ts'
 import { acceptWebSockets } from '../src/websocket-server.ts'
 import { wholeMessageBytesMax } from '../src/whole-message.ts'
 
@@ -131,7 +132,7 @@ describe('what is received', () => {
   test('comes as plain bytes', async () => {
     const [{ socket, received }] = (await connect(1)) as [Ends]
     for (const length of [0, 1, 125, 126, 70_000]) socket.send(bytesOf(length))
-    while (received.length < 5) await new Promise((resolve) => setTimeout(resolve, 5))
+    await until(() => received.length >= 5)
     expect(received).toEqual([0, 1, 125, 126, 70_000].map((length) => bytesOf(length)))
     for (const frame of received) expect(Object.getPrototypeOf(frame)).toBe(Uint8Array.prototype)
   })

@@ -1,6 +1,6 @@
 /** Servers of the released version and of this one on one PostgreSQL, as during an upgrade and on the way back. */
-import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { joinery } from '../joinery.ts'
 import type { ClientProcess, Seen } from './client-process.ts'
 import { type Cluster, openCluster, SERVERS } from './cluster.ts'
@@ -63,7 +63,7 @@ function counting({ urls }: Cluster): { stop(): Promise<number> } {
       const answer = await request(url, 'POST', body, { 'Idempotency-Key': `click-${n}` }).catch(() => undefined)
       if (answer?.status === 200) return
       expect([undefined, 503]).toContain(answer?.status)
-      await delay(10)
+      await pace(10)
     }
   }
   const work = (async () => {

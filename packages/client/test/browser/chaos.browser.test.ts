@@ -11,6 +11,7 @@ import type { BrowserContext } from 'playwright-core'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../../scripts/browser/chromium.ts'
 import { type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { patienceMs } from '../../../../scripts/vitest/patience.ts'
 import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import { anyEdit, countedEdit, schema, seeded } from '../live/edits.mjs'
@@ -36,8 +37,6 @@ afterAll(async () => {
   await browser?.remove()
   await pages?.close()
 })
-
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 /** One device: tabs of a browser that share a storage, over one line. */
 class Device {
@@ -142,7 +141,7 @@ it.each(Array.from({ length: seeds }, (_, i) => first + i))(
         if (device.tabs.length < 3) await device.openTab()
       } else if (fate === 16 && step > 20) await restart()
       else if (fate === 17) line.loseAnswers(1)
-      await pause(random.below(15))
+      await pace(random.below(15))
     }
     for (const line of lines) {
       line.loseAnswers(0)
@@ -165,7 +164,7 @@ it.each(Array.from({ length: seeds }, (_, i) => first + i))(
         const told = states.map(({ items, ...rest }) => ({ ...rest, items: items.length }))
         throw new Error(`not equal: ${JSON.stringify({ hashes, told, reader: reader.status, node: doc.status })}`)
       }
-      await pause(50)
+      await pace(50)
     }
     const items = reader.root.items.toJSON()
     const acknowledged = [...saved, ...devices.flatMap((device) => device.saved)]

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type Engine, startEngine } from '../../../../scripts/browser/engines.ts'
 import { type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
+import { patienceMs } from '../../../../scripts/vitest/patience.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
 import type { PageState, SdkPage } from './sdk-page.ts'
 
@@ -22,7 +23,7 @@ describe.each(['firefox', 'webkit'] as const)('%s', (name) => {
     pages = await servePage(new URL('sdk-page.ts', import.meta.url))
     server = await startServer('memory:', undefined, ['--allow-origin', pages.url.replace(/\/$/, '')])
     engine = await startEngine(name)
-  }, 120_000)
+  })
 
   afterAll(async () => {
     await engine?.remove()
@@ -64,7 +65,7 @@ describe.each(['firefox', 'webkit'] as const)('%s', (name) => {
         // The page was gone before it could answer.
       })
     // A page that is still on its way out takes the browser away from the next one.
-    await vi.waitFor(async () => expect(await engine.evaluate(() => location.href)).toBe('about:blank'), 60_000)
+    await vi.waitFor(async () => expect(await engine.evaluate(() => location.href)).toBe('about:blank'), patienceMs)
     // Nobody answers there, so what is shown is what was kept.
     const { items } = await start('left', closedUrl)
     expect(items.toSorted()).toEqual(labels)

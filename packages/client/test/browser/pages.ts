@@ -4,6 +4,7 @@ import type { BrowserContext, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../../scripts/browser/chromium.ts'
 import { type PageOptions, type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { patienceMs } from '../../../../scripts/vitest/patience.ts'
 import { schema } from '../live/edits.mjs'
 import { open, until } from '../live/support.ts'
@@ -61,7 +62,7 @@ export function tabOf(page: Page): Tab {
         const state = await calls.state()
         if (holds(state)) return state
         if (Date.now() > end) throw new Error(`not in time: ${what}: ${JSON.stringify(state)}`)
-        await new Promise((resolve) => setTimeout(resolve, 20))
+        await pace(20)
       }
     },
   }

@@ -1,7 +1,7 @@
 // Release test: opens many pages.
 /** Several tabs on one storage in real Chromium: one connection, one writer, and edits that are shared at once. */
-import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, describe, expect, it } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { sdkPages, type Tab } from './pages.ts'
 
 const { browser, line, newTab, started, stored, server } = sdkPages()
@@ -193,7 +193,7 @@ describe('several tabs', () => {
     await one.holdWrites()
     await one.edit(['one'])
     expect(await one.saved()).toBe('CLIENT_REFUSED')
-    await delay(300)
+    await pace(300)
     expect(await two.state()).toMatchObject({ items: ['two'], refused: [{}] })
     await one.releaseWrites()
     for (const tab of [one, two]) {
@@ -265,7 +265,7 @@ describe('several tabs', () => {
     await one.holdWrites()
     await two.edit(['late'])
     const closing = two.close()
-    await delay(200)
+    await pace(200)
     await one.leave()
     await closing
     const three = await started({ nodeId: 'handed', database: 'handed', id: 'handed' })

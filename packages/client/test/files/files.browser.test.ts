@@ -101,7 +101,7 @@ test('after the browser has cleared IndexedDB, the files of the tab that does no
   const session = await context.newCDPSession(second.page)
   await session.send('Storage.clearDataForOrigin', { origin: new URL(pages.url).origin, storageTypes: 'indexeddb' })
   await second.call('attach', 'notes', 20)
-  await expect.poll(() => second.call('uploads'), { timeout: 15_000 }).toEqual([])
+  await expect.poll(() => second.call('uploads')).toEqual([])
 })
 
 test('an address works after the browser has cleared IndexedDB', async () => {

@@ -50,7 +50,7 @@ test('50 MB survive SIGKILL of client and server', async () => {
   await server.kill()
   const again = await startServer(store, server.port)
   onTestFinished(() => again.stop())
-  await expect.poll(() => second.lines, { timeout: 40_000 }).toEqual(['saved'])
+  await expect.poll(() => second.lines).toEqual(['saved'])
   expect(line.sentBytes).toBeLessThan(1.1 * SIZE)
 
   const reader = client(again.url, 'laptop')

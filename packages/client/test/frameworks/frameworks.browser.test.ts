@@ -19,7 +19,7 @@ declare function hydrate(): void
 
 let page: Page
 
-const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 30_000 })
+const eventually = <T>(read: () => Promise<T>) => expect.poll(read)
 const shows = (id: string, text: string) => eventually(() => page.textContent(`#${id}`)).toBe(text)
 const fieldIs = (text: string) => eventually(() => page.inputValue('input')).toBe(text)
 const show = (changes: Partial<typeof view>) => page.evaluate((next) => void Object.assign(view, next), changes)

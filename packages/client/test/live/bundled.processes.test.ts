@@ -59,7 +59,7 @@ it('saves what is too long for a short frame', async () => {
     banner: { js: `import { createRequire } from 'node:module'; const require = createRequire(import.meta.url)` },
     outfile,
   })
-  const { stdout } = await promisify(execFile)(process.execPath, [outfile], { timeout: 50_000 })
+  const { stdout } = await promisify(execFile)(process.execPath, [outfile])
   expect(stdout).toBe('0 false\n')
 })
 

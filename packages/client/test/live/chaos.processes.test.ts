@@ -11,6 +11,7 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, it } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
@@ -43,7 +44,7 @@ function startChild(url: string, kind: string, path: string, seed: number, first
     async next(start) {
       const from = lines.length
       const found = (): string | undefined => lines.slice(from).find((line) => line.startsWith(start))
-      await until(() => found() !== undefined || process.exitCode !== null, `"${start}" of the child`, 40_000)
+      await until(() => found() !== undefined || process.exitCode !== null, `"${start}" of the child`)
       return found() ?? ''
     },
     kill: () =>
@@ -53,8 +54,6 @@ function startChild(url: string, kind: string, path: string, seed: number, first
       }),
   }
 }
-
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 /** What went on until the end, for both sides. */
 class Scene {
@@ -124,7 +123,7 @@ it.each(Array.from({ length: seeds }, (_, i) => i + 1))(
         await scene.server.kill()
         await scene.startServer()
       } else if (fate === 14) line.loseAnswers(1)
-      await pause(random.below(15))
+      await pace(random.below(15))
     }
     await scene.killRemote()
     scene.startRemote()
@@ -132,7 +131,7 @@ it.each(Array.from({ length: seeds }, (_, i) => i + 1))(
       each.loseAnswers(0)
       each.restore()
     }
-    await until(() => scene.remote.lines.some((line) => line.startsWith('saved')), 'the child', 30_000)
+    await until(() => scene.remote.lines.some((line) => line.startsWith('saved')), 'the child')
     const stopped = scene.remote.next('stopped')
     scene.remote.say('stop')
     await stopped
@@ -152,7 +151,7 @@ it.each(Array.from({ length: seeds }, (_, i) => i + 1))(
       if (Date.now() > end) {
         throw new Error(`not equal: ${JSON.stringify({ hashes, state, here: doc.status, reader: reader.status })}`)
       }
-      await pause(50)
+      await pace(50)
     }
     await scene.killRemote()
     const items = reader.root.items.toJSON()

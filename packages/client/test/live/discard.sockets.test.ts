@@ -225,10 +225,10 @@ it.each([1, 2, 3, 4, 5, 6])(
       })
     }
     await online(doc)
-    while (doc.status.pending > 0) {
+    await until(async () => {
       if (doc.status.refused > 0) await doc.refused.discard()
-      await new Promise((resolve) => setTimeout(resolve, 5))
-    }
+      return doc.status.pending === 0
+    }, 'no pending edits')
     await until(() => witness.root.votes.value === permitted.votes, 'the votes')
     const { comments = [], votes = 0, notes = '', labels = {} } = witness.toJSON()
     expect({ comments, votes, notes, labels }).toEqual(permitted)

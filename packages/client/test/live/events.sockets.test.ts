@@ -136,7 +136,7 @@ test('every tab sends and gets events, also those of the other tabs, and after t
   await expect.poll(async () => (await three.send('again')) && two.data().at(-1)).toBe('again')
   await grant('ann', 'reader')
   for (const { send } of [two, three]) await expect(send('no')).rejects.toThrow('permission_denied')
-}, 30_000)
+})
 
 test('presence.update keeps the other properties', async () => {
   const { join } = await start()

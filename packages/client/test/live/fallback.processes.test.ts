@@ -1,5 +1,6 @@
 /** Where no WebSocket gets through: the same documents over plain requests, with answers that are lost. */
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { openHttp, openSocketOrHttp } from '../../src/fallback.ts'
 import { openSocket } from '../../src/node.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
@@ -47,9 +48,9 @@ describe('a client over requests', () => {
       countedEdit(a, `a${i}`)
       anyEdit(b, random)
       if (i % 8 === 3) line.loseAnswers(1 + random.below(3))
-      await new Promise((resolve) => setTimeout(resolve, random.below(20)))
+      await pace(random.below(20))
     }
-    await until(() => a.status.pending === 0 && b.status.pending === 0, 'all stored', 30_000)
+    await until(() => a.status.pending === 0 && b.status.pending === 0, 'all stored')
     await until(() => JSON.stringify(a.toJSON()) === JSON.stringify(b.toJSON()), 'equal')
     expect(line.lost).toBeGreaterThan(lostBefore)
     expect([b.root.visits.value, b.root.items.length]).toEqual([40, 40])

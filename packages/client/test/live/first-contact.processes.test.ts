@@ -41,7 +41,10 @@ async function ready(client: Client, id: string): Promise<Doc> {
 }
 
 /** Times are compared in milliseconds. */
-const tick = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 5))
+function tick(): Promise<void> {
+  const laterMs = Date.now() + 5
+  return until(() => Date.now() >= laterMs)
+}
 
 /** What the device writes before somebody else does, and after it. */
 async function writeAround(id: string, wrong: Doc, more: readonly Doc[] = [wrong]): Promise<void> {

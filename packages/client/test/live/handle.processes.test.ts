@@ -308,7 +308,7 @@ describe('a client', () => {
     await until(() => doc.status.connection === 'live', 'live')
     doc.change((root) => root.title.set('x'))
     await until(() => one.status.lastError?.code === 'CLIENT_STORAGE', 'told')
-    await new Promise((resolve) => setTimeout(resolve, 100))
+    await until(() => disk.failures >= 4, 'several attempts')
     expect(doc.status).toMatchObject({ pending: 1, durable: 1 })
     disk.isFull = false
     await doc.saved()

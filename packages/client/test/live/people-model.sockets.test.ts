@@ -6,12 +6,12 @@
  *
  * `JOINERY_SEED=7` runs one history of each kind, `JOINERY_SOAK=1` many.
  */
-import { setTimeout as delay } from 'node:timers/promises'
 import { defineSchema, list, type Patch } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
 import { partsOf } from '../../src/client/parts.ts'
 import type { ClientStatus } from '../../src/index.ts'
@@ -43,7 +43,7 @@ function slowed(store: Store, random: SeededRandom): Store {
       if (!slow.includes(name)) return member.bind(target)
       return async (...args: unknown[]) => {
         const result = await member.apply(target, args)
-        if (random.below(2) === 0) await delay(random.below(6))
+        if (random.below(2) === 0) await pace(random.below(6))
         return result
       }
     },
@@ -140,7 +140,7 @@ describe.each<[string, Credential, (string | undefined)[]]>([
       if (action < 4) signIn(PEOPLE[random.below(PEOPLE.length + 1)])
       else if (action === 4 && !restarting.has(i)) restarting.set(i, restart(i))
       else if (action < 20) tabs[i]?.client.connectNow()
-      await delay(random.below(10))
+      await pace(random.below(10))
     }
     await Promise.all(restarting.values())
     await Promise.all(tabs.map(({ doc }) => doc.durable()))

@@ -1,8 +1,8 @@
 /** Two people type in one list, while the pages, disk, network and power of one of them fail at random. */
-import { setTimeout as delay } from 'node:timers/promises'
 import { StoreError } from '@joinery/sync'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { expect, vi } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { startServer } from '../../../server/test/live/harness.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { Computer, type ListDoc, type Page, type Sdk, schema, today } from './computer.ts'
@@ -58,7 +58,7 @@ class History {
   constructor(world: World) {
     this.#world = world
     world.computer.onWrite = async () => {
-      if (this.#oneIn(3)) await delay(world.random.below(4))
+      if (this.#oneIn(3)) await pace(world.random.below(4))
       if (this.#isDiskFlaky && this.#oneIn(8)) throw new StoreError('STORE_IO', 'not now')
     }
   }
@@ -90,7 +90,7 @@ class History {
     this.#quietness = this.#oneIn(2) ? 2 : 30
     let isAlone = true
     for (let steps = 5 + random.below(50); steps > 0; steps -= 1) {
-      await delay(this.#oneIn(80) ? 130 : random.below(4))
+      await pace(this.#oneIn(80) ? 130 : random.below(4))
       await this.#step()
       isAlone &&= computer.pages.size === 1
     }

@@ -3,9 +3,9 @@
  * Behind nginx and Caddy as `deploy/server/` configures them: everything that a server does, and that a proxy could
  * break.
  */
-import { setTimeout as delay } from 'node:timers/promises'
 import { type ReverseProxy, startReverseProxy } from '@joinery/test-servers'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { openHttp } from '../../src/fallback.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
 import { schema } from './edits.mjs'
@@ -40,9 +40,9 @@ describe.each(['nginx', 'caddy'] as const)('behind %s', (name) => {
     await Promise.all([a.ready, b.ready])
     const lost = vi.fn()
     for (const client of clients) client.onStatus(() => client.status.online || lost(client.status.lastError?.message))
-    await delay(SILENCE_MS)
+    await pace(SILENCE_MS)
     a.change((root) => root.body.insert(0, LARGE))
-    await until(() => b.root.body.length === LARGE.length, 'the text', 30_000)
+    await until(() => b.root.body.length === LARGE.length, 'the text')
     expect(lost).not.toHaveBeenCalled()
     for (const client of clients) await client.close()
   })
@@ -61,7 +61,7 @@ describe.each(['nginx', 'caddy'] as const)('behind %s', (name) => {
       }
     }
     await hears('first')
-    await delay(SILENCE_MS)
+    await pace(SILENCE_MS)
     await put('second')
     await hears('second')
     await reader?.cancel()

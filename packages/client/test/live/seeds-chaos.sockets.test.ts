@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { defineSchema, defineSeed, list, lww, type Seed, struct } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { startServer } from '../../../server/test/live/harness.ts'
 import type { Client, OpenDoc } from '../../src/index.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
@@ -95,7 +96,7 @@ async function play(run: number, onPhone: Seed): Promise<readonly Opened[]> {
       await client.close()
       all[i] = await opened(device)
     }
-    if (random(3) === 0) await new Promise((resolve) => setTimeout(resolve, random(20)))
+    if (random(3) === 0) await pace(random(20))
   }
   for (const { device } of all) device.line.restore()
   for (const { device, doc } of all) {

@@ -1,13 +1,20 @@
 // Release test: starts many processes.
 /** A network that goes away without a word, and comes back. */
 import { defineSchema, pnCounter } from '@joinery/core'
-import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
+import { systemHost } from '@joinery/http-client/common'
+import { afterAll, afterEach, beforeAll, it, vi } from 'vitest'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
 import { newOrigin } from './origin.ts'
 import { open, until } from './support.ts'
 
 const schema = defineSchema({ votes: pnCounter() })
+
+/** Never fires timers of 5 s or more, so that no heartbeat can notice the silence in place of the tested event. */
+const host: typeof systemHost = {
+  ...systemHost,
+  setTimer: (ms, run) => (ms < 5_000 ? systemHost.setTimer(ms, run) : () => {}),
+}
 
 let server: ServerProcess
 let line: CuttableLine
@@ -32,12 +39,11 @@ function stubPage(): EventTarget {
 
 it('is noticed at once when the platform says that there is no network', async () => {
   const page = stubPage()
-  const client = open(line.url, 'watch')
+  const client = open(line.url, 'watch', { host })
   const doc = client.open('silent', schema)
   await until(() => doc.status.connection === 'live', 'live')
   line.silence()
   page.dispatchEvent(new Event('offline'))
-  // Without the event it takes up to 40 s, and this waits for 10.
   await until(() => doc.status.connection === 'offline', 'offline')
   line.restore()
   await client.close()
@@ -45,26 +51,25 @@ it('is noticed at once when the platform says that there is no network', async (
 
 it('is replaced within 5 s when the platform says that there is a network again', async () => {
   const page = stubPage()
-  const client = open(line.url, 'phone')
+  const client = open(line.url, 'phone', { host })
   const doc = client.open('silent', schema)
   await until(() => doc.status.connection === 'live', 'live')
   line.silence()
   doc.change(({ votes }) => votes.increment(1))
   line.restore()
-  const since = performance.now()
   page.dispatchEvent(new Event('online'))
   await doc.saved()
-  expect(performance.now() - since).toBeLessThan(5_000)
   await client.close()
 })
 
 it('an attempt to connect that leads nowhere is replaced by connectNow', async () => {
   line.silence()
-  const client = open(line.url, 'laptop')
+  const { unanswered } = line
+  const client = open(line.url, 'laptop', { host })
   const doc = client.open('silent', schema)
   await doc.ready
   doc.change(({ votes }) => votes.increment(1))
-  await new Promise((resolve) => setTimeout(resolve, 100))
+  await until(() => line.unanswered > unanswered)
   line.restore()
   client.connectNow()
   await doc.saved()

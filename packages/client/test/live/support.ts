@@ -28,12 +28,18 @@ export function client(...args: Parameters<typeof open>): Client {
 }
 
 /** A storage that takes nothing while it is full. */
-export function flakyStore(): { readonly store: Store; isFull: boolean } {
+export function flakyStore(): { readonly store: Store; isFull: boolean; failures: number } {
   const disk = {
     isFull: false,
+    failures: 0,
     store: new Proxy<Store>(memoryStore(), {
       get(target, name) {
-        if (name === 'commit' && disk.isFull) return () => Promise.reject(new Error('disk full'))
+        if (name === 'commit' && disk.isFull) {
+          return async () => {
+            disk.failures += 1
+            throw new Error('disk full')
+          }
+        }
         const value: unknown = Reflect.get(target, name, target)
         return typeof value === 'function' ? value.bind(target) : value
       },

@@ -108,7 +108,7 @@ describe('with a server', () => {
       const there = JSON.stringify([history.itemsOf(tab), tab.doc.refused.list])
       return [...history.durable].filter((edit) => !deleted.has(edit) && !there.includes(edit))
     }
-    await expect.poll(lost, { message: 'nothing durable is lost', timeout: 15_000 }).toEqual([])
+    await expect.poll(lost, { message: 'nothing durable is lost' }).toEqual([])
     const items = history.itemsOf(tab)
     expect(
       items.filter((item) => deleted.has(item)),

@@ -2,12 +2,12 @@
  * What users of a browser do with one document: tabs are opened, edited in and closed, over a storage that is slow and
  * fails now and then.
  */
-import { setTimeout as delay } from 'node:timers/promises'
 import { defineSchema, list } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { type Store, StoreError } from '@joinery/sync'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { expect } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import type { Client, LiveDoc } from '../../src/index.ts'
 import { newOrigin, type Origin } from './origin.ts'
 
@@ -30,7 +30,7 @@ function moody(store: Store, random: SeededRandom, mood: { isWell: boolean }): S
       const call = value.bind(target) as (...args: unknown[]) => unknown
       if (name !== 'commit' && name !== 'setValue') return call
       return async (...args: unknown[]) => {
-        await delay(random.below(3))
+        await pace(random.below(3))
         const fails = !mood.isWell && random.below(12) === 0
         // What fails may have been done all the same.
         const answer = fails && random.below(2) === 0 ? undefined : await call(...args)
@@ -68,7 +68,7 @@ export class TabHistory {
     this.#mood.isWell = false
     for (let left = steps; left > 0; left -= 1) {
       await step()
-      if (this.random.below(3) === 0) await delay(this.random.below(6))
+      if (this.random.below(3) === 0) await pace(this.random.below(6))
     }
     this.#mood.isWell = true
     await Promise.all(this.tabs.map(({ doc }) => doc.ready.then(() => doc.durable())))

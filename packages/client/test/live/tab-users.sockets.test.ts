@@ -1,8 +1,8 @@
 /** Somebody else signs in while several tabs share a storage and a connection. */
-import { setTimeout as delay } from 'node:timers/promises'
 import { defineSchema, orSet } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { afterEach, expect, it } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
 import { userName } from '../../src/local/records.ts'
 import { startProxy } from '../support/proxy.ts'
@@ -103,7 +103,7 @@ it("gives a tab that was opened before anybody signed in no right to the first p
   const store = memoryStore({ medium: origin.medium })
   const value = store.value.bind(store)
   store.value = async (name) => {
-    if (name === userName('acme')) await delay(100)
+    if (name === userName('acme')) await pace(100)
     return value(name)
   }
   const doc = origin.openTab({ auth: () => token, openStore: async () => store }).open('doc', schema)

@@ -153,7 +153,7 @@ it('says in every tab that edits wait for a limit, and sends them when it is rai
   await at.sync.tenantLimits.set({ tenant: 'acme', settings: { documents: 1 } })
   await docs[1]?.saved()
   await until(() => errors().every((code) => code === undefined), 'both are well again')
-}, 20_000)
+})
 
 it('closes the first leader of a tab that gets its storage late, and serves other tabs', async () => {
   // A leftover leader has no followers, so other tabs cannot notice it. It would keep observing every edit.

@@ -76,8 +76,8 @@ const caret = (start: number, end = start, direction: 'forward' | 'backward' = '
       const element = document.querySelector<HTMLTextAreaElement>('#field')!
       element.focus()
       element.setSelectionRange(from, to, towards)
-      // Told of by the browser in a task of its own.
-      return new Promise((resolve) => setTimeout(resolve, 20))
+      // The browser reports the selection before it renders the next frame.
+      return new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))
     },
     [start, end, direction] as const,
   )
@@ -158,7 +158,7 @@ describe('useValue', () => {
       there.change((root) => root.notes.insert(0, 'unread'))
       await there.saved()
       const here = await bench.here(doc)
-      while (here.root.notes.length === 0) await new Promise((resolve) => setTimeout(resolve, 5))
+      while (here.root.notes.length === 0) await new Promise(requestAnimationFrame)
     }, id)
     expect(await renders()).toEqual({})
   })
@@ -422,7 +422,7 @@ describe('useText', () => {
     await elsewhere([[0, 1, 'AAA']])
     await page.evaluate(async (doc) => {
       const here = await bench.here(doc)
-      while (here.root.notes.toString() !== 'AAAb cd') await new Promise((resolve) => setTimeout(resolve, 5))
+      while (here.root.notes.toString() !== 'AAAb cd') await new Promise(requestAnimationFrame)
     }, id)
     await ime.send('Input.imeSetComposition', { text: 'にほ', selectionStart: 2, selectionEnd: 2 })
     expect(await field()).toMatchObject({ value: 'ab にほcd', start: 5 })
@@ -531,7 +531,7 @@ describe('useDoc', () => {
     // Both from within the page: it closes a second after nobody shows it.
     await page.evaluate(async (doc) => {
       bench.show('nothing', doc)
-      await new Promise((resolve) => setTimeout(resolve, 20))
+      while (document.querySelector('#status')) await new Promise(requestAnimationFrame)
       bench.show('all', doc)
     }, id)
     await wait('#status', 'live 0 true')

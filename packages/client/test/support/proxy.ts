@@ -15,6 +15,8 @@ export interface CuttableLine {
   /** Sends what comes later to another port. */
   redirect(port: number): void
   readonly lost: number
+  /** Connections that were opened during a silence. */
+  readonly unanswered: number
   /** Bytes that clients have sent through it. */
   readonly sentBytes: number
   close(): Promise<void>
@@ -31,6 +33,7 @@ export async function startProxy(targetPort: number, onData?: (chunk: Buffer) =>
   let blocksWebSockets = false
   let toLose = 0
   let lost = 0
+  let unanswered = 0
   let sentBytes = 0
   const server = createServer((socket) => {
     if (isCut) {
@@ -38,6 +41,7 @@ export async function startProxy(targetPort: number, onData?: (chunk: Buffer) =>
       return
     }
     if (isSilent) {
+      unanswered += 1
       sockets.add(socket)
       socket.on('error', () => undefined)
       return
@@ -99,6 +103,9 @@ export async function startProxy(targetPort: number, onData?: (chunk: Buffer) =>
     },
     redirect(to) {
       port = to
+    },
+    get unanswered() {
+      return unanswered
     },
     get lost() {
       return lost

@@ -11,9 +11,9 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { afterEach, expect, test } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import type { Conflict, Credits, Vm, VmPage } from '../../src/index.ts'
 import { until } from '../clusters.ts'
 import { type Member, type Members, newMembers } from './members.ts'
@@ -81,7 +81,7 @@ async function writing(all: readonly Member[], book: Book, random: SeededRandom,
         await book.write(member, random)
         if (random.below(8) === 0) await book.spend(member, random)
         if (random.below(4) === 0) await assign(member, random)
-        await delay(20 + random.below(60))
+        await pace(20 + random.below(60))
       }
     }),
   )
@@ -145,11 +145,11 @@ test.each(seeds)(
     let isOver = false
     const work = writing(all, book, random, () => isOver)
     members.cut()
-    await delay(CUT_MS / 2)
+    await pace(CUT_MS / 2)
     await c.stop('SIGKILL')
-    await delay(CUT_MS / 4)
+    await pace(CUT_MS / 4)
     await c.start()
-    await delay(CUT_MS / 4)
+    await pace(CUT_MS / 4)
     isOver = true
     await work
     const before = await Promise.all(all.map((member) => member.stats()))

@@ -92,7 +92,7 @@ test('bundles that are refused half-way, which are not kept', async () => {
     gc()
     return process.memoryUsage().arrayBuffers - before
   }
-  await expect.poll(more, { timeout: 20_000 }).toBeLessThan(2 * bundle.length)
+  await expect.poll(more).toBeLessThan(2 * bundle.length)
   expect(doc.root.body.toString()).toBe('word 0')
 })
 

@@ -90,7 +90,7 @@ describe('a bundle that is refused half-way', () => {
     const before = collected().heapUsed
     for (let i = 0; i < 50; i += 1) refuse()
     // Ten thousand texts take some ten megabytes.
-    await expect.poll(() => collected().heapUsed - before, { timeout: 20_000 }).toBeLessThan(3_000_000)
+    await expect.poll(() => collected().heapUsed - before).toBeLessThan(3_000_000)
     expect(doc.toJSON()).toEqual({})
   })
 
@@ -116,7 +116,7 @@ it('keeps in the log only the part of a bundle that was new', async () => {
   doc.apply(encodeBundle([small(0), large]))
   const before = collected().arrayBuffers
   for (let i = 0; i < 40; i += 1) expect(doc.apply(encodeBundle([small(i), large])).duplicates).toBe(1)
-  await expect.poll(() => collected().arrayBuffers - before, { timeout: 20_000 }).toBeLessThan(2_000_000)
+  await expect.poll(() => collected().arrayBuffers - before).toBeLessThan(2_000_000)
   expect(doc.snapshot()).toEqual(author.snapshot())
 })
 

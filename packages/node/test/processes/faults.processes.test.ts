@@ -6,12 +6,12 @@
  *
  * `JOINERY_SEED=7 npx vitest run packages/node/test/processes` runs one history; `JOINERY_SOAK=1` ten.
  */
-import { setTimeout as delay } from 'node:timers/promises'
 import type { JsonValue } from '@joinery/core'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { makeTrouble, type Trouble } from '@joinery/transport/testing'
 import { afterEach, expect, test } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { snapshot, startTestNode, temporaryDirectory, until } from '../nodes.ts'
 import { type Member, newCluster } from './cluster.ts'
 
@@ -47,11 +47,11 @@ async function harm(random: SeededRandom, done: Done, isOver: () => boolean): Pr
       done[trouble] += await makeTrouble(member.proxy, trouble, { random, delayMsMax: 120, heldMsMax: 1_800 })
     } else {
       await member.stop('SIGKILL')
-      await delay(random.below(500))
+      await pace(random.below(500))
       await member.start(join)
       done.killed += 1
     }
-    await delay(random.below(300))
+    await pace(random.below(300))
   }
   for (const { proxy } of members) {
     proxy.release()
@@ -84,7 +84,7 @@ async function write(member: Member, numbers: readonly number[], { attempted, ac
         break
       } catch (error) {
         expect((error as { readonly code?: string }).code).toBe('NODE_NOT_RUNNING')
-        await delay(100)
+        await pace(100)
       }
     }
   }

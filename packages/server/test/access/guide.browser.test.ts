@@ -145,4 +145,4 @@ test('two people sign in, and write one text', async () => {
   await carla.goto(origin)
   const [refusal] = await Promise.all([carla.waitForEvent('pageerror'), carla.click('text=Cancel')])
   expect(refusal.message).toContain('aborted')
-}, 120_000)
+})

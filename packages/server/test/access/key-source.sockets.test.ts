@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { selfSigned } from '@joinery/test-servers'
 import { SignJWT } from 'jose'
 import { pino } from 'pino'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { loadTokens } from '../../src/access/load-tokens.ts'
 import type { TokenOptions } from '../../src/access/token-options.ts'
 import { audience, issuer, listenForJson, startIssuer } from './issuer.ts'
@@ -43,13 +43,14 @@ test('closing aborts a request for the keys, and reports no failure', async () =
   await once(service, 'listening')
   onTestFinished(() => void service.close().closeAllConnections())
   const { tokens, clock, logged } = await started(`http://127.0.0.1:${(service.address() as AddressInfo).port}`)
+  // Without its time limit, only closing can end the request.
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(new AbortController().signal)
+  onTestFinished(() => timeout.mockRestore())
   clock.aheadMs = 2 * 86_400_000
   const refused = expect(tokens.admit(await login.sign('anna'))).rejects.toMatchObject({ code: 'POLICY_UNAVAILABLE' })
   await expect.poll(() => requests).toBe(2)
-  const closedMs = performance.now()
   tokens.close()
   await refused
-  expect(performance.now() - closedMs).toBeLessThan(4_000)
   expect(logged).toEqual([])
 })
 

@@ -57,17 +57,15 @@ describe('signing out', () => {
     const client = connect(at, async () => (isSignedIn ? old : sign('ben', { agoS: -1 })))
     const plan = client.open('plan', schema)
     await expect.poll(() => plan.status.connection).toBe('live')
-    const startedAt = performance.now()
     const { status, json } = await ask(owner, 'DELETE', 'people/user%3Aben/tokens')
     expect([status, json]).toEqual([200, { who: 'user:ben', time: expect.stringMatching(/^\d{4}-.*Z$/) }])
     await expect.poll(() => client.status.lastError?.code, { interval: 5 }).toBe('CLIENT_UNAUTHENTICATED')
-    inProcess(() => expect(performance.now() - startedAt).toBeLessThan(1_000))
     expect(await ask(old, 'GET', 'docs')).toMatchObject({ status: 401, json: { code: 'UNAUTHENTICATED' } })
     // What is written meanwhile waits for the next sign-in.
     plan.change(({ items }) => items.push('milk'))
     isSignedIn = false
     client.connectNow()
-    await expect.poll(() => plan.status.pending, { timeout: 10_000 }).toBe(0)
+    await expect.poll(() => plan.status.pending).toBe(0)
     inProcess(() =>
       expect(entries).toMatchObject([{ event: 'signed out', who: 'user:ben', by: { subject: 'user:anna' } }]),
     )

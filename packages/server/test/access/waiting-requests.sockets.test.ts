@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { expect, onTestFinished, test } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { startConsole } from '../console/console-server.ts'
 import { identityOf, type PeopleServer, startPeople } from '../live/people.ts'
 
@@ -82,7 +83,7 @@ test.each([
 test('an owner can erase themselves', async () => {
   const at = await startPeople({
     authenticate: (_, { key = '' }) => ({ ...identityOf(key), role: 'owner' }),
-    policy: () => new Promise((resolve) => setTimeout(resolve, 2, true)),
+    policy: () => pace(2).then(() => true),
   })
   await at.call('ann', 'PUT', 'docs/plan', original)
   await at.call('ann', 'PUT', 'docs/plan/access/user:ben', { role: 'owner' })

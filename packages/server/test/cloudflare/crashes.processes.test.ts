@@ -1,7 +1,7 @@
 // Release test: kills and evicts an object many times under load.
-import { setTimeout as delay } from 'node:timers/promises'
 import { defineSchema, list } from '@joinery/core'
 import { expect, test } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { seededRandom } from '../../../testing/src/random.ts'
 import { startTenants } from './tenants.ts'
 
@@ -35,7 +35,7 @@ test('SIGKILL and eviction at random lose nothing that was acknowledged', async 
     const before = items.length
     const writers = Promise.allSettled([...edits, put].map(repeat))
     await expect.poll(() => items.length > before + 20 && created.length > 0).toBe(true)
-    await delay(below(100))
+    await pace(below(100))
     const isKilled = round % 2 === 0
     if (isKilled) await workerd.kill()
     else expect((await call('GET', 'acme/healthz', undefined, { 'X-Evict': '1' })).status).toBe(503)

@@ -61,7 +61,7 @@ test('a recovery that does not fit is logged and reported, and succeeds once the
   await limit(100_000)
   await goBack()
   doc.change(({ body }) => body.append('c'))
-  await expect.poll(() => doc.status.lastError?.message, { timeout: 30_000 }).toEqual(namesLimit)
+  await expect.poll(() => doc.status.lastError?.message).toEqual(namesLimit)
   await expect.poll(tenant.workerd.log).toContain('could not be recovered')
   await limit(120_000)
   expect(await edit(doc, ({ body }) => body.append('c'))).toBeUndefined()

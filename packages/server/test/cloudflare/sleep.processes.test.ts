@@ -79,4 +79,4 @@ test('retries with a wrong key, or for a missing file, do not keep the server ru
     return logged('the server stopped')
   }
   await expect.poll(poll, { interval: 500, timeout: 60_000 }).toBeGreaterThan(stops + 1)
-}, 120_000)
+})

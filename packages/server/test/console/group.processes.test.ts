@@ -16,7 +16,6 @@ beforeAll(async () => {
 })
 afterAll(() => postgres.remove())
 
-const SOON = { timeout: 30_000 }
 const secret = randomBytes(32)
 
 async function start(): Promise<ConsoleServer> {
@@ -37,7 +36,7 @@ test('load and connections of all servers, or of one, and closing a connection a
   const [here, there] = [await start(), await start()]
   const ask = async (path: string, method = 'GET') => (await here.ask(method, path)).json
   const servers = async () => (await ask('servers')).servers as { name: string; isReachable: boolean }[]
-  await expect.poll(async () => (await servers()).map(({ isReachable }) => isReachable), SOON).toEqual([true, true])
+  await expect.poll(async () => (await servers()).map(({ isReachable }) => isReachable)).toEqual([true, true])
   const [own, other] = (await servers()).map(({ name }) => name)
   const schema = defineSchema({ title: lww<string>() })
   for (const [nodeId, at] of Object.entries({ near: here, far: there })) {
@@ -60,9 +59,9 @@ test('load and connections of all servers, or of one, and closing a connection a
     const { points } = await ask(`load?steps=2000&server=${server}`)
     return points.filter((point: { changes: number }) => point.changes > 0).length > 0
   }
-  for (const server of ['', own, other]) await expect.poll(() => changes(server ?? ''), SOON).toBe(true)
+  for (const server of ['', own, other]) await expect.poll(() => changes(server ?? '')).toBe(true)
   const [{ id }] = (await ask(`connections?server=${other}`)).connections
   expect(await ask(`connections?id=${id}`, 'DELETE')).toEqual({ isClosed: true })
   await there.close()
-  await expect.poll(async () => (await ask('connections')).connections.length, SOON).toBe(1)
-}, 90_000)
+  await expect.poll(async () => (await ask('connections')).connections.length).toBe(1)
+})

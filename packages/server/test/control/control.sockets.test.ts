@@ -7,13 +7,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
-import { setTimeout as delay } from 'node:timers/promises'
 import { checkArchive } from '@joinery/storage/archive'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { pino } from 'pino'
 import { afterAll, afterEach, describe, expect, test } from 'vitest'
 import { controlClient } from '../../src/control/control-client.ts'
+import { pace } from '../../../../scripts/vitest/pace.ts'
+import { until } from '../../../../scripts/vitest/until.ts'
 import { patient } from '../../src/control/patient.ts'
 import {
   type ControlLimits,
@@ -114,7 +115,7 @@ describe('what it takes', () => {
     const client = (await connectControl(path))!
     const slow = async function* () {
       for await (const chunk of client.read({ content: 'everything', scope: {}, values: true })) {
-        await delay(1)
+        await pace(1)
         yield chunk
       }
     }
@@ -237,14 +238,11 @@ describe('limits', () => {
     const socket = connect(path)
     const closed = ended(socket)
     socket.write(read)
-    await delay(2_000)
-    let taken = 0
-    socket.on('data', (data) => {
-      taken += data.length
-    })
+    // A write fails once the server has closed the connection.
+    await until(() => new Promise((resolve) => socket.write('', (error) => resolve(Boolean(error)))), 'the end')
     await closed
-    expect(taken).toBeGreaterThan(0)
-    expect(taken).toBeLessThan(20_000_000)
+    expect(socket.bytesRead).toBeGreaterThan(0)
+    expect(socket.bytesRead).toBeLessThan(20_000_000)
   })
 
   test('connectionsMax: one more is dropped, and a place that is left is free', async () => {
@@ -255,7 +253,6 @@ describe('limits', () => {
       await once(socket, 'connect')
       held.push(socket)
     }
-    await delay(20)
     expect(await said(path, `${list}\n`)).toBe('')
     held[0]!.destroy()
     await expect.poll(() => said(path, `${list}\n`)).toBe('{"answer":[]}\n')
@@ -315,7 +312,7 @@ test('closing cuts off what is under way', async () => {
   const socket = connect(path)
   const closed = ended(socket)
   socket.write(read)
-  await delay(50)
+  await once(socket, 'readable')
   await sockets.pop()!.close()
   socket.resume()
   await closed

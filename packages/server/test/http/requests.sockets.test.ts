@@ -1,5 +1,6 @@
 /** What is refused before the service sees it, and how. */
 import { beforeEach, describe, expect, test } from 'vitest'
+import { drainEventLoop } from '../../../../scripts/vitest/pace.ts'
 import { errorTable, type ServerErrorCode } from '../../src/errors.ts'
 import { defaultServerLimits } from '../../src/limits.ts'
 import { type Answer, type CallOptions, type TestApp, testApp } from './harness.ts'
@@ -225,7 +226,7 @@ describe('bodies', () => {
     const headers = { 'X-Tenant-ID': 't', 'X-Node-ID': 'n', 'Content-Type': 'application/json' }
     const init = { method: 'PUT', headers, body: slow.readable, duplex: 'half' } as RequestInit
     const first = at.app.fetch(new Request('http://localhost/v1/docs/slow', init))
-    await new Promise((resolve) => setTimeout(resolve, 20))
+    await drainEventLoop()
     const second = await put(`{"type":"lww","value":1}${' '.repeat(900)}`)
     expectProblem(second, 'OVERLOADED')
     expect(second.headers.get('retry-after')).toBe('1')

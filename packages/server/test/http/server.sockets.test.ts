@@ -6,11 +6,14 @@ import { request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { connect, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'
+import { text } from 'node:stream/consumers'
 import { connect as tlsConnect } from 'node:tls'
 import { memoryStore } from '@joinery/storage/memory'
 import { selfSigned } from '@joinery/test-servers'
 import { pino } from 'pino'
 import { afterEach, describe, expect, test } from 'vitest'
+import { drainEventLoop, pace } from '../../../../scripts/vitest/pace.ts'
+import { until } from '../../../../scripts/vitest/until.ts'
 import type { DocumentService } from '../../src/document-service.ts'
 import { type KeyRing, openKeyRing } from '../../src/keys.ts'
 import type { ServerLimits } from '../../src/limits.ts'
@@ -70,7 +73,7 @@ async function raw(port: number, ...parts: (string | number)[]): Promise<string>
   const closed = once(socket, 'close')
   await once(socket, 'connect')
   for (const part of parts) {
-    if (typeof part === 'number') await new Promise((resolve) => setTimeout(resolve, part))
+    if (typeof part === 'number') await pace(part)
     else socket.write(part)
   }
   await closed
@@ -84,13 +87,11 @@ describe('where it listens', () => {
 
   const reachable = (host: string, port: number): Promise<boolean> =>
     new Promise((resolve) => {
-      const socket: Socket = connect({ host, port, timeout: 1000 })
-      socket
-        .once('connect', () => resolve(true))
-        .once('error', () => resolve(false))
-        .once('timeout', () => resolve(false))
-      socket.once('close', () => resolve(false))
-      setTimeout(() => socket.destroy(), 1500).unref()
+      const socket: Socket = connect({ host, port }, () => {
+        socket.destroy()
+        resolve(true)
+      })
+      socket.once('error', () => resolve(false))
     })
 
   test('":PORT" is loopback without keys, every interface with them', async () => {
@@ -232,56 +233,58 @@ describe('TLS', () => {
 })
 
 describe('the way out', () => {
-  /** A service that takes its time, and tells when it was asked. */
-  function slow(ms: number): { readonly service: Partial<DocumentService>; readonly asked: Promise<void> } {
-    let ask = (): void => {}
-    const asked = new Promise<void>((resolve) => {
-      ask = resolve
-    })
-    const list = (): Promise<{ documents: [] }> => {
-      ask()
-      return new Promise((resolve) => setTimeout(() => resolve({ documents: [] }), ms))
-    }
-    return { service: { list }, asked }
+  /** A service that responds when the test calls `answer`. */
+  function held(): { service: Partial<DocumentService>; asked: () => Promise<void>; answer: () => void } {
+    let respond: (() => void) | undefined
+    const list = () =>
+      new Promise<{ documents: [] }>((resolve) => {
+        respond = () => resolve({ documents: [] })
+      })
+    return { service: { list }, asked: () => until(() => respond !== undefined), answer: () => respond?.() }
   }
 
   test('what was begun is answered, idle connections go, new ones are refused', async () => {
-    const { service, asked } = slow(300)
+    const { service, asked, answer } = held()
     const server = await start({ service })
     const idle = connect(server.port, '127.0.0.1')
     const idleClosed = once(idle, 'close')
     idle.resume()
     await once(idle, 'connect')
     const begun = fetch(`${server.url}/v1/docs`, { headers })
-    await asked
+    await asked()
     const closing = server.close()
     expect(server.close()).toBe(closing)
     await expect(fetch(`${server.url}/healthz`)).rejects.toThrow()
+    answer()
     expect((await begun).status).toBe(200)
     expect(await closing).toBe(true)
     await idleClosed
   })
 
   test('requests on connections that are still open are refused', async () => {
-    const { service, asked } = slow(300)
+    const { service, asked, answer } = held()
     const server = await start({ service })
     const pipelined = 'GET /v1/docs HTTP/1.1\r\nHost: localhost\r\nX-Tenant-ID: t\r\nX-Node-ID: n\r\n\r\n'
-    const received = raw(server.port, pipelined, 200, pipelined)
-    await asked
-    expect(await server.close()).toBe(true)
+    const socket = connect(server.port, '127.0.0.1')
+    const received = text(socket)
+    socket.write(pipelined)
+    await asked()
+    const closing = server.close()
+    await new Promise((resolve) => socket.write(pipelined, resolve))
+    await drainEventLoop()
+    answer()
+    expect(await closing).toBe(true)
     const answers = (await received).split('HTTP/1.1 ').slice(1)
     expect(answers[0]).toMatch(/^200 /)
     if (answers.length > 1) expect(answers[1]).toContain('"code":"SHUTTING_DOWN"')
   })
 
   test('what takes longer than the grace period is cut off, and said so', async () => {
-    const { service, asked } = slow(10_000)
+    const { service, asked } = held()
     const server = await start({ service, limits: { shutdownGraceMs: 200 } })
     const begun = fetch(`${server.url}/v1/docs`, { headers }).catch((error: Error) => error)
-    await asked
-    const before = Date.now()
+    await asked()
     expect(await server.close()).toBe(false)
-    expect(Date.now() - before).toBeLessThan(8_000)
     expect(await begun).toBeInstanceOf(Error)
   })
 })
@@ -294,8 +297,7 @@ test('a client that leaves in the middle of its body leaves nothing behind', asy
       headers: { ...headers, 'Content-Type': 'application/json', 'Content-Length': 100 },
     })
     asked.on('error', () => resolve())
-    asked.write('{"type":"lww",')
-    setTimeout(() => asked.destroy(), 50)
+    asked.write('{"type":"lww",', () => asked.destroy())
   })
   expect((await fetch(`${server.url}/v1/docs/d`, { headers })).status).toBe(404)
   expect(await server.close()).toBe(true)

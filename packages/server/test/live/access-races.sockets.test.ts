@@ -2,12 +2,12 @@
  * Races between edits and the end of a permission: nothing is stored after the answer to whoever took it away, and what
  * is refused is never lost silently. `JOINERY_SOAK=1` runs a thousand.
  */
-import { setTimeout as delay } from 'node:timers/promises'
 import { defineSchema, gSet } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Commit, Store } from '@joinery/sync'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import type { DocumentService } from '../../src/document-service.ts'
 import type { Caller } from '../../src/types.ts'
 import { type PeopleServer, startPeople } from './people.ts'
@@ -43,7 +43,7 @@ function observed(store: Store, onCommit: (commit: Commit) => void): Store {
       if (typeof value !== 'function') return value
       if (name !== 'commit') return value.bind(target)
       return async (commit: Commit) => {
-        await delay(2)
+        await pace(2)
         onCommit(commit)
         return target.commit(commit)
       }
@@ -74,7 +74,7 @@ async function race(at: PeopleServer, id: string, { way, afterMs, pauseMs }: Rac
       const item = `live ${live.size}`
       doc.change(({ items }) => items.add(item))
       live.add(item)
-      await delay(pauseMs)
+      await pace(pauseMs)
     }
   }
   const editOverHttp = async (): Promise<void> => {
@@ -84,10 +84,10 @@ async function race(at: PeopleServer, id: string, { way, afterMs, pauseMs }: Rac
     }
   }
   const edits = [editLive(), editOverHttp()]
-  await delay(afterMs)
+  await pace(afterMs)
   await change(service, id, false)
   events.push(`${id} ended`)
-  await delay(10)
+  await pace(10)
   isOver = true
   await Promise.all(edits)
   await expect.poll(() => doc.status.pending === doc.refused.list.length).toBe(true)
@@ -139,7 +139,7 @@ test('a document that is being created when a rule ends is stored before the ans
   const creating = sync.service.put(ben, 'new', { type: 'lww', value: 1 }).finally(() => {
     isCreated = true
   })
-  while (sync.service.backlog.tasks === 0 && !isCreated) await delay(0)
+  while (sync.service.backlog.tasks === 0 && !isCreated) await pace(0)
   await ways['a rule of the tenant']!(sync.service, 'new', false)
   events.push('ended')
   await creating.catch(() => {})

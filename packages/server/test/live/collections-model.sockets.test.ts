@@ -97,8 +97,8 @@ test('equal a filter over all documents', async () => {
       const lists = asked(collection(client, 'card/', { schema, fields: ['status', 'size'] }), world)
       const settle = async (): Promise<void> => {
         for (const [list, expected] of lists) {
-          await expect.poll(() => list.isLive, { timeout: 20_000 }).toBe(true)
-          await expect.poll(() => list.items, { timeout: 20_000, interval: 5 }).toEqual(expected())
+          await expect.poll(() => list.isLive).toBe(true)
+          await expect.poll(() => list.items, { interval: 5 }).toEqual(expected())
         }
       }
       try {

@@ -15,8 +15,6 @@ const schema = defineSchema({ title: lww<string>(), size: lww<number>() })
 const find = (client: Client) => collection(client, 'card/', { schema, fields: ['title'] }).find()
 const titles = ({ items }: ReturnType<typeof find>) => items.map(({ fields }) => fields.title)
 
-const SOON = { timeout: 20_000 }
-
 let postgres: PostgresServer
 const folder = mkdtempSync(join(tmpdir(), 'lists-'))
 beforeAll(async () => {
@@ -64,7 +62,7 @@ test.each([
     for (const id of ids.slice(10)) await write(first, id, 'title', id)
     await write(first, ids[0] as string, 'title', 'changed')
     await write(first, ids[1] as string, 'size', 3)
-    await expect.poll(() => titles(list), SOON).toEqual(['changed', ...ids.slice(1)])
+    await expect.poll(() => titles(list)).toEqual(['changed', ...ids.slice(1)])
     const before = titles(list)
     await first.sync.close()
     await stored.close()
@@ -87,15 +85,15 @@ test('an edit through a server that does not know of the list is in it', async (
   await list.loaded
   const old = titles(list).length
   await write(there, 'card%2Fx', 'title', 'new')
-  await expect.poll(() => titles(list).slice(-2), SOON).toEqual(['new', 'old'])
+  await expect.poll(() => titles(list).slice(-2)).toEqual(['new', 'old'])
   await write(there, 'card%2Fz', 'title', 'added')
-  await expect.poll(() => titles(list).slice(old), SOON).toEqual(['added'])
+  await expect.poll(() => titles(list).slice(old)).toEqual(['added'])
   await write(here, 'card%2Fx', 'title', 'newer')
   await write(there, 'card%2Fx', 'title', 'newest')
-  await expect.poll(() => titles(list)[old - 2], SOON).toBe('newest')
+  await expect.poll(() => titles(list)[old - 2]).toBe('newest')
   await there.call('backend', 'DELETE', 'docs/card%2Fx')
-  await expect.poll(() => titles(list).slice(-2), SOON).toEqual(['old', 'added'])
-}, 60_000)
+  await expect.poll(() => titles(list).slice(-2)).toEqual(['old', 'added'])
+})
 
 test('nothing that lists showed of a document remains after its deletion', async () => {
   const path = join(folder, 'deleted.db')
@@ -104,7 +102,7 @@ test('nothing that lists showed of a document remains after its deletion', async
   const list = find(at.client('anna'))
   await list.loaded
   await write(at, 'card%2Fsecret', 'title', 'Surprise party')
-  await expect.poll(() => titles(list), SOON).toEqual(['Surprise party'])
+  await expect.poll(() => titles(list)).toEqual(['Surprise party'])
   const attributes = async () => (await store.head({ tenant: 'acme', id: 'card/secret' }))?.attributes
   expect(await attributes()).toContain('Surprise party')
   await at.call('backend', 'DELETE', 'docs/card%2Fsecret')

@@ -9,8 +9,6 @@ import { startProxy } from '../../../client/test/support/proxy.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 import { hello, openRaw, subscribe } from './raw-client.ts'
 
-const SOON = { timeout: 10_000 }
-
 const card = defineSchema({
   title: text(),
   status: lww<'open' | 'done'>(),
@@ -149,10 +147,10 @@ describe('a list of documents', () => {
       await write(at.client('anna'), '3', 'New')
       line.restore()
       const all = ['card/1 Plan open 0', 'card/2 Mine open 0', 'card/3 New open 0']
-      await expect.poll(() => shown(later), { timeout: 10_000 }).toEqual(all)
+      await expect.poll(() => shown(later)).toEqual(all)
       // What was edited before the restart is sent without being opened.
       const others = cardsOf(at.client('anna')).find()
-      await expect.poll(() => shown(others), { timeout: 10_000 }).toEqual(all)
+      await expect.poll(() => shown(others)).toEqual(all)
     } finally {
       await line.close()
     }
@@ -167,19 +165,19 @@ describe('a list of documents', () => {
       const list = cardsOf(ben).find({ where: { status: 'open' }, keep: true })
       await list.loaded
       line.cut()
-      await expect.poll(() => ben.status.online, SOON).toBe(false)
+      await expect.poll(() => ben.status.online).toBe(false)
       const made = ben.open('card/1', card, { seed })
       await made.ready
       made.change(({ title }) => title.insert(0, 'Mine'))
       await made.close()
-      await expect.poll(() => shown(list), SOON).toEqual(['card/1 Mine open 0'])
+      await expect.poll(() => shown(list)).toEqual(['card/1 Mine open 0'])
       // The list opens the document again, which reads as empty until it is loaded.
       const again = ben.open('card/1', card)
       await again.ready
       expect(shown(list)).toEqual(['card/1 Mine open 0'])
       line.restore()
       const others = cardsOf(at.client('anna')).find()
-      await expect.poll(() => shown(others), SOON).toEqual(['card/1 Mine open 0'])
+      await expect.poll(() => shown(others)).toEqual(['card/1 Mine open 0'])
     } finally {
       await line.close()
     }
@@ -193,9 +191,9 @@ describe('a list of documents', () => {
       const cards = cardsOf(at.client('ben', { url: line.url }))
       const all = cards.find()
       const open = cards.find({ where: { status: 'open' } })
-      await expect.poll(() => [shown(all), shown(open)].flat(), SOON).toHaveLength(2)
+      await expect.poll(() => [shown(all), shown(open)].flat()).toHaveLength(2)
       await write(at.client('anna'), '1', 'Plan', 'done')
-      await expect.poll(() => [shown(all), shown(open)].flat(), SOON).toEqual(['card/1 Plan done 0'])
+      await expect.poll(() => [shown(all), shown(open)].flat()).toEqual(['card/1 Plan done 0'])
       line.cut()
       expect(shown(cards.find({ where: { status: 'done' } }))).toEqual(['card/1 Plan done 0'])
     } finally {
@@ -210,17 +208,17 @@ describe('a list of documents', () => {
     await grant(at, 'card/1', 'user:ben', 'reader')
     const ben = at.client('ben')
     const list = cardsOf(ben).find()
-    await expect.poll(() => shown(list), SOON).toEqual(['card/1 Plan open 0'])
+    await expect.poll(() => shown(list)).toEqual(['card/1 Plan open 0'])
     const card = cardsOf(ben).open('2')
     await card.ready
     card.change(({ title, status }) => {
       title.insert(0, 'Mine')
       status.set('open')
     })
-    await expect.poll(() => shown(list), SOON).toEqual(['card/1 Plan open 0', 'card/2 Mine open 0'])
-    await expect.poll(() => card.status.refused, SOON).toBe(1)
+    await expect.poll(() => shown(list)).toEqual(['card/1 Plan open 0', 'card/2 Mine open 0'])
+    await expect.poll(() => card.status.refused).toBe(1)
     await card.refused.discard()
-    await expect.poll(() => shown(list), SOON).toEqual(['card/1 Plan open 0'])
+    await expect.poll(() => shown(list)).toEqual(['card/1 Plan open 0'])
   })
 
   test('is the same in all tabs, also after one of them is closed', async () => {
@@ -230,12 +228,12 @@ describe('a list of documents', () => {
     const origin = newOrigin(at.url)
     const tabs = [0, 1, 2].map(() => origin.openTab({ auth: 'ben' }))
     const lists = tabs.map((tab) => cardsOf(tab).find({ where: { status: 'open' } }))
-    for (const list of lists) await expect.poll(() => shown(list), SOON).toEqual(['card/1 Plan open 0'])
+    for (const list of lists) await expect.poll(() => shown(list)).toEqual(['card/1 Plan open 0'])
     await write(anna, '2', 'Build')
-    for (const list of lists) await expect.poll(() => shown(list), SOON).toHaveLength(2)
+    for (const list of lists) await expect.poll(() => shown(list)).toHaveLength(2)
     await tabs[0]?.close()
     await write(anna, '1', 'Plan', 'done')
-    for (const list of lists.slice(1)) await expect.poll(() => shown(list), SOON).toEqual(['card/2 Build open 0'])
+    for (const list of lists.slice(1)) await expect.poll(() => shown(list)).toEqual(['card/2 Build open 0'])
     await origin.close()
   })
 
@@ -251,11 +249,11 @@ describe('a list of documents', () => {
     raw.send(greeting as ClientFrame, asked as ClientFrame)
     const sent = () =>
       raw.heard.flatMap((frame) => (frame.kind === 'update' ? [JSON.parse(Buffer.from(frame.payload).toString())] : []))
-    await expect.poll(sent, SOON).toEqual([{ isWhole: true, rows: [], gone: [] }])
+    await expect.poll(sent).toEqual([{ isWhole: true, rows: [], gone: [] }])
     raw.send({ kind: 'auth', credential: 'ben+design' })
-    await expect.poll(() => sent().slice(1), SOON).toEqual([{ isWhole: false, rows: [['card/1', ['Plan']]], gone: [] }])
+    await expect.poll(() => sent().slice(1)).toEqual([{ isWhole: false, rows: [['card/1', ['Plan']]], gone: [] }])
     raw.send({ kind: 'auth', credential: 'ben' })
-    await expect.poll(() => sent().slice(2), SOON).toEqual([{ isWhole: false, rows: [], gone: ['card/1'] }])
+    await expect.poll(() => sent().slice(2)).toEqual([{ isWhole: false, rows: [], gone: ['card/1'] }])
   })
 
   test('leaves out what the policy hides, and is reviewed on request', async () => {
@@ -266,12 +264,12 @@ describe('a list of documents', () => {
     })
     for (const name of ['1', '2']) await write(at.client('anna'), name, name)
     const list = cardsOf(at.client('ben')).find()
-    await expect.poll(() => shown(list), SOON).toEqual(['card/1 1 open 0'])
+    await expect.poll(() => shown(list)).toEqual(['card/1 1 open 0'])
     expect((await at.call('ben', 'GET', 'lists?prefix=card/')).json.items).toHaveLength(1)
     hidden.clear()
     hidden.add('card/1')
     await at.sync.review()
-    await expect.poll(() => shown(list), SOON).toEqual(['card/2 2 open 0'])
+    await expect.poll(() => shown(list)).toEqual(['card/2 2 open 0'])
   })
 
   test('with other fields leaves the first list as it is', async () => {
@@ -285,7 +283,7 @@ describe('a list of documents', () => {
     await second.loaded
     expect(shown(second)).toEqual(['card/1 Plan open 0'])
     await write(anna, '2', 'Build')
-    await expect.poll(() => first.items.map(({ fields }) => fields.title), SOON).toEqual(['Plan', 'Build'])
+    await expect.poll(() => first.items.map(({ fields }) => fields.title)).toEqual(['Plan', 'Build'])
     expect(first.items[0]).toBe(items[0])
   })
 
@@ -304,7 +302,7 @@ describe('a list of documents', () => {
       const first = open(store)
       cardsOf(first).find({ where: { status: 'open' }, keep: true })
       const stored = async () => (await (await store).documents('acme', { limit: 100 })).items.length
-      await expect.poll(stored, { timeout: 20_000 }).toBe(names.length)
+      await expect.poll(stored).toBe(names.length)
       await write(at.client('anna'), '10', 'changed')
       await expect.poll(() => cardsOf(first).open('10').toJSON().title).toBe('changed')
       await first.close()
@@ -314,7 +312,7 @@ describe('a list of documents', () => {
       line.restore()
       const hasty = open(memoryStore())
       cardsOf(hasty).find({ keep: true })
-      await expect.poll(() => hasty.status.online, SOON).toBe(true)
+      await expect.poll(() => hasty.status.online).toBe(true)
       await hasty.close()
       line.cut()
       for (const name of names) {

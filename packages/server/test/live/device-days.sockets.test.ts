@@ -41,7 +41,7 @@ async function startDay() {
   }
   await open()
   // What was written before the server ever named anybody belongs to the first whom it names.
-  await expect.poll(() => plan.status.connection, { timeout: 10_000 }).toBe('live')
+  await expect.poll(() => plan.status.connection).toBe('live')
   return {
     store,
     line,
@@ -61,7 +61,7 @@ async function startDay() {
       line.restore()
       if (isRestarted) await this.restart()
       else client.connectNow()
-      await expect.poll(() => plan.status.connection, { timeout: 10_000 }).toBe('live')
+      await expect.poll(() => plan.status.connection).toBe('live')
     },
   }
 }

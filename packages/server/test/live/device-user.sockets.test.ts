@@ -116,7 +116,7 @@ describe('another person on the same storage', () => {
     who = 'ben'
     line.restore()
     client.connectNow()
-    await expect.poll(() => plan.toJSON(), { timeout: 10_000 }).toEqual({ items: ['bread'] })
+    await expect.poll(() => plan.toJSON()).toEqual({ items: ['bread'] })
     await expect.poll(() => plan.status.connection).toBe('live')
     add(plan, 'milk')
     await plan.saved().catch(() => {})
@@ -131,7 +131,7 @@ describe('another person on the same storage', () => {
     signedOut.add('ben')
     who = 'anna'
     await at.call('backend', 'DELETE', 'people/user%3Aben/tokens')
-    await expect.poll(() => plan.toJSON().items, { timeout: 10_000 }).toHaveLength(3)
+    await expect.poll(() => plan.toJSON().items).toHaveLength(3)
     await plan.saved()
     expect((await at.call('backend', 'GET', 'docs/plan')).json.value.items).toContain('a surprise for Ben')
   })

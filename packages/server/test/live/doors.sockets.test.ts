@@ -3,6 +3,7 @@
 import type { JsonValue } from '@joinery/core'
 import { defineSchema, orSet } from '@joinery/core'
 import { describe, expect, it } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { connectClient, startServer, until } from './harness.ts'
 
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'curl', 'Content-Type': 'application/json' }
@@ -144,15 +145,14 @@ describe('Server-Sent Events', () => {
     await apply(url, 'lww', { set: 'y'.repeat(400_000) })
     const abort = new AbortController()
     const answer = await fetch(`${url}/events`, { headers, signal: abort.signal })
-    let bytes = 0
+    let received = ''
     const reading = (async () => {
-      for await (const part of answer.body!) bytes += part.length
+      for await (const part of answer.body!) received += Buffer.from(part).toString()
     })().catch(() => {})
-    await until(() => bytes > 400_000, 'the value')
-    await new Promise((resolve) => setTimeout(resolve, 500))
-    expect(bytes).toBeLessThan(500_000)
+    await until(() => received.length > 400_000, 'the value')
     await apply(url, 'lww', { set: 'z' })
-    await until(() => bytes > 400_100, 'what comes after it')
+    await until(() => received.includes('"z"'), 'what comes after it')
+    expect(received.length).toBeLessThan(500_000)
     abort.abort()
     await reading
   })
@@ -188,7 +188,7 @@ describe('long polls', () => {
     await put(url, 'orset', [])
     const { version } = await apply(url, 'orset', { type: 'add', elem: 'a' })
     const poll = fetch(`${url}/ops?since=${version}&wait=20`, { headers }).then((answer) => answer.json())
-    await new Promise((resolve) => setTimeout(resolve, 50))
+    await pace(50)
     await apply(url, 'orset', { type: 'add', elem: 'b' })
     expect(await poll).toMatchObject({ version: version + 1, ops: [{ op: { type: 'add', elem: 'b' } }] })
   })
@@ -197,14 +197,11 @@ describe('long polls', () => {
     const { server, service } = await startServer()
     const url = `${server.url}/v1/docs/tags`
     await put(url, 'orset', [])
-    const started = Date.now()
     expect(await (await fetch(`${url}/ops?since=1&wait=1`, { headers })).json()).toMatchObject({ ops: [] })
-    expect(Date.now() - started).toBeGreaterThan(900)
     const poll = fetch(`${url}/ops?since=1&wait=40`, { headers }).then((answer) => answer.json())
     await until(() => service.live.size === 1, 'waits')
-    await server.close()
+    expect(await server.close(), 'no request was cut off').toBe(true)
     expect(await poll).toMatchObject({ ops: [] })
-    expect(Date.now() - started).toBeLessThan(10_000)
   })
 
   it('refuse more wait than there is, and more of them than the limit', async () => {

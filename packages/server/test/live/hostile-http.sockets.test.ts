@@ -30,6 +30,7 @@ async function say({ server }: TestServer, ...parts: (string | Buffer)[]): Promi
   const ended = new Promise<void>((resolve) => {
     socket.on('data', (data) => {
       text += data
+      // Timed: the response has arrived, and this leaves room for a second one, which must not come.
       setTimeout(resolve, 500).unref()
     })
     socket.on('close', () => resolve())
@@ -342,7 +343,7 @@ describe('connections', () => {
     for (const [what, socket] of Object.entries({ trickle, upgrade, silent, handshake })) {
       // A socket does not close while it has an unread response, such as a 408.
       socket.resume()
-      await until(() => socket.closed, what, 5_000)
+      await until(() => socket.closed, what)
     }
     clearInterval(drip)
   })
@@ -357,11 +358,8 @@ describe('connections', () => {
     }
     await until(() => answered.size === 10, 'all are in, and stay')
     await expect
-      .poll(
-        async () => statusOf(await say(at, 'GET /healthz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n')),
-        {
-          timeout: 5_000,
-        },
+      .poll(async () =>
+        statusOf(await say(at, 'GET /healthz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n')),
       )
       .toBe(200)
   })
@@ -398,13 +396,13 @@ describe('connections', () => {
     await until(() => at.logged.some((line) => line.includes('do not read')), 'cut off')
     const owed = async (): Promise<number> =>
       Number(/\njoinery_unread_bytes (\d+)/.exec(await (await fetch(`${at.server.url}/metrics`)).text())?.[1])
-    await expect.poll(owed, { timeout: 5_000 }).toBeLessThanOrEqual(3_000_000)
+    await expect.poll(owed).toBeLessThanOrEqual(3_000_000)
     for (const socket of greedy) socket.resume()
     await until(() => greedy.some((socket) => socket.closed), 'gone')
     calm.send({ kind: 'ping', nonce: 1 })
     await calm.next('pong')
     calm.socket.close()
-  }, 20_000)
+  })
 
   it('a session that pings and pings and reads nothing owes nothing that grows', async () => {
     const at = await startServer({ sessionLimits: { framesBurstMax: 100_000, framesPerSecondMax: 100_000 } })

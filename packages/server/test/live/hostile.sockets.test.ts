@@ -305,10 +305,10 @@ describe('what they do not take', () => {
     await until(() => copy.versionHash() === doc.versionHash(), 'the other one')
     expect(slow.taken()).toBeLessThan(600_000)
     // It says that it took what came, again and again, as a client would.
-    for (let i = 0; i < 500 && lastVersion(slow.heard) < 101; i += 1) {
+    await until(() => {
       slow.send({ kind: 'credit', handle, bytes: slow.taken() })
-      await new Promise((resolve) => setTimeout(resolve, 10))
-    }
+      return lastVersion(slow.heard) >= 101
+    }, 'the last version')
     expect(lastVersion(slow.heard)).toBe(101)
     anna.connection.close()
     ben.connection.close()
@@ -403,7 +403,7 @@ describe('connections that misuse WebSocket', () => {
     await until(() => text().length > before, 'an answer')
     expect(text().charCodeAt(before)).toBe(0x88)
     socket.destroy()
-  }, 30_000)
+  })
 
   it('compression is not negotiated, and compressed frames end the connection', async () => {
     const { server } = await startServer()
@@ -446,5 +446,5 @@ describe('connections that misuse WebSocket', () => {
     }
     await until(areGone, 'all are let go of', closeMsMax + 5_000)
     for (const socket of held) socket.destroy()
-  }, 20_000)
+  })
 })

@@ -115,7 +115,7 @@ describe('bounds', () => {
     }
     await until(() => server.logged.some((line) => line.includes('do not read')), 'cut off')
     // The one that reads, and three whose debts are bearable.
-    await expect.poll(held, { timeout: 10_000 }).toEqual({ sockets: 4, megabytes: 3 })
+    await expect.poll(held).toEqual({ sockets: 4, megabytes: 3 })
     doc.change((root) => root.title.set('y'))
     await writer.saved()
     for (const socket of greedy) socket.close()

@@ -122,9 +122,6 @@ describe('in several processes on one PostgreSQL', () => {
   })
   afterAll(() => postgres.remove())
 
-  /** Well above the time between two looks, and well below what a visitor waits by itself. */
-  const WITHIN_MS = 5_000
-
   async function pair(): Promise<readonly [TestServer, TestServer]> {
     const open = async (): Promise<TestServer> =>
       start({ store: await postgresStore({ url: postgres.url }), limits: { keysRefreshMs: 200 } })
@@ -136,7 +133,7 @@ describe('in several processes on one PostgreSQL', () => {
     const before = await visit(there)
     const { key, id } = await here.keys.create({ tenant: 'acme', name: '' })
     await expectEnded(before)
-    await until(() => there.keys.admits(id), 'the other process knows', WITHIN_MS)
+    await until(() => there.keys.admits(id), 'the other process knows')
     const visitor = await visit(there, key)
     await here.keys.revoke(id)
     await expectEnded(visitor)
@@ -147,22 +144,20 @@ describe('in several processes on one PostgreSQL', () => {
   it('while the database is away keys stay as they were, and are brought up to date after', async () => {
     const [here, there] = await pair()
     const { key, id } = await here.keys.create({ tenant: 'acme', name: '' })
-    await until(() => there.keys.admits(id), 'known', WITHIN_MS)
+    await until(() => there.keys.admits(id), 'known')
     await postgres.crash()
-    await until(() => there.warnings.some((line) => `${line}`.includes('keys could not be read')), 'a warning', 20_000)
+    await until(() => there.warnings.some((line) => `${line}`.includes('keys could not be read')), 'a warning')
     expect(there.keys.check(key, 'acme')).toMatchObject({ verdict: 'granted' })
     await postgres.start()
     await expect
-      .poll(
-        () =>
-          here.keys.revoke(id).then(
-            () => true,
-            () => false,
-          ),
-        { timeout: 20_000 },
+      .poll(() =>
+        here.keys.revoke(id).then(
+          () => true,
+          () => false,
+        ),
       )
       .toBe(true)
-    await until(() => !there.keys.admits(id), 'revoked', 20_000)
+    await until(() => !there.keys.admits(id), 'revoked')
     expect(there.warnings.filter((line) => `${line}`.includes('keys could not be read'))).toHaveLength(1)
-  }, 60_000)
+  })
 })

@@ -10,7 +10,7 @@ import { type PeopleServer, startPeople } from './people.ts'
 
 const schema = defineSchema({ title: lww<string>(), rank: lww<number>() })
 const options = { schema, fields: ['title', 'rank'] } as const
-const OFTEN = { interval: 2, timeout: 15_000 }
+const OFTEN = { interval: 2 }
 
 interface Card {
   readonly title?: string

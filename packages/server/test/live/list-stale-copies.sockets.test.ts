@@ -9,7 +9,7 @@ import { startPeople } from './people.ts'
 const schema = defineSchema({ name: text(), votes: pnCounter(), status: lww<string>() })
 const seed = defineSeed(schema, ({ votes }) => votes.increment(1))
 const options = { schema, seed, fields: ['name', 'votes', 'status'] } as const
-const OFTEN = { interval: 2, timeout: 15_000 }
+const OFTEN = { interval: 2 }
 
 test.each([
   { copy: 'never loaded', name: 'Plan B' },

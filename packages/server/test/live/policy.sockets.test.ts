@@ -4,6 +4,7 @@
 import { Doc, defineSchema, encodeBundle, lww, pnCounter } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { describe, expect, it } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import type { Policy, PolicyRequest, PolicyVerdict } from '../../src/policy/policy.ts'
 import { connectClient, inProcess, startServer, type TestServer, type TestServerOptions, until } from './harness.ts'
 import { hello, openRaw, type RawClient, subscribe } from './raw-client.ts'
@@ -235,7 +236,7 @@ describe('over a session', () => {
 
   it.each([
     ['at once', (verdict: PolicyVerdict) => verdict],
-    ['later', async (verdict: PolicyVerdict) => new Promise<PolicyVerdict>((go) => setTimeout(go, 5, verdict))],
+    ['later', async (verdict: PolicyVerdict) => pace(5).then(() => verdict)],
   ] as const)('each change is asked about: what comes before a refused one is stored (%s)', async (_, answer) => {
     const at = await start()
     const client = await follow(at, 'plan')
@@ -292,12 +293,12 @@ describe('over a session', () => {
       calls += 1
       await held
       // The later ones would overtake.
-      await new Promise((resolve) => setTimeout(resolve, Math.max(0, 30 - calls)))
+      await pace(Math.max(0, 30 - calls))
       return true
     })
     for (let i = 0; i < 30; i += 1) {
       mine.change((root) => root.votes.increment(1))
-      await new Promise((resolve) => setTimeout(resolve, 1))
+      await pace(1)
     }
     theirs.change((root) => root.votes.increment(100))
     await two.saved()
@@ -335,7 +336,7 @@ describe('over a session', () => {
     client.send(changes(client.handle, 1, authored('anna', 'title')))
     await until(() => at.service.live.waiting === 1, 'it thinks')
     const closing = at.server.close()
-    await new Promise((resolve) => setTimeout(resolve, 50))
+    await pace(50)
     release(true)
     expect(await closing).toBe(true)
     expect(await at.store.head({ tenant: 'acme', id: 'plan' })).toBeUndefined()

@@ -1,8 +1,7 @@
-/** Limits of tenants: what is refused, what clients do then, and that everything goes on when a limit is raised. */
-import { setTimeout } from 'node:timers/promises'
 import { defineSchema, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { describe, expect, test } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { quotaAnswer } from '../../src/features/quotas/schemas.ts'
 import { startServer } from './harness.ts'
 import { type PeopleServer, startPeople } from './people.ts'
@@ -126,7 +125,7 @@ describe('in sessions', () => {
     await doc.saved()
     expect(doc.status).toMatchObject({ lastError: undefined, pending: 0 })
     expect((await at.call('backend', 'GET', 'docs/plan')).json.value).toEqual({ title: 'Soup' })
-  }, 20_000)
+  })
 
   test('connections beyond the limit are refused, until another one ends', async () => {
     const at = await limited({ connections: 1 })
@@ -136,8 +135,8 @@ describe('in sessions', () => {
     await expect.poll(() => second.status.lastError?.message).toContain('connections')
     await first.close()
     second.connectNow()
-    await expect.poll(() => second.status.online, { timeout: 10_000 }).toBe(true)
-  }, 20_000)
+    await expect.poll(() => second.status.online).toBe(true)
+  })
 
   test('clients of released versions are told to slow down', async () => {
     const at = await limited({ connections: 0 })
@@ -155,7 +154,7 @@ describe('in sessions', () => {
     await at.sync.tenantLimits.set({ tenant: 'acme', settings: { operationsPerSecond: null } })
     await doc.saved()
     expect(doc.status).toMatchObject({ lastError: undefined, pending: 0 })
-  }, 40_000)
+  })
 
   test('changes count as operations', async () => {
     const at = await limited({ operationsPerSecond: 20 })
@@ -165,7 +164,7 @@ describe('in sessions', () => {
     await doc.saved()
     // They came at once, so that the next ones have to wait.
     expect((await put(at, 'a')).status).toBe(429)
-  }, 20_000)
+  })
 })
 
 describe('concurrent writes', () => {
@@ -175,7 +174,7 @@ describe('concurrent writes', () => {
   function limitedSlowly(settings: object): Promise<PeopleServer> {
     const store = memoryStore()
     const commit = store.commit.bind(store)
-    store.commit = (write) => setTimeout(100).then(() => commit(write))
+    store.commit = (write) => pace(100).then(() => commit(write))
     return limited(settings, { store })
   }
 

@@ -14,9 +14,6 @@ beforeAll(async () => {
 })
 afterAll(() => postgres.remove())
 
-/** Servers read rules and sign-outs of others every 2 s. */
-const SOON = { timeout: 10_000 }
-
 async function start(onAsked = () => {}): Promise<PeopleServer> {
   const store = await postgresStore({ url: postgres.url })
   onTestFinished(() => store.close())
@@ -36,15 +33,15 @@ test('the list of shared documents follows grants, rules and deletions', async (
   await here.call('backend', 'PUT', 'access/rules', { documents: 'plan', who: 'user:anna', role: 'owner' })
   await here.call('anna', 'PUT', 'docs/plan', { type: 'lww', value: 1 })
   const shared = sharedDocuments(there.client('ben'))
-  await expect.poll(() => shared.isLive, SOON).toBe(true)
+  await expect.poll(() => shared.isLive).toBe(true)
   expect(shown(shared)).toEqual([])
   await here.call('anna', 'PUT', 'docs/plan/access/user:ben', { role: 'reader' })
-  await expect.poll(() => shown(shared), SOON).toEqual(['plan reader'])
+  await expect.poll(() => shown(shared)).toEqual(['plan reader'])
   await here.call('backend', 'PUT', 'access/rules', { documents: 'p*', who: 'user:ben', role: 'writer' })
-  await expect.poll(() => shown(shared), SOON).toEqual(['plan writer'])
+  await expect.poll(() => shown(shared)).toEqual(['plan writer'])
   await here.call('anna', 'DELETE', 'docs/plan')
-  await expect.poll(() => shown(shared), SOON).toEqual([])
-}, 60_000)
+  await expect.poll(() => shown(shared)).toEqual([])
+})
 
 test('a sign-out ends sessions', async () => {
   let asked = 0
@@ -55,9 +52,9 @@ test('a sign-out ends sessions', async () => {
     }),
   ]
   const client = there.client('ben')
-  await expect.poll(() => client.status.online, SOON).toBe(true)
+  await expect.poll(() => client.status.online).toBe(true)
   const before = asked
   expect((await here.call('backend', 'DELETE', 'people/user%3Aben/tokens')).status).toBe(200)
   // The application decides whether he is still signed in.
-  await expect.poll(() => asked, SOON).toBe(before + 1)
-}, 60_000)
+  await expect.poll(() => asked).toBe(before + 1)
+})

@@ -71,7 +71,7 @@ describe('the list of shared documents', () => {
       await expect.poll(() => shown(shared)).toEqual(['anna/plan reader'])
       expect(shared.isLive).toBe(false)
       line.restore()
-      await expect.poll(() => shown(shared), { timeout: 10_000 }).toEqual(['anna/plan writer'])
+      await expect.poll(() => shown(shared)).toEqual(['anna/plan writer'])
     } finally {
       await line.close()
     }
@@ -87,7 +87,7 @@ describe('the list of shared documents', () => {
     for (const each of shared) await expect.poll(() => shown(each)).toHaveLength(3)
     await tabs[0]?.close()
     await at.call('anna', 'DELETE', 'docs/anna%2Fnew')
-    await expect.poll(() => shown(shared[1] as SharedDocuments), { timeout: 10_000 }).toHaveLength(2)
+    await expect.poll(() => shown(shared[1] as SharedDocuments)).toHaveLength(2)
     await origin.close()
   })
 

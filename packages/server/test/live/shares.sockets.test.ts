@@ -4,6 +4,7 @@
 import { defineSchema, lww, text } from '@joinery/core'
 import { encodeFrame } from '@joinery/sync'
 import { describe, expect, it } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { connectClient, startServer, type TestServer, until } from './harness.ts'
 import { hello, openRaw, type RawClient, subscribe } from './raw-client.ts'
 
@@ -30,13 +31,17 @@ describe('over HTTP', () => {
     const events = (tenant: string): Promise<Response> =>
       fetch(`${server.url}/v1/docs/a/events`, { headers: headersOf(tenant), signal: abort.signal })
     expect((await events('acme')).status).toBe(200)
-    const poll = fetch(`${server.url}/v1/docs/a/ops?since=1&wait=2`, { headers: headersOf('acme') })
-    await new Promise((resolve) => setTimeout(resolve, 100))
+    // One of two polls takes the last place, and the other is refused.
+    const poll = () => fetch(`${server.url}/v1/docs/a/ops?since=1&wait=50`, { headers: headersOf('acme') })
+    const polls = [poll(), poll()]
+    expect((await Promise.race(polls)).status).toBe(429)
     const refused = await events('acme')
     expect([refused.status, refused.headers.get('retry-after')]).toEqual([429, '1'])
     expect(await refused.json()).toMatchObject({ code: 'RATE_LIMITED' })
     expect((await events('other')).status).toBe(200)
-    expect((await poll).status).toBe(200)
+    const body = JSON.stringify({ type: 'lww', value: 2 })
+    await fetch(`${server.url}/v1/docs/a`, { method: 'PUT', headers: headersOf('acme'), body })
+    expect((await Promise.all(polls)).map(({ status }) => status).sort()).toEqual([200, 429])
     expect((await events('acme')).status, 'the poll made room').toBe(200)
     abort.abort()
   })
@@ -129,7 +134,7 @@ describe('over WebSocket', () => {
     const followed = anna.follow('notes', schema)
     const doc = await followed.opened()
     doc.change((root) => root.body.insert(0, 'x'.repeat(400_000)))
-    await new Promise((resolve) => setTimeout(resolve, 200))
+    await pace(200)
     expect(followed.pending).toBe(1)
     for (const each of held) each.socket.terminate()
     await followed.saved()

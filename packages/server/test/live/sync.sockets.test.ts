@@ -7,6 +7,7 @@ import { nodeScheduler } from '@joinery/transport/scheduler'
 import { connectWebSocket, type WebSocketLike } from '@joinery/transport/websocket'
 import { describe, expect, it } from 'vitest'
 import type { WebSocket } from 'ws'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { connectClient, openSocket, startServer, until } from './harness.ts'
 
 const schema = defineSchema({
@@ -123,7 +124,7 @@ describe('a server that stops', () => {
     await b.follow('other', schema).opened()
     for (let i = 0; i < 100; i += 1) doc.change((root) => root.votes.increment(1))
     const saved = one.saved()
-    await new Promise((resolve) => setTimeout(resolve, 1))
+    await pace(1)
     expect(await server.close()).toBe(true)
     await until(() => a.session.goodbye !== undefined && b.session.goodbye !== undefined, 'goodbye')
     expect(a.session.goodbye).toMatchObject({ code: 'shutting_down', windowMs: 5_000 })
@@ -146,7 +147,7 @@ describe('a server that stops', () => {
     const [answer] = await once(slow, 'data')
     expect(`${answer}`).toMatch(/^HTTP\/1.1 100 /)
     const closing = server.close()
-    await until(() => a.session.goodbye !== undefined, 'goodbye', 5_000)
+    await until(() => a.session.goodbye !== undefined, 'goodbye')
     expect(a.session.goodbye).toMatchObject({ code: 'shutting_down', windowMs: 5_000 })
     slow.end(`{"type":"lww","value":1}${' '.repeat(76)}`)
     expect(`${(await once(slow, 'data'))[0]}`, 'what was begun is still answered').toMatch(/^HTTP\/1.1 201 /)

@@ -6,7 +6,7 @@ import { type PostgresServer, startPostgres } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { createDocumentService } from '../../src/document-service.ts'
 import { preconditionOf } from '../../src/entity-tag.ts'
-import { callers, connectedServers, editor, openStore, patient, SOON, startServer } from './servers.ts'
+import { callers, connectedServers, editor, openStore, patient, startServer } from './servers.ts'
 
 let postgres: PostgresServer
 beforeAll(async () => {
@@ -25,11 +25,11 @@ test('changes of sessions at two servers are stored by one of them, and reach ev
   const verdicts = await Promise.all([1, 2, 3, 4, 5].flatMap((n) => [own.write(n), other.write(n)]))
   expect(verdicts.map(({ accepted, refusal }) => [accepted, refusal])).toEqual(Array(10).fill([1, undefined]))
   written += 10
-  await expect.poll(() => [own.document.feed.head, other.document.feed.head], SOON).toEqual([written, written])
+  await expect.poll(() => [own.document.feed.head, other.document.feed.head]).toEqual([written, written])
   expect((await here.service.get(mine, 'plan')).value).toEqual({ here: 5, there: 5 })
   expect([here, there].filter(({ forwards }) => forwards.stored > 0)).toHaveLength(1)
   expect(here.forwards.failed + there.forwards.failed).toBe(0)
-}, 60_000)
+})
 
 test('who begins to follow a document hears of what is written at that moment through another server', async () => {
   const [here, there] = await connectedServers(postgres.url, { ...patient, newsMsMax: 60_000 })
@@ -43,10 +43,10 @@ test('who begins to follow a document hears of what is written at that moment th
       there.service.live.open(theirs, wanted),
       here.service.ops(mine, id, { ...increment, since: { version: 0 } }),
     ])
-    await expect.poll(() => document.feed.head, SOON).toBe(2)
+    await expect.poll(() => document.feed.head).toBe(2)
   })
   await Promise.all(joined)
-}, 60_000)
+})
 
 test('a write over HTTP is carried out once, with its conditions and refusals', async () => {
   const [here, there] = await connectedServers(postgres.url, patient)
@@ -74,7 +74,7 @@ test('a write over HTTP is carried out once, with its conditions and refusals', 
   expect(here.forwards.stored).toBeGreaterThan(0)
   expect(there.forwards.stored).toBeGreaterThan(0)
   expect(here.forwards.failed + there.forwards.failed).toBe(0)
-}, 60_000)
+})
 
 test('a revert to an unknown version is refused alike by the home and through another server', async () => {
   const servers = await connectedServers(postgres.url, patient)
@@ -89,7 +89,7 @@ test('a revert to an unknown version is refused alike by the home and through an
     await expect(reverted).rejects.toMatchObject({ code: 'VERSION_UNKNOWN', status: 404 })
   }
   expect(servers[0].forwards.stored + servers[1].forwards.stored).toBeGreaterThan(0)
-}, 60_000)
+})
 
 test('large documents are no failure of the other server', async () => {
   const [here, there] = await connectedServers(postgres.url, patient)
@@ -104,7 +104,7 @@ test('large documents are no failure of the other server', async () => {
   }
   expect(here.forwards).toEqual({ stored: 0, failed: 0 })
   expect((await there.service.get(mine, 'large-0')).version).toBe(2)
-}, 60_000)
+})
 
 test('limits of the tenant count once, whichever server stores a document', async () => {
   const [here, there] = await connectedServers(postgres.url, patient)
@@ -117,7 +117,7 @@ test('limits of the tenant count once, whichever server stores a document', asyn
   expect(answers.filter(({ created }) => created)).toHaveLength(6)
   expect(answers.filter(({ code }) => code === 'QUOTA_EXCEEDED')).toHaveLength(6)
   expect(here.forwards.stored).toBeGreaterThan(0)
-}, 60_000)
+})
 
 test('what the home does not answer in time is stored here, once', async () => {
   // No server answers this fast, so that each write is carried out by both.
@@ -130,7 +130,7 @@ test('what the home does not answer in time is stored here, once', async () => {
   }
   expect(here.forwards.failed + there.forwards.failed).toBeGreaterThan(0)
   for (let i = 0; i < 10; i += 1) {
-    await expect.poll(() => here.service.get(mine, `clicks-${i}`), SOON).toMatchObject({ value: 2, version: 2 })
+    await expect.poll(() => here.service.get(mine, `clicks-${i}`)).toMatchObject({ value: 2, version: 2 })
   }
   const [own, other] = [await editor(here.service, mine, 'plan'), await editor(there.service, theirs, 'plan')]
   for (let n = 1; n <= 20; n += 1) {
@@ -138,8 +138,8 @@ test('what the home does not answer in time is stored here, once', async () => {
     expect(verdicts).toMatchObject([{ accepted: 1 }, { accepted: 1 }])
   }
   const shown = { value: { here: 20, there: 20 }, version: 40 }
-  for (const { service } of [here, there]) await expect.poll(() => service.get(mine, 'plan'), SOON).toMatchObject(shown)
-}, 60_000)
+  for (const { service } of [here, there]) await expect.poll(() => service.get(mine, 'plan')).toMatchObject(shown)
+})
 
 test('a server that stops leaves its documents to the others at once', async () => {
   const [here, there] = await connectedServers(postgres.url)
@@ -152,21 +152,21 @@ test('a server that stops leaves its documents to the others at once', async () 
   for (const verdict of await Promise.all(writing)) expect(verdict).toMatchObject({ accepted: 1 })
   expect(await own.write(21)).toMatchObject({ accepted: 1 })
   expect((await here.service.get(mine, 'plan')).value).toEqual({ here: 21, there: 1 })
-}, 60_000)
+})
 
 test('servers that cannot connect with each other store what they receive themselves', async () => {
   const [here, there] = [await startServer(postgres.url), await startServer(postgres.url, { secret: randomBytes(32) })]
   const apart = { running: 1, unreachable: 1 }
-  await expect.poll(() => [here.known, there.known], SOON).toEqual([apart, apart])
+  await expect.poll(() => [here.known, there.known]).toEqual([apart, apart])
   const [mine, theirs] = callers('apart')
   const [own, other] = [await editor(here.service, mine, 'plan'), await editor(there.service, theirs, 'plan')]
   for (let n = 1; n <= 20; n += 1) {
     expect(await Promise.all([own.write(n), other.write(n)])).toMatchObject([{ accepted: 1 }, { accepted: 1 }])
   }
   const shown = { value: { here: 20, there: 20 }, version: 40 }
-  for (const { service } of [here, there]) await expect.poll(() => service.get(mine, 'plan'), SOON).toMatchObject(shown)
+  for (const { service } of [here, there]) await expect.poll(() => service.get(mine, 'plan')).toMatchObject(shown)
   expect([here.forwards, there.forwards]).toEqual(Array(2).fill({ stored: 0, failed: 0 }))
-}, 60_000)
+})
 
 test('a server without connections works beside connected ones', async () => {
   const [here, there] = await connectedServers(postgres.url, patient)
@@ -188,7 +188,7 @@ test('a server without connections works beside connected ones', async () => {
   }
   const shown = { value: { here: 20, there: 20, beside: 20 }, version: 60 }
   for (const service of [here.service, there.service, alone]) {
-    await expect.poll(() => service.get(mine, 'plan'), SOON).toMatchObject(shown)
+    await expect.poll(() => service.get(mine, 'plan')).toMatchObject(shown)
   }
-  for (const { document } of editors) await expect.poll(() => document.feed.head, SOON).toBe(60)
-}, 60_000)
+  for (const { document } of editors) await expect.poll(() => document.feed.head).toBe(60)
+})

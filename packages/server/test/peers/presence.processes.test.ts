@@ -3,7 +3,7 @@
 import { type HostedDocument, PresenceBoard } from '@joinery/sync'
 import { type PostgresServer, startPostgres } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { callers, connectedServers, editor, type Server, SOON } from './servers.ts'
+import { callers, connectedServers, editor, type Server } from './servers.ts'
 
 let postgres: PostgresServer
 beforeAll(async () => {
@@ -53,24 +53,24 @@ async function visitors(
 
 test('people at another server are seen, also those who came before, and leave', async () => {
   const [, , anna, ben] = await visitors('present')
-  await expect.poll(() => [anna.others(), ben.others()], SOON).toEqual([[['ben', 'line 7']], [['anna', 'line 1']]])
+  await expect.poll(() => [anna.others(), ben.others()]).toEqual([[['ben', 'line 7']], [['anna', 'line 1']]])
   anna.say('line 2')
-  await expect.poll(ben.others, SOON).toEqual([['anna', 'line 2']])
+  await expect.poll(ben.others).toEqual([['anna', 'line 2']])
   anna.leave()
-  await expect.poll(ben.others, SOON).toEqual([])
+  await expect.poll(ben.others).toEqual([])
   expect(anna.others()).toEqual([['ben', 'line 7']])
-}, 60_000)
+})
 
 test('events reach people at another server once, and do not come back', async () => {
   const [, , anna, ben] = await visitors('events')
-  await expect.poll(() => [anna.others().length, ben.others().length], SOON).toEqual([1, 1])
+  await expect.poll(() => [anna.others().length, ben.others().length]).toEqual([1, 1])
   anna.send('ping')
-  await expect.poll(() => ben.events, SOON).toEqual(['user:anna: ping'])
+  await expect.poll(() => ben.events).toEqual(['user:anna: ping'])
   ben.send('pong')
-  await expect.poll(() => anna.events, SOON).toEqual(['user:ben: pong'])
+  await expect.poll(() => anna.events).toEqual(['user:ben: pong'])
   anna.send('end')
-  await expect.poll(() => ben.events, SOON).toEqual(['user:anna: ping', 'user:anna: end'])
-}, 60_000)
+  await expect.poll(() => ben.events).toEqual(['user:anna: ping', 'user:anna: end'])
+})
 
 test('the last one at another server leaves with the document', async () => {
   const [here, there] = await connectedServers(postgres.url)
@@ -79,19 +79,19 @@ test('the last one at another server leaves with the document', async () => {
   const { document } = await editor(there.service, theirs, 'plan')
   const ben = visitor(document, 'ben')
   ben.say('line 7')
-  await expect.poll(anna.others, SOON).toEqual([['ben', 'line 7']])
+  await expect.poll(anna.others).toEqual([['ben', 'line 7']])
   // As a session does it: in one turn.
   ben.leave()
   document.release()
-  await expect.poll(anna.others, SOON).toEqual([])
-}, 60_000)
+  await expect.poll(anna.others).toEqual([])
+})
 
 test('people leave when their server does', async () => {
   const [, there, anna] = await visitors('gone')
-  await expect.poll(anna.others, SOON).toEqual([['ben', 'line 7']])
+  await expect.poll(anna.others).toEqual([['ben', 'line 7']])
   await there.network.close()
-  await expect.poll(anna.others, SOON).toEqual([])
-}, 60_000)
+  await expect.poll(anna.others).toEqual([])
+})
 
 test('a role that is taken away through one server counts at the other at once', async () => {
   const [here, there] = await connectedServers(postgres.url)
@@ -107,5 +107,5 @@ test('a role that is taken away through one server counts at the other at once',
   })
   expect(document.access?.of(ben)).toMatchObject({ role: 'writer' })
   await here.service.access?.set(backend, 'plan', { who: 'user:ben', role: 'none' })
-  await expect.poll(() => document.access?.of(ben), SOON).toMatchObject({ role: 'none' })
-}, 60_000)
+  await expect.poll(() => document.access?.of(ben)).toMatchObject({ role: 'none' })
+})

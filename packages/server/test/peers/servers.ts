@@ -72,8 +72,6 @@ export async function startServer(url: string, { limits = {}, secret = common }:
   return { service, network, store, quotas, forwards, known }
 }
 
-/** Also on a busy machine. */
-export const SOON = { timeout: 20_000 }
 /** For tests in which the home always answers, also on a busy machine. */
 export const patient: Partial<PeerLimits> = { answerMsMax: 30_000 }
 
@@ -81,7 +79,7 @@ export const patient: Partial<PeerLimits> = { answerMsMax: 30_000 }
 export async function connectedServers(url: string, limits: Partial<PeerLimits> = {}): Promise<[Server, Server]> {
   const [here, there] = [await startServer(url, { limits }), await startServer(url, { limits })]
   const isConnected = (one: Server, other: Server): boolean => one.network.isConnected(other.network.self)
-  await expect.poll(() => isConnected(here, there) && isConnected(there, here), SOON).toBe(true)
+  await expect.poll(() => isConnected(here, there) && isConnected(there, here)).toBe(true)
   return [here, there]
 }
 

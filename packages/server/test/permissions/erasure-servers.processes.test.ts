@@ -32,6 +32,6 @@ test('an erasure includes what another server stores until it learns of it', asy
   signedIn.delete('ann')
   const erased = await one.call('backend', 'DELETE', 'people/user:ann')
   expect(erased).toMatchObject({ status: 200, json: { erased: { histories: 1 } } })
-  await expect.poll(() => client.status.online, { timeout: 10_000 }).toBe(false)
+  await expect.poll(() => client.status.online).toBe(false)
   for (const at of [one, other]) expect((await at.call('backend', 'GET', 'people/user:ann')).json.documents).toEqual([])
 })

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { type Device, type Restore, type Site, startSite } from './set-back-site.ts'
 
 const SEEDS = Array.from({ length: process.env.JOINERY_SOAK ? 200 : 12 }, (_, i) => i + 1)
-const SOON = { timeout: 20_000, interval: 5 }
+const OFTEN = { interval: 5 }
 const PEOPLE = ['ann', 'ben'] as const
 const RESTORES: readonly Restore[] = ['new id', 'new id', 'same id', 'running']
 
@@ -100,7 +100,7 @@ class Model {
   }
 
   get #soon() {
-    return { ...SOON, message: this.#steps.join('; ') }
+    return { ...OFTEN, message: this.#steps.join('; ') }
   }
 
   #pick<const T>(what: string, among: readonly T[]): T {

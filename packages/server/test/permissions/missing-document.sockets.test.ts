@@ -2,14 +2,14 @@
 import { expect, test } from 'vitest'
 import { type Site, startSite } from './set-back-site.ts'
 
-const SOON = { timeout: 20_000, interval: 5 }
+const OFTEN = { interval: 5 }
 
 async function edit(site: Site, who: string, item: string, isSeeded = false): Promise<void> {
   const { doc, add, items, close } = await site.open(who, isSeeded)
-  await expect.poll(() => doc.status.connection, SOON).toBe('live')
+  await expect.poll(() => doc.status.connection, OFTEN).toBe('live')
   add(item)
   await doc.saved()
-  await expect.poll(items, SOON).toEqual(await site.read())
+  await expect.poll(items, OFTEN).toEqual(await site.read())
   await close()
 }
 
@@ -36,8 +36,8 @@ test.each(['plain', 'seeded', 'over HTTP'])('its creator brings it back and owns
   const before = await site.read()
   await site.restore('new id')
   const { doc } = await site.open('ann', how === 'seeded')
-  await expect.poll(site.read, SOON).toEqual(before)
-  await expect.poll(() => doc.status, SOON).toMatchObject({ connection: 'live', lastError: undefined })
+  await expect.poll(site.read, OFTEN).toEqual(before)
+  await expect.poll(() => doc.status, OFTEN).toMatchObject({ connection: 'live', lastError: undefined })
   expect([await site.owners(), await site.isClosed()]).toEqual([['ann'], true])
 })
 
@@ -53,12 +53,12 @@ test('a writer who began it offline as well brings it back without owning it', a
   await edit(site, 'ann', 'only with ann')
   await site.restore('new id')
   await site.open('ben')
-  await expect.poll(site.read, SOON).toEqual(['a', 'b', 'offline'])
+  await expect.poll(site.read, OFTEN).toEqual(['a', 'b', 'offline'])
   expect([await site.owners(), await site.isClosed(), await site.read('ben')]).toEqual([[], true, await site.read()])
   expect((await site.call('ben', 'DELETE', 'docs/plan')).status).toBe(403)
 
   const ann = await site.open('ann')
-  await expect.poll(() => ann.doc.access.role, SOON).toBe('none')
+  await expect.poll(() => ann.doc.access.role, OFTEN).toBe('none')
   expect(site.logged()).toContain('the device belongs to user:ann, who claims to have been an owner')
   expect(site.logged()).toContain('has no owner; a device of user:ann claims previous ownership')
   await ann.close()
@@ -67,7 +67,7 @@ test('a writer who began it offline as well brings it back without owning it', a
   await closed.close()
   await site.grant('ann', 'owner')
   await site.open('ann')
-  await expect.poll(site.read, SOON).toContain('only with ann')
+  await expect.poll(site.read, OFTEN).toContain('only with ann')
 })
 
 test('whoever creates the id anew owns it, and the copy of the first creator is kept and reported', async () => {
@@ -76,7 +76,7 @@ test('whoever creates the id anew owns it, and the copy of the first creator is 
   await site.restore('new id')
   await edit(site, 'ben', 'another')
   const ann = await site.open('ann')
-  await expect.poll(() => ann.doc.refused.list, SOON).toMatchObject([{ value: { items: ['only copy'] } }])
+  await expect.poll(() => ann.doc.refused.list, OFTEN).toMatchObject([{ value: { items: ['only copy'] } }])
   expect(await site.owners()).toEqual(['ben'])
   expect(site.logged()).toMatch(/a device has an incarnation of .* the device belongs to user:ann/)
   await ann.close()
@@ -90,7 +90,7 @@ test('a device that is shut out without a restore has nothing to keep', async ()
   await edit(site, 'cy', 'c')
   await site.grant('cy', 'none')
   const { doc, client } = await site.open('cy')
-  await expect.poll(() => doc.access.role, SOON).toBe('none')
+  await expect.poll(() => doc.access.role, OFTEN).toBe('none')
   await doc.close()
   expect(await client.unsent()).toEqual([])
   expect(site.logged()).not.toContain('a device has')
@@ -102,8 +102,8 @@ test.each(['new id', 'same id'] as const)('a copy is set aside for a document of
   await site.restore(how)
   await site.call('eve', 'PUT', 'docs/plan', { type: 'lww', value: 1 })
   const { doc, close } = await site.open('ann')
-  await expect.poll(() => doc.refused.list, SOON).toMatchObject([{ value: { items: ['only copy'] } }])
-  await expect.poll(() => doc.status.lastError?.message, SOON).toContain('of type "lww"')
+  await expect.poll(() => doc.refused.list, OFTEN).toMatchObject([{ value: { items: ['only copy'] } }])
+  await expect.poll(() => doc.status.lastError?.message, OFTEN).toContain('of type "lww"')
   expect(site.logged()).toContain('a device has an incarnation of')
   await close()
   await expectKept(site, 'ann')
@@ -117,10 +117,10 @@ test('an open document goes on when a restore has undone its deletion', async ()
   add('b')
   await doc.saved()
   await site.remove()
-  await expect.poll(() => doc.status.lastError?.message, SOON).toContain('deleted')
+  await expect.poll(() => doc.status.lastError?.message, OFTEN).toContain('deleted')
   await site.restore('new id')
-  await expect.poll(() => doc.status, SOON).toMatchObject({ connection: 'live', lastError: undefined })
-  await expect.poll(site.read, SOON).toEqual(['a', 'b'])
+  await expect.poll(() => doc.status, OFTEN).toMatchObject({ connection: 'live', lastError: undefined })
+  await expect.poll(site.read, OFTEN).toEqual(['a', 'b'])
 })
 
 test('what the server keeps about a person includes suspended roles', async () => {
@@ -133,7 +133,7 @@ test('what the server keeps about a person includes suspended roles', async () =
   await edit(site, 'ann', 'b')
   await site.restore('new id')
   await site.open('ann')
-  await expect.poll(site.isClosed, SOON).toBe(true)
+  await expect.poll(site.isClosed, OFTEN).toBe(true)
   const { documents } = (await site.call('backend', 'GET', 'people/user:cy')).json
   expect(documents).toMatchObject([{ id: 'plan', role: 'none', suspendedRole: 'writer' }])
 })

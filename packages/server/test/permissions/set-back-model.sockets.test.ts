@@ -6,7 +6,7 @@ import { type Device, type Restore, type Site, startSite } from './set-back-site
 
 const SEEDS = Array.from({ length: process.env.JOINERY_SOAK ? 150 : 8 }, (_, i) => i + 1)
 const STEPS = 30
-const SOON = { timeout: 20_000, interval: 5 }
+const OFTEN = { interval: 5 }
 const PEOPLE = ['ann', 'ben']
 const RESTORES: readonly Restore[] = ['new id', 'same id', 'running']
 
@@ -88,7 +88,7 @@ class Model {
       }
       return Promise.all([...devices.values()].map((device) => this.#stateOf(device)))
     }
-    await expect.poll(states, { ...SOON, interval: 50, message: this.#story }).toEqual(['in sync', 'in sync'])
+    await expect.poll(states, { ...OFTEN, interval: 50, message: this.#story }).toEqual(['in sync', 'in sync'])
     expect(await this.#site.read(), this.#story).toEqual(expect.arrayContaining([...this.#held]))
   }
 
@@ -114,13 +114,13 @@ class Model {
 
   /** A device ends up with what the server has, or tells the application why not. */
   async #settled(device: Device): Promise<boolean> {
-    await expect.poll(() => this.#stateOf(device), { ...SOON, message: this.#story }).toMatch(/^(in sync|told)/)
+    await expect.poll(() => this.#stateOf(device), { ...OFTEN, message: this.#story }).toMatch(/^(in sync|told)/)
     return device.doc.status.lastError === undefined
   }
 
   async #visit(who: string, edits: boolean): Promise<void> {
     const device = await this.#site.open(who, this.#isSeeded)
-    await expect.poll(() => device.client.status.online, SOON).toBe(true)
+    await expect.poll(() => device.client.status.online, OFTEN).toBe(true)
     // A seed is shown before the server has it.
     const wasInSync = device.items().join() !== 'seed' && (await this.#settled(device))
     if (edits && device.doc.access.role !== 'none' && device.doc.access.role !== 'reader') {
@@ -210,7 +210,7 @@ class DeletionModel {
   }
 
   async #visit(who: string): Promise<void> {
-    const [site, soon] = [this.#site, { ...SOON, message: this.#steps.join('; ') }]
+    const [site, soon] = [this.#site, { ...OFTEN, message: this.#steps.join('; ') }]
     await site.grant(who, 'owner')
     const { doc, add, items, close } = await site.open(who)
     const copy = this.#copies.get(who)

@@ -4,13 +4,13 @@ import { defineSchema, list } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { type Site, startSite } from './set-back-site.ts'
 
-const SOON = { timeout: 20_000, interval: 5 }
+const OFTEN = { interval: 5 }
 
 /** Brings a device up to date, and adds items there. */
 async function visit(site: Site, who: string, ...added: string[]): Promise<void> {
   const { doc, add, items, close } = await site.open(who)
-  await expect.poll(items, SOON).toEqual(expect.arrayContaining(await site.read()))
-  await expect.poll(() => doc.status.connection, SOON).toBe('live')
+  await expect.poll(items, OFTEN).toEqual(expect.arrayContaining(await site.read()))
+  await expect.poll(() => doc.status.connection, OFTEN).toBe('live')
   for (const item of added) add(item)
   await doc.saved()
   await close()
@@ -38,8 +38,8 @@ test.each(['same id', 'running'] as const)('a store that is written past a posit
   await visit(site, 'ben', 'b1', 'b2')
   const ann = await site.open('ann')
   const all = ['a', 'b1', 'b2', 'h1', 'h2', 'h3', 'h4', 'h5', 'secret']
-  await expect.poll(site.read, SOON).toEqual(all)
-  await expect.poll(ann.items, SOON).toEqual(all)
+  await expect.poll(site.read, OFTEN).toEqual(all)
+  await expect.poll(ann.items, OFTEN).toEqual(all)
   expect(await site.read('eve')).toEqual([])
 })
 
@@ -50,11 +50,11 @@ test('a device whose changes another one has brought back gets what was written 
   await site.restore('same id')
   await site.write('early')
   const ann = await site.open('ann')
-  await expect.poll(site.read, SOON).toContain('4')
+  await expect.poll(site.read, OFTEN).toContain('4')
   for (const item of ['5', '6', '7']) ann.add(item)
   await ann.doc.saved()
   const ben = await site.open('ben')
-  await expect.poll(ben.items, SOON).toEqual(await site.read())
+  await expect.poll(ben.items, OFTEN).toEqual(await site.read())
 })
 
 test('a connected device brings back what a running server has lost', async () => {
@@ -63,8 +63,8 @@ test('a connected device brings back what a running server has lost', async () =
   ann.add('later')
   await ann.doc.saved()
   await site.restore('running')
-  await expect.poll(site.logged, SOON).toContain('went back from version')
-  await expect.poll(site.read, SOON).toEqual(['a', 'h1', 'later'])
+  await expect.poll(site.logged, OFTEN).toContain('went back from version')
+  await expect.poll(site.read, OFTEN).toEqual(['a', 'h1', 'later'])
 })
 
 test('rights in a bounded counter outlast the run of a server', async () => {
@@ -84,7 +84,7 @@ async function writerAhead() {
   await visit(site, 'ben')
   await site.restore('new id')
   const ben = await site.open('ben')
-  await expect.poll(() => ben.doc.status.lastError?.message, SOON).toContain('the server has lost changes')
+  await expect.poll(() => ben.doc.status.lastError?.message, OFTEN).toContain('the server has lost changes')
   return { site, ben }
 }
 
@@ -102,8 +102,8 @@ test.each(['connected', 'away'])('a writer that becomes an owner while %s brings
   if (when === 'away') await before.close()
   await site.grant('ben', 'owner')
   const ben = when === 'away' ? await site.open('ben') : before
-  await expect.poll(site.read, SOON).toContain('lost')
-  await expect.poll(() => ben.doc.status.lastError, SOON).toBeUndefined()
+  await expect.poll(site.read, OFTEN).toContain('lost')
+  await expect.poll(() => ben.doc.status.lastError, OFTEN).toBeUndefined()
   await ben.doc.close()
   expect(await ben.client.unsent()).toEqual([])
 })
@@ -112,8 +112,8 @@ test("a writer's edits are saved once an owner has brought back what they follow
   const { site, ben } = await writerAhead()
   ben.add('new')
   await site.open('ann')
-  await expect.poll(site.read, SOON).toEqual(['a', 'h1', 'lost', 'new'])
-  await expect.poll(() => ben.doc.status, SOON).toMatchObject({ connection: 'live', pending: 0, lastError: undefined })
+  await expect.poll(site.read, OFTEN).toEqual(['a', 'h1', 'lost', 'new'])
+  await expect.poll(() => ben.doc.status, OFTEN).toMatchObject({ connection: 'live', pending: 0, lastError: undefined })
 })
 
 test('a copy comes back although a snapshot has arrived while edits were waiting', async () => {
@@ -123,15 +123,15 @@ test('a copy comes back although a snapshot has arrived while edits were waiting
   await site.write('h2')
   await site.compact()
   const ben = await site.open('ben')
-  await expect.poll(ben.items, SOON).toContain('h2')
+  await expect.poll(ben.items, OFTEN).toContain('h2')
   await site.grant('ben', 'owner')
-  await expect.poll(site.read, SOON).toEqual(['a', 'h1', 'h2', 'lost', 'waiting'])
-  await expect.poll(() => ben.doc.status, SOON).toMatchObject({ connection: 'live', pending: 0, lastError: undefined })
+  await expect.poll(site.read, OFTEN).toEqual(['a', 'h1', 'h2', 'lost', 'waiting'])
+  await expect.poll(() => ben.doc.status, OFTEN).toMatchObject({ connection: 'live', pending: 0, lastError: undefined })
 })
 
 async function expectSetAside(site: Site, items: readonly string[]): Promise<void> {
   const ann = await site.open('ann')
-  await expect.poll(() => ann.doc.refused.list, SOON).toMatchObject([{ value: { items } }])
+  await expect.poll(() => ann.doc.refused.list, OFTEN).toMatchObject([{ value: { items } }])
   await ann.close()
   const { client } = site.connect('ann')
   expect(await client.unsent()).toEqual(['plan'])
@@ -171,7 +171,7 @@ test.each([1, 2])('a device is told that its document was deleted, %i deletions 
   await site.backUp()
   await site.restore('new id')
   const { doc, items } = await site.open('ann')
-  await expect.poll(() => doc.status.lastError?.message, SOON).toContain('deleted')
+  await expect.poll(() => doc.status.lastError?.message, OFTEN).toContain('deleted')
   expect([items(), doc.refused.list]).toEqual([['a'], []])
 })
 
@@ -189,8 +189,8 @@ test('an idle copy stays on the device until the restored store has confirmed it
 
   const { storage, close } = site.connect('ann', -1)
   const names = async () => (await storage.values('client/doc/')).map(({ name }) => name)
-  await expect.poll(names, SOON).toEqual(['client/doc/["acme","plan"]'])
+  await expect.poll(names, OFTEN).toEqual(['client/doc/["acme","plan"]'])
   await close()
   await site.open('ann')
-  await expect.poll(site.read, SOON).toContain('only here')
+  await expect.poll(site.read, OFTEN).toContain('only here')
 })

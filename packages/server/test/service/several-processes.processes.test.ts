@@ -117,7 +117,7 @@ test('followers hear of what another process stored, also when somebody read it 
   expect(await here.get(caller, 'followed')).toMatchObject({ version: 2 })
   news.letThrough()
   expect(await heard).toMatchObject({ version: 2, ops: [{ version: 2 }] })
-}, 10_000)
+})
 
 test.each([
   ['head', 'before the other has read the document'],

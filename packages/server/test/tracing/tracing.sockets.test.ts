@@ -7,7 +7,6 @@ import { startPeople } from '../live/people.ts'
 import { startCollector } from './collector.ts'
 
 const schema = defineSchema({ notes: text() })
-const soon = { timeout: 15_000 }
 
 test('each edit of a merged update has a trace of its own', async () => {
   const collector = await startCollector()
@@ -15,16 +14,16 @@ test('each edit of a merged update has a trace of its own', async () => {
   const at = await startPeople({ traces: { endpoint } })
   const clients = ['anna', 'ben'].map((who) => at.client(who))
   const [anna, ben] = clients.map((client) => client.open('plan', schema))
-  for (const doc of [anna, ben]) await expect.poll(() => doc?.status.connection, soon).toBe('live')
+  for (const doc of [anna, ben]) await expect.poll(() => doc?.status.connection).toBe('live')
   anna?.change((root) => root.notes.insert(0, 'x'))
-  await expect.poll(() => ben?.toJSON(), soon).toEqual({ notes: 'x' })
+  await expect.poll(() => ben?.toJSON()).toEqual({ notes: 'x' })
   await anna?.saved()
   const traces = clients.map((client) => traceEdits(client, { endpoint, serviceName: 'app' }))
   for (let i = 0; i < 20; i += 1) anna?.change((root) => root.notes.insert(i, 'x'))
-  await expect.poll(() => ben?.toJSON(), soon).toEqual({ notes: 'x'.repeat(21) })
+  await expect.poll(() => ben?.toJSON()).toEqual({ notes: 'x'.repeat(21) })
   await anna?.saved()
   const counts = () => Object.fromEntries(countBy(spans.map(({ name }) => name)))
-  await expect.poll(counts, soon).toEqual({ edit: 20, store: 21, show: 20 })
+  await expect.poll(counts).toEqual({ edit: 20, store: 21, show: 20 })
   expect(new Set(spans.map(({ traceId }) => traceId)).size).toBe(21)
   await traces[0]?.close()
   anna?.change((root) => root.notes.insert(0, 'y'))
@@ -62,7 +61,7 @@ test('an edit over HTTP begins at the server, and waits while the collector fail
   const at = await startPeople({ traces: { endpoint: `${endpoint}/`, headers: { 'api-key': 'k' } } })
   collector.status = 503
   await at.call('backend', 'PUT', 'docs/a', { type: 'lww', value: 1 })
-  await expect.poll(() => headers.length, soon).toBeGreaterThan(0)
+  await expect.poll(() => headers.length).toBeGreaterThan(0)
   expect(headers[0]).toMatchObject({ path: '/v1/traces', 'api-key': 'k', 'content-type': 'application/json' })
   collector.status = 200
   await at.call('backend', 'DELETE', 'docs/a')

@@ -8,7 +8,6 @@ import { type PeopleServer, startPeople } from '../live/people.ts'
 import { printTrace, startCollector } from './collector.ts'
 
 const schema = defineSchema({ title: lww<string>() })
-const soon = { timeout: 10_000 }
 
 test('author, both servers and reader record the same trace', async () => {
   const postgres = await startPostgres()
@@ -22,25 +21,23 @@ test('author, both servers and reader record the same trace', async () => {
   const [here, there] = [await start('server-1'), await start('server-2')]
   const clients = [here.client('anna'), there.client('ben')] as const
   const [anna, ben] = [clients[0].open('plan', schema), clients[1].open('plan', schema)]
-  for (const doc of [anna, ben]) await expect.poll(() => doc.status.connection, soon).toBe('live')
+  for (const doc of [anna, ben]) await expect.poll(() => doc.status.connection).toBe('live')
   anna.change((root) => root.title.set('Lunch'))
-  await expect.poll(() => ben.toJSON(), soon).toEqual({ title: 'Lunch' })
+  await expect.poll(() => ben.toJSON()).toEqual({ title: 'Lunch' })
   await anna.saved()
   for (const client of clients) traceEdits(client, { endpoint, serviceName: 'app' })
   anna.change((root) => root.title.set('Soup'))
-  await expect.poll(() => ben.toJSON(), soon).toEqual({ title: 'Soup' })
+  await expect.poll(() => ben.toJSON()).toEqual({ title: 'Soup' })
   // The servers have also recorded the edit before.
   const traced = () => {
     const traceId = spans.find(({ service }) => service === 'app/anna')?.traceId
     return spans.filter((span) => span.traceId === traceId)
   }
   await expect
-    .poll(
-      () =>
-        traced()
-          .map(({ name }) => name)
-          .sort(),
-      soon,
+    .poll(() =>
+      traced()
+        .map(({ name }) => name)
+        .sort(),
     )
     .toEqual(['edit', 'relay', 'show', 'store'])
   console.info(printTrace(traced()))
@@ -52,4 +49,4 @@ test('author, both servers and reader record the same trace', async () => {
   expect(serviceOf('store')).toMatch('server-1/')
   expect(serviceOf('relay')).toMatch('server-2/')
   expect(serviceOf('show')).toBe('app/ben')
-}, 60_000)
+})

@@ -131,7 +131,7 @@ test('whatever is refused, every document arrives in order and with its last ver
         at.pass(webhookLimits.redeliveryMsMax)
         return lastOf(at.accepted)
       }
-      await expect.poll(later, { interval: 1, timeout: 10_000 }).toEqual(expected)
+      await expect.poll(later, { interval: 1 }).toEqual(expected)
       await at.sender.stop()
       for (const id of at.versions.keys()) {
         const versions = at.accepted.filter(({ document }) => document === id).map(({ version }) => version)

@@ -27,15 +27,15 @@ test('each change is sent once, whichever server it came through', async () => {
   const documents = () => receiver.accepted.map(({ document }) => document).sort()
   await put(here, 'a')
   await put(there, 'b')
-  await expect.poll(documents, { timeout: 15_000 }).toEqual(['a', 'b'])
+  await expect.poll(documents).toEqual(['a', 'b'])
   // One of the two does not send, and has to pass this on.
   for (const at of [here, there]) {
     receiver.accepted.length = 0
     await at.call('backend', 'POST', `webhooks/replay?id=${json.id}&since=2000-01-01T00:00:00Z`)
-    await expect.poll(documents, { timeout: 15_000 }).toEqual(['a', 'b'])
+    await expect.poll(documents).toEqual(['a', 'b'])
   }
   await here.sync.close()
   await put(there, 'c')
-  await expect.poll(documents, { timeout: 20_000 }).toEqual(['a', 'b', 'c'])
+  await expect.poll(documents).toEqual(['a', 'b', 'c'])
   expect(receiver.forged).toEqual([])
-}, 60_000)
+})

@@ -8,7 +8,7 @@ import type { SyncServerOptions } from '../../src/index.ts'
 import { type PeopleServer, startPeople } from '../live/people.ts'
 import { type Receiver, startReceiver } from './receiver.ts'
 
-const soon = { timeout: 10_000, interval: 10 }
+const OFTEN = { interval: 10 }
 const webhookLimits = { redeliveryMsMin: 10, redeliveryMsMax: 50, deliveryMsMax: 500 }
 
 const start = (options: SyncServerOptions = {}): Promise<PeopleServer> =>
@@ -40,7 +40,7 @@ test('changes are told from the next one on, signed, and only those that the web
   const receiver = await hook(at, { documents: 'plans/*' })
   await put(at, 'plans/a')
   await put(at, 'notes/b')
-  await expect.poll(() => shown(receiver), soon).toEqual(['document.created plans/a 1'])
+  await expect.poll(() => shown(receiver), OFTEN).toEqual(['document.created plans/a 1'])
   await put(at, 'plans/a', 2)
   await at.call('backend', 'PUT', 'docs/plans%2Fa/access/user:ben', { role: 'reader' })
   await at.call('backend', 'DELETE', 'docs/plans%2Fa')
@@ -52,7 +52,7 @@ test('changes are told from the next one on, signed, and only those that the web
     'deleted plans/a 4',
     'created plans/a 5',
   ]
-  await expect.poll(() => shown(receiver), soon).toEqual(expected.map((event) => `document.${event}`))
+  await expect.poll(() => shown(receiver), OFTEN).toEqual(expected.map((event) => `document.${event}`))
   expect(receiver.forged).toEqual([])
   expect(receiver.tried).toHaveLength(5)
 })
@@ -68,16 +68,16 @@ test('what fails is sent again until it is accepted, in order, and the list says
   await put(at, 'a')
   await put(at, 'b')
   const listed = async () => (await at.call('backend', 'GET', 'webhooks')).json.webhooks
-  await expect.poll(() => shown(receiver).sort(), soon).toEqual(['document.created a 1', 'document.created b 1'])
-  await expect.poll(listed, soon).toEqual([expect.not.objectContaining({ failing: expect.anything() })])
+  await expect.poll(() => shown(receiver).sort(), OFTEN).toEqual(['document.created a 1', 'document.created b 1'])
+  await expect.poll(listed, OFTEN).toEqual([expect.not.objectContaining({ failing: expect.anything() })])
   expect(new Set(receiver.tried.filter(({ document }) => document === 'a').map(({ id }) => id)).size).toBe(1)
   // A redirect counts as a failure, and is not followed.
   const elsewhere = await startReceiver()
   receiver.answer = (_, response) => void response.writeHead(302, { Location: elsewhere.url })
   await put(at, 'a', 2)
-  await expect.poll(async () => (await listed())[0].failing?.reason, soon).toContain('302')
+  await expect.poll(async () => (await listed())[0].failing?.reason, OFTEN).toContain('302')
   receiver.answer = () => {}
-  await expect.poll(() => latest(receiver), soon).toEqual({ a: 2, b: 1 })
+  await expect.poll(() => latest(receiver), OFTEN).toEqual({ a: 2, b: 1 })
   expect(elsewhere.tried).toEqual([])
 })
 
@@ -85,16 +85,16 @@ test('a receiver that restarts, or is too slow, misses nothing', async () => {
   const at = await start()
   const receiver = await hook(at)
   await put(at, 'a')
-  await expect.poll(() => latest(receiver), soon).toEqual({ a: 1 })
+  await expect.poll(() => latest(receiver), OFTEN).toEqual({ a: 1 })
   await receiver.stop()
   for (let i = 2; i <= 20; i += 1) await put(at, i % 2 === 0 ? 'a' : 'b', i)
   let isSlow = true
   // A slow request gets no response before the server gives up on it.
   receiver.answer = () => (isSlow ? new Promise(() => {}) : undefined)
   await receiver.start()
-  await expect.poll(() => receiver.tried.length, soon).toBeGreaterThan(3)
+  await expect.poll(() => receiver.tried.length, OFTEN).toBeGreaterThan(3)
   isSlow = false
-  await expect.poll(() => latest(receiver), soon).toEqual({ a: 11, b: 9 })
+  await expect.poll(() => latest(receiver), OFTEN).toEqual({ a: 11, b: 9 })
   for (const document of ['a', 'b']) {
     const versions = receiver.accepted.filter((event) => event.document === document).map(({ version }) => version)
     expect(versions).toEqual(versions.toSorted((one, other) => one - other))
@@ -107,7 +107,7 @@ test('after a restart of the server, events go on where they were, also if the h
   const at = await start({ store })
   const receiver = await hook(at)
   await put(at, 'a')
-  await expect.poll(() => latest(receiver), soon).toEqual({ a: 1 })
+  await expect.poll(() => latest(receiver), OFTEN).toEqual({ a: 1 })
   await receiver.stop()
   for (let i = 2; i <= 9; i += 1) await put(at, 'a', i)
   await at.sync.service.compact({ scope: {}, keepVersions: 0 })
@@ -115,7 +115,7 @@ test('after a restart of the server, events go on where they were, also if the h
   await store.close()
   await receiver.start()
   const again = await start({ store: memoryStore({ medium }) })
-  await expect.poll(() => latest(receiver), soon).toEqual({ a: 9 })
+  await expect.poll(() => latest(receiver), OFTEN).toEqual({ a: 9 })
   expect(receiver.forged).toEqual([])
   expect((await again.call('backend', 'DELETE', `webhooks?id=${receiver.hookId}`)).json).toEqual({ webhooks: [] })
   await put(again, 'b')
@@ -135,14 +135,14 @@ test('a document whose events are always refused holds up no other one, and the 
   }
   await put(at, 'a')
   for (let i = 1; i <= 5; i += 1) await put(at, 'b', i)
-  await expect.poll(() => latest(receiver), soon).toEqual({ b: 5 })
+  await expect.poll(() => latest(receiver), OFTEN).toEqual({ b: 5 })
   const first = { document: 'a', type: 'document.created', version: 1, answer: 'unknown [2J plan' }
   const reason = 'the receiver answered with status 422'
-  await expect.poll(refused, soon).toEqual([expect.objectContaining({ ...first, reason, next: expect.any(String) })])
+  await expect.poll(refused, OFTEN).toEqual([expect.objectContaining({ ...first, reason, next: expect.any(String) })])
   isMended = true
   await put(at, 'a', 2)
-  await expect.poll(() => latest(receiver), soon).toEqual({ a: 2, b: 5 })
-  await expect.poll(refused, soon).toEqual([])
+  await expect.poll(() => latest(receiver), OFTEN).toEqual({ a: 2, b: 5 })
+  await expect.poll(refused, OFTEN).toEqual([])
   expect(shown(receiver).filter((event) => event.includes(' a '))).toEqual([
     'document.created a 1',
     'document.updated a 2',
@@ -165,7 +165,7 @@ test('a receiver whose answers do not end has few connections', async () => {
   }
   const ids = Array.from({ length: 24 }, (_, i) => `d${i}`)
   for (const id of ids) await put(at, id)
-  await expect.poll(() => new Set(receiver.tried.map(({ document }) => document)).size, soon).toBe(ids.length)
+  await expect.poll(() => new Set(receiver.tried.map(({ document }) => document)).size, OFTEN).toBe(ids.length)
   expect(openMax).toBeLessThanOrEqual(8)
 })
 
@@ -179,7 +179,7 @@ test('a webhook that accepts nothing for too long is disabled, and a replay brin
   }
   await put(at, 'a')
   await expect
-    .poll(listed, soon)
+    .poll(listed, OFTEN)
     .toMatchObject({ disabledAt: expect.any(String), failing: { reason: expect.stringContaining('500') } })
   expect(load()).toEqual({ waitingMs: 0, disabled: 1 })
   const tries = receiver.tried.length
@@ -192,13 +192,13 @@ test('a webhook that accepts nothing for too long is disabled, and a replay brin
     status: 200,
     json: { webhooks: [expect.not.objectContaining({ disabledAt: expect.anything() })] },
   })
-  await expect.poll(() => latest(receiver), soon).toEqual({ a: 2, b: 1 })
-  await expect.poll(listed, soon).not.toHaveProperty('disabledAt')
+  await expect.poll(() => latest(receiver), OFTEN).toEqual({ a: 2, b: 1 })
+  await expect.poll(listed, OFTEN).not.toHaveProperty('disabledAt')
   expect(load()).toMatchObject({ disabled: 0 })
   // A receiver that has lost what it had accepted gets it again.
   receiver.accepted.length = 0
   await replay('&since=2000-01-01T00:00:00Z')
-  await expect.poll(() => latest(receiver), soon).toEqual({ a: 2, b: 1 })
+  await expect.poll(() => latest(receiver), OFTEN).toEqual({ a: 2, b: 1 })
   expect((await replay('&since=yesterday')).status).toBe(400)
 })
 
@@ -234,7 +234,7 @@ test('without the flag, nothing is sent to this machine, and only owners manage 
   expect(trial.json).toMatchObject({ delivered: false, reason: expect.stringContaining('private network') })
   await put(at, 'a')
   const failing = async () => (await at.call('backend', 'GET', 'webhooks')).json.webhooks[0].failing?.reason
-  await expect.poll(failing, soon).toContain('private network')
+  await expect.poll(failing, OFTEN).toContain('private network')
   expect(receiver.tried).toEqual([])
   expect((await at.call('backend', 'DELETE', `webhooks?id=none`)).json.code).toBe('WEBHOOK_UNKNOWN')
 })
@@ -250,7 +250,7 @@ test('requests have a User-Agent, and Retry-After decides about the next attempt
   }
   await put(at, 'a')
   const refused = async () => (await at.call('backend', 'GET', `webhooks/refused?id=${receiver.hookId}`)).json.refused
-  await expect.poll(refused, soon).toHaveLength(1)
+  await expect.poll(refused, OFTEN).toHaveLength(1)
   expect(Date.parse((await refused())[0].next)).toBeGreaterThanOrEqual(Date.parse(next))
   const trial = await at.call('backend', 'POST', `webhooks/test?id=${receiver.hookId}`)
   expect(trial.json).toEqual({ delivered: false, status: 429, reason: 'the receiver answered with status 429' })
@@ -300,7 +300,7 @@ test('a new event does not have the id of an earlier one after the files of the 
   for (const name of ['original', 'restored']) {
     const at = await startIn(name)
     await put(at, name)
-    await expect.poll(() => latest(receiver), soon).toHaveProperty(name)
+    await expect.poll(() => latest(receiver), OFTEN).toHaveProperty(name)
     await at.sync.close()
   }
   expect(new Set(receiver.accepted.map(({ id }) => id)).size).toBe(2)

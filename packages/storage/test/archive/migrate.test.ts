@@ -1,5 +1,6 @@
 import type { Commit, Store } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { totalsOf } from '../../src/archive/fill-store.ts'
 import { readStore } from '../../src/archive/read-store.ts'
 import { type DataError, type MigrateOptions, type MigrateProgress, migrate } from '../../src/archive.ts'
@@ -100,7 +101,7 @@ describe('limits', () => {
           seen.calls += 1
           seen.under += 1
           seen.most = Math.max(seen.most, seen.under)
-          await new Promise((resolve) => setTimeout(resolve, 2))
+          await pace(2)
           seen.under -= 1
           return Reflect.apply(member as () => unknown, target, parameters)
         }

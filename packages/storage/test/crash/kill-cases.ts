@@ -1,6 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Store } from '@joinery/sync'
 import { expect, test } from 'vitest'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 import { type Dice, diceOf } from '../../src/testing/random.ts'
 import { expectWhole, Journal } from './journal.ts'
 import { requireBuild, startWriter, type Writer, type WriterStore } from './writer-process.ts'
@@ -42,9 +42,9 @@ export function killCases(options: KillOptions): void {
       const running = await options.start(dice, journal)
       // One in five is killed while it starts and recovers, the others while they write.
       if (kill > 1 && dice(5) === 0) {
-        await delay(80 + dice(120))
+        await pace(80 + dice(120))
       } else {
-        await running.committed.then(() => delay(dice(options.writesMsMax ?? 250)))
+        await running.committed.then(() => pace(dice(options.writesMsMax ?? 250)))
         writing += 1
       }
       await running.kill()

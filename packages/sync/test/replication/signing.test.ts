@@ -492,7 +492,7 @@ describe('a proof', () => {
       expect(listed.length).toBe(forksListedMax)
       expect(listed.some(({ actor }) => actor === last?.proof.actor)).toBe(true)
     }
-  }, 60_000)
+  })
 
   test('cut, or changed anywhere, is read or refused', () => {
     const { part } = proven()

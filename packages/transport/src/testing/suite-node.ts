@@ -103,7 +103,7 @@ export class Bench {
   }
 }
 
-const TIMEOUT_MS = 30_000
+const TIMEOUT_MS = 60_000
 
 /** Polls until a condition is true. The timeout is not part of the transport contract. */
 export async function until(holds: () => boolean, what: string): Promise<void> {

@@ -1,11 +1,11 @@
 /** Bounds of connections at their value and one beyond, where no other test has them. */
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import type { NodeTransportLimits } from '../../src/nodes/limits.ts'
 import { SuiteNode, until } from '../../src/testing/suite-node.ts'
-import { Keys, wireTransport } from './networks.ts'
+import { Keys, scheduler, wireTransport } from './networks.ts'
 import { helloOf, RawPeer, rawStream } from './raw-peer.ts'
 
 const closing: (() => unknown)[] = []
@@ -96,10 +96,11 @@ test('a connection that nobody uses is closed, and opened by the next message', 
 
 test('who is not there is dialled again, less and less often', async () => {
   const a = await open('a', { redialMsMin: 50, redialMsMax: 400 })
-  const startMs = performance.now()
+  const after = vi.spyOn(scheduler, 'after')
+  closing.push(() => after.mockRestore())
   a.transport.join(`tcp://${closedAddress}`)
   await until(() => a.refused.length >= 6, 'it is tried six times')
-  // At least half of 50, 100, 200, 400 and 400 lies between them.
-  expect(performance.now() - startMs).toBeGreaterThan(570)
+  const waits = after.mock.calls.map(([ms]) => ms).filter((ms) => ms <= 400)
+  for (const [i, ms] of [50, 100, 200, 400, 400].entries()) expect(waits[i]).toBeGreaterThanOrEqual(ms / 2)
   expect(new Set(a.refused)).toEqual(new Set(['TRANSPORT_UNREACHABLE']))
 })

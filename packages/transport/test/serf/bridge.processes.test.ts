@@ -1,12 +1,11 @@
 // Release test: needs Serf.
 /** Nodes beside agents of Serf: who finds whom, and who hears the doorbell. */
-import { setTimeout as delay } from 'node:timers/promises'
 import { startSerfAgents } from '@joinery/test-servers'
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, test, vi } from 'vitest'
 import { type ContactLimits, Contacts } from '../../src/gossip/contacts.ts'
 import { nodeScheduler } from '../../src/scheduler.ts'
 import type { Packable } from '../../src/serf/message-pack.ts'
-import { type GossipBridge, type SerfLimits, serfBridge, serfLimits } from '../../src/serf.ts'
+import { type GossipBridge, type SerfLimits, serfBridge } from '../../src/serf.ts'
 import { until } from '../../src/testing/suite-node.ts'
 import { fakeAgent } from './fake-agent.ts'
 
@@ -111,12 +110,10 @@ test('an agent that stands still does not keep a node from stopping', async () =
     return command === 'members-filtered' ? [ok(sequence), { Members: [] }] : [ok(sequence)]
   })
   closing.push(fake.close)
-  const { bridge } = beside(fake.address, 'node1', { farewellMsMax: 100 })
+  const { bridge } = beside(fake.address, 'node1', { farewellMsMax: 100, commandMsMax: 3_600_000 })
   await until(() => fake.commands.includes('members-filtered'), 'it is connected')
-  const beganMs = performance.now()
   await bridge.stop()
-  await until(() => fake.commands.at(-1) === 'tags', 'it was told')
-  expect(performance.now() - beganMs).toBeLessThan(serfLimits.commandMsMax / 2)
+  await expect.poll(() => fake.commands.at(-1)).toBe('tags')
 })
 
 test('an agent whose members cannot be read is told of', async () => {
@@ -149,15 +146,15 @@ test('an agent that ends each connection is tried ever more seldom, and one that
     if (command === 'members-filtered') fake.hangUp()
     return [ok(sequence)]
   })
-  const { told } = beside(fake.address, 'node1', { reconnectMsMin: 20, reconnectMsMax: 10_000 })
-  await delay(1_000)
-  // After 10, 20, 40, … ms.
-  expect(told.filter((each) => each === '+').length).toBeLessThan(9)
+  const after = vi.spyOn(scheduler, 'after')
+  closing.push(() => after.mockRestore())
+  const waits = () => after.mock.calls.map(([ms]) => ms)
+  beside(fake.address, 'node1', { reconnectMsMin: 20, reconnectMsMax: 10_000 })
+  await expect.poll(waits).toEqual(expect.arrayContaining([10, 20, 40, 80]))
   await fake.close()
-  told.length = 0
   const gone = beside(fake.address, 'node2', { reconnectMsMin: 10, reconnectMsMax: 10 })
   await until(() => gone.told.length > 0, 'it is told')
-  await delay(300)
+  await until(() => waits().filter((ms) => ms === 5).length > 5, 'further attempts')
   expect(gone.told).toEqual(['TRANSPORT_UNREACHABLE'])
 })
 

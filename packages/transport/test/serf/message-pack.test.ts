@@ -1,6 +1,7 @@
 /** What agents of Serf send, cut anywhere, and what nobody should send. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { cpuMs } from '../../../core/test/fuzz/harness.ts'
 import { serfLimits } from '../../src/serf/limits.ts'
 import { type Packable, type Packed, pack, Unpacker } from '../../src/serf/message-pack.ts'
 
@@ -78,11 +79,12 @@ test('values arrive whole, wherever their bytes are cut', () => {
 test('a long answer costs no more for coming in small pieces', () => {
   const bytes = pack('x'.repeat(serfLimits.answerBytesMax - 5))
   const reader = unpacker()
-  const beganMs = performance.now()
   let found: readonly Packed[] = []
-  for (let at = 0; at < bytes.length; at += 256) found = reader.push(bytes.subarray(at, at + 256))
+  const ms = cpuMs(() => {
+    for (let at = 0; at < bytes.length; at += 256) found = reader.push(bytes.subarray(at, at + 256))
+  })
   expect(found.map((value) => (value as string).length)).toEqual([serfLimits.answerBytesMax - 5])
-  expect(performance.now() - beganMs).toBeLessThan(2_000)
+  expect(ms).toBeLessThan(2_000)
 })
 
 test('any bytes are values or a refusal', () => {
