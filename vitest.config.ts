@@ -1,21 +1,17 @@
 import { defineConfig, type TestUserConfig } from 'vitest/config'
 import { selection as inWorkerd, pathOf } from './packages/server/test/cloudflare/suite/selection.ts'
 import { mutantPlugin } from './scripts/mutants-plugin.mjs'
-import { failedTests } from './scripts/vitest/failed-tests.ts'
 import { lineCoverage } from './scripts/vitest/line-coverage.ts'
 import { patienceMs } from './scripts/vitest/patience.ts'
 import { plainExports } from './scripts/vitest/plain-exports.ts'
-import { slowestFiles } from './scripts/vitest/slowest-files.ts'
-import { findTestFiles, type Kind, kinds } from './scripts/vitest/test-files.ts'
+import { Summary } from './scripts/vitest/summary.ts'
+import { findTestFiles, type TestSet } from './scripts/vitest/test-files.ts'
 
 /** Workspace packages run from source: no build is needed before a test. */
 const conditions = ['@joinery/source', 'node', 'development|production']
-const folders = ['packages/*/test', 'apps/*/test', 'examples/*/test', 'scripts/test']
 const soakMs = 3_600_000
 
 const files = findTestFiles(import.meta.dirname)
-const releaseFiles = files.filter((file) => file.isRelease).map(({ path }) => path)
-const mockingFiles = files.filter((file) => file.mocksModules && !file.isRelease).map(({ path }) => path)
 
 /** Projects do not extend the root: they would inherit its `maxWorkers`, and ignore the flag of that name. */
 function project(
@@ -31,36 +27,36 @@ function project(
       name,
       ...selection,
       setupFiles: ['./scripts/vitest/setup.ts', selection.setupFiles ?? []].flat(),
+      // Tests allocate quickly, and a larger young generation saves most collections.
+      execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=32'],
       // Compiled modules are kept in node_modules. The mutants of scripts/mutants.mjs are compiled differently.
       experimental: { fsModuleCache: process.env.JOINERY_MUTANT === undefined },
       // Random histories per type; @joinery/testing makes 200 by default, and 20,000 in a soak.
       env: process.env.JOINERY_SOAK ? {} : { JOINERY_RUNS: process.env.JOINERY_RUNS ?? '40' },
       testTimeout: process.env.JOINERY_SOAK ? soakMs : 3 * patienceMs,
       hookTimeout: 2 * patienceMs,
-      expect: { poll: { timeout: patienceMs } },
+      expect: { poll: { timeout: patienceMs, interval: 20 } },
     },
   }
 }
 
-/**
- * The files of one kind that `make test` runs. They share workers, since importing the sources is much of their cost.
- */
-function projectOf(kind: Kind) {
-  const pattern = kind === 'unit' ? '*.test.ts' : `*.${kind}.test.ts`
-  const otherKinds = kinds.filter((other) => other !== kind).map((other) => `**/*.${other}.test.ts`)
-  return project(kind, {
-    include: folders.map((folder) => `${folder}/**/${pattern}`),
-    exclude: [...otherKinds, ...releaseFiles, ...mockingFiles],
-    isolate: kind === 'browser',
-  })
+/** Files share workers where they can, since importing and optimizing the sources is much of their cost. */
+function projectsOf(set: TestSet) {
+  return [false, true].map((isolate) =>
+    project(isolate ? `${set}-isolated` : set, {
+      include: files.filter((file) => file.set === set && file.needsOwnWorker === isolate).map(({ path }) => path),
+      isolate,
+      globalSetup: set === 'quick' ? [] : './scripts/vitest/shared-servers.ts',
+    }),
+  )
 }
 
 export default defineConfig({
   test: {
     projects: [
-      ...kinds.map(projectOf),
-      project('mocks', { include: mockingFiles }),
-      project('release', { include: releaseFiles }),
+      ...projectsOf('quick'),
+      ...projectsOf('integration'),
+      ...projectsOf('release'),
       // Repeats the server's protocol and permission tests against a Durable Object.
       project('release-workerd', {
         include: Object.keys(inWorkerd).map(pathOf),
@@ -69,7 +65,7 @@ export default defineConfig({
         setupFiles: './packages/server/test/cloudflare/suite/setup.ts',
       }),
     ],
-    reporters: ['default', slowestFiles, lineCoverage, failedTests],
+    reporters: ['minimal', lineCoverage, new Summary()],
     coverage: { include: ['{packages,apps}/*/src/**/*.{ts,tsx}'], reporter: ['html'], reportOnFailure: true },
     // More than the cores of a small machine: most tests wait for processes, timers and disks half of their time.
     maxWorkers: 4,

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Browser, type BrowserContext, chromium } from 'playwright-core'
+import { installed } from '../../packages/test-servers/src/installed.ts'
 import { patienceMs } from '../vitest/patience.ts'
 
 export interface TestBrowser {
@@ -59,7 +60,7 @@ const usualFlags = [
 
 /** Starts a browser. Throws when Chromium is not installed, and says how it is. */
 export async function startBrowser({ flags = [], profile: given }: TestBrowserOptions = {}): Promise<TestBrowser> {
-  const program = findChromium()
+  const program = installed('chromium')
   const profile = given ?? mkdtempSync(join(tmpdir(), 'joinery-chromium-'))
   const all = [...usualFlags, ...flags, `--user-data-dir=${profile}`, 'about:blank']
   // The sandbox cannot be had as root, and these pages are our own.
@@ -143,26 +144,6 @@ export async function startBrowser({ flags = [], profile: given }: TestBrowserOp
       removeProfile()
     },
   }
-}
-
-function findChromium(): string {
-  const names = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable']
-  const mac = [
-    '/Applications/Chromium.app/Contents/MacOS/Chromium',
-    '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
-  ]
-  const folders = (process.env.PATH ?? '').split(':').filter((folder) => folder !== '')
-  const places = [
-    ...(process.env.JOINERY_CHROMIUM ? [process.env.JOINERY_CHROMIUM] : []),
-    ...names.flatMap((name) => folders.map((folder) => join(folder, name))),
-    ...mac,
-  ]
-  const found = places.find((place) => existsSync(place))
-  if (found !== undefined) return found
-  throw new Error(
-    'These tests need Chromium. Debian: apt-get install --no-install-recommends chromium; macOS: brew install chromium. ' +
-      'Elsewhere set JOINERY_CHROMIUM to the program.',
-  )
 }
 
 function portFile(profile: string): string {

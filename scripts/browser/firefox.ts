@@ -4,11 +4,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import WebSocket from 'ws'
+import { installed } from '../../packages/test-servers/src/installed.ts'
 import { patienceMs } from '../vitest/patience.ts'
-import { findProgram, type Opened, startProgram } from './programs.ts'
-
-const advice =
-  'Firefox. Debian: apt-get install --no-install-recommends firefox-esr; macOS: brew install firefox. Elsewhere set JOINERY_FIREFOX to the program.'
+import { type Opened, startProgram } from './programs.ts'
 
 export interface Firefox extends Opened {
   /** Like `run`, in the browser's own window, where input methods attach. Needs `hasWindowAccess`. */
@@ -19,9 +17,7 @@ export async function openFirefox(
   profile: string,
   { hasWindowAccess = false, preferences = {} } = {},
 ): Promise<Firefox> {
-  const { JOINERY_FIREFOX: named } = process.env
-  const mac = '/Applications/Firefox.app/Contents/MacOS/firefox'
-  const program = findProgram([...(named ? [named] : []), 'firefox-esr', 'firefox', mac], advice)
+  const program = installed('firefox')
   const settings = { 'app.update.enabled': false, 'datareporting.policy.dataSubmissionEnabled': false }
   const lines = Object.entries({ ...settings, ...preferences }).map(
     ([name, value]) => `user_pref("${name}", ${value});`,

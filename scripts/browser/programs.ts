@@ -1,8 +1,6 @@
-/** Programs that drive a browser: found, started, and ended with the test process. */
+/** Programs that drive a browser: started and ended with the test process. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 
 /** A browser that runs, and what ends it. */
 export interface Opened {
@@ -10,15 +8,6 @@ export interface Opened {
   /** Runs the text of an expression, waits for it, and answers the text that it comes to. */
   run(expression: string): Promise<string>
   end(): Promise<void>
-}
-
-/** The first of some programs that is there. */
-export function findProgram(names: readonly string[], advice: string): string {
-  const folders = (process.env.PATH ?? '').split(':').filter((folder) => folder !== '')
-  const places = names.flatMap((name) => (name.startsWith('/') ? [name] : folders.map((folder) => join(folder, name))))
-  const found = places.find((place) => existsSync(place))
-  if (found === undefined) throw new Error(`These tests need ${advice}`)
-  return found
 }
 
 export interface Program {

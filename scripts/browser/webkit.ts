@@ -4,15 +4,13 @@ import type { AddressInfo } from 'node:net'
 import { createServer } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { installed } from '../../packages/test-servers/src/installed.ts'
 import { patienceMs } from '../vitest/patience.ts'
-import { findProgram, type Opened, type Program, startProgram } from './programs.ts'
-
-const packages = 'webkit2gtk-driver gir1.2-webkit2-4.1 python3-gi xvfb'
-const advice = (what: string) => `${what} of WebKitGTK. Debian: apt-get install --no-install-recommends ${packages}`
+import { type Opened, type Program, startProgram } from './programs.ts'
 
 export async function openWebKit(profile: string): Promise<Opened> {
-  const driverProgram = findProgram(['WebKitWebDriver'], advice('WebKitWebDriver'))
-  const display = startProgram(findProgram(['Xvfb'], advice('Xvfb, the display')), [
+  const driverProgram = installed('WebKitWebDriver')
+  const display = startProgram(installed('Xvfb'), [
     ...['-displayfd', '3', '-screen', '0', '1200x900x24', '-nolisten', 'tcp'],
   ])
   const port = await freePort()

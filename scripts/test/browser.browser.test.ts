@@ -1,14 +1,13 @@
 // Release test: tests the helpers of browser tests, not the product.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { startProxy } from '../../packages/client/test/support/proxy.ts'
 import { processesOf, startBrowser, type TestBrowser } from '../browser/chromium.ts'
-import { startEngine } from '../browser/engines.ts'
 import type { CaseRunner } from '../browser/page-cases.ts'
 import { type PageServer, servePage } from '../browser/page-server.ts'
 import { casesInPage } from '../browser/remote-cases.ts'
@@ -119,32 +118,8 @@ test('no browser outlives a test process that is killed', async () => {
   }
 })
 
-test('without Firefox or WebKit the tests fail and say how to get them', async () => {
-  const { PATH, JOINERY_FIREFOX } = process.env
-  try {
-    process.env.PATH = '/nowhere'
-    delete process.env.JOINERY_FIREFOX
-    const isMac = existsSync('/Applications')
-    if (!isMac) await expect(startEngine('firefox')).rejects.toThrow('apt-get install --no-install-recommends firefox')
-    await expect(startEngine('webkit')).rejects.toThrow('WebKitWebDriver of WebKitGTK. Debian: apt-get install')
-  } finally {
-    process.env.PATH = PATH
-    if (JOINERY_FIREFOX !== undefined) process.env.JOINERY_FIREFOX = JOINERY_FIREFOX
-  }
-})
-
-test('without Chromium the tests fail and say how to get it', async () => {
-  const { PATH, JOINERY_CHROMIUM } = process.env
-  try {
-    process.env.PATH = '/nowhere'
-    delete process.env.JOINERY_CHROMIUM
-    const isMac = existsSync('/Applications')
-    if (!isMac) await expect(startBrowser()).rejects.toThrow('apt-get install --no-install-recommends chromium')
-    process.env.JOINERY_CHROMIUM = process.execPath
-    await expect(startBrowser()).rejects.toThrow('Chromium did not start')
-  } finally {
-    process.env.PATH = PATH
-    if (JOINERY_CHROMIUM === undefined) delete process.env.JOINERY_CHROMIUM
-    else process.env.JOINERY_CHROMIUM = JOINERY_CHROMIUM
-  }
+test('a browser that does not start is reported', async () => {
+  vi.stubEnv('JOINERY_CHROMIUM', process.execPath)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  await expect(startBrowser()).rejects.toThrow('Chromium did not start')
 })

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, expect, test } from 'vitest'
 import * as today from '../../packages/storage/src/url.ts'
 import { compressible, writeCompressible } from '../../packages/storage/test/golden/golden-content.mjs'
@@ -12,7 +12,7 @@ import { bundleRelease } from './bundle.ts'
 
 const { key, snapshot } = compressible
 const folder = mkdtempSync(join(tmpdir(), 'joinery-compressed-'))
-const server = await startPostgres()
+const server = await createDatabase()
 afterAll(async () => {
   await server.remove()
   rmSync(folder, { recursive: true })

@@ -1,18 +1,18 @@
 /**
  * Clients and servers of the released build (ab281bc) with those of today: on each server, both clients edit one
- * document at once. The released build is made from the history of the repository, or taken from `JOINERY_RELEASED`, a
- * checkout that is built.
+ * document at once.
  */
-import { execFileSync, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { freePort } from '@joinery/test-servers'
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { patienceMs } from '../vitest/patience.ts'
+import { releasedCheckout } from './released-checkout.ts'
 
-const RELEASED = 'ab281bc'
+const released = await releasedCheckout('ab281bc')
 const today = fileURLToPath(new URL('../..', import.meta.url))
 
 const schemaOf = ({ defineSchema, text, pnCounter, orMap, lww }: typeof import('@joinery/core')) =>
@@ -53,25 +53,7 @@ async function openOn(root: string, url: string, nodeId: string) {
   return { client, doc }
 }
 
-describe.runIf(process.env.JOINERY_SOAK)('the released build and this one', () => {
-  let released = process.env.JOINERY_RELEASED ?? ''
-  const made = released === ''
-
-  beforeAll(() => {
-    if (!made) return
-    released = mkdtempSync(join(tmpdir(), 'joinery-released-'))
-    const run = (command: string, ...words: string[]) =>
-      execFileSync(command, words, { cwd: released, stdio: 'ignore' })
-    run('git', 'clone', '--quiet', '--shared', today, '.')
-    run('git', 'checkout', '--quiet', RELEASED)
-    run('npm', 'ci')
-    run('npm', 'run', 'build')
-  }, 600_000)
-
-  afterAll(() => {
-    if (made) rmSync(released, { recursive: true, force: true })
-  })
-
+describe('the released build and this one', () => {
   test.each(['released', 'today'])(
     'edit one document together on the server of %s',
     async (which) => {

@@ -68,15 +68,15 @@ async function act(port: number, action: string, bytes = 1) {
 }
 
 describe.each([
-  { name: 'bun', variable: 'JOINERY_BUN', flags: ['--no-install'] },
-  { name: 'deno', variable: 'JOINERY_DENO', flags: ['run', '--allow-all', '--cached-only'] },
-])('$name', ({ name, variable, flags }) => {
+  { name: 'bun', flags: ['--no-install'] },
+  { name: 'deno', flags: ['run', '--allow-all', '--cached-only'] },
+])('$name', ({ name, flags }) => {
   test.each([
     ['joinery serve', SERVE],
     ['createSyncServer', ['../embedded.mjs']],
   ])('the client and %s sync, and keep their edits after SIGKILL', async (_, serve) => {
     const cwd = newFolder()
-    const run = (...args: string[]) => start(installed(name, variable), [...flags, ...args], cwd)
+    const run = (...args: string[]) => start(installed(name), [...flags, ...args], cwd)
     const address = `127.0.0.1:${await freePort()}`
     const url = `http://${address}`
     const visit = async (word: string) => JSON.parse(await run('../online.mjs', url, word).succeeds())
@@ -101,12 +101,12 @@ describe.each([
   })
 
   test('a client renews a rejected token', async () => {
-    await start(installed(name, variable), [...flags, 'renew.mjs'], app).succeeds()
+    await start(installed(name), [...flags, 'renew.mjs'], app).succeeds()
   })
 
   test('WebSockets deliver their last frames, limit messages, report backpressure and shut down', async () => {
     const port = await freePort()
-    const server = start(installed(name, variable), [...flags, 'sockets.mjs', `${port}`], app)
+    const server = start(installed(name), [...flags, 'sockets.mjs', `${port}`], app)
     await server.prints('listening')
     expect(await (await act(port, 'goodbye')).ended).toEqual({ code: 1008, sizes: [1, 100_000, 2] })
     expect(await (await act(port, 'goodbye', 1_001)).ended).toEqual({ code: 1009, sizes: [] })

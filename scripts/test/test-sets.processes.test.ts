@@ -1,4 +1,4 @@
-/** `make test` and `make test-release` together run every test file once, and `.ci/run` calls both. */
+/** The three test commands together run every test file once, and say which programs they lack. */
 import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -31,15 +31,17 @@ async function allTestFiles(): Promise<string[]> {
   return paths.filter((path) => /\.(test|spec)\.[cm]?[jt]sx?$/.test(path)).map((path) => path.slice('./'.length))
 }
 
-test('every test file belongs to exactly one of the two sets', async () => {
-  const [short, release, all] = await Promise.all([filesOf('test'), filesOf('test:release'), allTestFiles()])
-  expect([...short, ...release].toSorted()).toEqual(all.toSorted())
-  expect(short).toContain('scripts/test/test-sets.processes.test.ts')
-  expect(release).toContain('scripts/test/install.processes.test.ts')
+test('every test file belongs to exactly one set', async () => {
+  const [quick = [], ...others] = await Promise.all(['test', 'test:integration', 'test:release'].map(filesOf))
+  expect([quick, ...others].flat().toSorted()).toEqual((await allTestFiles()).toSorted())
+  expect(quick.filter((path) => /[.](processes|browser)[.]/.test(path))).toEqual([])
 })
 
-test('continuous integration runs both sets, then the static checks and the site', () => {
-  expect(read('.ci/run').match(/^make .*/gm)).toEqual(['make test', 'make test-release', 'make check', 'make docs'])
-  expect(read('Makefile')).toMatch(/^test:.*\n\tnpm test$/m)
-  expect(read('Makefile')).toMatch(/^test-release:.*\n\tnpm run test:release$/m)
+test('the integration tests name all of their missing programs, and no others', async () => {
+  const absent = ['INITDB', 'NATS_SERVER', 'CHROMIUM', 'FIREFOX'].map((name) => `JOINERY_${name}=${root}/absent`)
+  const checking = outputOf('env', [...absent, process.execPath, 'scripts/test-tools.mjs', '--check', 'integration'])
+  const { code, stderr } = await checking.catch((error) => error)
+  expect(code).toBe(1)
+  expect(stderr.match(/(?<=^ {2})[a-z-]+/gm)).toEqual(['initdb', 'nats-server', 'chromium'])
+  expect(stderr).toContain('Homebrew: nats-server')
 })

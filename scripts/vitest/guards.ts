@@ -1,28 +1,31 @@
+/** Refuses what makes a test slow or dependent on the machine, unless the name of its file announces it. */
 import childProcess from 'node:child_process'
 import dgram from 'node:dgram'
 import { syncBuiltinESMExports } from 'node:module'
 import net from 'node:net'
+import { type Kind, kinds } from './test-files.ts'
 
-/**
- * What makes a test slow, or dependent on the machine, is refused where the name of the test file does not announce it.
- */
-function refuse(what: string, suffix: string): () => never {
-  return () => {
-    throw new Error(`This test ${what}: name its file *.${suffix}.test.ts.`)
-  }
+/** Files of all kinds share a worker, and modules keep the functions that they imported. So the guards stay. */
+let current: Kind = 'unit'
+
+export function guardTestsOf(kind: Kind): void {
+  current = kind
 }
 
-export function refuseProcesses(): void {
-  const refused = refuse('starts a process', 'processes')
-  for (const start of ['spawn', 'fork', 'exec', 'execFile', 'spawnSync', 'execSync', 'execFileSync'] as const) {
-    Object.assign(childProcess, { [start]: refused })
-  }
-  syncBuiltinESMExports()
+function guard(owner: object, method: string, needed: Kind, action: string): void {
+  const guarded = new Proxy(Reflect.get(owner, method), {
+    apply(original, self, args) {
+      if (kinds.indexOf(current) >= kinds.indexOf(needed)) return Reflect.apply(original, self, args)
+      throw new Error(`This test ${action}: name its file *.${needed}.test.ts.`)
+    },
+  })
+  Reflect.set(owner, method, guarded)
 }
 
-export function refuseSockets(): void {
-  const refused = refuse('opens a socket', 'sockets')
-  net.Server.prototype.listen = refused
-  net.Socket.prototype.connect = refused
-  dgram.Socket.prototype.bind = refused
-}
+guard(net.Server.prototype, 'listen', 'sockets', 'opens a socket')
+guard(net.Socket.prototype, 'connect', 'sockets', 'opens a socket')
+guard(dgram.Socket.prototype, 'bind', 'sockets', 'opens a socket')
+guard(childProcess.ChildProcess.prototype, 'spawn', 'processes', 'starts a process')
+for (const method of ['spawnSync', 'execSync', 'execFileSync'])
+  guard(childProcess, method, 'processes', 'starts a process')
+syncBuiltinESMExports()

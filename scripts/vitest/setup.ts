@@ -4,12 +4,12 @@ import { expect } from 'vitest'
 import { historySeed } from '../../packages/testing/src/runs.ts'
 import { registerCleanups } from './cleanup.ts'
 import { compareBytesAtOnce } from './compare-bytes.ts'
-import { refuseProcesses, refuseSockets } from './guards.ts'
+import { recordCpuTime } from './cpu-time.ts'
+import { guardTestsOf } from './guards.ts'
 import { kindOf } from './test-files.ts'
 
-const kind = kindOf(expect.getState().testPath ?? '')
-if (kind === 'unit') refuseSockets()
-if (kind === 'unit' || kind === 'sockets') refuseProcesses()
+recordCpuTime()
+guardTestsOf(kindOf(expect.getState().testPath ?? ''))
 // A failure must be repeatable. Only a soak draws new seeds.
 if (process.env.JOINERY_SEED || !process.env.JOINERY_SOAK) fc.configureGlobal({ seed: historySeed })
 registerCleanups()

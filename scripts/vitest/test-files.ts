@@ -11,8 +11,16 @@ export function kindOf(path: string): Kind {
   return kinds.find((kind) => path.endsWith(`.${kind}.test.ts`)) ?? 'unit'
 }
 
-/** A line that moves a file from `make test` to `make test-release`, and gives the reason. */
-const releaseMark = /^\/\/ Release test: \S/m
+/** The files of `make test`, `make test-integration` and `make test-release`. */
+export type TestSet = 'quick' | 'integration' | 'release'
+
+/** Files that start programs are integration tests. A line with a reason moves any file to a later set. */
+function setOf(kind: Kind, text: string): TestSet {
+  if (/^\/\/ Release test: \S/m.test(text)) return 'release'
+  return kind === 'processes' || kind === 'browser' || /^\/\/ Integration test: \S/m.test(text)
+    ? 'integration'
+    : 'quick'
+}
 
 /** A mock of a module would stay in a worker for the files that follow, and comes too late for those before. */
 const moduleMock = /\bvi\.(mock|doMock|resetModules)\(/
@@ -20,8 +28,8 @@ const moduleMock = /\bvi\.(mock|doMock|resetModules)\(/
 export interface TestFile {
   /** Relative to the repository. */
   readonly path: string
-  readonly isRelease: boolean
-  readonly mocksModules: boolean
+  readonly set: TestSet
+  readonly needsOwnWorker: boolean
 }
 
 /** Returns the tests and their helpers, relative to the repository. */
@@ -43,6 +51,7 @@ export function findTestFiles(root: string): TestFile[] {
     .filter((path) => path.endsWith('.test.ts'))
     .map((path) => {
       const text = readFileSync(join(root, path), 'utf8')
-      return { path, isRelease: releaseMark.test(text), mocksModules: moduleMock.test(text) }
+      const kind = kindOf(path)
+      return { path, set: setOf(kind, text), needsOwnWorker: kind === 'browser' || moduleMock.test(text) }
     })
 }

@@ -2,7 +2,7 @@
 /** The console of one of two servers on one PostgreSQL shows both. */
 import { randomBytes } from 'node:crypto'
 import { postgresStore } from '@joinery/storage/postgres'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { it } from 'vitest'
 import { PeerNetwork } from '../../../packages/server/src/index.ts'
@@ -25,7 +25,7 @@ async function start(url: string): Promise<ConsoleServer> {
 }
 
 it('shows connections of all servers, or of the chosen one', async () => {
-  const postgres = await startPostgres()
+  const postgres = await createDatabase()
   stopping(() => postgres.remove())
   const [here, there] = [await start(postgres.url), await start(postgres.url)]
   connect(here, 'near', '').open('plans/a', planSchema)

@@ -6,14 +6,14 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { openChange } from '@joinery/core'
-import { joineryCommand, startPostgres } from '@joinery/test-servers'
+import { createDatabase, joineryCommand } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
 import { pace } from '../../../scripts/vitest/pace.ts'
 import { until } from '../../../scripts/vitest/until.ts'
 import { fill, fillLarge, isUnfinished, withStore } from './data-helpers.ts'
 import { command, joinery, joineryHere, type Serving, serve, spawnJoinery, temporaryDirectory } from './joinery.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone', 'Content-Type': 'application/json' }

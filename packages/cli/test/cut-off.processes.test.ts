@@ -10,7 +10,7 @@ import { pipeline } from 'node:stream'
 import { createClient } from '@joinery/client'
 import { openSocket } from '@joinery/client/node'
 import { defineSchema, list } from '@joinery/core'
-import { freePort, startPostgres } from '@joinery/test-servers'
+import { createDatabase, freePort } from '@joinery/test-servers'
 import { SignJWT } from 'jose'
 import { expect, onTestFinished, test } from 'vitest'
 import { type Serving, serve, temporaryDirectory } from './joinery.ts'
@@ -83,7 +83,7 @@ test.each([
   ['with', true],
   ['without', false],
 ])('%s peers', { timeout: 120_000 }, async (_, hasPeers) => {
-  const postgres = await startPostgres()
+  const postgres = await createDatabase()
   onTestFinished(() => postgres.remove())
   const link = await startLink(postgres.url)
   const [whole, cutOff] = [await start(postgres.url, hasPeers), await start(link.url, hasPeers)]

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { filesPlace } from '@joinery/server'
 import type { Store } from '@joinery/sync'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
 import { withMissingSettings } from '../../server/src/damage/missing-settings.ts'
 import { startPeople } from '../../server/test/live/people.ts'
@@ -18,7 +18,7 @@ import { sql } from '../../storage/test/postgres-helpers.ts'
 import { begin, withStore } from './data-helpers.ts'
 import { joineryHere, temporaryDirectory } from './joinery.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 let schemas = 0
 

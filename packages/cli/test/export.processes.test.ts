@@ -3,12 +3,12 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
 import { fill, withStore } from './data-helpers.ts'
 import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 interface Line {

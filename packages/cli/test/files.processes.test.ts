@@ -3,7 +3,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { expect, onTestFinished, test } from 'vitest'
 import { joinery, serve, temporaryDirectory } from './joinery.ts'
 
@@ -39,7 +39,7 @@ test('files are beside the store, and are copied to another place', async () => 
 })
 
 test('servers that share a database share its files', async () => {
-  const postgres = await startPostgres()
+  const postgres = await createDatabase()
   onTestFinished(() => postgres.remove())
   const [one, other] = [await serve(['--store', postgres.url]), await serve(['--store', postgres.url])]
   expect((await add(one)).status).toBe(200)

@@ -1,12 +1,11 @@
 /** Runs the built command in a separate process, with a free port and a temporary directory. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { joineryCommand } from '@joinery/test-servers'
 import { cleanUpAfterEach, directoryForTest } from '../../../scripts/vitest/cleanup.ts'
 import { patienceMs } from '../../../scripts/vitest/patience.ts'
 import { until } from '../../../scripts/vitest/until.ts'
-import { run } from '../src/program.ts'
+import { startHere } from './start-here.ts'
 
 export const ROOT: string = fileURLToPath(new URL('../../../', import.meta.url))
 
@@ -60,19 +59,8 @@ export async function joineryHere(
   variables: Variables = {},
   isTTY = false,
 ): Promise<Finished> {
-  const stdout: Uint8Array[] = []
-  const stderr: Uint8Array[] = []
-  const code = await run(args, {
-    variables,
-    stdout: { write: (data) => void stdout.push(Buffer.from(data)), drained: async () => {}, isTTY: false },
-    stderr: { write: (data) => void stderr.push(Buffer.from(data)), drained: async () => {}, isTTY },
-    random: (bytes) => randomBytes(bytes),
-    nowMs: Date.now,
-    onSignal: () => {},
-    exit: () => {},
-    version: '0.0.0-test',
-  })
-  return { code, stdout: Buffer.concat(stdout).toString(), stderr: Buffer.concat(stderr).toString() }
+  const { exited, stdout, stderr } = startHere(args, variables, isTTY)
+  return { code: await exited, stdout: stdout(), stderr: stderr() }
 }
 
 export interface Running {

@@ -3,7 +3,7 @@
  * The server is killed at random moments while clients write over WebSocket and HTTP. No acknowledged change is lost,
  * all replicas become equal, and the versions have no gaps and no duplicates.
  */
-import { freePort, type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database, freePort } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
 import { pace } from '../../../scripts/vitest/pace.ts'
 import { until } from '../../../scripts/vitest/until.ts'
@@ -24,7 +24,7 @@ import {
 const KILLS = process.env.JOINERY_SOAK === undefined ? 2 : 30
 const CLIENTS = 4
 
-let postgres: PostgresServer | undefined
+let postgres: Database | undefined
 afterAll(() => postgres?.remove())
 
 const stores: readonly (readonly [string, () => Promise<string>])[] = [
@@ -33,7 +33,7 @@ const stores: readonly (readonly [string, () => Promise<string>])[] = [
   [
     'postgres',
     async () => {
-      postgres = await startPostgres()
+      postgres = await createDatabase()
       return postgres.url
     },
   ],
@@ -81,7 +81,7 @@ describe('two servers on one PostgreSQL', () => {
   test('their clients see the changes of each other, and no acknowledged change is lost when one server is killed', {
     timeout: SLOW_MS,
   }, async () => {
-    const database = await startPostgres()
+    const database = await createDatabase()
     const ports = [await freePort(), await freePort()] as const
     const argsOf = (port: number): string[] => ['--store', database.url, '--addr', `127.0.0.1:${port}`]
     const servers = [await serve(argsOf(ports[0])), await serve(argsOf(ports[1]))]

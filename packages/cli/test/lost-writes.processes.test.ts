@@ -2,7 +2,7 @@
 /** Stores that lack acknowledged writes, and a LevelDB log that is damaged in the middle. */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { withStore } from './data-helpers.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
@@ -56,7 +56,7 @@ describe.each([
 
   test.runIf(kind === 'sqlite')('so does a PostgreSQL store that it is migrated to', async () => {
     const { store } = await rolledBack()
-    const postgres = await startPostgres()
+    const postgres = await createDatabase()
     onTestFinished(() => postgres.remove())
     expect((await joineryHere(['migrate', '--from', store, '--to', postgres.url])).code).toBe(0)
     await expectLossUntilAccepted(postgres.url)

@@ -1,12 +1,12 @@
 /** `joinery mark-restored`, and what an operator does after a restore. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, expect, test } from 'vitest'
 import { withStore } from './data-helpers.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'backend', 'Content-Type': 'application/json' }

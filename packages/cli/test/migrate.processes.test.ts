@@ -3,14 +3,14 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
 import { pace } from '../../../scripts/vitest/pace.ts'
 import { until } from '../../../scripts/vitest/until.ts'
 import { fill, isUnfinished, withStore } from './data-helpers.ts'
 import { joinery, joineryHere, serve, spawnJoinery, temporaryDirectory } from './joinery.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 const soak = process.env.JOINERY_SOAK !== undefined

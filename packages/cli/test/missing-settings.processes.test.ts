@@ -1,14 +1,14 @@
 /** A copy of a PostgreSQL store must not hide that a row of settings is gone. */
 import { join } from 'node:path'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { expect, onTestFinished, test } from 'vitest'
 import { startPeople } from '../../server/test/live/people.ts'
 import { sql } from '../../storage/test/postgres-helpers.ts'
 import { joineryHere, temporaryDirectory } from './joinery.ts'
 
 test('a migration stops at missing rules, and a backup closes their tenant', async () => {
-  const postgres = await startPostgres()
+  const postgres = await createDatabase()
   onTestFinished(() => postgres.remove())
   const server = await startPeople({ store: postgres.url })
   await server.call('backend', 'PUT', 'docs/bill', { type: 'lww', value: 1 })

@@ -5,7 +5,7 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts, type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database, freePorts } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { closedAddress } from '../../../scripts/vitest/closed-port.ts'
 import { pace } from '../../../scripts/vitest/pace.ts'
@@ -15,9 +15,9 @@ import { acknowledgements, audit, begin, checkVersions, connect, settled, type W
 const isSoak = process.env.JOINERY_SOAK !== undefined
 const KILLS = isSoak ? 30 : 3
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 

@@ -4,13 +4,13 @@ import { join } from 'node:path'
 import { migrate } from '@joinery/storage/archive'
 import { postgresStore } from '@joinery/storage/postgres'
 import { formatStoreUrl, parseStoreUrl } from '@joinery/storage/url'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
 import { closedAddress } from '../../../scripts/vitest/closed-port.ts'
 import { fill, withStore } from './data-helpers.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 /** The database trusts local connections, so any password works. */

@@ -1,41 +1,63 @@
+/** Runs commands in the process of the test. Starting another one would cost up to a second of CPU time. */
 import { randomBytes } from 'node:crypto'
-import { expect, vi } from 'vitest'
+import { expect } from 'vitest'
 import { cleanUpAfterEach } from '../../../scripts/vitest/cleanup.ts'
-import { patienceMs } from '../../../scripts/vitest/patience.ts'
-// Commands load this lazily, which would count against the timeout of the first test.
-import '../src/node/run-host.ts'
+import { until } from '../../../scripts/vitest/until.ts'
 import { run } from '../src/program.ts'
 
-const stops: (() => Promise<number>)[] = []
+type Variables = Readonly<Record<string, string>>
+
+const stops = new Set<() => Promise<number>>()
 
 cleanUpAfterEach(async () => {
-  for (const stop of stops.splice(0).reverse()) await stop()
+  for (const stop of [...stops].reverse()) await stop()
 })
 
-/** Runs a command in this process until it is stopped. */
-export function startHere(args: readonly string[], variables: Record<string, string> = {}) {
-  let text = ''
-  let signal = (_: NodeJS.Signals): void => {}
-  const output = {
-    write(data: unknown) {
-      text += data
-    },
+function recordedOutput(isTTY: boolean) {
+  const chunks: Buffer[] = []
+  return {
+    isTTY,
+    write: (data: string | Uint8Array) => void chunks.push(Buffer.from(data)),
     drained: async () => {},
-    isTTY: false,
+    text: () => Buffer.concat(chunks).toString(),
   }
-  const onSignal = (handle: typeof signal): void => {
-    signal = handle
-  }
-  const platform = { random: randomBytes, nowMs: Date.now, exit: () => {}, version: '0' }
-  const exited = run(args, { ...platform, variables, stdout: output, stderr: output, onSignal })
+}
+
+/** Starts a command. If it handles signals, it is stopped after the test at the latest. */
+export function startHere(args: readonly string[], variables: Variables = {}, isTTY = false) {
+  const [stdout, stderr] = [recordedOutput(false), recordedOutput(isTTY)]
+  const handlers: ((signal: NodeJS.Signals) => void)[] = []
   const stop = (): Promise<number> => {
-    signal('SIGTERM')
+    if (stops.delete(stop)) for (const handle of handlers) handle('SIGTERM')
     return exited
   }
-  stops.push(stop)
-  const says = async (pattern: RegExp): Promise<string> => {
-    await vi.waitFor(() => expect(text).toMatch(pattern), patienceMs)
-    return pattern.exec(text)?.[0] as string
+  const onSignal = (handle: (signal: NodeJS.Signals) => void): void => {
+    handlers.push(handle)
+    stops.add(stop)
   }
-  return { stop, says, url: () => says(/http:\/\/127\.0\.0\.1:\d+/) }
+  let hasEnded = false
+  const platform = { random: randomBytes, nowMs: Date.now, exit: () => {}, version: '0.0.0-test' }
+  const exited = run(args, { ...platform, variables, stdout, stderr, onSignal }).finally(() => {
+    hasEnded = true
+    stops.delete(stop)
+  })
+  const says = async (pattern: RegExp): Promise<string> => {
+    const text = () => stdout.text() + stderr.text()
+    await until(() => hasEnded || pattern.test(text()), `output that matches ${pattern}`)
+    expect(text()).toMatch(pattern)
+    return pattern.exec(text())?.[0] as string
+  }
+  return { exited, stop, says, stdout: stdout.text, stderr: stderr.text, url: () => says(/http:\/\/127\.0\.0\.1:\d+/) }
+}
+
+/** Starts `joinery serve` or another server on a free port. Resolves when it prints its address. */
+export async function serveHere(
+  args: readonly string[],
+  variables: Variables = {},
+  commands: readonly string[] = ['serve'],
+) {
+  const address = args.includes('--addr') || 'ADDR' in variables ? [] : ['--addr', '127.0.0.1:0']
+  const { says, stop, stdout, stderr } = startHere([...commands, ...address, ...args], variables)
+  const url = await says(/(?<=listening on |answers at )https?:\/\/\S+/)
+  return { url, port: Number(new URL(url).port), stop, stdout, stderr }
 }

@@ -117,7 +117,7 @@ async function startCaddy(tutorial: Tutorial): Promise<void> {
   writeFileSync(join(folder, 'cert.pem'), cert)
   writeFileSync(join(folder, 'key.pem'), key)
   tutorial.writeFiles()
-  const path = `PATH=${dirname(installed('caddy', 'JOINERY_CADDY'))}:${process.env.PATH}`
+  const path = `PATH=${dirname(installed('caddy'))}:${process.env.PATH}`
   const homes = [`XDG_DATA_HOME=${folder}`, `XDG_CONFIG_HOME=${folder}`]
   await printed(start('env', path, ...homes, ...shell(tutorial.nextScript())), /(serving initial configuration)/)
 }

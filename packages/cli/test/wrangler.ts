@@ -1,10 +1,8 @@
 /** Runs Wrangler without contacting Cloudflare, GitHub or npm. Review these settings when upgrading it. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { ROOT, temporaryDirectory } from './joinery.ts'
-
-/** Wrangler needs Node 22, which `make test-tools` installs here. Without it, the Node on the `PATH` is used. */
-const NODE_22 = join(ROOT, '.joinery-tools/node22/bin')
+import { installed } from '@joinery/test-servers'
+import { temporaryDirectory } from './joinery.ts'
 
 /** Returns the words to put before a command that starts Wrangler. */
 export function offlineWrangler(): string[] {
@@ -17,7 +15,7 @@ export function offlineWrangler(): string[] {
     'env',
     // Inherits no credentials, proxies or settings.
     '-i',
-    `PATH=${NODE_22}:${process.env.PATH}`,
+    `PATH=${dirname(installed('node22'))}:${process.env.PATH}`,
     `HOME=${home}`,
     `TMPDIR=${home}`,
     'NO_COLOR=1',

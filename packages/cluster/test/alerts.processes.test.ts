@@ -1,22 +1,17 @@
 // Release test: needs promtool.
 /** Tests the alert rules with `promtool test rules`. */
 import { execFile } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { installed } from '@joinery/test-servers'
 import { expect, test } from 'vitest'
 import { clusterInstruments } from '../src/metrics/instruments.ts'
 
 const FOLDER = fileURLToPath(new URL('../../../deploy/cluster/', import.meta.url))
 
-/** The path where `make test-tools` installs it. */
-function promtool(): string {
-  const unpacked = fileURLToPath(new URL('../../../.joinery-tools/usr/bin/promtool', import.meta.url))
-  return process.env.JOINERY_PROMTOOL ?? (existsSync(unpacked) ? unpacked : 'promtool')
-}
-
 function run(...args: string[]): Promise<{ readonly code: number | string | null; readonly text: string }> {
   return new Promise((resolve) => {
-    execFile(promtool(), args, { cwd: FOLDER }, (error, stdout, stderr) =>
+    execFile(installed('promtool'), args, { cwd: FOLDER }, (error, stdout, stderr) =>
       resolve({ code: error === null ? 0 : (error.code ?? 1), text: stdout + stderr }),
     )
   })
@@ -24,7 +19,6 @@ function run(...args: string[]): Promise<{ readonly code: number | string | null
 
 test('alert rules pass promtool', async () => {
   const { code, text } = await run('test', 'rules', 'alerts.test.yml')
-  if (code === 'ENOENT') throw new Error('promtool is missing: make test-tools unpacks it, or set JOINERY_PROMTOOL')
   expect(text).toContain('SUCCESS')
   expect(code).toBe(0)
 })

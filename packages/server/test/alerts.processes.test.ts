@@ -1,11 +1,12 @@
 // Release test: needs promtool.
 /** Alerts and dashboards of servers and nodes: promtool runs the tests of the rules, and all metrics exist. */
 import { execFile } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { installed } from '@joinery/test-servers'
 import { expect, onTestFinished, test } from 'vitest'
 import { serverMetrics } from '../src/metrics/metrics.ts'
 
@@ -16,9 +17,7 @@ interface Dashboard {
 const FOLDER = fileURLToPath(new URL('../../../deploy/', import.meta.url))
 
 async function promtool(...args: string[]): Promise<string> {
-  const unpacked = fileURLToPath(new URL('../../../.joinery-tools/usr/bin/promtool', import.meta.url))
-  const program = process.env.JOINERY_PROMTOOL ?? (existsSync(unpacked) ? unpacked : 'promtool')
-  return (await promisify(execFile)(program, args, { cwd: FOLDER })).stdout
+  return (await promisify(execFile)(installed('promtool'), args, { cwd: FOLDER })).stdout
 }
 
 test.each(['server', 'node'])('%s alert rules pass promtool', async (host) => {

@@ -1,9 +1,9 @@
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, describe, test } from 'vitest'
 import { postgresStore } from '../src/postgres.ts'
 import { testStore } from '../src/testing.ts'
 
-const server = await startPostgres()
+const server = await createDatabase()
 afterAll(() => server.remove())
 const soak = process.env.JOINERY_SOAK !== undefined
 

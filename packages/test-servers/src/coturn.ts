@@ -3,8 +3,9 @@ import { randomBytes } from 'node:crypto'
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { installed } from './installed.ts'
 import { freePort } from './ports.ts'
-import { installed, startProgram } from './programs.ts'
+import { startProgram } from './programs.ts'
 
 export interface Coturn {
   readonly url: string
@@ -16,7 +17,7 @@ export interface Coturn {
 
 /** Throws with installation advice if coturn is missing. */
 export async function startCoturn(): Promise<Coturn> {
-  const program = installed('turnserver', 'JOINERY_TURNSERVER')
+  const program = installed('turnserver')
   const directory = mkdtempSync(join(tmpdir(), 'joinery-coturn-'))
   const [port, secret] = [await freePort(), randomBytes(32).toString('hex')]
   const [secretFile, settingsFile] = [join(directory, 'secret'), join(directory, 'turnserver.conf')]

@@ -3,8 +3,9 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
+import { installed } from './installed.ts'
 import { freePort } from './ports.ts'
-import { installed, startProgram } from './programs.ts'
+import { startProgram } from './programs.ts'
 
 export interface Mosquitto {
   readonly url: string
@@ -37,7 +38,7 @@ export async function startMosquitto(options: MosquittoOptions = {}): Promise<Mo
 }
 
 function launch(port: number, { settings = [], files = {} }: MosquittoOptions): Promise<() => Promise<void>> {
-  const program = installed('mosquitto', 'JOINERY_MOSQUITTO')
+  const program = installed('mosquitto')
   const directory = mkdtempSync(join(tmpdir(), 'joinery-mosquitto-'))
   const lines = [
     `user ${userInfo().username}`,
@@ -49,7 +50,6 @@ function launch(port: number, { settings = [], files = {} }: MosquittoOptions): 
   ]
   for (const [name, text] of Object.entries({ ...files, conf: lines.join('\n') }))
     writeFileSync(join(directory, name), `${text}\n`, { mode: 0o600 })
-  if (files.password_file)
-    execFileSync(installed('mosquitto_passwd', 'JOINERY_MOSQUITTO_PASSWD'), ['-U', join(directory, 'password_file')])
+  if (files.password_file) execFileSync(installed('mosquitto_passwd'), ['-U', join(directory, 'password_file')])
   return startProgram(program, ['-c', 'conf'], { directory, port })
 }

@@ -4,8 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { installed } from './installed.ts'
 import { freePorts } from './ports.ts'
-import { end, installed } from './programs.ts'
+import { end } from './programs.ts'
 
 const READY_MS_MAX = 60_000
 const LOOK_MS = 20
@@ -51,7 +52,7 @@ export async function startNatsSites({
   domains = true,
   isOpen = !domains,
   subject = 'rep.kv.ops',
-  program = installed('nats-server', 'JOINERY_NATS_SERVER'),
+  program = installed('nats-server'),
   settings = {},
 }: NatsSitesOptions): Promise<NatsSites> {
   const directory = mkdtempSync(join(tmpdir(), 'joinery-nats-'))

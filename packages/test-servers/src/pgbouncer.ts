@@ -2,8 +2,9 @@
 import { chownSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { installed } from './installed.ts'
 import { freePort } from './ports.ts'
-import { installed, nobody, startProgram } from './programs.ts'
+import { nobody, startProgram } from './programs.ts'
 
 export interface PgBouncer {
   /** The PostgreSQL server's URL, with PgBouncer's port. */
@@ -24,7 +25,7 @@ export async function startPgBouncer(
   server: string,
   { poolMode = 'session', settings = {} }: PgBouncerOptions = {},
 ): Promise<PgBouncer> {
-  const program = installed('pgbouncer', 'JOINERY_PGBOUNCER')
+  const program = installed('pgbouncer')
   const directory = mkdtempSync(join(tmpdir(), 'joinery-pgbouncer-'))
   const port = await freePort()
   const { hostname, port: behind } = new URL(server)

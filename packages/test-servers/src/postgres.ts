@@ -4,9 +4,10 @@
  */
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { chownSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { installed } from './installed.ts'
 import { freePort } from './ports.ts'
 import { end, nobody } from './programs.ts'
 
@@ -41,7 +42,7 @@ export interface Account {
 
 /** Starts a server. Throws with installation advice if PostgreSQL is missing. */
 export async function startPostgres({ settings = {}, account }: PostgresServerOptions = {}): Promise<PostgresServer> {
-  const binaries = findBinaries()
+  const binaries = postgresBinaries()
   const directory = mkdtempSync(join(tmpdir(), 'joinery-postgres-'))
   const isRoot = process.getuid?.() === 0
   if (isRoot) chownSync(directory, nobody, nobody)
@@ -92,21 +93,8 @@ export async function startPostgres({ settings = {}, account }: PostgresServerOp
   }
 }
 
-/** Finds the directory of the PostgreSQL binaries, which Debian does not put on the `PATH`. */
-function findBinaries(): string {
-  const debian = '/usr/lib/postgresql'
-  const versions = existsSync(debian) ? readdirSync(debian).sort((a, b) => Number(b) - Number(a)) : []
-  const places = [
-    process.env.JOINERY_POSTGRES_BIN ?? '',
-    ...versions.map((version) => join(debian, version, 'bin')),
-    ...(process.env.PATH ?? '').split(':'),
-  ]
-  const found = places.find((place) => place !== '' && existsSync(join(place, 'initdb')))
-  if (found !== undefined) return found
-  throw new Error(
-    'These tests need PostgreSQL 13 or later. Debian and Ubuntu: apt-get install --no-install-recommends postgresql-15 ' +
-      '(or another version); macOS: brew install postgresql@17. Elsewhere set JOINERY_POSTGRES_BIN to the folder of initdb.',
-  )
+export function postgresBinaries(): string {
+  return dirname(installed('initdb'))
 }
 
 async function finished(file: string, args: readonly string[], as: SpawnOptions): Promise<void> {

@@ -1,28 +1,14 @@
-/** Finds, starts and stops external programs for tests. */
+/** Starts and stops external programs for tests. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { connect } from 'node:net'
-import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 
-/** The directory into which `make test-tools` unpacks tools that are not installed system-wide. */
-const TOOLS = fileURLToPath(new URL('../../../.joinery-tools', import.meta.url))
 const READY_MS_MAX = 60_000
 
 /** The uid of `nobody`, used because PostgreSQL and PgBouncer refuse to run as root. */
 export const nobody = 65_534
-
-/** Returns the path of a program. Throws with installation advice if it is missing. */
-export function installed(program: string, variable: string): string {
-  const unpacked = ['usr/bin', 'usr/sbin', 'conda/bin'].map((folder) => join(TOOLS, folder))
-  const folders = [...unpacked, '/usr/sbin', ...(process.env.PATH ?? '').split(':')]
-  const places = [process.env[variable] ?? '', ...folders.map((folder) => join(folder, program))]
-  const found = places.find((place) => place !== '' && existsSync(place))
-  if (found !== undefined) return found
-  throw new Error(`${program} is missing: run "make test-tools", or set ${variable} to its path`)
-}
 
 /** Sends a signal to a process, `SIGKILL` by default, and resolves when it has exited. */
 export async function end(child: ChildProcess | undefined, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {

@@ -3,8 +3,9 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { installed } from './installed.ts'
 import { freePort } from './ports.ts'
-import { installed, startProgram } from './programs.ts'
+import { startProgram } from './programs.ts'
 import { selfSigned } from './self-signed.ts'
 
 export interface ReverseProxy {
@@ -20,16 +21,14 @@ interface Ports {
 }
 
 interface Kind {
-  readonly variable: string
   readonly args: readonly string[]
   /** Returns the shipped configuration, adapted to the given ports. */
   readonly config: (ports: Ports) => string
 }
 
 const kinds: Readonly<Record<'nginx' | 'caddy', Kind>> = {
-  nginx: { variable: 'JOINERY_NGINX', args: ['-p', '.', '-c', 'config', '-e', 'stderr'], config: nginxConfig },
+  nginx: { args: ['-p', '.', '-c', 'config', '-e', 'stderr'], config: nginxConfig },
   caddy: {
-    variable: 'JOINERY_CADDY',
     args: ['run', '--config', 'config', '--adapter', 'caddyfile'],
     config: caddyConfig,
   },
@@ -70,8 +69,8 @@ function shipped(name: string, changes: Readonly<Record<string, string>>): strin
 
 /** Starts a proxy in front of a local server. Throws with installation advice if the program is missing. */
 export async function startReverseProxy(name: 'nginx' | 'caddy', serverPort: number): Promise<ReverseProxy> {
-  const { variable, args, config } = kinds[name]
-  const program = installed(name, variable)
+  const { args, config } = kinds[name]
+  const program = installed(name)
   const port = await freePort()
   const { cert, key } = selfSigned()
   const directory = mkdtempSync(join(tmpdir(), `joinery-${name}-`))

@@ -2,8 +2,9 @@
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { installed } from './installed.ts'
 import { freePorts } from './ports.ts'
-import { installed, startProgram } from './programs.ts'
+import { startProgram } from './programs.ts'
 
 export interface S3Server {
   /** The URL to pass to `--files`. */
@@ -19,7 +20,7 @@ const identity = { name: 'joinery', credentials: [key], actions: ['Admin', 'Read
 
 /** Starts the server. Throws with installation advice if SeaweedFS is missing. */
 export async function startS3(): Promise<S3Server> {
-  const program = installed('weed', 'JOINERY_WEED')
+  const program = installed('weed')
   const directory = mkdtempSync(join(tmpdir(), 'joinery-s3-'))
   const config = join(directory, 's3.json')
   writeFileSync(config, JSON.stringify({ identities: [identity] }))

@@ -4,8 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { installed } from './installed.ts'
 import { freePorts } from './ports.ts'
-import { end, installed } from './programs.ts'
+import { end } from './programs.ts'
 
 export interface SerfAgents {
   /** Each agent's RPC address, as `HOST:PORT`. */
@@ -25,7 +26,7 @@ export interface SerfAgentsOptions {
   readonly tags?: Readonly<Record<string, string>>
 }
 
-const program = (): string => installed('serf', 'JOINERY_SERF')
+const program = (): string => installed('serf')
 
 /** Returns the installed Serf version, or undefined if Serf is missing. */
 export async function serfVersion(): Promise<string | undefined> {

@@ -1,11 +1,10 @@
 /** Three addresses on one PostgreSQL, at each of which a server of the released version or of this one can run. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts, joineryCommand, startPostgres } from '@joinery/test-servers'
-import { expect, onTestFinished, type TestContext } from 'vitest'
+import { createDatabase, freePorts, joineryCommand } from '@joinery/test-servers'
+import { expect, onTestFinished } from 'vitest'
 import { ROOT, type Serving, serve, temporaryDirectory } from '../joinery.ts'
 import { ClientProcess } from './client-process.ts'
-import { releasedVersion } from './released.ts'
 
 export type Version = 'old' | 'new'
 
@@ -66,11 +65,9 @@ export class Cluster {
   }
 }
 
-/** Skips the test where the released version is not available. */
-export async function openCluster({ skip }: TestContext): Promise<Cluster> {
-  const released = await releasedVersion()
-  if ('missing' in released) return skip(released.missing)
-  const postgres = await startPostgres()
+/** @param released The folder of the released version. */
+export async function openCluster(released: string): Promise<Cluster> {
+  const postgres = await createDatabase()
   onTestFinished(() => postgres.remove())
-  return new Cluster(postgres.url, await freePorts(2 * SERVERS.length), released.root)
+  return new Cluster(postgres.url, await freePorts(2 * SERVERS.length), released)
 }

@@ -1,14 +1,13 @@
 /** Servers of the released version and of this one on one PostgreSQL, as during an upgrade and on the way back. */
 import { expect, test } from 'vitest'
+import { releasedCheckout } from '../../../../scripts/test/released-checkout.ts'
 import { pace } from '../../../../scripts/vitest/pace.ts'
 import { joinery } from '../joinery.ts'
 import type { ClientProcess, Seen } from './client-process.ts'
 import { type Cluster, openCluster, SERVERS } from './cluster.ts'
 
-const upgrades = test.skipIf(process.env.JOINERY_SOAK === undefined)
+const released = await releasedCheckout('ab281bc')
 const PLANS = ['plan-0', 'plan-1', 'plan-2']
-/** Also on a busy machine. */
-const SOON = { timeout: 60_000 }
 
 /** The value of a document when all clients see the same. */
 async function agreed(clients: readonly ClientProcess[], id: string): Promise<Seen['value']> {
@@ -17,7 +16,7 @@ async function agreed(clients: readonly ClientProcess[], id: string): Promise<Se
     seen = await Promise.all(clients.map((client) => client.do('look', id)))
     return [new Set(seen.map(({ hash }) => hash)).size, ...new Set(seen.map(({ connection }) => connection))]
   }
-  await expect.poll(look, SOON).toEqual([1, 'live'])
+  await expect.poll(look).toEqual([1, 'live'])
   expect(seen.flatMap(({ refused }) => refused)).toEqual([])
   return (seen[0] as Seen).value
 }
@@ -79,46 +78,43 @@ function counting({ urls }: Cluster): { stop(): Promise<number> } {
   }
 }
 
-upgrades(
-  'servers are upgraded one after the other, and back: nothing is lost, and nobody sees errors',
-  async (context) => {
-    const cluster = await openCluster(context)
-    for (const i of SERVERS) await cluster.start(i, 'old')
-    const clients = [
-      await cluster.client('old', 'anna'),
-      await cluster.client('new', 'ben'),
-      await cluster.client('old', 'carl'),
-      await cluster.client('new', 'dora'),
-    ]
-    for (const id of PLANS) await clients[0]?.do('add', id)
-    for (const client of clients) await client.do('begin', PLANS)
-    const clicks = counting(cluster)
-    for (const version of ['new', 'old', 'new'] as const) {
-      for (const i of SERVERS) {
-        await cluster.replace(i, version)
-        await useDraft(clients, `draft-${version}-${i}`, cluster.urls)
-      }
+test('servers are upgraded one after the other, and back: nothing is lost, and nobody sees errors', async () => {
+  const cluster = await openCluster(released)
+  for (const i of SERVERS) await cluster.start(i, 'old')
+  const clients = [
+    await cluster.client('old', 'anna'),
+    await cluster.client('new', 'ben'),
+    await cluster.client('old', 'carl'),
+    await cluster.client('new', 'dora'),
+  ]
+  for (const id of PLANS) await clients[0]?.do('add', id)
+  for (const client of clients) await client.do('begin', PLANS)
+  const clicks = counting(cluster)
+  for (const version of ['new', 'old', 'new'] as const) {
+    for (const i of SERVERS) {
+      await cluster.replace(i, version)
+      await useDraft(clients, `draft-${version}-${i}`, cluster.urls)
     }
-    const added = (await Promise.all(clients.map((client) => client.do('end')))).flat()
-    for (const id of PLANS) {
-      const { items, visits } = (await agreed(clients, id)) as { items: string[]; visits: number }
-      expect(items).toEqual(expect.arrayContaining(added.filter((each) => each.id === id).map(({ label }) => label)))
-      expect([new Set(items).size, visits]).toEqual([items.length, items.length])
-    }
-    const count = await clicks.stop()
-    for (const url of cluster.urls) {
-      const answer = await fetch(`${url}/v1/docs/clicks`, {
-        headers: { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'program' },
-      })
-      expect(await answer.json()).toMatchObject({ value: count })
-    }
-    expect(cluster.errors).toEqual([])
-    console.log(`${added.length} elements and ${count} clicks`)
-  },
-)
+  }
+  const added = (await Promise.all(clients.map((client) => client.do('end')))).flat()
+  for (const id of PLANS) {
+    const { items, visits } = (await agreed(clients, id)) as { items: string[]; visits: number }
+    expect(items).toEqual(expect.arrayContaining(added.filter((each) => each.id === id).map(({ label }) => label)))
+    expect([new Set(items).size, visits]).toEqual([items.length, items.length])
+  }
+  const count = await clicks.stop()
+  for (const url of cluster.urls) {
+    const answer = await fetch(`${url}/v1/docs/clicks`, {
+      headers: { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'program' },
+    })
+    expect(await answer.json()).toMatchObject({ value: count })
+  }
+  expect(cluster.errors).toEqual([])
+  console.log(`${added.length} elements and ${count} clicks`)
+})
 
-upgrades('servers of the released version keep types that they do not know', async (context) => {
-  const cluster = await openCluster(context)
+test('servers of the released version keep types that they do not know', async () => {
+  const cluster = await openCluster(released)
   await cluster.start(0, 'new')
   await cluster.start(1, 'old')
   const author = await cluster.client('new', 'anna', [0])
@@ -136,8 +132,8 @@ upgrades('servers of the released version keep types that they do not know', asy
   expect([pages.length, title]).toEqual([100, status === 200 ? 'Posted' : undefined])
 })
 
-upgrades('servers of the released version let nobody in with a limited key', async (context) => {
-  const cluster = await openCluster(context)
+test('servers of the released version let nobody in with a limited key', async () => {
+  const cluster = await openCluster(released)
   await cluster.start(0, 'new')
   await cluster.start(1, 'old')
   const create = async (...limits: string[]) => {
@@ -150,5 +146,5 @@ upgrades('servers of the released version let nobody in with a limited key', asy
     return (await fetch(`${cluster.urls[i]}/v1/docs`, { headers })).status
   }
   const all = () => Promise.all([0, 1].flatMap((i) => [full, limited].map((key) => statusOf(i, key))))
-  await expect.poll(all, SOON).toEqual([200, 200, 200, 401])
+  await expect.poll(all).toEqual([200, 200, 200, 401])
 })

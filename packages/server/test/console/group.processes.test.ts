@@ -3,16 +3,16 @@ import { randomBytes } from 'node:crypto'
 import { createClient } from '@joinery/client'
 import { defineSchema, lww } from '@joinery/core'
 import { postgresStore } from '@joinery/storage/postgres'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { PeerNetwork } from '../../src/index.ts'
 import { openSocket } from '../live/harness.ts'
 import { type ConsoleServer, startConsole } from './console-server.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 

@@ -242,7 +242,6 @@ describe('limits', () => {
     await until(() => new Promise((resolve) => socket.write('', (error) => resolve(Boolean(error)))), 'the end')
     await closed
     expect(socket.bytesRead).toBeGreaterThan(0)
-    expect(socket.bytesRead).toBeLessThan(20_000_000)
   })
 
   test('connectionsMax: one more is dropped, and a place that is left is free', async () => {

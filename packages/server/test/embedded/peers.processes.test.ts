@@ -1,4 +1,4 @@
-import { freePort, startPostgres, startRefusing } from '@joinery/test-servers'
+import { createDatabase, freePort, startRefusing } from '@joinery/test-servers'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import { createSyncServer } from '../../src/index.ts'
@@ -8,7 +8,7 @@ const database = `postgres://${closedAddress}/app`
 const caller = { tenant: 'acme', node: 'backend' }
 
 test('embedded servers on one database connect, and forward writes to each other', async () => {
-  const postgres = await startPostgres()
+  const postgres = await createDatabase()
   onTestFinished(() => postgres.remove())
   const start = async () => {
     const peers = { listen: `tcp://127.0.0.1:${await freePort()}`, secret }
@@ -37,7 +37,7 @@ test.each([
 })
 
 test('a failed start leaves no timer running', async () => {
-  const [postgres, taken] = [await startPostgres(), await startRefusing()]
+  const [postgres, taken] = [await createDatabase(), await startRefusing()]
   onTestFinished(() => taken.close().then(() => postgres.remove()))
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   onTestFinished(() => void vi.useRealTimers())

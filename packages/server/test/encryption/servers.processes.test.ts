@@ -1,13 +1,13 @@
 /** Identities and key logs where two servers share one PostgreSQL. */
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startPeople } from '../live/people.ts'
 import { connectedServers, patient } from '../peers/servers.ts'
 import { createDiary, link } from './encrypted-document.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 

@@ -2,11 +2,11 @@
 /** The model of files, with two servers that keep documents in one PostgreSQL and files in one bucket. */
 import { openFileStore, parseFilesUrl } from '@joinery/storage/files'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'
-import { startPostgres, startS3 } from '@joinery/test-servers'
+import { createDatabase, startS3 } from '@joinery/test-servers'
 import { afterAll, test } from 'vitest'
 import { runFileModel, seeds } from './file-model.ts'
 
-const [postgres, s3] = await Promise.all([startPostgres(), startS3()])
+const [postgres, s3] = await Promise.all([createDatabase(), startS3()])
 afterAll(() => Promise.all([postgres.remove(), s3.remove()]))
 
 test.each(seeds(2))('files in a bucket follow the model, seed %i', async (seed) => {

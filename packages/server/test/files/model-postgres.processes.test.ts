@@ -2,11 +2,11 @@
 /** The model of files, with two servers that keep documents and files in one PostgreSQL. */
 import { openFileStore, parseFilesUrl } from '@joinery/storage/files'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, test } from 'vitest'
 import { runFileModel, seeds } from './file-model.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 test.each(seeds(2))('files in PostgreSQL follow the model, seed %i', async (seed) => {

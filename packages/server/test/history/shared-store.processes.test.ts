@@ -1,13 +1,13 @@
 // Release test: starts PostgreSQL for one scenario.
 /** Two servers keep the versions of one document in one PostgreSQL. */
 import { postgresStore } from '@joinery/storage/postgres'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { caller, DAY_MS, everythingIn, historyServer } from './history-server.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 

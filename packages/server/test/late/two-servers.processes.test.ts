@@ -1,7 +1,7 @@
 // Release test: starts PostgreSQL for one scenario.
 /** An edit and an undo that two servers store at the same time. */
 import { defineSchema, encodeBundle, list, pnCounter } from '@joinery/core'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { expect, onTestFinished, test } from 'vitest'
 import { type Server, startServer } from '../peers/servers.ts'
 import { Device } from './hub.ts'
@@ -28,7 +28,7 @@ async function connect({ service }: Server, node: string, id: string) {
 }
 
 test('the server that commits second forwards the edit', async () => {
-  const postgres = await startPostgres()
+  const postgres = await createDatabase()
   onTestFinished(() => postgres.remove())
   // With different secrets, neither passes changes to the other.
   const [here, there] = [

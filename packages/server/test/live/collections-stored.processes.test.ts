@@ -7,7 +7,7 @@ import { defineSchema, lww } from '@joinery/core'
 import { postgresStore } from '@joinery/storage/postgres'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import type { Store } from '@joinery/sync'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type PeopleServer, startPeople } from './people.ts'
 
@@ -15,10 +15,10 @@ const schema = defineSchema({ title: lww<string>(), size: lww<number>() })
 const find = (client: Client) => collection(client, 'card/', { schema, fields: ['title'] }).find()
 const titles = ({ items }: ReturnType<typeof find>) => items.map(({ fields }) => fields.title)
 
-let postgres: PostgresServer
+let postgres: Database
 const folder = mkdtempSync(join(tmpdir(), 'lists-'))
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(async () => {
   rmSync(folder, { recursive: true })

@@ -3,14 +3,14 @@
 import { randomUUID } from 'node:crypto'
 import { postgresStore } from '@joinery/storage/postgres'
 import { type Store, StoreError } from '@joinery/sync'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { sql } from '../../../storage/test/postgres-helpers.ts'
 import { acceptLoss, type Finding, verifyStore } from '../../src/damage/verify.ts'
 import { overriding } from '../../src/damage/watched-store.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 function newDatabase() {

@@ -8,7 +8,7 @@ import { levelStore } from '@joinery/storage/leveldb'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { postgresStore } from '@joinery/storage/postgres'
 import type { Store } from '@joinery/sync'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { openDatabase } from '../../../storage/src/leveldb/database.ts'
 import { logKey } from '../../../storage/src/leveldb/keys.ts'
@@ -17,7 +17,7 @@ import { sql } from '../../../storage/test/postgres-helpers.ts'
 import { startReceiver } from '../webhooks/receiver.ts'
 import { startPeople } from './people.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 const schema = defineSchema({ note: text() })

@@ -1,7 +1,7 @@
 /** A setting in PostgreSQL whose whole row is gone looks absent. It must not let anybody in. */
 import { randomBytes, randomUUID } from 'node:crypto'
 import { postgresStore } from '@joinery/storage/postgres'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { sql } from '../../../storage/test/postgres-helpers.ts'
 import { openSignOuts } from '../../src/access/sign-outs.ts'
@@ -11,7 +11,7 @@ import { verifyStore } from '../../src/damage/verify.ts'
 import { openKeyRing } from '../../src/keys.ts'
 import { startPeople } from './people.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 const ann = { tenant: 'acme', who: 'user:ann' }

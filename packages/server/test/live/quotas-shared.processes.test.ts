@@ -1,13 +1,13 @@
 // Release test: measures a rate under load for seconds.
 /** Two servers on one PostgreSQL keep a tenant within its limits together. */
 import { postgresStore } from '@joinery/storage/postgres'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type PeopleServer, startPeople } from './people.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 

@@ -1,14 +1,14 @@
 /** A setting in PostgreSQL whose name is damaged looks absent. It must not let anybody in. */
 import { randomBytes, randomUUID } from 'node:crypto'
 import { postgresStore } from '@joinery/storage/postgres'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { sql } from '../../../storage/test/postgres-helpers.ts'
 import { openSignOuts } from '../../src/access/sign-outs.ts'
 import { withReplacedSettings } from '../../src/damage/settings.ts'
 import { startPeople } from './people.ts'
 
-const postgres = await startPostgres()
+const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 async function database() {

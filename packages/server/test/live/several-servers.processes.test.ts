@@ -4,13 +4,13 @@
  */
 import { type SharedDocuments, sharedDocuments } from '@joinery/client'
 import { postgresStore } from '@joinery/storage/postgres'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { identityOf, type PeopleServer, startPeople } from './people.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 

@@ -2,15 +2,15 @@
 /** Several servers on one PostgreSQL, connected with each other: each document has a home that stores its writes. */
 import { randomBytes } from 'node:crypto'
 import { newActor } from '@joinery/core/system'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { createDocumentService } from '../../src/document-service.ts'
 import { preconditionOf } from '../../src/entity-tag.ts'
 import { callers, connectedServers, editor, openStore, patient, startServer } from './servers.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 

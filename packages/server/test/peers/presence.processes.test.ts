@@ -1,13 +1,13 @@
 // Release test: starts PostgreSQL for one scenario.
 /** Who is present, and who may read, holds across connected servers. */
 import { type HostedDocument, PresenceBoard } from '@joinery/sync'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { callers, connectedServers, editor, type Server } from './servers.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 

@@ -1,14 +1,14 @@
 /** A person is erased through one server while typing through another. */
 import { defineSchema, list } from '@joinery/core'
 import { postgresStore } from '@joinery/storage/postgres'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { identityOf, startPeople } from '../live/people.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 
 afterAll(() => postgres.remove())

@@ -3,15 +3,15 @@ import { randomBytes } from 'node:crypto'
 import { Doc, defineSchema, encodeBundle, lww } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import type { From } from '@joinery/sync'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { openRuleBook } from '../../src/permissions/rule-book.ts'
 import type { Caller } from '../../src/types.ts'
 import { callers, connectedServers, editor, openStore, patient, type Server } from '../peers/servers.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 

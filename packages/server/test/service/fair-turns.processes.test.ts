@@ -4,16 +4,16 @@ import { Doc, defineSchema, encodeBundle, lww } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { postgresStore } from '@joinery/storage/postgres'
 import type { Store, Verdict } from '@joinery/sync'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import type { DocumentService } from '../../src/document-service.ts'
 import { createDocumentService } from '../../src/document-service.ts'
 import type { Caller } from '../../src/types.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 const stores: Store[] = []
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterEach(async () => {
   for (const store of stores.splice(0)) await store.close()

@@ -7,16 +7,16 @@ import { Doc, defineSchema, encodeBundle, HybridClock, openChange, orSet } from 
 import { newActor } from '@joinery/core/system'
 import { postgresStore } from '@joinery/storage/postgres'
 import type { Principal, SessionRefusal, Store } from '@joinery/sync'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import type { DocumentService } from '../../src/document-service.ts'
 import { createDocumentService } from '../../src/document-service.ts'
 import { serverActor, serverActors } from '../../src/documents/server-actor.ts'
 import type { OpsRequest } from '../../src/types.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 

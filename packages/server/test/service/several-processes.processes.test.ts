@@ -3,17 +3,17 @@ import { randomBytes } from 'node:crypto'
 import { newActor } from '@joinery/core/system'
 import { postgresStore } from '@joinery/storage/postgres'
 import type { Store } from '@joinery/sync'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import type { DocumentService } from '../../src/document-service.ts'
 import { createDocumentService } from '../../src/document-service.ts'
 import type { ServiceLimits } from '../../src/documents/limits.ts'
 import type { OpsRequest } from '../../src/types.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 const stores: Store[] = []
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterEach(async () => {
   for (const store of stores.splice(0)) await store.close()

@@ -1,11 +1,11 @@
 // Release test: starts PostgreSQL for one scenario.
-import { freePort, startPostgres } from '@joinery/test-servers'
+import { createDatabase, freePort } from '@joinery/test-servers'
 import { it, onTestFinished } from 'vitest'
 import { startPeople } from '../live/people.ts'
 import { expectIntroduction, join } from './pages.ts'
 
 it('introduces the pages of different servers', async () => {
-  const postgres = await startPostgres()
+  const postgres = await createDatabase()
   onTestFinished(() => postgres.remove())
   const start = async () =>
     startPeople({

@@ -2,7 +2,7 @@
 import { traceEdits } from '@joinery/client/tracing'
 import { defineSchema, lww } from '@joinery/core'
 import { postgresStore } from '@joinery/storage/postgres'
-import { startPostgres } from '@joinery/test-servers'
+import { createDatabase } from '@joinery/test-servers'
 import { expect, onTestFinished, test } from 'vitest'
 import { type PeopleServer, startPeople } from '../live/people.ts'
 import { printTrace, startCollector } from './collector.ts'
@@ -10,7 +10,7 @@ import { printTrace, startCollector } from './collector.ts'
 const schema = defineSchema({ title: lww<string>() })
 
 test('author, both servers and reader record the same trace', async () => {
-  const postgres = await startPostgres()
+  const postgres = await createDatabase()
   onTestFinished(() => postgres.remove())
   const { endpoint, spans } = await startCollector()
   const start = async (serviceName: string): Promise<PeopleServer> => {

@@ -1,14 +1,14 @@
 // Release test: starts PostgreSQL for one scenario.
 /** Two servers on one PostgreSQL: one of them sends, and the other one goes on when that has stopped. */
 import { postgresStore } from '@joinery/storage/postgres'
-import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type PeopleServer, startPeople } from '../live/people.ts'
 import { startReceiver } from './receiver.ts'
 
-let postgres: PostgresServer
+let postgres: Database
 beforeAll(async () => {
-  postgres = await startPostgres()
+  postgres = await createDatabase()
 })
 afterAll(() => postgres.remove())
 
