@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { createServer } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { installed } from '../../packages/test-servers/src/installed.ts'
+import { installed, requirements } from '../../packages/test-servers/src/installed.ts'
 import { patienceMs } from '../vitest/patience.ts'
 import { type Opened, type Program, startProgram } from './programs.ts'
 
@@ -37,7 +37,9 @@ export async function openWebKit(profile: string): Promise<Opened> {
     const binary = fileURLToPath(new URL('webkit-page.py', import.meta.url))
     const browser = { 'webkitgtk:browserOptions': { binary, args: [profile] } }
     const session = await call(base, 'POST', '/session', { capabilities: { alwaysMatch: browser } }).catch((cause) => {
-      throw new Error(`the browser did not start, which needs ${packages}`, { cause })
+      throw new Error(`the browser did not start, which needs ${requirements.WebKitWebDriver?.source.packages}`, {
+        cause,
+      })
     })
     const at = `${base}/session/${(session as { sessionId: string }).sessionId}`
     await call(at, 'POST', '/timeouts', { script: 120_000, pageLoad: 60_000 })

@@ -7,7 +7,8 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { guideFiles } from '../../../scripts/vitest/guides.ts'
 import { printed } from './documented.ts'
-import { command, joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
+import { command, joineryHere, temporaryDirectory } from './joinery.ts'
+import { type ServingHere, serveHere } from './start-here.ts'
 
 const BLOCK = /```sh( background)?\n([\s\S]*?)```\n(?:```json status=(\d+)\n([\s\S]*?)```)?/g
 
@@ -31,7 +32,7 @@ function settled(value: unknown, name = ''): unknown {
 }
 
 /** Runs the examples of one page, adds the nodes that it starts to `nodes`, and returns the number of examples. */
-async function runExamples(file: string, nodes: Serving[]): Promise<number> {
+async function runExamples(file: string, nodes: ServingHere[]): Promise<number> {
   const cwd = temporaryDirectory()
   const page = readFileSync(file, 'utf8')
   const blocks = [...page.matchAll(BLOCK)]
@@ -42,7 +43,7 @@ async function runExamples(file: string, nodes: Serving[]): Promise<number> {
       const [, , , ...args] = script.trim().split(/\s+/)
       const free = args.map((arg, i) => (args[i - 1] === '--addr' ? '127.0.0.1:0' : arg))
       nodes.push(
-        await serve(
+        await serveHere(
           free.map((arg, i) => (free[i - 1] === '--data' ? join(cwd, arg) : arg)),
           {},
           ['catalog', 'serve'],
@@ -71,7 +72,7 @@ async function runExamples(file: string, nodes: Serving[]): Promise<number> {
 }
 
 test('every command of docs/guides/catalog.md prints the documented output', async () => {
-  const nodes: Serving[] = []
+  const nodes: ServingHere[] = []
   let count = 0
   for (const file of guideFiles('docs/guides/catalog.md')) count += await runExamples(file, nodes)
   expect(count).toBeGreaterThan(14)

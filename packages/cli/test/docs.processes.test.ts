@@ -6,7 +6,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { codeBlocks, guideFiles } from '../../../scripts/vitest/guides.ts'
 import { printed } from './documented.ts'
-import { command, serve } from './joinery.ts'
+import { command } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 const EXAMPLE = /```sh\n([\s\S]*?)```\n```json(?: status=(\d+))?\n([\s\S]*?)```/g
 
@@ -57,14 +58,14 @@ async function runExamples(file: string, url: string): Promise<number> {
 }
 
 test('every command of docs/guides/http-api.md answers what the page says', async () => {
-  const { url } = await serve(['--store', 'memory:'])
+  const { url } = await serveHere(['--store', 'memory:'])
   let count = 0
   for (const file of guideFiles('docs/guides/http-api.md')) count += await runExamples(file, url)
   expect(count).toBeGreaterThan(35)
 })
 
 test('the Python program edits records and rich text', async () => {
-  const { url } = await serve(['--store', 'memory:'])
+  const { url } = await serveHere(['--store', 'memory:'])
   const [program = ''] = codeBlocks('docs/guides/http-api/python.md', 'python')
   const { stdout, stderr } = await command('python3', ['-c', program.replace(/http:\/\/[^/]+/, url)])
   expect(stdout, stderr).toMatch(/'Bread'.*'done': True, 'title': 'Soup'/)

@@ -2,12 +2,16 @@
 import { spawn } from 'node:child_process'
 import { joineryCommand } from '@joinery/test-servers'
 import { describe, expect, test } from 'vitest'
-import { joineryHere, type Serving, serve } from './joinery.ts'
+import { joineryHere } from './joinery.ts'
+import { type ServingHere, serveHere } from './start-here.ts'
 
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone', 'Content-Type': 'application/json' }
 
-async function started(): Promise<{ server: Serving; docs: (...args: string[]) => ReturnType<typeof joineryHere> }> {
-  const server = await serve(['--store', 'memory:'])
+async function started(): Promise<{
+  server: ServingHere
+  docs: (...args: string[]) => ReturnType<typeof joineryHere>
+}> {
+  const server = await serveHere(['--store', 'memory:'])
   const docs = (...args: string[]) => joineryHere(['docs', ...args, '--url', server.url, '--tenant', 'acme'])
   const put = (id: string, body: object) =>
     fetch(`${server.url}/v1/docs/${id}`, { method: 'PUT', headers, body: JSON.stringify(body) })
@@ -17,7 +21,7 @@ async function started(): Promise<{ server: Serving; docs: (...args: string[]) =
   return { server, docs }
 }
 
-function apply(server: Serving, id: string, op: object): Promise<Response> {
+function apply(server: ServingHere, id: string, op: object): Promise<Response> {
   const body = JSON.stringify({ type: 'lww', ops: [op] })
   return fetch(`${server.url}/v1/docs/${id}/ops`, { method: 'POST', headers, body })
 }

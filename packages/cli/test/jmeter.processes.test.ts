@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { command, ROOT, serve, temporaryDirectory } from './joinery.ts'
+import { command, ROOT, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 const PLAN = join(ROOT, 'deploy/jmeter/http-api.jmx')
 const REQUESTS = 7
@@ -13,7 +14,7 @@ function properties(xml: string, name: string): string[] {
 }
 
 test('the server accepts each request of the plan', async () => {
-  const { url } = await serve(['--store', 'memory:'])
+  const { url } = await serveHere(['--store', 'memory:'])
   const [head = '', ...samplers] = readFileSync(PLAN, 'utf8')
     .replace(/\$\{__P\(\w+,(.*?)\)\}/g, '$1')
     .replace(/\$\{.*?\}/g, '1')
@@ -32,7 +33,7 @@ test('the server accepts each request of the plan', async () => {
 
 test.runIf(JOINERY_SOAK)('JMeter runs the plan without a failure', async () => {
   const directory = temporaryDirectory()
-  const { port } = await serve(['--store', `sqlite:${join(directory, 'store')}`])
+  const { port } = await serveHere(['--store', `sqlite:${join(directory, 'store')}`])
   const [results, log] = [join(directory, 'results.csv'), join(directory, 'jmeter.log')]
   await command(JOINERY_JMETER, [
     '-n',

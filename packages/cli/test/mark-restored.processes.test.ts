@@ -4,13 +4,14 @@ import { join } from 'node:path'
 import { createDatabase } from '@joinery/test-servers'
 import { afterAll, expect, test } from 'vitest'
 import { withStore } from './data-helpers.ts'
-import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { type ServingHere, serveHere } from './start-here.ts'
 
 const postgres = await createDatabase()
 afterAll(() => postgres.remove())
 
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'backend', 'Content-Type': 'application/json' }
-const call = ({ url }: Serving, method: string, path: string, body?: object, more = {}) =>
+const call = ({ url }: ServingHere, method: string, path: string, body?: object, more = {}) =>
   fetch(`${url}/v1/${path}`, { method, headers: { ...headers, ...more }, body: body ? JSON.stringify(body) : null })
 
 test.each(['sqlite', 'leveldb'])('a %s store gets a new id, and keeps its data', async (kind) => {
@@ -30,14 +31,14 @@ test.each(['sqlite', 'leveldb'])('a %s store gets a new id, and keeps its data',
 
 test('on PostgreSQL, earlier versions, ETags and positions are refused, and counters can be begun again', async () => {
   const store = `${postgres.url}?schema=marked`
-  const count = (server: Serving, type: string, more = {}) =>
+  const count = (server: ServingHere, type: string, more = {}) =>
     call(server, 'POST', 'docs/stock/ops', { type: 'bcounter', ops: [{ type, by: 10 }], ...more })
-  const before = await serve(['--store', store])
+  const before = await serveHere(['--store', store])
   const { version, storeId, incarnation } = (await (await count(before, 'increment')).json()) as Record<string, unknown>
   const etag = (await call(before, 'GET', 'docs/stock')).headers.get('etag')
   await before.stop()
   expect((await joineryHere(['mark-restored', '--store', store])).code).toBe(0)
-  const server = await serve(['--store', store])
+  const server = await serveHere(['--store', store])
   const put = (more = {}) => call(server, 'PUT', 'docs/stock', { type: 'bcounter', value: 10 }, more)
   expect((await count(server, 'increment', { since: version, storeId, incarnation })).status).toBe(409)
   expect((await put({ 'If-Match': etag })).status).toBe(412)

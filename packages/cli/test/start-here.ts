@@ -61,3 +61,5 @@ export async function serveHere(
   const url = await says(/(?<=listening on |answers at )https?:\/\/\S+/)
   return { url, port: Number(new URL(url).port), stop, stdout, stderr }
 }
+
+export type ServingHere = Awaited<ReturnType<typeof serveHere>>

@@ -5,8 +5,8 @@ import { defineSchema, ewFlag, gCounter, lww, orMap, pnCounter, struct, text } f
 import { expect, test } from 'vitest'
 import { codeBlocks } from '../../../scripts/vitest/guides.ts'
 import { serverApi } from '../../cli/src/access.ts'
-import { temporaryDirectory } from '../../cli/test/joinery.ts'
-import { startPlant } from './plant.ts'
+import { serve, temporaryDirectory } from '../../cli/test/joinery.ts'
+import { startPlant, startPlantWith } from './plant.ts'
 
 const [PLANT, HOME] = codeBlocks('docs/guides/mqtt.md', 'text')
 const schema = defineSchema({ temp: lww(), cycles: gCounter(), target: lww(), notes: text() })
@@ -133,7 +133,7 @@ function startLockedPlant() {
   const policy = join(temporaryDirectory(), 'policy.mjs')
   const isLocked = "r.principal.node === 'agent' && r.fields?.includes('target')"
   writeFileSync(policy, `export const policy = (r) => ${isLocked} ? 'locked' : true`)
-  return startPlant({}, ['--policy', policy])
+  return startPlantWith((args) => serve([...args, '--policy', policy]))
 }
 
 test('totals behind a refused reset count once, and those behind an unsaved change survive a stop', async () => {
@@ -167,7 +167,7 @@ test('totals behind a refused reset count once, and those behind an unsaved chan
 })
 
 test('a stop during an outage logs the totals that it drops', async () => {
-  const plant = await startPlant()
+  const plant = await startPlantWith(serve)
   const agent = await plant.agent('m -> d cycles type=gCounter')
   const { send } = await plant.device()
   plant.server.child.kill('SIGKILL')

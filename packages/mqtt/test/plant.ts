@@ -6,19 +6,28 @@ import { openStore, parseStoreUrl } from '@joinery/storage/url'
 import { freePort, type MosquittoOptions, startMosquitto } from '@joinery/test-servers'
 import { connectAsync, type IClientOptions } from 'mqtt'
 import { expect, onTestFinished } from 'vitest'
-import { joineryHere, serve, temporaryDirectory } from '../../cli/test/joinery.ts'
+import { joineryHere, temporaryDirectory } from '../../cli/test/joinery.ts'
+import { serveHere } from '../../cli/test/start-here.ts'
 import { type AgentOptions, startAgent } from '../src/agent.ts'
 import { parseMap } from '../src/map/parse-map.ts'
 
 export const tenant = 'acme'
 
-export async function startPlant(options: MosquittoOptions = {}, flags: readonly string[] = []) {
+export function startPlant(options: MosquittoOptions = {}) {
+  return startPlantWith(serveHere, options)
+}
+
+/** @param start Starts the sync server, for example in a process that the test can signal. */
+export async function startPlantWith<Server extends { url: string }>(
+  start: (args: readonly string[]) => Promise<Server>,
+  options: MosquittoOptions = {},
+) {
   const directory = temporaryDirectory()
   const broker = await startMosquitto(options)
   onTestFinished(broker.kill)
   const store = ['--store', `sqlite:${join(directory, 'server')}`]
-  const args = [...store, '--addr', `127.0.0.1:${await freePort()}`, ...flags]
-  const server = await serve(args)
+  const args = [...store, '--addr', `127.0.0.1:${await freePort()}`]
+  const server = await start(args)
   const warnings: object[] = []
   let clients = 0
   return {
@@ -26,7 +35,7 @@ export async function startPlant(options: MosquittoOptions = {}, flags: readonly
     broker,
     server,
     warnings,
-    restartServer: () => serve(args),
+    restartServer: () => start(args),
     async key(...more: string[]): Promise<string> {
       return JSON.parse((await joineryHere(['keys', 'create', ...store, '--tenant', tenant, '--json', ...more])).stdout)
         .key

@@ -6,7 +6,8 @@ import * as A from '@automerge/automerge'
 import { expect, test } from 'vitest'
 import * as Y from 'yjs'
 import { serverApi } from '../../src/access.ts'
-import { joinery, joineryHere, ROOT, serve, spawnJoinery, temporaryDirectory } from '../joinery.ts'
+import { joinery, joineryHere, ROOT, spawnJoinery, temporaryDirectory } from '../joinery.ts'
+import { serveHere } from '../start-here.ts'
 
 function folderOf(files: Record<string, Uint8Array | string>): string {
   const folder = temporaryDirectory()
@@ -23,7 +24,7 @@ function typed(text: string, doc = new Y.Doc()): Buffer {
 }
 
 async function start() {
-  const { url, stop } = await serve(['--store', 'memory:'])
+  const { url, stop } = await serveHere(['--store', 'memory:'])
   const state = join(temporaryDirectory(), 'state')
   const api = serverApi({ url, tenant: 'home', key: undefined, json: true })
   const target = ['--url', url, '--tenant', 'home', '--state', state, '--json']

@@ -1,9 +1,10 @@
 /** `joinery access`: rules of a tenant, on a running server. */
 import { expect, test } from 'vitest'
-import { joineryHere, serve } from './joinery.ts'
+import { joineryHere } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 test('rules are set, listed, explained and removed', async () => {
-  const server = await serve(['--store', 'memory:'])
+  const server = await serveHere(['--store', 'memory:'])
   const access = async (...args: string[]) => {
     const { code, stdout, stderr } = await joineryHere(['access', ...args, '--url', server.url, '--tenant', 'acme'])
     return code === 0 ? stdout : `${code} ${stderr}`
@@ -26,7 +27,7 @@ test('rules are set, listed, explained and removed', async () => {
 })
 
 test('what names a person is shown and erased', async () => {
-  const server = await serve(['--store', 'memory:'])
+  const server = await serveHere(['--store', 'memory:'])
   const access = async (...args: string[]) => {
     const { code, stdout, stderr } = await joineryHere(['access', ...args, '--url', server.url, '--tenant', 'acme'])
     return code === 0 ? stdout : `${code} ${stderr}`

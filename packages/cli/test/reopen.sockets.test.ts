@@ -4,7 +4,8 @@ import { Doc } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import { expect, test } from 'vitest'
-import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 const invitations = [{ id: 'link', role: 'reader', uses: 1, expiresAt: '2999-01-01T00:00:00Z', hash: '0'.repeat(64) }]
 const suspended = { 'user:ben': 'writer', 'user:cleo': 'reader', rules: 'none' }
@@ -58,7 +59,7 @@ test('a restore keeps invitations unless told otherwise, and closed documents ar
   ])
   expect(strict.stderr).toContain('invitations withdrawn: 1.')
   expect([await invitationsIn(join(folder, 'b')), await invitationsIn(join(folder, 'c'))]).toEqual([invitations, []])
-  const server = await serve(['--store', restored])
+  const server = await serveHere(['--store', restored])
   const access = async (...args: string[]) => {
     const finished = await joineryHere(['access', ...args, '--url', server.url, '--tenant', 'acme'])
     return finished.code === 0 ? finished.stdout : `${finished.code} ${finished.stderr}`

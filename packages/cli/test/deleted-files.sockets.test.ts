@@ -3,14 +3,15 @@ import { createHash } from 'node:crypto'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex')
 
 test('copy-files and migrate leave out the files of deleted documents', async () => {
   const directory = temporaryDirectory()
   const store = `sqlite:${join(directory, 'app')}`
-  const server = await serve(['--store', store])
+  const server = await serveHere(['--store', store])
   const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone', 'Content-Type': 'application/json' }
   const put = (path: string, body: string) => fetch(`${server.url}/v1/docs/${path}`, { method: 'PUT', headers, body })
   const ids = ['kept', 'deleted']

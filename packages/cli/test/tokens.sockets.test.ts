@@ -3,7 +3,8 @@ import { createHmac } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 const secret = 'a secret of thirty-two bytes, ok'
 const named = ['--jwt-issuer', 'https://login.example', '--jwt-audience', 'joinery']
@@ -18,7 +19,15 @@ function signed(claims: object): string {
 test('accepts tokens, and nobody without', async () => {
   const file = join(temporaryDirectory(), 'secret')
   writeFileSync(file, `${secret}\n`)
-  const server = await serve(['--store', 'memory:', '--jwt-secret-file', file, ...named, '--jwt-tenant-claim', 'org'])
+  const server = await serveHere([
+    '--store',
+    'memory:',
+    '--jwt-secret-file',
+    file,
+    ...named,
+    '--jwt-tenant-claim',
+    'org',
+  ])
   const exp = Math.floor(Date.now() / 1000) + 60
   const token = signed({ iss: 'https://login.example', aud: 'joinery', sub: 'anna', org: 'acme', exp })
   const ask = async (authorization: string): Promise<number> =>

@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { printLine } from '../src/output.ts'
 import { row } from '../src/printable.ts'
-import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 const odd = 'a\u001b[31m\nb\tc\u009bd\u202ee'
 const shown = 'a\\u001b[31m\\nb\\tc\\u009bd\\u202ee'
@@ -18,7 +19,7 @@ test('a column stays one column, and JSON keeps its meaning', () => {
 
 test('commands escape stored names, patterns and values', async () => {
   const store = `sqlite:${join(temporaryDirectory(), 'store')}`
-  const server = await serve(['--store', store, '--addr', '127.0.0.1:0', '--private-webhooks'])
+  const server = await serveHere(['--store', store, '--addr', '127.0.0.1:0', '--private-webhooks'])
   const send = async (method: string, path: string, body: object): Promise<void> => {
     const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'n', 'Content-Type': 'application/json' }
     const response = await fetch(server.url + path, { method, headers, body: JSON.stringify(body) })

@@ -2,14 +2,15 @@
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 test('verify and backup name the files that were left out, until they are copied', async () => {
   const directory = temporaryDirectory()
   const storeOf = (name: string): string => `sqlite:${join(directory, name)}`
   const [store, bare, whole] = [storeOf('app'), join(directory, 'bare.jsonl'), join(directory, 'whole.jsonl')]
   const hash = createHash('sha256').update('a picture').digest('hex')
-  const server = await serve(['--store', store])
+  const server = await serveHere(['--store', store])
   const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone', 'Content-Type': 'application/json' }
   const put = (path: string, body: string) => fetch(`${server.url}/v1/docs/${path}`, { method: 'PUT', headers, body })
   await put('plan', JSON.stringify({ type: 'lww', value: hash }))

@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 function moduleWith(source: string): string {
   const file = join(temporaryDirectory(), 'policy.mjs')
@@ -16,7 +17,7 @@ test('the policy in a file decides', async () => {
     const { before, patches } = await request.preview()
     return before !== null && patches.some(({ value }) => value < before) ? 'the price only rises' : true
   }`)
-  const server = await serve(['--store', 'memory:', '--policy', file])
+  const server = await serveHere(['--store', 'memory:', '--policy', file])
   const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'n', 'Content-Type': 'application/json' }
   const put = async (value: number) => {
     const body = JSON.stringify({ type: 'lww', value })

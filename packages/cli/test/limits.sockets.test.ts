@@ -2,17 +2,18 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { begin } from './data-helpers.ts'
-import { joinery, joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 test('limits are set, listed and shown, and a running server follows at once', async () => {
   const address = `sqlite:${join(temporaryDirectory(), 'a.sqlite')}`
   const store = ['--store', address]
   await begin(address)
   expect((await joineryHere(['limits', 'ls', ...store])).stderr).toContain('There are no limits')
-  const set = await joinery(['limits', 'set', 'acme', ...store, '--documents', '1', '--bytes', '2MiB'])
+  const set = await joineryHere(['limits', 'set', 'acme', ...store, '--documents', '1', '--bytes', '2MiB'])
   expect(set).toMatchObject({ code: 0, stdout: 'acme\tdocuments=1\tbytes=2097152\n' })
 
-  const server = await serve([...store, '--addr', '127.0.0.1:0'])
+  const server = await serveHere([...store, '--addr', '127.0.0.1:0'])
   const put = async (id: string): Promise<number> => {
     const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'n', 'Content-Type': 'application/json' }
     const body = JSON.stringify({ type: 'lww', value: 1 })

@@ -2,7 +2,8 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import { joineryHere, serve } from './joinery.ts'
+import { joineryHere } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 /** A collector that keeps what it gets. */
 async function startCollector(): Promise<{ readonly endpoint: string; readonly messages: readonly string[] }> {
@@ -18,7 +19,7 @@ async function startCollector(): Promise<{ readonly endpoint: string; readonly m
 
 test('with the standard variables, and with options', async () => {
   const { endpoint, messages } = await startCollector()
-  const server = await serve(['--store', 'memory:', '--addr', '127.0.0.1:0'], {
+  const server = await serveHere(['--store', 'memory:', '--addr', '127.0.0.1:0'], {
     OTEL_EXPORTER_OTLP_ENDPOINT: endpoint,
     OTEL_EXPORTER_OTLP_HEADERS: 'authorization=Bearer%20abc',
     OTEL_SERVICE_NAME: 'my-server',

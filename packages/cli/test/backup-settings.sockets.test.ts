@@ -3,7 +3,8 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 async function said(...args: string[]): Promise<string> {
   const finished = await joineryHere(args)
@@ -18,7 +19,7 @@ test('limits and keys are restored, webhooks are not, and the commands say so', 
   onTestFinished(() => void receiver.close())
   await new Promise((resolve) => receiver.once('listening', resolve))
 
-  const server = await serve(['--store', from, '--private-webhooks'])
+  const server = await serveHere(['--store', from, '--private-webhooks'])
   const asTenant = ['--url', server.url, '--tenant', 'acme']
   await said('webhooks', 'add', `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`, ...asTenant)
   expect(await said('webhooks', 'ls', ...asTenant)).toContain('wh_')
@@ -36,7 +37,7 @@ test('limits and keys are restored, webhooks are not, and the commands say so', 
   const restore = await joineryHere(['restore', file, '--store', to])
   expect(restore).toMatchObject({ code: 0, stderr: expect.stringContaining('Backups contain no webhooks') })
   expect(await said('limits', 'ls', '--store', to)).toBe(await said('limits', 'ls', '--store', from))
-  const restored = await serve(['--store', to])
+  const restored = await serveHere(['--store', to])
   const listed = await joineryHere(['webhooks', 'ls', '--url', restored.url, '--tenant', 'acme'], {
     JOINERY_API_KEY: key,
   })

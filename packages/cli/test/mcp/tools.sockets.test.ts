@@ -1,43 +1,22 @@
-/** `joinery mcp` between the official client and a real sync server. */
-import { join } from 'node:path'
 import { createClient } from '@joinery/client'
 import { openSocket } from '@joinery/client/node'
 import { defineSchema, ewFlag, list, lww, orMap, orSet, pnCounter, richText, struct, text, tree } from '@joinery/core'
-import { joineryCommand } from '@joinery/test-servers'
-import { Client } from '@modelcontextprotocol/client'
-import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
+import { InMemoryTransport } from '@modelcontextprotocol/client'
+import { McpServer } from '@modelcontextprotocol/server'
 import { expect, onTestFinished, test } from 'vitest'
-import { serverApi } from '../src/access.ts'
-import { joinery, joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { serverApi } from '../../src/access.ts'
+import { addTools, type ToolOptions } from '../../src/mcp/tools.ts'
+import { joineryHere } from '../joinery.ts'
+import { serveHere } from '../start-here.ts'
+import { connectAgent, id, startServer } from './agent.ts'
 
-const id = 'plans/50% off?'
-
-async function startServer(markdown = 'The boat leafs at noon.') {
-  const store = ['--store', `sqlite:${join(temporaryDirectory(), 'joinery.sqlite')}`]
-  const { url, stop } = await serve(store)
-  const api = serverApi({ url, tenant: 'acme', key: undefined, json: true })
-  const write = (document: string, ...ops: object[]) =>
-    api.send('POST', `/v1/docs/${encodeURIComponent(document)}/ops`, { type: 'doc', ops })
-  await write(
-    id,
-    { path: ['body'], of: 'richtext', type: 'set', markdown },
-    { path: ['cards'], of: 'rga', type: 'create', values: { title: 'Soup', done: false }, types: { title: 'text' } },
-  )
-  return { url, stop, store, write }
-}
-
-async function connect(url: string, flags: readonly string[] = [], env: Record<string, string> = {}) {
-  const client = new Client({ name: 'test', version: '1' })
-  const args = [joineryCommand(), 'mcp', '--url', url, '--tenant', 'acme', ...flags]
-  await client.connect(new StdioClientTransport({ command: process.execPath, args, env }))
-  onTestFinished(() => client.close())
-  async function call(name: string, input: Record<string, unknown> = {}) {
-    const { content, isError } = await client.callTool({ name, arguments: input })
-    const [first = '', text] = content.map((part) => (part.type === 'text' ? part.text : ''))
-    if (isError) throw new Error(first)
-    return { ...JSON.parse(first), text }
-  }
-  return { client, call, tools: async () => (await client.listTools()).tools.map(({ name }) => name) }
+async function connect(url: string, options: Partial<ToolOptions> = {}) {
+  const server = new McpServer({ name: 'joinery', version: '1' })
+  const api = serverApi({ url, tenant: 'acme', key: undefined, json: true }, 'joinery-mcp')
+  addTools(server, api, { mode: 'edit', author: 'Agent', ...options })
+  const [near, far] = InMemoryTransport.createLinkedPair()
+  await server.connect(far)
+  return connectAgent(near)
 }
 
 test('an agent edits a record without reverting a concurrent edit', async () => {
@@ -90,7 +69,7 @@ test('an agent cannot edit one version twice, nor a record that was removed from
 })
 
 test('in suggest mode, an agent proposes all of its changes or none, and cannot edit', async () => {
-  const { call, tools } = await connect((await startServer()).url, ['--mode', 'suggest', '--author', 'Proofreader'])
+  const { call, tools } = await connect((await startServer()).url, { mode: 'suggest', author: 'Proofreader' })
   expect(await tools()).toEqual(['list_documents', 'read_document', 'read_text', 'suggest_edits'])
   const [body, edit] = [
     { id, path: ['body'] },
@@ -112,7 +91,7 @@ test('in suggest mode, an agent proposes all of its changes or none, and cannot 
 test('the pages of a long text belong to one version, and do not split characters', async () => {
   const markdown = `a${'😀'.repeat(25_000)}\n`
   const { url, write, stop } = await startServer(markdown)
-  const { call, tools } = await connect(url, ['--mode', 'read'])
+  const { call, tools } = await connect(url, { mode: 'read' })
   expect(await tools()).toEqual(['list_documents', 'read_document', 'read_text'])
   const { text, version, storeId, nextOffset: offset } = await call('read_text', { id, path: ['body'] })
   expect(text).toBe(markdown.slice(0, 39_999))
@@ -124,31 +103,13 @@ test('the pages of a long text belong to one version, and do not split character
   await expect(call('list_documents')).rejects.toThrow(`${url} did not respond`)
 })
 
-test('an agent has only the role and the documents of its key', async () => {
-  const { url, store, write } = await startServer()
-  await write('payroll', { path: ['total'], of: 'gcounter', type: 'increment' })
-  const limits = ['--tenant', 'acme', '--name', 'agent', '--role', 'reader', '--documents', 'plans/*']
-  const { stdout } = await joineryHere(['keys', 'create', ...store, ...limits])
-  const { call } = await connect(url, [], { JOINERY_API_KEY: /jk_\S+/.exec(stdout)?.[0] ?? '' })
-  expect((await call('list_documents')).documents).toMatchObject([{ id }])
-  await expect(call('read_document', { id: 'payroll' })).rejects.toThrow('PERMISSION_DENIED')
-  const edits = [{ find: 'leafs', replace: 'leaves' }]
-  await expect(call('suggest_edits', { id, path: ['body'], edits })).rejects.toThrow('PERMISSION_DENIED')
-})
-
-test('the command exits when its input ends, and refuses two credentials', async () => {
-  const args = ['mcp', '--tenant', 'acme']
-  expect(await joinery(args)).toEqual({ code: 0, stdout: '', stderr: '' })
-  expect(await joineryHere(args, { JOINERY_API_KEY: 'a', JOINERY_TOKEN: 'b' })).toMatchObject({ code: 2 })
-})
-
 test('an edit is refused if the server was restored after the agent read the document', async () => {
   const { url, stop, store } = await startServer()
   const { call } = await connect(url)
   const { version: since, storeId } = await call('read_text', { id, path: ['body'] })
   await stop()
-  await joinery(['mark-restored', ...store])
-  await serve([...store, '--addr', new URL(url).host])
+  await joineryHere(['mark-restored', ...store])
+  await serveHere([...store, '--addr', new URL(url).host])
   const edit = (storeId: string) =>
     call('edit_document', { id, since, storeId, ops: [{ path: ['status'], of: 'lww', set: 'done' }] })
   await expect(edit(storeId)).rejects.toThrow('STORE_MISMATCH')

@@ -2,13 +2,14 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 test('who gives whom which permission is on record, and a changed record is noticed', async () => {
   const folder = temporaryDirectory()
   const file = join(folder, 'audit.jsonl')
   const store = ['--store', `sqlite:${join(folder, 'a.sqlite')}`]
-  const first = await serve([...store, '--audit', file])
+  const first = await serveHere([...store, '--audit', file])
   const { stdout } = await joineryHere(['keys', 'create', ...store, '--tenant', 'acme', '--name', 'backend'])
   const key = stdout.trim()
   const id = key.slice(3, 19)
@@ -21,7 +22,7 @@ test('who gives whom which permission is on record, and a changed record is noti
 
   // A server that is killed may leave a line without its end.
   appendFileSync(file, '{"time":"2026')
-  const second = await serve([...store, '--audit', file])
+  const second = await serveHere([...store, '--audit', file])
   const flags = ['--url', second.url, '--tenant', 'acme']
   expect(
     await joineryHere(['access', 'set', 'plans/*', 'user:ann', 'owner', ...flags], { JOINERY_API_KEY: key }),

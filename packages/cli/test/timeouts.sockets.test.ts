@@ -6,7 +6,8 @@ import { defaultServerLimits } from '@joinery/server'
 import { pino } from 'pino'
 import { expect, test } from 'vitest'
 import { serveMetrics } from '../src/nats-kv/serve-metrics.ts'
-import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { serveHere } from './start-here.ts'
 
 const hosts: Readonly<Record<string, () => Promise<string[]>>> = {
   serve: async () => [],
@@ -25,7 +26,7 @@ test.each(Object.entries(hosts))(
   'joinery %s keeps idle connections as long as it is told',
   async (command, options) => {
     const args = [...(await options()), '--store', 'memory:', '--keep-alive', '700']
-    const { url } = await serve(args, {}, command.split(' '))
+    const { url } = await serveHere(args, {}, command.split(' '))
     expect(await kept(url)).toBe('timeout=700')
     const page = await fetch(url)
     expect([page.status, page.headers.get('content-type')]).toEqual([200, expect.stringMatching(/^text\/html/)])
@@ -57,7 +58,7 @@ test('the HTTP server of an agent has the same option', async () => {
 })
 
 test('long-polling requests are answered before the timeout of the load balancer', async () => {
-  const { url } = await serve(['--store', 'memory:', '--longest-wait', '1'])
+  const { url } = await serveHere(['--store', 'memory:', '--longest-wait', '1'])
   const headers = { 'X-Tenant-ID': 't', 'X-Node-ID': 'n', 'Content-Type': 'application/json' }
   const body = '{"type":"lww","value":1}'
   expect((await fetch(`${url}/v1/docs/d`, { method: 'PUT', headers, body })).status).toBe(201)
