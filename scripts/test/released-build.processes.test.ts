@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { freePort } from '@joinery/test-servers'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { patienceMs } from '../vitest/patience.ts'
 import { releasedCheckout } from './released-checkout.ts'
 
@@ -21,9 +21,9 @@ const schemaOf = ({ defineSchema, text, pnCounter, orMap, lww }: typeof import('
 /** The modules of a build. */
 async function modulesOf(root: string) {
   const load = (path: string) => import(pathToFileURL(join(root, 'packages', path)).href)
-  const core: typeof import('@joinery/core') = await load('core/dist/index.js')
-  const { createClient }: typeof import('@joinery/client') = await load('client/dist/index.js')
-  const { openSocket }: typeof import('@joinery/client/node') = await load('client/dist/node.js')
+  const core: typeof import('@joinery/core') = await load('core/src/index.ts')
+  const { createClient }: typeof import('@joinery/client') = await load('client/src/index.ts')
+  const { openSocket }: typeof import('@joinery/client/node') = await load('client/src/node.ts')
   return { core, createClient, openSocket }
 }
 
@@ -33,9 +33,10 @@ async function startServer(
 ): Promise<{ url: string; stop(): Promise<void> }> {
   const url = `http://127.0.0.1:${await freePort()}`
   const command = join(root, 'packages/cli/bin/joinery.js')
-  const child = spawn(process.execPath, [command, ...options, '--addr', new URL(url).host], {
-    stdio: 'ignore',
+  const child = spawn(process.execPath, [command, ...options, '--log-level', 'error', '--addr', new URL(url).host], {
+    stdio: ['ignore', 'ignore', 'inherit'],
   })
+  onTestFinished(() => void child.kill('SIGKILL'))
   await vi.waitFor(async () => expect((await fetch(`${url}/readyz`)).status).toBe(200), patienceMs)
   const stop = () =>
     new Promise<void>((resolve) => {

@@ -17,7 +17,7 @@ const separateModules: Plugin = {
 /** Returns a folder with `packages/NAME/dist`, which is removed after the last test of the file. */
 export async function releasedCheckout(commit: string): Promise<string> {
   const checkout = temporaryDirectory()
-  extractRelease(commit, checkout, ['packages'])
+  extractRelease(commit, checkout, ['packages', 'tsconfig.base.json'])
   symlinkSync(join(root, 'node_modules'), join(checkout, 'node_modules'))
   const names = readdirSync(join(checkout, 'packages'))
   const scope = join(checkout, 'packages/node_modules/@joinery')

@@ -1,4 +1,3 @@
-// Integration test: needs workerd.
 import { startWorkerd } from '@joinery/test-servers'
 import { afterAll } from 'vitest'
 import { testAdministration } from './suite.ts'

@@ -11,7 +11,7 @@ function connect(url: string, flags: readonly string[], env: Record<string, stri
 }
 
 test('an agent has only the role and the documents of its key', async () => {
-  const { url, store, write } = await startServer()
+  const { url, stop, store, write } = await startServer()
   await write('payroll', { path: ['total'], of: 'gcounter', type: 'increment' })
   const limits = ['--tenant', 'acme', '--name', 'agent', '--role', 'reader', '--documents', 'plans/*']
   const { stdout } = await joineryHere(['keys', 'create', ...store, ...limits])
@@ -23,6 +23,8 @@ test('an agent has only the role and the documents of its key', async () => {
   await expect(call('read_document', { id: 'payroll' })).rejects.toThrow('PERMISSION_DENIED')
   const edits = [{ find: 'leafs', replace: 'leaves' }]
   await expect(call('suggest_edits', { id, path: ['body'], edits })).rejects.toThrow('PERMISSION_DENIED')
+  await stop()
+  await expect(call('list_documents')).rejects.toThrow(`${url} did not respond`)
 })
 
 test('the command exits when its input ends, and refuses two credentials', async () => {

@@ -90,7 +90,7 @@ test('in suggest mode, an agent proposes all of its changes or none, and cannot 
 
 test('the pages of a long text belong to one version, and do not split characters', async () => {
   const markdown = `a${'😀'.repeat(25_000)}\n`
-  const { url, write, stop } = await startServer(markdown)
+  const { url, write } = await startServer(markdown)
   const { call, tools } = await connect(url, { mode: 'read' })
   expect(await tools()).toEqual(['list_documents', 'read_document', 'read_text'])
   const { text, version, storeId, nextOffset: offset } = await call('read_text', { id, path: ['body'] })
@@ -99,8 +99,6 @@ test('the pages of a long text belong to one version, and do not split character
   const next = { id, path: ['body'], offset }
   await expect(call('read_text', next)).rejects.toThrow('requires the `version`')
   expect(await call('read_text', { ...next, version })).toEqual({ version, storeId, text: markdown.slice(offset) })
-  await stop()
-  await expect(call('list_documents')).rejects.toThrow(`${url} did not respond`)
 })
 
 test('an edit is refused if the server was restored after the agent read the document', async () => {

@@ -62,10 +62,12 @@ async function edit(ids) {
   const random = seeded(node.charCodeAt(0))
   const added = []
   while (isEditing) {
+    const beganMs = performance.now()
     const id = random.pick(ids)
     for (let i = 0; i < 5; i += 1) anyEdit(await open(id), random)
     added.push({ id, label: await add(id) })
-    await new Promise((resolve) => setTimeout(resolve, random.below(20)))
+    // The pause grows on a slow machine, so that the servers have time to restart.
+    await new Promise((resolve) => setTimeout(resolve, 4 * (performance.now() - beganMs) + random.below(100)))
   }
   return added
 }

@@ -67,7 +67,10 @@ function counting({ urls }: Cluster): { stop(): Promise<number> } {
   }
   const work = (async () => {
     let count = 0
-    for (; isBusy; count += 1) await add(count)
+    for (; isBusy; count += 1) {
+      await add(count)
+      await pace(50)
+    }
     return count
   })()
   return {

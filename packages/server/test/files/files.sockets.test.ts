@@ -233,7 +233,13 @@ test('readers and writers that leave make room for others', async () => {
   expect([429, 503]).toContain(refused.status)
   expect(refused.headers.get('retry-after')).toBe('1')
   reading.abort()
-  await expect.poll(async () => (await get(content, { headers: { Range: 'bytes=0-9' } })).status).toBe(206)
+  const readStart = async (): Promise<number> => {
+    const response = await get(content, { headers: { Range: 'bytes=0-9' } })
+    // The transfer keeps its place until the body has been sent.
+    await response.arrayBuffer()
+    return response.status
+  }
+  await expect.poll(readStart).toBe(206)
 
   const other = randomBytes(2_000_000)
   const writing = new AbortController()

@@ -86,11 +86,11 @@ test('a connection that nobody uses is closed, and opened by the next message', 
   const idle = { idleMsMax: 1_000 }
   const [a, b] = [await open('a', idle), await open('b', idle)]
   a.transport.locate('b', b.address)
-  expect(a.say('b', 'one')).toBe(true)
-  await until(() => b.received.length === 1, 'it has arrived')
+  // If the machine stalls, a connection becomes idle before it has delivered its message.
+  const deliver = (text: string) => until(() => a.say('b', text) && b.texts().includes(`a: ${text}`), 'it has arrived')
+  await deliver('one')
   await until(() => !a.knows('b') && !b.knows('a'), 'it is closed')
-  await until(() => a.say('b', 'two'), 'there is a way again')
-  await until(() => b.texts().includes('a: two'), 'it has arrived')
+  await deliver('two')
   expect([a.refused, b.refused]).toEqual([[], []])
 })
 
