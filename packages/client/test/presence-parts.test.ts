@@ -40,3 +40,10 @@ test('no part outlasts its user', () => {
   presence.update({ x: 1 })
   expect(presence.state).toEqual({ x: 1 })
 })
+
+test('set replaces the parts of all owners', () => {
+  const presence = open()
+  presence.setPart({}, user)
+  presence.set({ x: 1 })
+  expect(presence.state).toEqual({ x: 1 })
+})

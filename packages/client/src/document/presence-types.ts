@@ -22,7 +22,7 @@ type NotJson =
 /** Shares this client's presence state and exposes that of the other clients that have the document open. */
 export interface Presence<P = JsonValue> {
   /**
-   * Replaces what `set` and `update` have published, such as cursor, name and colour; undefined removes it. Only the
+   * Replaces this client's whole state, such as cursor, name and colour; undefined removes it. Only the
    * latest state is sent, at most every `presenceMsMin`. Throws `CLIENT_ARGUMENT` if it exceeds `presenceBytesMax`.
    */
   set(state: P | undefined): void

@@ -74,15 +74,14 @@ export class PresenceState implements DocPresence {
     // A removed property must not show through from another owner's part.
     for (const [name, value] of Object.entries(part))
       for (const [, each] of this.#parts) if (value === undefined && isObject(each)) delete each[name]
-    this.set({ ...(this.#parts.get(this) as object), ...part })
+    this.setPart(this, { ...(this.#parts.get(this) as object), ...part })
   }
 
   set(state: unknown): void {
-    this.setPart(this, state)
+    this.setPart(this, state, new Map())
   }
 
-  setPart(owner: object, part: unknown): void {
-    const parts = new Map(this.#parts)
+  setPart(owner: object, part: unknown, parts: Map<object, unknown> = new Map(this.#parts)): void {
     parts.delete(owner)
     const copy = readState(encodeState(part))
     if (copy !== undefined) parts.set(owner, copy)
@@ -157,8 +156,8 @@ export class PresenceState implements DocPresence {
     const { host, limits, send } = this.#options
     this.#sentMs = host.nowMs()
     send(this.#state)
-    this.#cancelSend = undefined
-    if (this.#state.length > 0) this.#cancelSend = host.setTimer(limits.presenceMsMax / RENEWALS, () => this.#send())
+    this.#cancelSend =
+      this.#state.length > 0 ? host.setTimer(limits.presenceMsMax / RENEWALS, () => this.#send()) : undefined
   }
 
   #sweepLater(): void {

@@ -9,7 +9,7 @@ export const soak: boolean = process.env.JOINERY_SOAK !== undefined
 export const seed: number = Number(process.env.JOINERY_SEED ?? Date.now() % 1e9)
 
 export interface KillOptions {
-  /** Kills in `make test`, and in `make soak`. */
+  /** Kills in an ordinary run, and in `make soak`. */
   readonly kills: { readonly usual: number; readonly soak: number }
   /** For how long a writer writes at most before it is killed. Default 250 ms. */
   readonly writesMsMax?: number
