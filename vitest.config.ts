@@ -5,7 +5,7 @@ import { lineCoverage } from './scripts/vitest/line-coverage.ts'
 import { patienceMs } from './scripts/vitest/patience.ts'
 import { plainExports } from './scripts/vitest/plain-exports.ts'
 import { Summary } from './scripts/vitest/summary.ts'
-import { findTestFiles, type TestSet } from './scripts/vitest/test-files.ts'
+import { findTestFiles, type TestSet, workers } from './scripts/vitest/test-files.ts'
 
 /** Workspace packages run from source: no build is needed before a test. */
 const conditions = ['@joinery/source', 'node', 'development|production']
@@ -42,10 +42,10 @@ function project(
 
 /** Files share workers where they can, since importing and optimizing the sources is much of their cost. */
 function projectsOf(set: TestSet) {
-  return [false, true].map((isolate) =>
-    project(isolate ? `${set}-isolated` : set, {
-      include: files.filter((file) => file.set === set && file.needsOwnWorker === isolate).map(({ path }) => path),
-      isolate,
+  return workers.map((worker) =>
+    project(`${set}-${worker}`, {
+      include: files.filter((file) => file.set === set && file.worker === worker).map(({ path }) => path),
+      isolate: worker === 'isolated',
       globalSetup: set === 'quick' ? [] : './scripts/vitest/shared-servers.ts',
     }),
   )
@@ -67,7 +67,7 @@ export default defineConfig({
     ],
     reporters: ['minimal', lineCoverage, new Summary()],
     coverage: { include: ['{packages,apps}/*/src/**/*.{ts,tsx}'], reporter: ['html'], reportOnFailure: true },
-    // More than the cores of a small machine: most tests wait for processes, timers and disks half of their time.
-    maxWorkers: 4,
+    // More than the cores of a small machine: tests also wait for processes, timers and disks.
+    maxWorkers: 3,
   },
 })

@@ -25,11 +25,21 @@ function setOf(kind: Kind, text: string): TestSet {
 /** A mock of a module would stay in a worker for the files that follow, and comes too late for those before. */
 const moduleMock = /\bvi\.(mock|doMock|resetModules)\(/
 
+/** Vitest replaces a worker whenever the next file has another environment, so the files with a DOM run together. */
+export const workers = ['shared', 'dom', 'isolated'] as const
+
+type Worker = (typeof workers)[number]
+
+function workerOf(kind: Kind, text: string): Worker {
+  if (kind === 'browser' || moduleMock.test(text)) return 'isolated'
+  return /@vitest-environment\s/.test(text) ? 'dom' : 'shared'
+}
+
 export interface TestFile {
   /** Relative to the repository. */
   readonly path: string
   readonly set: TestSet
-  readonly needsOwnWorker: boolean
+  readonly worker: Worker
 }
 
 /** Returns the tests and their helpers, relative to the repository. */
@@ -52,6 +62,6 @@ export function findTestFiles(root: string): TestFile[] {
     .map((path) => {
       const text = readFileSync(join(root, path), 'utf8')
       const kind = kindOf(path)
-      return { path, set: setOf(kind, text), needsOwnWorker: kind === 'browser' || moduleMock.test(text) }
+      return { path, set: setOf(kind, text), worker: workerOf(kind, text) }
     })
 }

@@ -1,4 +1,3 @@
-// Release test: drives a whole application in browsers.
 import { it } from 'vitest'
 import { nodeStarter } from '../../../packages/cli/test/placed-nodes.ts'
 import { accessible, live, openPage, shows } from './pages.ts'

@@ -1,65 +1,13 @@
 // Release test: drives a whole application in browsers.
 /** The map as `make dev` serves it. */
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import type { BrowserContextOptions } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
-import { type ServerProcess, startServer } from '../../../packages/client/test/support/server-process.ts'
-import { startBrowser, type TestBrowser } from '../../../scripts/browser/chromium.ts'
-import { come, kept, statusIs, type Visitor } from '../../todo/test/people.ts'
+import { expect, onTestFinished, test } from 'vitest'
+import { kept, statusIs } from '../../todo/test/people.ts'
 import { pathsOf } from '../src/model/vertices.ts'
-import { User } from './user.ts'
-
-const directory = mkdtempSync(join(tmpdir(), 'joinery-map-'))
-const start = (port?: number) =>
-  startServer(`sqlite:${join(directory, 'map.sqlite')}`, port, ['--demo', '--demo-people'])
-const visitors: Visitor[] = []
-let server: ServerProcess
-let browser: TestBrowser
-let maps = 0
-
-beforeAll(async () => {
-  server = await start()
-  browser = await startBrowser()
-})
-beforeEach(async () => {
-  maps += 1
-  if (!server.isRunning) server = await start(server.port)
-  await putAsAnn('', { type: 'doc', value: {} })
-  await grantBen('writer')
-})
-afterEach(async () => {
-  for (const { context } of visitors) await context.close()
-  expect(visitors.splice(0).flatMap(({ complaints }) => complaints)).toEqual([])
-})
-afterAll(async () => {
-  await browser?.remove()
-  await server?.stop()
-  rmSync(directory, { recursive: true })
-})
-
-const grantBen = (role: string) => putAsAnn('/access/user:ben', { role })
-
-async function putAsAnn(path: string, body: object): Promise<void> {
-  const [ann] = await (await fetch(`${server.url}/people.json`)).json()
-  const headers = { Authorization: `Bearer ${ann.token}`, 'X-Node-ID': 'ann/test', 'Content-Type': 'application/json' }
-  const request = { method: 'PUT', headers, body: JSON.stringify(body) }
-  const response = await fetch(`${server.url}/v1/docs/map-ann-${maps}${path}`, request)
-  expect(response.ok, await response.text()).toBe(true)
-}
-
-async function open(name: string, options: BrowserContextOptions = {}): Promise<User> {
-  const visitor = await come(browser, `${server.url}/map/?name=ann-${maps}#5/5/5`, options)
-  visitors.push(visitor)
-  const user = new User(visitor.page)
-  await user.button(name).click()
-  await user.sees('Saved')
-  return user
-}
+import { grantBen, open, outlines, restartServer, server } from './site.ts'
+import type { User } from './user.ts'
 
 const plot = `{ "type": "Feature", "properties": { "name": "Plot", "zip": "007", "trees": 3, "ref": 9007199254740993 },
   "geometry": { "type": "MultiPolygon", "coordinates": [
@@ -72,32 +20,6 @@ async function withPlot(): Promise<[User, User]> {
   for (const user of users) await user.select('Plot')
   return users
 }
-
-/** Returns all paths of the export, in whole degrees. */
-async function outlines(user: User): Promise<string[]> {
-  const paths = (await user.features()).flatMap(({ geometry }) => pathsOf(geometry))
-  return paths.map(({ positions }) => positions.map((each) => each.map(Math.round)).join(' '))
-}
-
-test('draws, selects, deletes and undoes while the other watches', async () => {
-  const [ann, ben] = await Promise.all([open('Ann'), open('Ben')])
-  await ann.button('Point').click()
-  await ann.click([7, 3])
-  await ann.button('Line').click()
-  await ann.click([1, 12], [9, 12], [9, 12])
-  await ann.button('Polygon').click()
-  await ann.click([1, 1], [9, 1], [9, 9])
-  await ben.page.locator('.outline.is-moving').waitFor()
-  await ben.page.locator('.cursor', { hasText: 'Ann' }).waitFor()
-  await ann.click([1, 1])
-  await expect.poll(() => outlines(ben)).toEqual(['7,3', '1,12 9,12', '1,1 9,1 9,9'])
-  // The point lies within the selected polygon.
-  await ann.click([7, 3])
-  await ann.page.keyboard.press('Delete')
-  await expect.poll(() => outlines(ben)).toEqual(['1,12 9,12', '1,1 9,1 9,9'])
-  for (const keys of ['Control+z', 'Control+z', 'Control+z', 'Control+y']) await ann.page.keyboard.press(keys)
-  await expect.poll(() => outlines(ben)).toEqual(['7,3', '1,12 9,12'])
-})
 
 test('a drag keeps the edits that arrive during it, and is one undo step', async () => {
   const [ann, ben] = await withPlot()
@@ -189,7 +111,7 @@ test('reloads offline, and resolves conflicts and problems afterwards', async ()
   await ann.page.reload()
   await statusIs(ann.page, /unsent/)
   await ann.sees('Natural Earth')
-  server = await start(server.port)
+  await restartServer()
   await ann.sees('zip: “11” hides “10”')
   await ann.select('Plot')
   expect(await ann.violations()).toEqual([])

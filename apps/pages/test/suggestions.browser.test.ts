@@ -1,4 +1,3 @@
-// Release test: drives a whole application in browsers.
 /** Suggestions and authors in the pages, with real keys in real browsers. */
 import { AxeBuilder } from '@axe-core/playwright'
 import type { Page } from 'playwright-core'

@@ -1,4 +1,3 @@
-// Release test: drives a whole application in browsers.
 /** People who share lists, as `joinery serve --demo --demo-people` lets them, in Chromium. */
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { startProxy } from '../../../packages/client/test/support/proxy.ts'

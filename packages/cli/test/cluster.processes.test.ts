@@ -1,4 +1,3 @@
-// Release test: starts many processes.
 /** docs/guides/cluster.md is correct, the demonstration completes, and commands report errors. */
 
 import type { ChildProcess } from 'node:child_process'

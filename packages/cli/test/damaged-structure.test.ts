@@ -1,4 +1,4 @@
-// Release test: damages every file of a store in several ways.
+// Integration test: damages every file of a store in several ways.
 /**
  * Each file of an embedded store is removed, emptied, cut and partly zeroed. The backup has what is readable and says
  * what it lacks, the restored store is closed, and a server never takes the damaged one for intact.

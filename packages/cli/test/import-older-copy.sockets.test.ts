@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** No import puts later versions and files under the grants of an older copy of their document. */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Integration test: runs editors in jsdom.
 // @vitest-environment jsdom
 /** Changes that arrive together are applied before their events are delivered. */
 import type { Extension } from '@codemirror/state'

@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /**
  * The engine with its short cuts and the engine without them: given the same histories, both write the same changes,
  * answer the same and hold the same bytes.

@@ -1,4 +1,3 @@
-// Release test: starts many processes.
 /** Clients against a real server process, over lines that are cut and answers that are lost. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

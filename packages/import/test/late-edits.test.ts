@@ -1,3 +1,4 @@
+// Integration test: runs editors in jsdom.
 // @vitest-environment jsdom
 /** An edit in TipTap on Yjs, imported late, merges with a newer one as it would between two Joinery editors. */
 import type { RichNode } from '@joinery/core'

@@ -1,4 +1,3 @@
-// Release test: starts many processes.
 /** Agents at two sites with real NATS servers. */
 import { afterAll, describe, expect, it } from 'vitest'
 import { type Cluster, eventually, expectEqual, startCluster, type TestSite, writeAtRandom } from './sites.ts'

@@ -1,4 +1,3 @@
-// Release test: waits for many outages of NATS.
 /** Failures around agents: crashed servers, lost logs, foreign messages, and a second agent. */
 import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

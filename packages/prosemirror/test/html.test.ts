@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 import { CoreError, type RichDocument, type RichMark, type RichNode } from '@joinery/core'
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'

@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /**
  * Random commands of real editor packages on several editors: all show the same, as does a fresh one, and the schema
  * holds.

@@ -1,4 +1,4 @@
-// Release test: loads jsdom and React.
+// Integration test: loads jsdom and React.
 // @vitest-environment jsdom
 /** The exported React editor, which no example application uses. */
 import { createElement as h, type ReactElement, StrictMode } from 'react'

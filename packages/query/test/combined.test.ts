@@ -1,3 +1,4 @@
+// Integration test: takes several seconds.
 /** A table with combined sections finds what testing each entry finds, also while it changes. */
 import type { JsonValue } from '@joinery/core'
 import { expect, test } from 'vitest'

@@ -1,4 +1,3 @@
-// Release test: runs the whole suite of stores in a browser.
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, test } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../scripts/browser/chromium.ts'

@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { KeyValues } from '../src/key-value/journal.ts'

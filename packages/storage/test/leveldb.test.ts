@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 import { join } from 'node:path'
 import { describe, test } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'

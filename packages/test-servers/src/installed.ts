@@ -65,7 +65,7 @@ export const requirements: Readonly<Record<string, Requirement>> = {
   pgbouncer: { stage: 'release', source: debian('pgbouncer'), brew: 'pgbouncer' },
   promtool: { stage: 'release', source: unpacked('prometheus'), brew: 'prometheus' },
   turnserver: { stage: 'release', source: unpacked('coturn'), brew: 'coturn' },
-  serf: { stage: 'release', source: unpacked('serf') },
+  serf: { stage: 'integration', source: unpacked('serf') },
   nginx: { stage: 'release', source: unpacked('nginx'), brew: 'nginx' },
   caddy: { stage: 'release', source: unpacked('caddy'), brew: 'caddy' },
   weed: { stage: 'release', source: { from: 'conda', packages: 'seaweedfs' }, brew: 'seaweedfs' },

@@ -1,4 +1,4 @@
-// Release test: simulates every scenario twice.
+// Integration test: simulates every scenario twice.
 /** Simulated histories: each seed one, through every scenario in turn. A failure says how to run it again. */
 import { type SimulationOptions, scenarios, simulate } from '@joinery/testing'
 import { describe, expect, test } from 'vitest'

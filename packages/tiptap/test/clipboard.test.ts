@@ -1,4 +1,4 @@
-// Release test: loads jsdom and TipTap.
+// Integration test: loads jsdom and TipTap.
 // @vitest-environment jsdom
 import { suggestions } from '@joinery/core/suggestions'
 import type { Editor } from '@tiptap/core'

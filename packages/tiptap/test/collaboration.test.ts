@@ -1,4 +1,4 @@
-// Release test: loads jsdom and TipTap.
+// Integration test: loads jsdom and TipTap.
 // @vitest-environment jsdom
 import { type Editor, getSchema } from '@tiptap/core'
 import StarterKit from '@tiptap/starter-kit'

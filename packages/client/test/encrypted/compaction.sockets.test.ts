@@ -1,3 +1,4 @@
+// Integration test: many key exchanges.
 /** Devices keep a carrier small without losing content, and without troubling their user. */
 import { systemHost } from '@joinery/http-client/common'
 import { expect, it, vi } from 'vitest'

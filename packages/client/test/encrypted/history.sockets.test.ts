@@ -1,3 +1,4 @@
+// Integration test: many key exchanges.
 /** The history and earlier versions of encrypted documents. */
 import { expect, test } from 'vitest'
 import { readAuthors } from '../../src/authors.ts'

@@ -1,3 +1,4 @@
+// Integration test: many key exchanges.
 /** A person's devices and recovery code. */
 import { expect, it } from 'vitest'
 import { documentEncryption } from '../../src/encrypted.ts'

@@ -1,3 +1,4 @@
+// Integration test: many key exchanges.
 /** Lists of encrypted documents. */
 import { defineSchema, text } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'

@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /** Each edit ends up once in the document, or in `doc.refused`. The seed fixes the steps, but not the timing. */
 import { expect, it } from 'vitest'
 import { seededRandom } from '../../../testing/src/random.ts'

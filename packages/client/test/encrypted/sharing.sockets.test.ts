@@ -1,3 +1,4 @@
+// Integration test: many key exchanges.
 /** Adding and removing the members of a document. */
 import { randomBytes } from 'node:crypto'
 import type { WebSocketLike } from '@joinery/transport/websocket'

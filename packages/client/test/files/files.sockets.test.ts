@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** Files of live documents: added on one device, shown on others. */
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** A full disk holds up no upload, and what the server has gives way to what it lacks. */
 import { defineSchema, lww } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'

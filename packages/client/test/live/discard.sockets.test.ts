@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** A guest who may comment, and not touch cards: what was permitted stays when the rest is discarded. */
 import { defineSchema, list, lww, orMap, pnCounter, struct, text } from '@joinery/core'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'

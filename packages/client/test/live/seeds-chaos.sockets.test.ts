@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /**
  * A phone and the tabs of a browser that begin one document with the same seed, come, go, restart and lose their
  * connection at any moment.

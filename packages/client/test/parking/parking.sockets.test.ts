@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 import { randomBytes } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
 import { memoryStore } from '@joinery/storage/memory'

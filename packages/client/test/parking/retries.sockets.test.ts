@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 import { createHash } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'

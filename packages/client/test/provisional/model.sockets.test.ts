@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /**
  * Seeded histories of pages with direct connections and early updates, under the faults of `model/steps.ts`.
  * `JOINERY_FIRST_SEED` and `JOINERY_SEEDS` select the seeds.

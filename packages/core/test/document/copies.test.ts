@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Copies } from '../../src/kernel/copies.ts'

@@ -1,3 +1,4 @@
+// Integration test: takes several seconds.
 import { documentTypes, testDocument } from '@joinery/testing'
 import { afterEach, describe, test } from 'vitest'
 

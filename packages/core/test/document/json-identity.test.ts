@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /** The elements of JSON arrays keep their identity: concurrent edits stay with them, and assignments add none. */
 import { describe, expect, test } from 'vitest'
 import { leastBytes } from '../../src/document/json/check-value.ts'

@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /** A migration has the effect of an ordinary change, whoever wrote what it overwrites. */
 import { expect, test } from 'vitest'
 import {

@@ -1,3 +1,4 @@
+// Integration test: takes several seconds.
 /** Bytes made by hand to hurt: each case is one that mutation alone would hardly find. */
 import { describe, expect, it } from 'vitest'
 import {

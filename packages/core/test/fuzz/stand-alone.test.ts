@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 import { describe, expect, it } from 'vitest'
 import type { Container } from '../../src/index.ts'
 import { testActor } from './actors.ts'

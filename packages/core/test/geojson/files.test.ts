@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 import { seededRandom } from '@joinery/testing'
 import { describe, expect, it } from 'vitest'
 import { type Feature, parseGeoJson, stringifyGeoJson } from '../../src/geojson.ts'

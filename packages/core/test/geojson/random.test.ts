@@ -1,3 +1,4 @@
+// Release test: many random histories.
 import assert from 'node:assert/strict'
 import { type SeededRandom, seededRandom, testActor } from '@joinery/testing'
 import { getIssues } from '@placemarkio/check-geojson'

@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /** Random edits, merges and malformed data. */
 import fc from 'fast-check'
 import { Parser } from 'n3'

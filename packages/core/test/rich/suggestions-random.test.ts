@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /**
  * Random histories of rich text in which people suggest changes, accept and reject them, and others write at the same
  * time.

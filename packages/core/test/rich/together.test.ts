@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /** Lists and tables stay whole when several people add to them, or beside them, at the same time. */
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'

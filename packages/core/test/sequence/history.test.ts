@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /** Random histories of several replicas, compared with the oracle after every step. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'

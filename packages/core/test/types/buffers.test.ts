@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /** The buffers of texts and lists beside a plain string and a plain array, on the same random edits. */
 import { describe, expect, it } from 'vitest'
 import { Writer } from '../../src/codec/writer.ts'

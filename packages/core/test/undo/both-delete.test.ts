@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /** Two users delete the same item, and both undo that. */
 import { seededRandom } from '@joinery/testing'
 import { describe, expect, test } from 'vitest'

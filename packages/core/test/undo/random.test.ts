@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /** Random histories of every type, nested in each other: undo is exact for one user, and respects a second one. */
 import { historyRuns, historySeed, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'

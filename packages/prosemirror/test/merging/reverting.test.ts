@@ -1,3 +1,4 @@
+// Integration test: takes several seconds.
 /** Undo and `set()` beside the edits of another person. */
 import { addRowAfter, moveTableColumn, moveTableRow } from '@tiptap/pm/tables'
 import { describe, expect, test } from 'vitest'

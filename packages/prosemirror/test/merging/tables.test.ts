@@ -1,3 +1,4 @@
+// Integration test: takes several seconds.
 import { arrangedView } from '@joinery/core/internal'
 import { suggestions } from '@joinery/core/suggestions'
 import {

@@ -1,3 +1,4 @@
+// Integration test: takes several seconds.
 import { addColumnAfter, addColumnBefore, addRowAfter, addRowBefore } from '@tiptap/pm/tables'
 import { describe, expect, test } from 'vitest'
 import { setContent } from '../editor.ts'

@@ -1,3 +1,4 @@
+// Integration test: runs editors in jsdom.
 // @vitest-environment jsdom
 import type { RichNode } from '@joinery/core'
 import { Extension, Mark, Node } from '@tiptap/core'

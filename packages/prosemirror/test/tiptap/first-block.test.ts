@@ -1,3 +1,4 @@
+// Integration test: runs editors in jsdom.
 // @vitest-environment jsdom
 /** Two users write in an empty text concurrently. */
 import { typedIn } from '@joinery/core'

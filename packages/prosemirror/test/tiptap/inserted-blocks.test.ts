@@ -1,3 +1,4 @@
+// Integration test: runs editors in jsdom.
 // @vitest-environment jsdom
 /** An image or rule that is inserted in blocks whose type another person changes. */
 import { suggestions } from '@joinery/core/suggestions'

@@ -1,3 +1,4 @@
+// Release test: many random histories.
 // @vitest-environment jsdom
 /** Ben edits after Ann's provisional changes, which then disappear. Each typed character is unique. */
 import { type Actor, Doc, defineSchema, type RichNode, richText } from '@joinery/core'

@@ -1,3 +1,4 @@
+// Integration test: runs editors in jsdom.
 // @vitest-environment jsdom
 
 /** A new content that differs in several places, while another person replaces a word between them. */

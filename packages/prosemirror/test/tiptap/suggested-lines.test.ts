@@ -1,3 +1,4 @@
+// Release test: many random histories.
 // @vitest-environment jsdom
 
 /** Suggested rows and columns through merged cells, compared with the same commands without suggesting. */

@@ -1,3 +1,4 @@
+// Integration test: runs editors in jsdom.
 // @vitest-environment jsdom
 /** Undo and redo restore the selection, as they do in an editor with its own history. */
 import type { ChainedCommands } from '@tiptap/core'

@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** Maps and linked data that a client writes, read over HTTP. */
 import { defineSchema } from '@joinery/core'
 import { features } from '@joinery/core/geojson'

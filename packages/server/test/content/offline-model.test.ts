@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /** A request means what the same edit means on a device that went offline at the version that its author read. */
 
 import { Doc, type JsonValue, openChange, Struct } from '@joinery/core'

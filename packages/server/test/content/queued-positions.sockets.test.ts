@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** The HTTP client's queued positions keep their targets while others edit the same list or text. */
 import { createHttpClient } from '@joinery/client/http'
 import type { JsonValue } from '@joinery/core'

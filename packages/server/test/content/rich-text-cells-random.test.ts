@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /** Random tables whose text is edited as Markdown or HTML keep everything that these formats do not show. */
 import { Doc, type JsonValue, type RichNode, type Struct, specOf } from '@joinery/core'
 import { describe, expect, test } from 'vitest'

@@ -1,3 +1,4 @@
+// Integration test: takes several seconds.
 /** Texts with merged and aligned cells that are read and written back as Markdown or HTML. */
 import { actorId, Doc, HybridClock, type JsonValue, replicaId, type Struct, specOf } from '@joinery/core'
 import { fromHtml } from '@joinery/prosemirror/html'

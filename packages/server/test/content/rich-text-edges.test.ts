@@ -1,3 +1,4 @@
+// Integration test: takes several seconds.
 /** Edits that meet a request where a block has no marker: at the very start, and where two blocks were joined. */
 import { Doc, type RichText, type Struct, specOf } from '@joinery/core'
 import { toMarkdown } from '@joinery/prosemirror/markdown'

@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 import { richText } from '@joinery/core'
 import { suggest, suggestions } from '@joinery/core/suggestions'
 import { fromMarkdown, toMarkdown } from '@joinery/prosemirror/markdown'

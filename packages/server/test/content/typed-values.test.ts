@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /** After a write, a document with the schema reads what GET shows: for each type, in each kind of parent. */
 import {
   type Container,

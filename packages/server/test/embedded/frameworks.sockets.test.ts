@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** The sync server in applications of each framework, on their port and below a path. */
 import { createHash, randomBytes } from 'node:crypto'
 import { type Client, createClient } from '@joinery/client'

@@ -16,7 +16,7 @@ import express from 'express'
 import { type FastifyInstance, fastify } from 'fastify'
 import { Hono } from 'hono'
 import { pino } from 'pino'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocket, WebSocketServer } from 'ws'
 import {
   connectControl,
@@ -88,6 +88,8 @@ describe('without authenticate', () => {
   })
 
   it.each(['false', 'FALSE', '0', 'off'])('keeps its restrictions if an option is the string %j', async (value) => {
+    const warnings = vi.spyOn(process, 'emitWarning').mockReturnValue()
+    onTestFinished(() => warnings.mockRestore())
     const { sync, url } = await started({ insecure: value, privateWebhooks: value } as unknown as SyncServerOptions)
     expect((await sync.fetch(request(), from('192.0.2.7'))).status).toBe(401)
     const added = fetch(`${url}/v1/webhooks`, { method: 'POST', headers: json, body: JSON.stringify({ url }) })

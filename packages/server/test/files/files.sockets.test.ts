@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** Files over HTTP: sent whole or in parts, read whole or in parts, and only by those who may. */
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'

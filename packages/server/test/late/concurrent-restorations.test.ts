@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /** Several people restore one record concurrently. Every edit must reach the winning copy exactly once. */
 import { defineSchema, list, pnCounter, struct, text } from '@joinery/core'
 import { nextRound } from '@joinery/core/internal/forward-rounds'

@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** Lists of documents with some of their fields, over real connections. */
 import { type Client, collection, type DocOf } from '@joinery/client'
 import { defineSchema, defineSeed, ewFlag, lww, orSet, pnCounter, text } from '@joinery/core'

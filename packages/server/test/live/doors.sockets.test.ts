@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** Plain HTTP: Server-Sent Events and long polls see what any door lets in. */
 
 import type { JsonValue } from '@joinery/core'

@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** Clients that do not behave: refused or disconnected, without growth and without effect on others. */
 import { connect, type Socket } from 'node:net'
 import { deflateRawSync } from 'node:zlib'

@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /**
  * The policy of a host is asked at every door, before anything is shown or done; what it refuses has changed nothing.
  */

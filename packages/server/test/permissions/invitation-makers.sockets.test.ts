@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** Invitations end with the ownership of their maker, and the first grant never locks its giver out. */
 import { memoryStore } from '@joinery/storage/memory'
 import type { DocumentHead } from '@joinery/sync'

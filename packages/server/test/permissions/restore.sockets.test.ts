@@ -1,3 +1,4 @@
+// Integration test: starts servers for many scenarios.
 /** Devices bring back what a restored server has lost, and nobody gets in whose role had ended. */
 import { defineSchema, text } from '@joinery/core'
 import { migrate } from '@joinery/storage/archive'

@@ -1,3 +1,4 @@
+// Integration test: takes several seconds.
 /** Clients that write at once share commits. The tests decide when a pause ends. */
 import { Doc, defineSchema, encodeBundle, HybridClock, text } from '@joinery/core'
 import { newActor } from '@joinery/core/system'

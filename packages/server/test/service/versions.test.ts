@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /** A document can be read as it was at every version that the server keeps. */
 import type { JsonValue } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'

@@ -1,3 +1,4 @@
+// Integration test: takes several seconds.
 /**
  * Signed changes: what is not signed by its author is taken by nobody, and who signs two histories is found by
  * everybody.

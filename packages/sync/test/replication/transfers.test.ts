@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 /** Documents that no message can carry whole, over links on which pieces come late and more than once. */
 import { type IncarnationKey, MessageCodec } from '@joinery/sync/replication'
 import { seededRandom } from '@joinery/testing'

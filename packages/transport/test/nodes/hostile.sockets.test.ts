@@ -1,4 +1,4 @@
-// Release test: waits for the time limits of many connections.
+// Integration test: waits for the time limits of many connections.
 /** Whoever is broken or hostile is refused and counted, and the others do not notice. */
 import { createHmac, randomBytes, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'

@@ -1,4 +1,3 @@
-// Release test: needs Serf.
 /** Nodes beside agents of Serf: who finds whom, and who hears the doorbell. */
 import { startSerfAgents } from '@joinery/test-servers'
 import { afterEach, describe, expect, test, vi } from 'vitest'

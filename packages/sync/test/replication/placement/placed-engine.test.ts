@@ -1,3 +1,4 @@
+// Integration test: many random inputs.
 import type { SchemaDoc } from '@joinery/core'
 import type { PlacementRule } from '@joinery/sync/placement'
 import { seededRandom } from '@joinery/testing'
