@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { releasedCheckout } from '../../../scripts/test/released-checkout.ts'
 import { until } from '../../../scripts/vitest/until.ts'
 import { nodeStarter } from './placed-nodes.ts'
 import { playPage } from './tour.ts'
-import { releasedVersion } from './upgrade/released.ts'
 
 const names = Array.from({ length: 60 }, (_, i) => `eu/customer-${i}`).toSorted()
 /** Incompressible, so that a search finds it in the files of any store. */
@@ -82,10 +82,10 @@ test('commands fail clearly when a rule forbids access or no owner responds', as
   expect(await (await fetch(`${hq.url}/metrics`)).text()).toContain('shards_unavailable{rule="till/*"} 1\n')
 }, 240_000)
 
-test('a released node takes part until there are rules', async ({ skip }) => {
-  const released = await releasedVersion()
-  if ('missing' in released) return skip(released.missing)
-  const program = join(released.root, 'packages/cli/bin/joinery.js')
+const released = await releasedCheckout('ab281bc')
+
+test('a released node takes part until there are rules', async () => {
+  const program = join(released, 'packages/cli/bin/joinery.js')
   const start = await nodeStarter()
   const paris = await start('paris', 'eu')
   const old = await start('old', 'asia', { program })

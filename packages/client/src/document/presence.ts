@@ -48,7 +48,7 @@ export class PresenceState implements DocPresence {
   #state: Uint8Array = GONE
   /** Who receives the state: 0 nobody, 1 directly connected pages, 2 also the server. */
   #reach = 0
-  #sentMs = Number.NEGATIVE_INFINITY
+  #sentMs = -Infinity
   #cancelSend: (() => void) | undefined
   #cancelSweep: (() => void) | undefined
 
@@ -105,7 +105,7 @@ export class PresenceState implements DocPresence {
    *   and is kept, unless it was already sent over another tab's connection.
    */
   changeUser(isAtStart: boolean): void {
-    if (isAtStart && this.#sentMs === Number.NEGATIVE_INFINITY) return
+    if (isAtStart && this.#sentMs === -Infinity) return
     this.#parts.clear()
     this.#state = GONE
   }
@@ -188,11 +188,10 @@ const encodeState = (state: unknown): Uint8Array => encodeUtf8(JSON.stringify(st
 
 /** Decodes a client's presence state. Returns undefined if the client has left or the state is invalid. */
 function readState(bytes: Uint8Array): JsonValue | undefined {
-  if (bytes.length === 0) return undefined
   try {
     return JSON.parse(decodeUtf8(bytes)) as JsonValue
   } catch {
-    // Other clients may send anything. Treat a client whose state is unreadable as absent.
+    // The state is empty once a client has left. Others may send anything, so treat an unreadable one the same way.
     return undefined
   }
 }

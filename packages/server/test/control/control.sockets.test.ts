@@ -12,9 +12,9 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { pino } from 'pino'
 import { afterAll, afterEach, describe, expect, test } from 'vitest'
-import { controlClient } from '../../src/control/control-client.ts'
 import { pace } from '../../../../scripts/vitest/pace.ts'
 import { until } from '../../../../scripts/vitest/until.ts'
+import { controlClient } from '../../src/control/control-client.ts'
 import { patient } from '../../src/control/patient.ts'
 import {
   type ControlLimits,
