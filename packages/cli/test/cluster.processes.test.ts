@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** docs/guides/cluster.md is correct, the demonstration completes, and commands report errors. */
 
 import type { ChildProcess } from 'node:child_process'

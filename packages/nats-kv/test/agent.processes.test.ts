@@ -1,3 +1,4 @@
+// Release test: waits for many outages of NATS.
 /** Agents at two sites with real NATS servers. */
 import { afterAll, describe, expect, it } from 'vitest'
 import { type Cluster, eventually, expectEqual, startCluster, type TestSite, writeAtRandom } from './sites.ts'

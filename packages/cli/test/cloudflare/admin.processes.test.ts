@@ -1,3 +1,4 @@
+// Release test: restarts workerd many times.
 /** The commands against a Durable Object in workerd, and moves between it and `joinery serve`. */
 import { createHash, createHmac } from 'node:crypto'
 import { existsSync } from 'node:fs'

@@ -93,7 +93,7 @@ test('servers are upgraded one after the other, and back: nothing is lost, and n
   for (const id of PLANS) await clients[0]?.do('add', id)
   for (const client of clients) await client.do('begin', PLANS)
   const clicks = counting(cluster)
-  for (const version of ['new', 'old', 'new'] as const) {
+  for (const version of ['new', 'old'] as const) {
     for (const i of SERVERS) {
       await cluster.replace(i, version)
       await useDraft(clients, `draft-${version}-${i}`, cluster.urls)

@@ -1,4 +1,4 @@
-// Integration test: many key exchanges.
+// Release test: many key exchanges.
 /** Encrypted documents that are opened early, closed in the middle of something, or cannot be stored. */
 import { setImmediate as nextTask } from 'node:timers/promises'
 import { systemHost } from '@joinery/http-client/common'

@@ -1,4 +1,4 @@
-// Integration test: many key exchanges.
+// Release test: many key exchanges.
 /** An edit of a deleted list record reaches its restored copy exactly once. */
 import { defineSchema, json, list, pnCounter, replicaOf, struct, text } from '@joinery/core'
 import { describe, expect, test } from 'vitest'

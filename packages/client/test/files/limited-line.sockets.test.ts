@@ -1,4 +1,4 @@
-// Integration test: starts servers for many scenarios.
+// Release test: starts servers for many scenarios.
 /** Uploads through proxies that limit the size of requests, or break connections. */
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'

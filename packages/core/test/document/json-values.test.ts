@@ -1,4 +1,4 @@
-// Integration test: many random inputs.
+// Release test: many random inputs.
 /**
  * Documents without a schema: what was set is there, only differences are written, and what several people write
  * merges.

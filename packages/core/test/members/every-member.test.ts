@@ -1,4 +1,4 @@
-// Integration test: takes several seconds.
+// Release test: takes several seconds.
 /**
  * Calls every member of every type with likely and unlikely arguments, and writes into whatever it returns. Afterwards
  * the replicas agree, or the call was refused and has changed nothing.

@@ -1,4 +1,4 @@
-// Integration test: takes several seconds.
+// Release test: takes several seconds.
 import { arrangedView } from '@joinery/core/internal'
 import { suggestions } from '@joinery/core/suggestions'
 import {

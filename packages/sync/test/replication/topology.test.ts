@@ -1,4 +1,4 @@
-// Integration test: many random inputs.
+// Release test: many random inputs.
 /** Pushes follow measured links. Anti-entropy is off, so that it cannot hide a node that gossip misses. */
 import { hashKey, type NodeOptions, Roster } from '@joinery/sync/replication'
 import { seededRandom } from '@joinery/testing'
