@@ -42,7 +42,6 @@ export const INERT_CLIENT_STATUS: ClientStatus = {
 
 const presence: DocPresence = {
   set: nothing,
-  setPart: nothing,
   update: nothing,
   state: undefined,
   others: new Map(),

@@ -2,7 +2,7 @@
 import type { FieldSpecs, JsonValue, RootFields, Schema } from '@joinery/core'
 import { isPlain } from '@joinery/core/internal'
 import type { Client, ClientStatus } from '../client/types.ts'
-import type { PresencePeer } from '../document/presence-types.ts'
+import type { Presence, PresencePeer } from '../document/presence-types.ts'
 import type { DocStatus, OpenDoc, OpenOptions, Undo, UndoGestures } from '../document/types.ts'
 import type { CollectionOptions, ListOptions, PlainField } from '../lists/collection-types.ts'
 import { gesturesOf } from './gestures.ts'
@@ -125,12 +125,13 @@ export function reactivePresence<P>(
   // Serializing reads every property, so nested changes are tracked too.
   const json = derived((): string | undefined => JSON.stringify(mine()))
   const target = derived(() => (json() === undefined ? undefined : presence()))
-  const owner = {}
+  const publish = (to: Presence | undefined, state?: JsonValue): void =>
+    to?.setPart ? to.setPart(publish, state) : to?.set(state)
   effect(() => {
     const shown = target()
-    return () => shown?.setPart(owner, undefined)
+    return () => publish(shown)
   })
-  effect(() => void target()?.setPart(owner, JSON.parse(json() as string) as JsonValue))
+  effect(() => void publish(target(), JSON.parse(json() ?? 'null') as JsonValue))
   return follow(reactivity, presence, (current) => ({
     read: () => [...current.others.values()] as unknown as readonly PresencePeer<P>[],
     subscribe: (listener) => current.subscribe(listener),

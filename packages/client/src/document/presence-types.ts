@@ -28,9 +28,10 @@ export interface Presence<P = JsonValue> {
   set(state: P | undefined): void
   /**
    * Like `set`, for the part of the state that belongs to `owner`, which can be any object. Others see all parts merged
-   * by property, and the part that was set last wins. Each editor and each `usePresence` owns a part.
+   * by property, and the part that was set last wins. Each editor and each `usePresence` owns a part. Every open
+   * document has this method. With a presence of your own that lacks it, they use `set`.
    */
-  setPart(owner: object, part: Partial<P> | undefined): void
+  setPart?(owner: object, part: Partial<P> | undefined): void
   /** Peers by session id, as a new map after each change. Peers that are silent for `presenceMsMax` are removed. */
   readonly others: ReadonlyMap<string, PresencePeer<P>>
   /** Calls `listener` when `others` changes. Returns a function that unsubscribes. */

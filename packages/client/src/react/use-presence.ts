@@ -1,6 +1,6 @@
 /** Presence of the other clients in a document. */
 import type { JsonValue } from '@joinery/core'
-import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from 'react'
+import { useCallback, useEffect, useMemo, useSyncExternalStore } from 'react'
 import type { Presence, PresencePeer, Sendable } from '../document/presence-types.ts'
 import type { LiveDoc, OpenDoc } from '../document/types.ts'
 
@@ -25,10 +25,16 @@ export function usePartialPresence<P extends object>(doc: Pick<OpenDoc, 'presenc
 }
 
 function usePart(presence: Presence, part: unknown): void {
-  const [owner] = useState({})
   const json = JSON.stringify(part)
-  const target = part === undefined ? undefined : presence
+  const hasPart = !!json
+  const publish = useCallback(
+    (state?: JsonValue): void => {
+      if (hasPart) presence.setPart ? presence.setPart(publish, state) : presence.set(state)
+    },
+    [presence, hasPart],
+  )
   // Clean up in a separate effect, or peers would see the part disappear on every update.
-  useEffect(() => () => target?.setPart(owner, undefined), [target, owner])
-  useEffect(() => target?.setPart(owner, JSON.parse(json) as JsonValue), [target, owner, json])
+  useEffect(() => publish, [publish])
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the part is compared by value.
+  useEffect(() => publish(part as JsonValue), [publish, json])
 }

@@ -1,4 +1,4 @@
-// Release test: many key exchanges.
+// Integration test: many key exchanges.
 import { Doc, defineMigration, defineSchema, HybridClock, list, lww, readChangeRecord, struct } from '@joinery/core'
 import { describe, expect, it } from 'vitest'
 import {
