@@ -55,10 +55,10 @@ interface CollaborationStorage {
  *
  *     new Editor({ extensions: [StarterKit, Collaboration.configure({ document: doc, field: 'body', user })] })
  */
-export const Collaboration: Extension<CollaborationOptions, CollaborationStorage> = Extension.create<
-  CollaborationOptions,
-  CollaborationStorage
->({
+export const Collaboration: Extension<CollaborationOptions, CollaborationStorage> & {
+  /** Also accepts a `field` or `comments` function that returns undefined. */
+  configure(options: Partial<CollaborationOptions<undefined>>): Extension<CollaborationOptions, CollaborationStorage>
+} = Extension.create<CollaborationOptions, CollaborationStorage>({
   // Not "collaboration": other extensions assume that an extension of that name uses Yjs.
   name: 'joinery',
   priority: 1000,
@@ -118,4 +118,4 @@ export const Collaboration: Extension<CollaborationOptions, CollaborationStorage
   onTransaction({ transaction }) {
     runEffects(transaction, this.options)
   },
-})
+}) as typeof Collaboration

@@ -12,21 +12,25 @@ export interface CollaborationDocument extends BoundDocument<object> {
   readonly presence: CaretPresence
 }
 
-/** The options to pass to the extension's `configure`. */
-export interface CollaborationOptions {
+/**
+ * The options to pass to the extension's `configure`.
+ *
+ * @typeParam Absent `undefined` if `field` or `comments` can return it.
+ */
+export interface CollaborationOptions<Absent extends undefined = never> {
   /** The open document. Required. */
   readonly document: CollaborationDocument | undefined
   /**
    * The name of a `richText()` field, or a function that returns a nested one. While the function returns undefined,
    * the editor is empty and read-only. The default is `body`.
    */
-  readonly field: string | (() => RichText | undefined)
+  readonly field: string | (() => RichText | Absent)
   /** The user's name and colour. Without it, carets are neither sent nor shown. */
   readonly user: CaretUser | undefined
   /** The options of `suggestionsPlugin`. `by` defaults to the user's initial name. */
   readonly suggestions: Partial<SuggestionsOptions>
   /** The name of a `commentThreads()` field, or a function that returns one. Without it, comments are disabled. */
-  readonly comments: string | (() => CommentThreads | undefined) | undefined
+  readonly comments: string | (() => CommentThreads | Absent) | undefined
   /** Called when an edit cannot be stored. By default the error is thrown in a microtask. */
   readonly onError: (error: unknown) => void
 }
