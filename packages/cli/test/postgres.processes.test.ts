@@ -128,7 +128,7 @@ describe('the address', () => {
     [`postgres://u:${secret}@host:port/d`, 2, 'invalid PostgreSQL URL'],
     [`postgres://u:${secret}@${closedAddress}/d`, 1, 'STORE_IO'],
     [`${withPassword}?schema=Not%20One`, 1, 'STORE_ARGUMENT'],
-    [withPassword.replace(/\/postgres$/, '/nowhere'), 1, 'database "nowhere" does not exist'],
+    [new URL('nowhere', withPassword).href, 1, 'database "nowhere" does not exist'],
   ])('is reported without its password if it is invalid (%#)', async (store, code, message) => {
     const finished = await joineryHere(['serve', '--addr', '127.0.0.1:0', '--store', store])
     expect(finished.stderr).toContain(message)
