@@ -9,10 +9,10 @@ const place = { anchor: 'a', head: 'b' }
 
 test('each editor removes only what it published', () => {
   const { facade } = open()
+  facade.set({ name: 'Ann' })
   const [focused, other] = [caretSender(facade, user), caretSender(facade, user)]
   focused(place)
   other(undefined)
-  facade.set({ name: 'Ann' })
   facade.update({ tool: 'pen' })
   other.close()
   expect(facade.state).toEqual({ ...user, ...place, tool: 'pen' })

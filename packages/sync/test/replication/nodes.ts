@@ -10,6 +10,7 @@ import {
   type Output,
 } from '@joinery/sync/replication'
 import { Network, Schedule, seededRandom } from '@joinery/testing'
+import { expect } from 'vitest'
 
 export const schema = defineSchema({ tags: orSet<string>(), body: lww<string>() })
 export const incarnation: IncarnationKey = { document: 'd', incarnation: 'life' }
@@ -19,7 +20,8 @@ export const compression: NonNullable<NodeOptions['compression']> = {
   inflate: (bytes, length) => new Uint8Array(inflateRawSync(bytes, { maxOutputLength: Math.max(1, length) })),
 }
 
-let epochs = 0
+/** By test file, so that a simulated history does not depend on the files that its worker ran before. */
+const epochsByFile = new Map<string | undefined, number>()
 
 export class Nodes {
   readonly schedule = new Schedule()
@@ -200,7 +202,9 @@ function addTo(root: unknown, tag: string): void {
 }
 
 export function newActor(name: string): Actor {
-  epochs += 1
+  const { testPath } = expect.getState()
+  const epochs = (epochsByFile.get(testPath) ?? 0) + 1
+  epochsByFile.set(testPath, epochs)
   const epoch = new Uint8Array(12)
   new DataView(epoch.buffer).setUint32(8, epochs)
   return { id: actorId(replicaId(name), epoch), clock: new HybridClock(() => 1_767_225_600_000) }
