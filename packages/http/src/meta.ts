@@ -1,5 +1,5 @@
 /** Routes for tools and operators: the API description, metrics and health. */
-import type { OpenAPIHono } from '@hono/zod-openapi'
+import type { OpenAPIHono, RouteConfig } from '@hono/zod-openapi'
 import * as z from 'zod'
 import type { HttpEnv, KeyCheck, Load } from './context.ts'
 import { HttpError, Refusal } from './errors.ts'
@@ -67,7 +67,10 @@ export function addMetricsRoute(app: RoutedApp, keys: KeyCheck, metrics: { text(
   })
 }
 
-export function addDescription(app: OpenAPIHono<HttpEnv>, info: ApiInfo): void {
+/** Describes a route. Building its schemas is costly, so this runs when `/openapi.json` is first requested. */
+export type DescribeRoute = () => RouteConfig
+
+export function addDescription(app: OpenAPIHono<HttpEnv>, info: ApiInfo, routes: readonly DescribeRoute[] = []): void {
   const { title, version, description, keyDescription, mountPath } = info
   app.openAPIRegistry.registerComponent('securitySchemes', 'apiKey', {
     type: 'apiKey',
@@ -77,6 +80,7 @@ export function addDescription(app: OpenAPIHono<HttpEnv>, info: ApiInfo): void {
   })
   let text: string | undefined
   app.get('/openapi.json', (c) => {
+    if (text === undefined) for (const describe of routes) app.openAPIRegistry.registerPath(describe())
     text ??= JSON.stringify(
       app.getOpenAPI31Document({
         openapi: '3.1.0',

@@ -2,6 +2,7 @@
 import {
   addHealthRoutes,
   bodyReader,
+  type DescribeRoute,
   type GuardedApp,
   type HostAppOptions,
   type Load,
@@ -59,7 +60,7 @@ const HEADERS = [
 export interface AppHost<Routed extends RoutedApp> {
   create(options: HostAppOptions): GuardedApp<Routed>
   /** Adds the routes outside the API. */
-  addRoutes(app: Routed, options: ResolvedOptions): void
+  addRoutes(app: Routed, options: ResolvedOptions, descriptions: readonly DescribeRoute[]): void
 }
 
 export function createAppWith<Routed extends RoutedApp>(
@@ -88,7 +89,8 @@ export function createAppWith<Routed extends RoutedApp>(
   const grants = new CredentialWatch({ access, signOuts, nowMs: () => live.scheduler.nowMs() })
   const streams = new Streams()
   const sessions = liveSessions({ ...options, load, grants, hooks })
-  const endpoints = { app, options, hooks, sessions, errors: {}, load, grants, streams, bodies: bodyReader(limits) }
+  const bodies = bodyReader(limits)
+  const endpoints = { app, descriptions: [], options, hooks, sessions, errors: {}, load, grants, streams, bodies }
   addDocumentRoutes(endpoints)
   addOperationRoutes(endpoints)
   addRichTextRoute(endpoints)
@@ -99,7 +101,7 @@ export function createAppWith<Routed extends RoutedApp>(
   const links = httpLinks(options, sessions)
   addLinkRoutes(endpoints, links)
   addHealthRoutes(app, load, () => readinessFailure(options))
-  host.addRoutes(app, options)
+  host.addRoutes(app, options, endpoints.descriptions)
   const nameOf: (path: string) => string = routeNames(app.routes)
   seal()
   return { fetch: app.fetch, load, grants, streams, sessions, links }

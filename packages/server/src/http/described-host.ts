@@ -5,7 +5,7 @@ import type { AppHost } from './app.ts'
 export function describedHost(version: string): AppHost<HostApp['app']> {
   return {
     create: hostApp,
-    addRoutes(app, { access, keys, metrics, mountPath, site }) {
+    addRoutes(app, { access, keys, metrics, mountPath, site }, descriptions) {
       const required = (): boolean => !access.isOpen()
       const info = {
         title: 'Joinery',
@@ -15,7 +15,7 @@ export function describedHost(version: string): AppHost<HostApp['app']> {
         keyDescription: 'An API key for the tenant; required once the server has keys.',
         mountPath,
       }
-      addDescription(app, info)
+      addDescription(app, info, descriptions)
       if (mountPath === undefined) {
         if (metrics !== undefined) addMetricsRoute(app, { required, isValid: (key) => keys.isValid(key) }, metrics)
         if (!site?.files.has('/')) addFrontPage(app, info)

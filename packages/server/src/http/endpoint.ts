@@ -11,6 +11,7 @@ import {
   checkQuery,
   checkValue,
   conditionsOf,
+  type DescribeRoute,
   describeEndpoint,
   discard,
   type EndpointDescription,
@@ -102,6 +103,7 @@ export interface Endpoints<Code extends string = never> {
   readonly hooks: readonly HttpHooks[]
   readonly sessions: Sessions
   readonly app: RoutedApp
+  readonly descriptions: DescribeRoute[]
   readonly options: ResolvedOptions
   readonly bodies: BodyReader
   readonly load: Load
@@ -114,7 +116,7 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
   endpoint: Endpoint<Query, Body, NoInfer<Code>>,
 ): void {
   const { app, hooks } = to
-  app.openAPIRegistry?.registerPath(describe(endpoint, to))
+  to.descriptions.push(() => describe(endpoint, to))
   app.on([endpoint.method.toUpperCase()], [endpoint.path.replaceAll(/\{(\w+)\}/g, ':$1')], async (c) => {
     const caller = await admit(c, to, endpoint.isForOperators)
     if (!endpoint.isForOperators) for (const each of hooks) each.beforeRequest?.(c, caller)
