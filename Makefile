@@ -1,5 +1,6 @@
 # CONTRIBUTING.md describes these targets.
-.PHONY: install build dev test test-integration test-release test-tools soak coverage check api docs audit bench clean
+.PHONY: install build dev test test-integration test-release test-tools soak coverage
+.PHONY: check check-source check-package api docs audit bench clean
 
 # Where `make dev` listens.
 ADDR ?= 127.0.0.1:8080
@@ -30,6 +31,8 @@ test-integration test-release: test-%: build
 	@node scripts/test-tools.mjs --check $*
 	npm run --silent test:$*
 
+test-release: docs
+
 test-tools: build
 	node scripts/test-tools.mjs $(FOR)
 
@@ -41,8 +44,14 @@ coverage: build
 	@node scripts/test-tools.mjs --check integration
 	npm run --silent coverage
 
-check: install site/node_modules/.package-lock.json
-	npm run check
+check: check-source check-package
+
+check-source: build
+	npm run --silent lint
+	npm run --silent knip
+
+check-package: build site/node_modules/.package-lock.json
+	npm run --silent check:package
 	npm --prefix site run --silent api -- --check
 
 api: build site/node_modules/.package-lock.json

@@ -3,11 +3,17 @@ import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { createSyncServer } from '@joinery/server'
-import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
+import { pino } from 'pino'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { hostApi } from '../src/host-api.ts'
 import { joineryHere, temporaryDirectory } from './joinery.ts'
 
 const ends: (() => void)[] = []
+beforeEach(() => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  return () => warn.mockRestore()
+})
+
 afterEach(() => {
   for (const end of ends.splice(0)) end()
 })
@@ -86,7 +92,7 @@ test.each([
   ['', '/v1'],
   ['', '/any/page'],
 ])('commands reach a server mounted at %j through a URL with the path %j', async (path, given) => {
-  const sync = await createSyncServer({ store: 'memory:', path })
+  const sync = await createSyncServer({ store: 'memory:', path, logger: pino({ level: 'silent' }) })
   onTestFinished(sync.close)
   const server = createServer(sync.handler)
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -98,12 +104,12 @@ test.each([
 })
 
 test('responses without a request id are accepted with one warning', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  onTestFinished(() => warn.mockRestore())
   const url = await gateway(200, 'application/json', '{}')
   const join = () => joineryHere(['cluster', 'join', url.replace('http', 'tcp'), '--url', url])
   expect([await join(), await join()]).toMatchObject([{ code: 0 }, { code: 0 }])
-  expect(warn.mock.calls).toEqual([[`${url} may not be a Joinery server: it sent no X-Request-ID`]])
+  expect(vi.mocked(process.emitWarning).mock.calls).toEqual([
+    [`${url} may not be a Joinery server: it sent no X-Request-ID`],
+  ])
 })
 
 test('cluster import prints JSON with --json', async () => {

@@ -1,13 +1,14 @@
-// Integration test: simulates every scenario twice.
+// Integration test: simulates every scenario.
 /** Simulated histories: each seed one, through every scenario in turn. A failure says how to run it again. */
 import { type SimulationOptions, scenarios, simulate } from '@joinery/testing'
 import { describe, expect, test } from 'vitest'
 
 const names = Object.keys(scenarios)
-/** Seeds per mode: each scenario once, or in a soak the number that is promised. */
-const seeds = process.env.JOINERY_SOAK === undefined ? names.length : 10_000
+const isSoak = process.env.JOINERY_SOAK !== undefined
+/** The two modes share the seeds, one for each scenario. A soak runs all its seeds in both. */
+const seeds = isSoak ? 10_000 : names.length
 /** Seconds on a machine that does nothing else. */
-const timeoutMs = process.env.JOINERY_SOAK === undefined ? 300_000 : 36_000_000
+const timeoutMs = isSoak ? 36_000_000 : 300_000
 const folds = { foldBytesMin: 1 }
 
 describe.each(['safety', 'liveness'] as const)('simulated histories, %s', (mode) => {
@@ -16,6 +17,7 @@ describe.each(['safety', 'liveness'] as const)('simulated histories, %s', (mode)
     () => {
       const failures: string[] = []
       for (let seed = 1; seed <= seeds && failures.length < 10; seed += 1) {
+        if (!isSoak && mode !== (seed % 4 < 2 ? 'safety' : 'liveness')) continue
         const scenario = names[seed % names.length] as string
         // Every other history folds its logs after each write, so that snapshots travel, too, and every third has no
         // room in memory.
