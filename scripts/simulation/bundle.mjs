@@ -1,0 +1,99 @@
+/**
+ * Bundles the simulation with the product's sources. In a bundle, `import()` reads no file, and so takes no real time.
+ */
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { build } from 'esbuild'
+import { root } from '../package/packages.mjs'
+import { extractRelease, RELEASES } from '../releases/history.mjs'
+
+/** @typedef {{ file: string, find: string, replace: string }} Replacement */
+
+const here = import.meta.dirname
+/** Below `node_modules`, so that bundles find the third-party packages. */
+const cache = join(root, 'node_modules/.cache/simulation')
+
+/** The imports that the files in `substitutes/` replace. */
+const SUBSTITUTES = {
+  indexeddb: /^@joinery\/storage\/internal\/(basic-indexeddb|indexeddb-reader)$/,
+  'load-later': /client\/src\/client\/load-later\.ts$/,
+  sessions: /server\/src\/http\/sessions\.ts$/,
+  'worker-sockets': /server\/src\/cloudflare\/sockets\/platform\.ts$/,
+}
+
+/** Returns a folder in which `@joinery/*` resolves to the sources of the latest release. */
+function releasedSources() {
+  const folder = join(cache, RELEASES.at(-1))
+  if (existsSync(folder)) return folder
+  const draft = mkdtempSync(join(cache, 'release-'))
+  extractRelease(RELEASES.at(-1), draft, ['packages', ':!packages/*/test/*'])
+  mkdirSync(join(draft, 'node_modules/@joinery'), { recursive: true })
+  for (const name of readdirSync(join(draft, 'packages'))) {
+    symlinkSync(join('../../packages', name), join(draft, 'node_modules/@joinery', name))
+  }
+  // Another run may have finished first.
+  if (existsSync(folder)) rmSync(draft, { recursive: true })
+  else renameSync(draft, folder)
+  return folder
+}
+
+/** @type {import('esbuild').Plugin} */
+const substitutes = {
+  name: 'substitutes',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^released:sdk$/ }, () => ({ path: 'sdk', namespace: 'released' }))
+    onLoad({ filter: /./, namespace: 'released' }, () => {
+      return { contents: readFileSync(join(here, 'world/sdk.ts')), loader: 'ts', resolveDir: releasedSources() }
+    })
+    onResolve({ filter: /indexeddb|load-later|sessions|platform/ }, ({ path, importer }) => {
+      const target = path.startsWith('.') ? join(dirname(importer), path) : path
+      const name = Object.keys(SUBSTITUTES).find((each) => SUBSTITUTES[each].test(target))
+      return name === undefined || importer.startsWith(here)
+        ? undefined
+        : { path: join(here, `substitutes/${name}.ts`) }
+    })
+  },
+}
+
+/** Changes one place in one source. @param {Replacement} replacement @returns {import('esbuild').Plugin} */
+export function replacing({ file, find, replace }) {
+  const parts = readFileSync(join(root, file), 'utf8').split(find)
+  if (parts.length !== 2) throw new Error(`expected one occurrence in ${file}, found ${parts.length - 1}: ${find}`)
+  const result = { contents: parts.join(replace), loader: 'ts' }
+  return {
+    name: 'replacement',
+    setup: ({ onLoad }) =>
+      onLoad({ filter: new RegExp(`${file}$`) }, ({ path }) => (path === join(root, file) ? result : undefined)),
+  }
+}
+
+/**
+ * Passes the path of the bundle to a function, and removes it afterwards.
+ * @template Result
+ * @param {(path: string) => Promise<Result>} use
+ * @param {Replacement} [bug] to plant in the product
+ */
+export async function withBundle(use, bug) {
+  mkdirSync(cache, { recursive: true })
+  const folder = mkdtempSync(join(cache, 'bundle-'))
+  const { dependencies, optionalDependencies, peerDependencies } = JSON.parse(readFileSync(join(root, 'package.json')))
+  const outfile = join(folder, 'simulation.mjs')
+  try {
+    await build({
+      entryPoints: [join(here, 'main.ts')],
+      outfile,
+      bundle: true,
+      format: 'esm',
+      platform: 'node',
+      target: 'node20.19',
+      conditions: ['@joinery/source'],
+      tsconfigRaw: {},
+      ignoreAnnotations: true,
+      external: Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }),
+      plugins: [substitutes, ...(bug ? [replacing(bug)] : [])],
+    })
+    return await use(outfile)
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}

@@ -1,0 +1,60 @@
+/** Turns a seed into a history. The seed also picks the features and the weight of each action. */
+import { type SeededRandom, seededRandom } from '../../packages/testing/src/random.ts'
+import { actions, isAllowed } from './actions.ts'
+import { exclusions, incompatible } from './exclusions.ts'
+import { type Feature, FIELDS, type History, SHARES, type Step } from './history.ts'
+
+const STEPS = 50
+/** Few fields make conflicts likely. */
+const FIELDS_MAX = 3
+const WAITS_MS = [0, 0, 1, 3, 10, 10, 30, 30, 100, 100, 300, 1_500]
+/** Longer than any timeout of the client. */
+const LONG_WAIT_MS = 40_000
+
+/** Sequences that chance alone rarely produces. An apostrophe hands a step to the next page. */
+const PHRASES = [
+  "heal stallServer insert insert' crashServer cut resumeServer",
+  "heal stallServer insert insert' cut' resumeServer reload' reconnect'",
+  "heal crashServer insert insert' loseDevice resumeServer",
+  "cut' remove insert' undo reconnect'",
+  'stallDownloads insert cut crashPage insert reconnect',
+  'insert insert insert cut cutPower heal insert',
+].map((phrase) =>
+  phrase.split(' ').map((word) => ({ action: word.replace("'", ''), offset: word.endsWith("'") ? 1 : 0 })),
+)
+
+/** @param required are included even if their combination is excluded. */
+export function generate(seed: number, required: readonly Feature[] = []): History {
+  const random = seededRandom(seed)
+  const pick = <Item>(items: readonly Item[]) => items[random.below(items.length)]!
+  const features = pickFeatures(random, required)
+  const urn = Object.entries(actions).flatMap(([action, { weight }]) =>
+    Array.from({ length: weight * pick([1, 1, 2, 3]) }, () => [{ action, offset: 0 }]),
+  )
+  const allowed = [...urn, ...PHRASES, ...PHRASES].filter((phrase) =>
+    phrase.every(({ action }) => isAllowed(action, features)),
+  )
+  const steps: Step[] = []
+  while (steps.length < STEPS) {
+    const [phrase, page, place] = [pick(allowed), random.below(60), random.below(1_000)]
+    for (const { action, offset } of phrase) {
+      const choices = [place, random.below(1_000), random.below(1_000)] as const
+      const waitMs = phrase.length > 1 ? 80 : random.below(80) === 0 ? LONG_WAIT_MS : pick(WAITS_MS)
+      steps.push({ id: steps.length, action, page: page + offset, choices, waitMs })
+    }
+  }
+  return { seed, features, steps }
+}
+
+function pickFeatures(random: SeededRandom, required: readonly Feature[]): Feature[] {
+  const fields = random.shuffle(FIELDS).slice(0, 1 + random.below(FIELDS_MAX))
+  const others = Object.entries(SHARES).flatMap(([name, share]) => (random.below(100) < share ? (name as Feature) : []))
+  const avoided = [...incompatible, ...Object.values(exclusions)]
+  const features = new Set(required)
+  for (const feature of [...fields, ...random.shuffle(others)]) {
+    const completes = (combination: readonly Feature[]) =>
+      combination.includes(feature) && combination.every((each) => each === feature || features.has(each))
+    if (!avoided.some(completes)) features.add(feature)
+  }
+  return [...features].sort()
+}

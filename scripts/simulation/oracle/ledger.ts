@@ -1,0 +1,102 @@
+/** What each author meant, and which edits the faults were allowed to take. It uses no code of the product. */
+import { type Content, type Mark, nameOf } from './place.ts'
+
+export class Edit {
+  readonly author: string
+  /** The author's own copy. An `unflushed` one survives its page, but not a power cut. */
+  local: 'none' | 'memory' | 'unflushed' | 'durable'
+  isSaved = false
+  /** The edit was refused, or lost its last certain copy. It may or may not have an effect. */
+  isExcused = false
+  /** The marks by which its author would recognize it among the refused edits. */
+  readonly words: Mark[] = []
+
+  constructor(author: string, local: Edit['local']) {
+    this.author = author
+    this.local = local
+  }
+
+  loseLocalCopy(): void {
+    this.local = 'none'
+    this.isExcused ||= !this.isSaved
+  }
+
+  loseServerCopy(): void {
+    this.isSaved = false
+    this.isExcused ||= this.local === 'none'
+  }
+}
+
+interface Event {
+  /** `edit` is an edit inside a record. */
+  readonly effect: 'remove' | 'restore' | 'move' | 'edit'
+  readonly edit: Edit
+}
+
+export interface Intention {
+  readonly edit: Edit
+  /** The place as the author saw it afterwards. */
+  readonly target: Content
+  /** What people did to the mark later. */
+  readonly events: Event[]
+}
+
+export class Ledger {
+  readonly edits: Edit[] = []
+  readonly intentions = new Map<Mark, Intention>()
+  /** Every undo and redo, including those without a visible effect. */
+  readonly undos: Edit[] = []
+
+  begin(author: string, local: Edit['local']): Edit {
+    const edit = new Edit(author, local)
+    this.edits.push(edit)
+    return edit
+  }
+
+  editsOf(author: string): Edit[] {
+    return this.edits.filter((edit) => edit.author === author)
+  }
+
+  /** Records that an author saw one content, and wanted these marks instead. */
+  intend(edit: Edit, seen: Content, marks: readonly Mark[]): void {
+    for (const mark of seen.marks) if (!marks.includes(mark)) this.note(mark, 'remove', edit)
+    for (const mark of marks.filter((each) => !seen.marks.includes(each))) {
+      if (this.intentions.has(mark)) this.note(mark, 'restore', edit)
+      else {
+        this.intentions.set(mark, { edit, target: { ...seen, marks }, events: [] })
+        if (seen.kind !== 'counter') edit.words.push(mark)
+      }
+    }
+    const [, record] = seen.path
+    if (record !== undefined) this.note(record, 'edit', edit)
+  }
+
+  note(mark: Mark, effect: Event['effect'], edit: Edit): void {
+    this.intentions.get(mark)?.events.push({ effect, edit })
+  }
+
+  /** Records the visible effect of an undo or redo. Returns the marks that it had no right to add or remove. */
+  undone(edit: Edit, before: readonly Content[], after: readonly Content[]): Mark[] {
+    this.undos.push(edit)
+    return before.flatMap((seen) => {
+      const marks = after.find((each) => nameOf(each) === nameOf(seen))?.marks
+      if (marks === undefined || `${marks}` === `${seen.marks}`) return []
+      const changed = [...marks, ...seen.marks].filter((mark) => marks.includes(mark) !== seen.marks.includes(mark))
+      const foreign = changed.filter((mark) => !this.#hasTouched(edit.author, mark))
+      this.intend(edit, seen, marks)
+      return foreign
+    })
+  }
+
+  /** Excuses the unsaved edits that an author can find in the text of the refused ones. */
+  refused(author: string, text: string): void {
+    for (const edit of this.editsOf(author)) {
+      edit.isExcused ||= !edit.isSaved && edit.words.every((word) => text.includes(word))
+    }
+  }
+
+  #hasTouched(author: string, mark: Mark): boolean {
+    const intention = this.intentions.get(mark)
+    return intention !== undefined && [intention, ...intention.events].some(({ edit }) => edit.author === author)
+  }
+}

@@ -1,0 +1,42 @@
+import { memoryStore } from '@joinery/storage/memory'
+import { type Store, StoreError } from '@joinery/sync'
+import { Gate, Lane } from './lane.ts'
+import { scheduler } from './scheduler.ts'
+
+const DELAY_MS_MAX = 3
+const WRITES = new Set<PropertyKey>(['commit', 'setValue', 'compact'])
+
+/** A store that outlives its processes. Calls take time, so a crash can come before or after their effect. */
+export class Disk {
+  /** A `flaky` disk fails some writes, of which some have taken effect. */
+  condition: 'healthy' | 'flaky' | 'full' = 'healthy'
+  readonly writes = new Gate()
+  readonly contents = memoryStore()
+
+  open(): Store {
+    const [reads, writes] = [new Lane(DELAY_MS_MAX), new Lane(DELAY_MS_MAX, this.writes)]
+    const results = new Lane(DELAY_MS_MAX)
+    const call = async (isWrite: boolean, run: () => unknown) => {
+      await (isWrite ? writes : reads).turn()
+      if (isWrite && this.condition === 'full') throw new StoreError('STORE_FULL', 'the disk is full')
+      if (isWrite) this.#failAtRandom()
+      const result = await run()
+      await results.turn()
+      if (isWrite) this.#failAtRandom()
+      return result
+    }
+    return new Proxy(this.contents, {
+      get(store, name) {
+        if (name === 'identity') return { ...store.identity, continuous: true }
+        if (name === 'close') return () => writes.turn()
+        const member: unknown = Reflect.get(store, name)
+        if (typeof member !== 'function') return member
+        return (...args: unknown[]) => call(WRITES.has(name), () => member.apply(store, args))
+      },
+    })
+  }
+
+  #failAtRandom(): void {
+    if (this.condition === 'flaky' && scheduler.random.below(8) === 0) throw new StoreError('STORE_IO', 'write failed')
+  }
+}

@@ -1,0 +1,142 @@
+/** A tab with the real SDK. It tells the ledger what the SDK tells its user. */
+import type { Client, OpenOptions } from '@joinery/client'
+import type { Files } from '@joinery/client/files'
+import type { FakeNetwork } from '../../../packages/client/test/webrtc/fake-rtc.ts'
+import type { Features } from '../history.ts'
+import type { Edit, Ledger } from '../oracle/ledger.ts'
+import { peerConnections } from '../runtime/peer-connections.ts'
+import { Process, scheduler } from '../runtime/scheduler.ts'
+import type { WebStorage } from '../runtime/web-storage.ts'
+import type { Device } from './device.ts'
+import { type Board, DOCUMENT, ORIGIN, type Schema, TENANT } from './schema.ts'
+import type { Sdk } from './sdk.ts'
+
+export interface PageOptions {
+  readonly sdk: Sdk
+  readonly schema: Schema
+  readonly device: Device
+  readonly sessionStorage: WebStorage
+  readonly features: Features
+  readonly network: FakeNetwork
+  readonly ledger: Ledger
+  readonly opening: OpenOptions
+}
+
+export class Page {
+  readonly device: Device
+  readonly options: PageOptions
+  readonly client: Client
+  readonly doc: Board
+  readonly edits: Edit[] = []
+  readonly #process = scheduler.current
+  readonly #window = new EventTarget()
+
+  static open(options: PageOptions): Promise<Page> {
+    return scheduler.call(new Process(options.device.clock), () => new Page(options))
+  }
+
+  private constructor(options: PageOptions) {
+    const { schema, device, features } = options
+    this.options = options
+    this.device = device
+    this.#process.globals = {
+      ...device.globals,
+      sessionStorage: options.sessionStorage.global,
+      RTCPeerConnection: peerConnections(options.network, this.#process),
+      addEventListener: this.#window.addEventListener.bind(this.#window),
+      removeEventListener: this.#window.removeEventListener.bind(this.#window),
+    }
+    this.client = createClient(options)
+    if (features.has('files')) this.files()
+    this.doc = this.client.open(DOCUMENT, schema, options.opening)
+    this.doc.onStatus(() => this.#noteStatus())
+  }
+
+  get isEditable(): boolean {
+    const { doc, options } = this
+    return doc.isReady && doc.access.mayWrite() && (doc.status.known === true || options.opening.seed !== undefined)
+  }
+
+  files(): Files {
+    return this.options.sdk.files.openFiles(this.client, { storage: this.device.files })
+  }
+
+  run<T>(use: (doc: Board) => T): Promise<Awaited<T>> {
+    return scheduler.call(this.#process, () => use(this.doc))
+  }
+
+  /** Starts a call without waiting for it. Any other error than these fails the history. */
+  start(use: (doc: Board) => Promise<unknown>): Promise<void> {
+    return this.run((doc) => {
+      use(doc).catch((error: { code?: string }) => {
+        if (!/^CLIENT_(REFUSED|NOT_REFUSED|CLOSED|STORAGE)/.test(error.code ?? '')) throw error
+      })
+    })
+  }
+
+  /** Records that the page has just made an edit. */
+  edited(): Edit {
+    const edit = this.options.ledger.begin(this.device.name, this.device.localStorage.isFull ? 'memory' : 'unflushed')
+    this.edits.push(edit)
+    return edit
+  }
+
+  discard(which?: 'all'): Promise<void> {
+    return this.start(({ refused }) => {
+      this.#noteRefused()
+      return refused.discard(which)
+    })
+  }
+
+  /** The user navigates away. */
+  async leave(): Promise<void> {
+    await this.run(() => this.#window.dispatchEvent(new Event('pagehide')))
+    this.crash()
+  }
+
+  crash(): void {
+    this.#process.kill()
+    const lost = this.edits.findIndex(({ local }) => local === 'memory')
+    // The page's later edits depend on the lost one.
+    if (lost >= 0) for (const edit of this.edits.slice(lost)) edit.loseLocalCopy()
+  }
+
+  #noteStatus(): void {
+    const { durable, pending, refused, connection } = this.doc.status
+    if (refused > 0) this.#noteRefused()
+    for (const edit of this.edits) {
+      if (!this.client.status.storage.durable && edit.local === 'unflushed') edit.local = 'memory'
+      if (this.client.status.storage.durable && durable === 0) edit.local = 'durable'
+      if (connection === 'live' && pending + refused === 0) edit.isSaved = true
+    }
+  }
+
+  #noteRefused(): void {
+    const shown = this.doc.refused.export().edits.map(({ change, ...rest }) => atob(change) + JSON.stringify(rest))
+    if (shown.length > 0) this.options.ledger.refused(this.device.name, shown.join())
+  }
+}
+
+function createClient({ sdk, device, features }: PageOptions): Client {
+  const { name, line } = device
+  const isCompacting = features.has('compaction')
+  const options = {
+    url: ORIGIN,
+    tenant: TENANT,
+    nodeId: name,
+    auth: () => name,
+    openSocket: line.openSocket,
+    fetch: line.fetch,
+    limits: { connectRetryMsMax: 2_000, storageRetryMsMax: 2_000, ...(isCompacting && { journalEntriesMax: 8 }) },
+  }
+  const client = features.has('lazy')
+    ? sdk.lazy.createClient({ ...options, storage: sdk.lazy.browserStorage({ name }) })
+    : sdk.client.createClient({ ...options, storage: sdk.browser.browserStorage({ name }) })
+  if (features.has('webrtc')) sdk.webrtc.connectPages(client)
+  if (features.has('relay')) sdk.early.receiveEarly(client, { waitMsMax: 1_000 })
+  if (features.has('encryption')) {
+    const limits = isCompacting ? { looseEnvelopesMax: 3, changeBytesMax: 150, compactionDelayMsMax: 60 } : {}
+    sdk.encrypted.openEncryption(client, { documents: DOCUMENT, deviceKey: device.key, acceptFrom: () => true, limits })
+  }
+  return client
+}

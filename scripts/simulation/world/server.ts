@@ -1,0 +1,145 @@
+/** The real sync server, on a machine that can crash and be restored from a backup. */
+import { createHash } from 'node:crypto'
+import { createSyncServer, type SyncServer } from '@joinery/server'
+import { migrate } from '@joinery/storage/archive'
+import { pino } from 'pino'
+import { memoryFiles } from '../../../packages/storage/src/files/memory.ts'
+import type { Features } from '../history.ts'
+import { Disk } from '../runtime/disk.ts'
+import { Gate } from '../runtime/lane.ts'
+import type { Destination, ServerSocket, SocketListener } from '../runtime/line.ts'
+import { environment, Process, scheduler } from '../runtime/scheduler.ts'
+import { sessionsByService } from '../substitutes/sessions.ts'
+import { DOCUMENT, ORIGIN, TENANT } from './schema.ts'
+import { durableObjectSockets, nodeSockets, type Sockets } from './sockets.ts'
+
+export const BACK_END_KEY = 'back-end'
+
+interface Running {
+  readonly process: Process
+  readonly sync: SyncServer
+  readonly sockets: Sockets
+}
+
+export class Server implements Destination {
+  disk = new Disk()
+  isGuarding = false
+  /** The users whose credentials have expired. */
+  readonly expired = new Set<string>()
+  readonly connections = new Set<() => void>()
+  readonly trace = createHash('sha256')
+  hasSeenMark = false
+  readonly #features: Features
+  readonly #files = memoryFiles()
+  readonly #arrivals = new Gate()
+  #running: Running | undefined
+  #requests = 0
+
+  constructor(features: Features) {
+    this.#features = features
+  }
+
+  deliver(task: () => void): boolean {
+    if (this.#running === undefined) return false
+    this.#arrivals.pass(() => scheduler.after(0, task, this.#running!.process))
+    return true
+  }
+
+  accept(socket: ServerSocket): SocketListener {
+    return this.#running!.sockets.accept(socket)
+  }
+
+  async respond(request: Request): Promise<Response> {
+    const { sync, sockets } = this.#running!
+    this.#requests += 1
+    const response = await sync.fetch(request)
+    this.#requests -= 1
+    if (request.method !== 'GET') sockets.changed()
+    return response
+  }
+
+  overhear(bytes: Uint8Array): void {
+    this.trace.update(`${scheduler.nowMs}`).update(bytes)
+    this.hasSeenMark ||= /first\d+ first|mark\d+ /.test(Buffer.from(bytes).toString('latin1'))
+  }
+
+  /** Starts the server if it is down, and repairs its disk. */
+  async resume(): Promise<void> {
+    this.disk.condition = 'healthy'
+    this.disk.writes.open()
+    this.#running ??= await this.#start(this.#features.has('parking') ? durableObjectSockets() : nodeSockets())
+  }
+
+  crash(): void {
+    this.#running?.process.kill()
+    this.#running = undefined
+    this.#requests = 0
+    for (const reset of this.connections) reset()
+  }
+
+  /** Evicts an idle Durable Object. Its successor inherits the parked sockets. */
+  async evict(): Promise<void> {
+    await this.resume()
+    const { process, sync, sockets } = this.#running!
+    this.#arrivals.close()
+    if (await scheduler.call(process, () => this.#requests === 0 && sockets.park())) {
+      await scheduler.call(process, () => sync.close())
+      process.kill()
+      this.#running = await this.#start(sockets)
+    }
+    this.#arrivals.open()
+  }
+
+  async restore(backup: Disk): Promise<void> {
+    this.crash()
+    this.disk = await copyOf(backup)
+    await this.resume()
+  }
+
+  async grant(user: string, role: string | undefined): Promise<void> {
+    await this.resume()
+    const request = new Request(`${ORIGIN}/v1/docs/${DOCUMENT}/access/user:${user}`, {
+      method: role ? 'PUT' : 'DELETE',
+      headers: {
+        'X-Tenant-ID': TENANT,
+        'X-Node-ID': 'operator',
+        'X-API-Key': BACK_END_KEY,
+        'Content-Type': 'application/json',
+      },
+      body: role ? JSON.stringify({ role }) : null,
+    })
+    await scheduler.call(this.#running!.process, async () => {
+      const response = await this.respond(request)
+      if (!response.ok) throw new Error(await response.text())
+    })
+  }
+
+  async #start(sockets: Sockets): Promise<Running> {
+    const process = new Process()
+    const sync = await scheduler.call(process, () =>
+      createSyncServer({
+        store: this.disk.open(),
+        files: this.#files,
+        logger: pino({ level: 'silent' }, { write() {} }),
+        authenticate: (_, { key = '' }) =>
+          !this.expired.has(key) && { tenant: TENANT, ...(key !== BACK_END_KEY && { user: key }) },
+        ...(this.#features.has('guarded') && {
+          policy: (request) =>
+            !(this.isGuarding && request.action === 'write' && request.fields.includes('guarded')) || 'guarded',
+        }),
+        ...(this.#features.has('compaction') && { serviceLimits: { historyVersionsMin: 2, compactionMsMin: 1 } }),
+      }),
+    )
+    sockets.attach(sessionsByService.get(sync.service)!)
+    return { process, sync, sockets }
+  }
+}
+
+export async function copyOf({ contents: from }: Disk): Promise<Disk> {
+  const copy = new Disk()
+  await scheduler.call(environment, async () => {
+    await migrate({ from, to: copy.contents, nowMs: Date.now() })
+    for (const { name, value } of await from.values('identity/')) await copy.contents.setValue(name, value)
+  })
+  return copy
+}
