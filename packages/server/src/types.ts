@@ -122,6 +122,8 @@ export interface OpsRequest {
   readonly type: DocumentType
   /** The version that the caller had seen when it made the operations. */
   readonly since: Since
+  /** Names a sequence of the caller's requests. The operations have also seen the earlier requests of that name. */
+  readonly branch?: string | undefined
   /** The operations to apply, in order. May be empty, to fetch only what is new. */
   readonly ops: readonly Operation[]
   /** A description of the change, shown in the document's history. */

@@ -31,6 +31,7 @@ import { forwarded } from '../peers/forwarded-writes.ts'
 import { Permissions } from '../permissions/permissions.ts'
 import { Gate } from '../policy/gate.ts'
 import type { ConverterSource } from '../rich-text/convert.ts'
+import { type Branch, Branches } from '../since/branches.ts'
 import { Reader } from './reader.ts'
 import type { BaseServiceOptions } from './service-options.ts'
 import { Writer } from './writer.ts'
@@ -100,6 +101,8 @@ export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadCon
   const { pastBytesMax: bytesMax, residentIdleMsMax: idleMsMax } = limits
   const pastStates = new RecentlyUsed<LoadedDocument>({ bytesMax, idleMsMax, nowMs })
   const pasts = new PastStates(loader, pastStates)
+  const openBranches = new RecentlyUsed<Branch>({ bytesMax, idleMsMax, nowMs })
+  const past = { pasts, branches: new Branches(store, pasts, openBranches) }
   const transferLimits = { bytesMax: sessions.transferBytesMax, idleMsMax: sessions.transferIdleMsMax }
   const transfers = new TransferCache({ ...transferLimits, nowMs: () => scheduler.nowMs() })
   const presence = new Budget(sessions.presenceTotalBytesMax, sessions.presenceTenantBytesMax)
@@ -133,12 +136,13 @@ export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadCon
   const damage: DamagedDocuments = new DamagedDocuments({ ...examined, registry, gate, scheduler })
   const live = new ReleasedLiveDocuments({ ...shared, registry, compactor, damage, storeId: store.identity.storeId })
   const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, loadConverters })
-  const writer = new Writer({ ...context, actor, newIncarnation, gate, pasts, previews, committer, loadConverters })
-  const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], scheduler, idleMsMax / SWEEPS)
+  const writer = new Writer({ ...context, ...past, actor, newIncarnation, gate, previews, committer, loadConverters })
+  const caches = [registry, pastStates, openBranches, transfers]
+  const endSweeps = sweepEach([...caches, compactor, damage], scheduler, idleMsMax / SWEEPS)
   const unwatch = followOtherServers({ store: watched, registry, turns, peers, hooks, onWarning })
   const ends = [endSweeps, unwatch, permissions.rules.watch((tenant) => registry.reviewAccess(tenant)), damage.watch()]
   const stopEvicting = options.memoryPressure?.subscribe((fraction) => {
-    for (const cache of [registry, pastStates, transfers]) cache.evict(fraction)
+    for (const cache of caches) cache.evict(fraction)
   })
   const stop = (): void => {
     for (const end of ends) end()

@@ -10,6 +10,7 @@ import type { WriteContext } from '../records/context.ts'
 import { Examples } from '../records/examples.ts'
 import { applyTo } from '../records/operations.ts'
 import { restoreDocument } from '../records/restore.ts'
+import { editsOf } from '../since/edits.ts'
 import type { OfflineCopy } from '../since/offline-copy.ts'
 import { splitTests } from '../since/patch-tests.ts'
 import type { Part } from '../since/plan.ts'
@@ -28,10 +29,10 @@ export interface Moment {
   readonly driftMsMax: number
 }
 
-export function entryAttributes(caller: Caller, op: Operation, { nowMs }: Moment): string {
+export function entryAttributes(caller: Caller, op: Operation, { nowMs }: Moment, branch?: string): string {
   // Omit the user's identity from deletion entries: they are kept forever, so it could never be erased.
   const by = op.type === 'delete' ? undefined : caller.subject
-  return writeEntryAttributes({ node: caller.node, time: new Date(nowMs).toISOString(), op, by })
+  return writeEntryAttributes({ node: caller.node, time: new Date(nowMs).toISOString(), op, by, branch })
 }
 
 function contextOf(caller: Caller, doc: Doc, { nowMs, driftMsMax }: Moment, view: Partial<Prepared>): WriteContext {
@@ -70,6 +71,7 @@ interface Made {
   readonly change: Uint8Array | undefined
   /** The operation as it took effect. */
   readonly effective: Operation
+  readonly isOnCopy?: true
 }
 
 /** Applies an operation and returns its log entries: none for a no-op, several if its parts merge differently. */
@@ -81,12 +83,26 @@ export function entriesOf(
   onCreated?: (id: string) => void,
 ): NewEntry[] {
   const parts = task.view.nextParts?.() ?? [{ op: task.op, isOnCopy: false, isTransfer: false }]
-  const made = parts.flatMap((part) => changesOf(caller, doc, { ...task, ...part }, moment))
-  return made.flatMap(({ change, effective }) => {
+  const made = Array.from(inBranch(task.view, parts), (part) =>
+    changesOf(caller, doc, { ...task, ...part }, moment),
+  ).flat()
+  return made.flatMap(({ change, effective, isOnCopy }) => {
     const id = createdBy(effective)
     if (id !== undefined) onCreated?.(id)
-    return change === undefined ? [] : [{ change, attributes: entryAttributes(caller, effective, moment) }]
+    // A change belongs to the branch only if it depends on nothing that the author has not seen.
+    const branch = isOnCopy || task.view.past === undefined ? task.view.branch : undefined
+    return change === undefined ? [] : [{ change, attributes: entryAttributes(caller, effective, moment, branch) }]
   })
+}
+
+/** Moves a branch's parts to its copy, where later requests see them. Make each part before asking for the next. */
+function* inBranch({ fitsCopy }: Prepared, parts: readonly Part[]): Generator<Part> {
+  if (fitsCopy === undefined) return yield* parts
+  for (const part of parts) {
+    const edits = editsOf(part.op)
+    if (part.isOnCopy || edits.every(fitsCopy)) yield { ...part, isOnCopy: true }
+    else for (const op of edits) yield { ...part, op, isOnCopy: fitsCopy(op) }
+  }
 }
 
 function changesOf(caller: Caller, doc: Doc, task: Task & Part, moment: Moment): Made[] {
@@ -162,7 +178,8 @@ function changeCopy(caller: Caller, doc: Doc, copy: OfflineCopy, task: Task, mom
     present: doc,
   }
   const made = copy.attempt((earlier) => applyTo(earlier, type, rest, context), noteOf(moment))
-  if ('result' in made) return { change: made.change, effective: tests === undefined ? made.result : op }
+  if ('result' in made)
+    return { change: made.change, effective: tests === undefined ? made.result : op, isOnCopy: true }
   // Do not fall back to the current record: overwriting it would revert other users' edits.
   if (setsRecord(op) && targetOf(copy.doc, type, op) !== undefined) throw made.refusal
   return undefined

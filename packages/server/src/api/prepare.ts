@@ -7,6 +7,7 @@ import { Examples } from '../records/examples.ts'
 import { hasContent } from '../rich-text/content.ts'
 import type { ConverterSource, Converters } from '../rich-text/convert.ts'
 import { type AuthorView, authorView } from '../since/author-view.ts'
+import type { Branches } from '../since/branches.ts'
 import type { OpsRequest } from '../types.ts'
 import { VersionError } from '../version-errors.ts'
 import { documentAt } from './earlier-version.ts'
@@ -14,20 +15,23 @@ import { documentAt } from './earlier-version.ts'
 export interface Prepared extends AuthorView {
   readonly converters: Converters | undefined
   readonly examples: Examples
+  readonly branch: string | undefined
   /** The version that the request restores. */
   readonly earlier: Doc | undefined
 }
 
 interface Sources extends Pick<ServiceContext, 'hooks'>, ConverterSource {
   readonly pasts: PastStates
+  readonly branches: Branches
 }
 
 export async function prepare(sources: Sources, existing: ExistingDocument, request: OpsRequest): Promise<Prepared> {
   const { ops, since } = request
   const isRich = ops.some((op) => JSON.stringify([op.of, op.op]).includes('"richtext"'))
   return {
-    ...(await authorView(sources.pasts, existing, since.version, request)),
+    ...(await authorView(sources, existing, since.version, request)),
     converters: await (isRich ? sources.loadConverters() : convertersFor(sources, ops)),
+    branch: request.branch,
     examples: new Examples(existing.doc),
     earlier: await restoredVersion(sources, existing, request),
   }

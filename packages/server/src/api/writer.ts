@@ -23,6 +23,7 @@ import type { WritePreview } from '../policy/policy.ts'
 import { fieldsOf, operating, putting, reading } from '../policy/requests.ts'
 import { put } from '../records/operations.ts'
 import type { ConverterSource } from '../rich-text/convert.ts'
+import { type Branches, branchId } from '../since/branches.ts'
 import type { Caller, DocumentState, Operation, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
 import { entriesOf, entryAttributes, entryOf, type Moment } from './entries.ts'
 import { convertersFor, prepare } from './prepare.ts'
@@ -31,6 +32,7 @@ import { recordChanges } from './value-changes.ts'
 export interface WriterOptions extends ServiceContext, ConverterSource {
   readonly gate: Gate
   readonly pasts: PastStates
+  readonly branches: Branches
   readonly committer: Committer
   readonly previews: Previews
   /** The actor under which HTTP writes are recorded. */
@@ -112,7 +114,8 @@ export class Writer {
   }
 
   async ops(caller: Caller, id: string, request: OpsRequest): Promise<OpsAnswer> {
-    return withLazyIds(await this.#ops(caller, id, request))
+    const branch = request.branch === undefined ? undefined : branchId(caller, request.branch)
+    return withLazyIds(await this.#ops(caller, id, branch ? { ...request, branch } : request))
   }
 
   async #ops(caller: Caller, id: string, request: OpsRequest): Promise<OpsAnswer> {

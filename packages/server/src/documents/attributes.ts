@@ -123,6 +123,8 @@ interface EntryAttributes {
   readonly subject?: string | undefined
   /** The authenticated sender, if it does not own the actor: HTTP requests write as the server's actor. */
   readonly by?: string | undefined
+  /** The branch of requests that contains the change. See `since/branches.ts`. */
+  readonly branch?: string | undefined
 }
 
 export function writeEntryAttributes(attributes: EntryAttributes): string {
@@ -136,6 +138,10 @@ export function arrivedWith({ attributes }: LogEntry): readonly Arrived[] {
 /** Returns the subject that sent an entry. Most entries have none, so a substring test avoids parsing them. */
 export function subjectOf({ attributes }: LogEntry): string | undefined {
   return attributes.includes('"subject":') ? (JSON.parse(attributes) as EntryAttributes).subject : undefined
+}
+
+export function branchOf({ attributes }: LogEntry): string | undefined {
+  return attributes.includes('"branch":') ? (JSON.parse(attributes) as EntryAttributes).branch : undefined
 }
 
 /** Returns whether a server created the change for an HTTP request. Client changes have the op type `change`. */

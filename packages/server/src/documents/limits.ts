@@ -4,7 +4,7 @@ export const serviceLimits = {
   residentDocumentsMax: 10_000,
   /** Total encoded size of the cached documents. Their actual memory use is a few times larger. */
   residentBytesMax: 67_108_864,
-  /** Total encoded size of past document states, cached for authors who are a few versions behind. */
+  /** Total encoded size of the past states cached for requests with `since`. Branches have a cache of the same size. */
   pastBytesMax: 16_777_216,
   /** An idle document is evicted from memory after this time. */
   residentIdleMsMax: 30_000,

@@ -11,8 +11,7 @@ import type { RecentlyUsed } from './recently-used.ts'
 export class PastStates {
   readonly #loader: DocumentLoader
   readonly #kept: RecentlyUsed<LoadedDocument>
-  /** The value of `actors.run` when each state was read. It changes whenever the store may have been rolled back. */
-  readonly #runs = new WeakMap<LoadedDocument, unknown>()
+  readonly #logs = new WeakMap<LoadedDocument, string>()
 
   constructor(loader: DocumentLoader, kept: RecentlyUsed<LoadedDocument>) {
     this.#loader = loader
@@ -23,8 +22,8 @@ export class PastStates {
   async at(head: DocumentHead, version: number): Promise<LoadedDocument | undefined> {
     const name = nameOf(head.key)
     const kept = this.#kept.get(name)
-    const { run } = this.#loader.actors
-    const isSameLog = kept !== undefined && this.#runs.get(kept) === run && isOfSameLog(kept.head, head)
+    const log = this.logOf(head)
+    const isSameLog = kept !== undefined && this.#logs.get(kept) === log
     // Load older versions without replacing the cached state, since most authors are only a few versions behind.
     if (isSameLog && kept.head.version > version) return this.#loader.at(head, version)
     // Remove the state from the cache first: `advance` mutates it, and a failure leaves it unusable.
@@ -33,11 +32,12 @@ export class PastStates {
     const past = later ?? (await this.#loader.at(head, version))
     if (past === undefined) return undefined
     this.#kept.set(name, past, past.bytes)
-    this.#runs.set(past, run)
+    this.#logs.set(past, log)
     return past
   }
-}
 
-function isOfSameLog(one: DocumentHead, other: DocumentHead): boolean {
-  return one.incarnation === other.incarnation && documentAttributes(one).lossAt === documentAttributes(other).lossAt
+  /** Identifies a document's log. The result changes whenever the store may have been rolled back. */
+  logOf(head: DocumentHead): string {
+    return `${head.incarnation} ${documentAttributes(head).lossAt} ${this.#loader.actors.run?.id}`
+  }
 }

@@ -1,6 +1,6 @@
 /**
- * The state that a request's author saw: the document at `since`, plus the request's earlier operations. Removals
- * affect only elements that existed by then, and indices refer to that state.
+ * The state that a request's author saw: the document at `since`, plus the earlier operations of its branch and of the
+ * request itself. Removals affect only elements that existed by then, and indices refer to that state.
  */
 import { type Container, counterpart, type Doc, type Observed, type Rga, type Text } from '@joinery/core'
 import { IdList, type SeenIds } from '@joinery/sync'
@@ -11,11 +11,13 @@ import type { Past } from '../records/context.ts'
 import { hasMigrationBeyond } from '../records/restore.ts'
 import { setsContainer } from '../records/typed-values.ts'
 import type { DocumentType, Operation } from '../types.ts'
+import type { Branches } from './branches.ts'
 import { type Parts, splitNewer } from './changed-targets.ts'
 import { OfflineCopy } from './offline-copy.ts'
 import { type Part, plan } from './plan.ts'
+import { entersReplaced } from './replaced-json.ts'
 import { isUnaffected, unchangedSince } from './unaffected.ts'
-import { innermost, overwritesRecord, setsRecord, targetOf } from './whole-values.ts'
+import { innermost, isPatch, overwritesRecord, setsRecord, targetOf } from './whole-values.ts'
 
 export interface AuthorView {
   readonly observed: Observed | undefined
@@ -27,12 +29,15 @@ export interface AuthorView {
   readonly copy?: OfflineCopy
   /** The operations that apply to the current document, because the version at `since` is compacted but not needed. */
   readonly unaffected?: ReadonlySet<Operation>
+  /** In a branch, whether an edit can be made on the copy although it does not need one. */
+  readonly fitsCopy?: (edit: Operation) => boolean
   readonly split?: (op: Operation) => Parts
 }
 
 interface Request {
   readonly type: DocumentType
   readonly ops: readonly Operation[]
+  readonly branch?: string | undefined
 }
 
 /** The view of an author who has seen the current document. */
@@ -40,19 +45,28 @@ const PRESENT: AuthorView = { observed: undefined, seenIds: undefined, past: und
 
 /** Builds the author's view at version `since`. Throws `SINCE_COMPACTED` or `PRECONDITION_FAILED`. */
 export async function authorView(
-  pasts: PastStates,
-  { head, doc, arrivals }: ExistingDocument,
+  { pasts, branches }: { readonly pasts: PastStates; readonly branches: Branches },
+  existing: ExistingDocument,
   since: number,
   request: Request,
 ): Promise<AuthorView> {
+  const { head, doc, arrivals } = existing
   if (since === 0 || since >= head.version) return PRESENT
+  const branch = request.branch === undefined ? undefined : await branches.open(existing, request.branch, since)
+  if (request.branch !== undefined && branch === undefined) return PRESENT
   const setsValue = (op: Operation): boolean => setsContainer(targetOf(doc, request.type, op), innermost(op))
-  const past = needsPast(request) || request.ops.some(setsValue) ? (await pasts.at(head, since))?.doc : undefined
-  const saw: Observed['sees'] = (dot) => arrivals.versionOf(dot) <= since
+  const isNeeded = !branch && (needsPast(request) || request.ops.some(setsValue))
+  const past = isNeeded ? (await pasts.at(head, since))?.doc : branch?.seen
+  const saw: Observed['sees'] = (dot) =>
+    branch?.seen ? dot.counter <= branch.seen.known(dot.actor) : arrivals.versionOf(dot) <= since
   const isMergeable = past !== undefined && !hasMigrationBeyond(doc, past)
   const parts = isMergeable ? plan(doc, past, request.type, request.ops) : []
   const unaffected = isMergeable ? undefined : unaffectedOf(request, doc, past, saw)
-  const copy = past && parts.flat().some(({ isOnCopy }) => isOnCopy) ? new OfflineCopy(doc, past) : undefined
+  const copy =
+    past && (branch || parts.flat().some(({ isOnCopy }) => isOnCopy))
+      ? new OfflineCopy(doc, past, branch?.copy)
+      : undefined
+  if (branch) branch.copy = copy
   const own = doc.version().get(doc.actor.id)
   const isOwn: Observed['sees'] = ({ actor, counter }) =>
     actor === copy?.doc.actor.id || (actor === doc.actor.id && counter > own)
@@ -63,6 +77,14 @@ export async function authorView(
     seenIds: idsIn(past, copy),
     nextParts: () => parts.shift(),
     ...(copy && { copy }),
+    ...(branch &&
+      copy && {
+        // After a migration, a whole value must be written with the new types.
+        fitsCopy: (edit) =>
+          isMergeable
+            ? !entersReplaced(doc, copy.doc, request.type, edit)
+            : !isPatch(edit) && innermost(edit).type !== 'set',
+      }),
     ...(!past && unaffected && { unaffected }),
     split(op) {
       if (past === undefined) return setsValue(op) ? { newer: op } : { rest: op }

@@ -2,7 +2,7 @@
  * A copy of a document as it was at `since`. A request edits it like a device that went offline at that version, and
  * the document merges the changes. Concurrent edits therefore survive in every value that the request does not change.
  */
-import { type ChangeNote, Doc } from '@joinery/core'
+import { type Actor, type ChangeNote, Doc } from '@joinery/core'
 import { OperationError } from '@joinery/sync'
 import { partsOf } from '../documents/parts.ts'
 import { applyOwnChange } from '../documents/revision.ts'
@@ -15,15 +15,28 @@ export type Attempt<R> =
 
 export class OfflineCopy {
   readonly #present: Doc
-  /** The data for reloading the copy: the earlier version, followed by the request's changes. */
-  readonly #parts: Uint8Array[]
+  readonly #past: Doc
+  /** The request's changes. */
+  readonly #changes: Uint8Array[] = []
   #doc: Doc
   #twin: Doc | undefined
 
-  constructor(present: Doc, past: Doc) {
+  /** @param previous a copy with the same content as `past`, which saves loading one. */
+  constructor(present: Doc, past: Doc, previous?: OfflineCopy) {
     this.#present = present
-    this.#parts = [...partsOf(past)]
-    this.#doc = Doc.load(this.#parts, { actor: copyActor(present, past) })
+    this.#past = past
+    const actor = copyActor(present, past)
+    this.#doc = previous?.doc.actor.id === actor.id ? previous.doc : this.#load(actor)
+  }
+
+  #load(actor: Actor): Doc {
+    return Doc.load([...partsOf(this.#past), ...this.#changes], { actor })
+  }
+
+  /** Whether a document has exactly this copy's own changes. It does not if their request was refused or previewed. */
+  isStoredIn(stored: Doc): boolean {
+    const { id } = this.#doc.actor
+    return stored.known(id) === this.#doc.known(id) && stored.checkOf(id) === this.#doc.checkOf(id)
   }
 
   get doc(): Doc {
@@ -32,7 +45,7 @@ export class OfflineCopy {
 
   /** A scratch copy that receives this copy's changes. Its own changes are never stored. */
   get twin(): Doc {
-    this.#twin ??= Doc.load(this.#parts, { actor: successorOf(this.#doc.actor, 'twin') })
+    this.#twin ??= this.#load(successorOf(this.#doc.actor, 'twin'))
     return this.#twin
   }
 
@@ -49,11 +62,11 @@ export class OfflineCopy {
       }
     }, note)
     if ('refusal' in outcome) {
-      if (change !== undefined) this.#doc = Doc.load(this.#parts, { actor: this.#doc.actor })
+      if (change !== undefined) this.#doc = this.#load(this.#doc.actor)
       return outcome
     }
     if (change !== undefined) {
-      this.#parts.push(change)
+      this.#changes.push(change)
       this.#twin?.apply(change)
       applyOwnChange(this.#present, change)
     }

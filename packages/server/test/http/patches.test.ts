@@ -8,8 +8,8 @@ beforeEach(async () => {
   at = await testApp()
 })
 
-const post = (ops: object[], since = 0): Promise<Answer> =>
-  at.call('POST', '/v1/docs/d/ops', { body: { type: 'ormap', since, ops } })
+const post = (ops: object[], since = 0, branch?: string): Promise<Answer> =>
+  at.call('POST', '/v1/docs/d/ops', { body: { type: 'ormap', since, branch, ops } })
 const patch = (steps: object[], since = 0): Promise<Answer> => post([{ type: 'patch', patch: steps }], since)
 const put = (value: object): Promise<Answer> => at.call('PUT', '/v1/docs/d', { body: { type: 'ormap', value } })
 const write = (value: object): Promise<Answer> => patch([add('', value)])
@@ -45,7 +45,11 @@ describe.each([put, write])('after %o', (begin) => {
   })
 })
 
-describe('with since', () => {
+describe.each(['alone', 'in a branch'])('with since, %s', (form) => {
+  let requests = 0
+  const branch = () => (form === 'alone' ? undefined : `branch ${requests++}`)
+  const patch = (steps: object[], since = 0) => post([{ type: 'patch', patch: steps }], since, branch())
+
   const abc = { l: ['a', 'b', 'c'] }
   const rows = {
     l: [

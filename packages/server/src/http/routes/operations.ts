@@ -53,11 +53,12 @@ function addApply(to: Endpoints): void {
       'TOO_MANY_OPS',
     ],
     async handle({ caller, document, query, body, idempotency, conditions, accepted }) {
-      const { type, ops, since: version = 0, storeId, incarnation, message } = body
+      const { type, ops, since: version = 0, storeId, incarnation, branch, message } = body
       const answer = await service.ops(caller, document, {
         type,
         ops,
         message,
+        branch,
         since: { version, storeId, incarnation },
         withoutSnapshot: query.snapshot === false,
         withIds: query.ids,

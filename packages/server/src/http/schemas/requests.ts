@@ -11,10 +11,13 @@ export interface OpsBody {
   readonly type: DocumentType
   readonly message?: string | undefined
   readonly since?: number | undefined
+  readonly branch?: string | undefined
   readonly storeId?: string | undefined
   readonly incarnation?: string | undefined
   readonly ops: readonly Operation[]
 }
+
+const BRANCH_LENGTH_MAX = 128
 
 export const message: z.ZodType<string | undefined> = z
   .string()
@@ -27,6 +30,9 @@ export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<O
   const base = {
     since: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).optional().meta({
       description: 'The version that the operations are based on. If 0 or absent, the current version.',
+    }),
+    branch: z.string().min(1).max(BRANCH_LENGTH_MAX).optional().meta({
+      description: "Names a sequence of this node's requests. Each builds on `since` and on the earlier ones.",
     }),
     storeId: z.string().optional().meta({ description: 'The `storeId` of the response that `since` comes from.' }),
     incarnation: z.string().optional().meta({ description: 'The `incarnation` of the version in `since`.' }),

@@ -1,0 +1,97 @@
+/** A request with `branch` has seen `since` and the earlier requests of that branch, and nothing else. */
+import { openChange } from '@joinery/core'
+import { memoryStore } from '@joinery/storage/memory'
+import { type Operation, StoreError } from '@joinery/sync'
+import { expect, test, vi } from 'vitest'
+import type { SyncServerOptions } from '../../src/index.ts'
+import { startPeople } from '../live/people.ts'
+
+const KEY = { tenant: 'acme', id: 'd' }
+const insert = (index: number, text: string) => ({ path: ['line'], of: 'text', type: 'insert', index, text })
+const save = (values: Operation) => ({ path: ['cards', 0], of: 'record', type: 'set', values })
+
+async function start(options: SyncServerOptions = {}) {
+  const store = memoryStore()
+  let server = await startPeople({ store, ...options })
+  const post = async (who: string, body: object) =>
+    (await server.call(who, 'POST', 'docs/d/ops', { type: 'doc', ...body })).json
+  const cards = { type: 'rga', value: [{ notes: 'Leak.', votes: 1 }], types: { notes: 'text', votes: 'pncounter' } }
+  await server.call('backend', 'PUT', 'docs/d', { type: 'doc', value: { line: { type: 'text', value: '[]' }, cards } })
+  return {
+    store,
+    post,
+    queued: (...ops: Operation[]) => post('backend', { since: 1, branch: 'queue', ops }),
+    other: (...ops: Operation[]) => post('ben', { ops }),
+    async restart() {
+      await server.sync.close()
+      server = await startPeople({ store, ...options })
+    },
+    actors: async () =>
+      new Set((await store.log(KEY, { after: 0, limit: 100 })).map(({ change }) => openChange(change).header.actor)),
+  }
+}
+
+test('successive whole values keep the edits of others, also across a restart', async () => {
+  const { queued, other, restart } = await start()
+  await queued(save({ notes: 'Leak. Seen.', votes: 2 }))
+  await other(save({ notes: 'Urgent! Leak. Seen.', votes: 12 }))
+  await queued(save({ notes: 'Leak. Seen. Ordered.', votes: 3 }))
+  await restart()
+  const { snapshot } = await queued(save({ notes: 'Leak. Seen. Ordered. Fixed.', votes: 4 }))
+  expect(snapshot.cards).toEqual([{ notes: 'Urgent! Leak. Seen. Ordered. Fixed.', votes: 14 }])
+})
+
+test('a removal takes the own addition, but not one that arrived before it', async () => {
+  const { queued, other } = await start()
+  const tag = (type: string, elem: string) => ({ path: ['tags'], of: 'orset', type, elem })
+  await other(tag('add', 'both'))
+  await queued(tag('add', 'both'), tag('add', 'own'))
+  expect((await queued(tag('remove', 'both'), tag('remove', 'own'))).snapshot.tags).toEqual(['both'])
+})
+
+test('since can advance within a branch, but not return', async () => {
+  const { post, queued, other } = await start()
+  await other(insert(0, 'x'))
+  await queued(insert(1, 'a'))
+  await other(insert(0, 'y'))
+  expect((await post('backend', { since: 2, branch: 'queue', ops: [insert(3, 'b')] })).snapshot.line).toBe('yx[ab]')
+  expect((await queued(insert(0, 'c'))).code).toBe('SINCE_UNKNOWN')
+})
+
+test('callers do not share a name', async () => {
+  const { post, queued, other } = await start()
+  await other(insert(0, 'x'))
+  await queued(insert(1, 'a'))
+  await post('ben', { since: 1, branch: 'queue', ops: [insert(2, '!')] })
+  expect((await queued(insert(2, 'b'))).snapshot.line).toBe('x[ab]!')
+})
+
+test('refused and failed requests leave nothing in the branch', async () => {
+  const { store, queued, other } = await start()
+  await other(insert(0, 'x'))
+  await queued(insert(1, 'a'))
+  expect((await queued(insert(0, 'refused'), insert(99, '?'))).code).toBe('POSITION_INVALID')
+  vi.spyOn(store, 'commit').mockRejectedValueOnce(new StoreError('STORE_IO', 'not now'))
+  expect((await queued(insert(0, 'failed'))).code).toBe('STORE_UNAVAILABLE')
+  expect((await queued(insert(2, 'b'))).snapshot.line).toBe('x[ab]')
+})
+
+test('a branch takes no actor while it is alone, and then only one', async () => {
+  const { queued, other, actors } = await start()
+  for (const letter of 'abc') await queued(insert(1, letter))
+  expect((await actors()).size).toBe(1)
+  for (const letter of 'def') await other(insert(0, 'x')).then(() => queued(insert(1, letter)))
+  expect((await actors()).size).toBe(2)
+})
+
+test('a branch outlasts the compaction of its version while it is cached', async () => {
+  const { store, queued, other, restart } = await start({
+    serviceLimits: { historyVersionsMin: 4, compactionMsMin: 1 },
+  })
+  await other(insert(0, 'x'))
+  let length = 0
+  while ((await store.head(KEY))!.compactedVersion < 3) await queued(insert(++length, 'a'))
+  expect((await queued(insert(length + 1, 'b'))).snapshot.line).toBe(`x[${'a'.repeat(length)}b]`)
+  await restart()
+  expect((await queued(insert(1, 'c'))).code).toBe('SINCE_COMPACTED')
+})
