@@ -23,8 +23,9 @@ import { documentAttributes, grantsOf } from './attributes.ts'
 import type { Compactor } from './compactor.ts'
 import type { ServiceContext } from './context.ts'
 import { unlist } from './describe.ts'
+import { labelOf } from './document-name.ts'
 import { type LoadedDocument, noteArrival } from './loaded-document.ts'
-import { canFollow, isConflict, takeIn } from './other-servers.ts'
+import { canFollow, isConflict, reach, takeIn } from './other-servers.ts'
 import { headAfter, type Outcome, type WriteTask } from './outcome.ts'
 import { answered, type Before, receiptFor, receiptLock, type ShortAnswer } from './receipts.ts'
 import type { DocumentRegistry } from './registry.ts'
@@ -221,10 +222,18 @@ export class Committer {
       // Evict the document if it may contain uncommitted changes. Most refusals leave it untouched.
       if (!isRefusal(error) || revisionOf(loaded?.doc) !== revision) registry.drop(key)
       if (!(error instanceof StoreError)) await this.#requireCurrent(key, loaded)
+      else if (error.code === 'STORE_UNKNOWN') this.#publishIfStored(key)
       throw await this.#refusal(error, key)
     } finally {
       hooks.notify('afterAttempt', key)
     }
+  }
+
+  /** A commit with an unknown outcome may be stored. Its repetition would then be a duplicate, and reach nobody. */
+  #publishIfStored(key: DocumentKey): void {
+    reach(key, Number.POSITIVE_INFINITY, this.#options).catch((cause: unknown) =>
+      this.#options.onWarning?.(`${labelOf(key)} could not be brought up to date`, cause),
+    )
   }
 
   async #store(
