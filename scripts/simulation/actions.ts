@@ -67,7 +67,7 @@ export const actions: Readonly<Record<string, Action>> = {
   join: action(2, ['turnover'], async (world, _, { id }) => {
     if (world.pages.length >= PAGES_MAX) return
     const device = world.createDevice(`guest${id}`)
-    await world.server.grant(device.name, 'writer')
+    await world.server.admit(device.name)
     device.line.cut()
     world.pages.push(await world.open(device))
   }),
@@ -92,6 +92,8 @@ export const actions: Readonly<Record<string, Action>> = {
   breakDisk: action(2, ['failingDisks'], (_, { device }, { choices }) => {
     device.disk.condition = choose(['flaky', 'flaky', 'full'] as const, choices[0])!
   }),
+  stallDisk: action(1, ['failingDisks'], (_, { device }) => device.disk.writes.close()),
+  repairDisk: action(1, ['failingDisks'], (_, { device }) => device.repairStorage()),
   fillLocalStorage: action(1, ['failingDisks'], (_, { device }) => {
     device.localStorage.isFull = true
   }),
@@ -125,7 +127,7 @@ export const actions: Readonly<Record<string, Action>> = {
   revoke: action(2, ['revocation'], ({ server }, { device }, { choices }) =>
     server.grant(device.name, choose(['reader', undefined], choices[0])),
   ),
-  grant: action(5, ['revocation'], ({ server }, { device }) => server.grant(device.name, 'writer')),
+  grant: action(5, ['revocation'], ({ server }, { device }) => server.admit(device.name)),
   expire: action(2, ['expiry'], ({ server }, { device }) => {
     server.expired.add(device.name)
     device.line.cut()

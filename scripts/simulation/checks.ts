@@ -1,4 +1,6 @@
 /** The end of a history: all faults stop, and the promises are checked. */
+
+import type { Feature } from './history.ts'
 import { judge, Violation } from './oracle/judge.ts'
 import { format } from './oracle/place.ts'
 import { scheduler } from './runtime/scheduler.ts'
@@ -9,16 +11,16 @@ import type { World } from './world/world.ts'
 const ROUND_MS = 2_000
 const ROUNDS_MAX = 120
 
-export async function check(world: World): Promise<void> {
+export async function check(world: World, tolerated: readonly string[]): Promise<void> {
   await world.heal()
   if (world.features.has('revocation') || world.features.has('restore')) {
-    for (const { name } of world.devices) await world.server.grant(name, 'writer')
+    for (const { name } of world.devices) await world.server.admit(name)
   }
   const witness = await world.open(world.owner)
   world.pages.push(witness)
   await settle(world, witness)
   checkRefusals(world)
-  judge(world.ledger, world.placesOf(witness.doc.root))
+  judge(world.ledger, world.placesOf(witness.doc.root), tolerated)
   checkMigration(world, witness)
   await checkFiles(world, witness)
   await checkSecrecy(world)
@@ -50,14 +52,20 @@ async function settle(world: World, witness: Page): Promise<void> {
     if (found !== undefined && round >= ROUNDS_MAX) throw found
     quiet = found === undefined ? quiet + 1 : 0
     await pages.find(({ doc }) => doc.status.refused > 0)?.discard()
+    // A server closes a document whose lost changes may have included a revocation.
+    const shutOut = world.features.has('restore') ? pages.filter(({ doc }) => !doc.access.mayWrite()) : []
+    for (const { device } of shutOut) await world.server.admit(device.name)
   }
 }
 
-/** A request may only be refused if the server no longer has the version that its author saw. */
-function checkRefusals({ backEnd, features }: World): void {
-  const codes = backEnd.refusals()
-  if (codes.length > 0 && !features.has('compaction') && !features.has('restore'))
-    throw new Violation('refused', `${codes}`)
+/** A refusal excuses an edit, so it needs a reason. */
+function checkRefusals({ backEnd, features, ledger }: World): void {
+  const requireReason = (refusals: readonly string[], reasons: readonly Feature[]) => {
+    if (refusals.length > 0 && !reasons.some((each) => features.has(each)))
+      throw new Violation('refused', `${refusals}`)
+  }
+  requireReason(backEnd.refusals(), ['compaction', 'restore', 'migration'])
+  requireReason([...ledger.refusals], ['guarded', 'revocation', 'clocks', 'restore', 'webrtc', 'relay'])
 }
 
 function checkMigration({ hasMigration }: World, { doc }: Page): void {

@@ -6,16 +6,28 @@ export const incompatible: readonly (readonly Feature[])[] = [
   ['encryption', 'guarded'],
 ]
 
+interface Exclusion {
+  readonly features: readonly Feature[]
+  /** If set, seeds do pick the combination, and only this kind of violation is ignored. */
+  readonly tolerates?: string
+}
+
 /**
  * Combinations with known faults, which seeds avoid. Each is named after a history in the corpus that must still fail,
  * so whoever fixes the fault has to remove its line.
  */
-export const exclusions: Readonly<Record<string, readonly Feature[]>> = {
-  'undo-makes-a-copy': ['undo'],
-  'half-a-record-in-a-map': ['map', 'removal'],
-  'half-a-record-in-a-graph': ['graph', 'removal'],
-  'whole-text-doubles': ['wholeValues'],
-  'replaced-words-run-together': ['replacements'],
-  'queued-request-misses-its-target': ['http'],
-  'changed-seed-doubles': ['changedSeed', 'seed', 'turnover'],
+export const exclusions: Readonly<Record<string, Exclusion>> = {
+  'undo-makes-a-copy': { features: ['undo'] },
+  'half-a-record-in-a-map': { features: ['map', 'removal'] },
+  'half-a-record-in-a-graph': { features: ['graph', 'removal'] },
+  'whole-text-doubles': { features: ['wholeValues'] },
+  'replaced-words-run-together': { features: ['replacements'] },
+  'changed-seed-doubles': { features: ['changedSeed', 'seed', 'turnover'] },
+  'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },
+  'edits-behind-a-relay-change-places': { features: ['relay', 'serverCrashes'], tolerates: 'reordered' },
+}
+
+export function toleratedWith(present: readonly Feature[]): string[] {
+  const applying = Object.values(exclusions).filter(({ features }) => features.every((each) => present.includes(each)))
+  return applying.flatMap(({ tolerates }) => tolerates ?? [])
 }

@@ -18,16 +18,19 @@ const PHRASES = [
   "heal crashServer insert insert' loseDevice resumeServer",
   "cut' remove insert' undo reconnect'",
   'stallDownloads insert cut crashPage insert reconnect',
-  'insert insert insert cut cutPower heal insert',
+  'heal insert insert insert insert insert cut cutPower insert',
+  "heal stallDisk insert' insert cut crashPage repairDisk insert",
+  "heal stallDisk insert'' cut insert crashPage' repairDisk crashPage",
+  "heal insert' insert' insert' insert' insert cut crashPage insert",
 ].map((phrase) =>
-  phrase.split(' ').map((word) => ({ action: word.replace("'", ''), offset: word.endsWith("'") ? 1 : 0 })),
+  phrase.split(' ').map((word) => ({ action: word.replaceAll("'", ''), offset: word.split("'").length - 1 })),
 )
 
-/** @param required are included even if their combination is excluded. */
-export function generate(seed: number, required: readonly Feature[] = []): History {
+/** @param only replaces the features that the seed would pick, and may be an excluded combination. */
+export function generate(seed: number, only?: readonly Feature[]): History {
   const random = seededRandom(seed)
   const pick = <Item>(items: readonly Item[]) => items[random.below(items.length)]!
-  const features = pickFeatures(random, required)
+  const features = only ?? pickFeatures(random)
   const urn = Object.entries(actions).flatMap(([action, { weight }]) =>
     Array.from({ length: weight * pick([1, 1, 2, 3]) }, () => [{ action, offset: 0 }]),
   )
@@ -46,11 +49,14 @@ export function generate(seed: number, required: readonly Feature[] = []): Histo
   return { seed, features, steps }
 }
 
-function pickFeatures(random: SeededRandom, required: readonly Feature[]): Feature[] {
+function pickFeatures(random: SeededRandom): Feature[] {
   const fields = random.shuffle(FIELDS).slice(0, 1 + random.below(FIELDS_MAX))
   const others = Object.entries(SHARES).flatMap(([name, share]) => (random.below(100) < share ? (name as Feature) : []))
-  const avoided = [...incompatible, ...Object.values(exclusions)]
-  const features = new Set(required)
+  const avoided = [
+    ...incompatible,
+    ...Object.values(exclusions).flatMap(({ features, tolerates }) => (tolerates ? [] : [features])),
+  ]
+  const features = new Set<Feature>()
   for (const feature of [...fields, ...random.shuffle(others)]) {
     const completes = (combination: readonly Feature[]) =>
       combination.includes(feature) && combination.every((each) => each === feature || features.has(each))

@@ -15,7 +15,7 @@ const { values, positionals: files } = parseArgs({
     stack: { type: 'boolean' },
     seed: { type: 'string', default: '1' },
     seeds: { type: 'string', default: '1' },
-    with: { type: 'string' },
+    only: { type: 'string' },
     out: { type: 'string', default: '.joinery/histories' },
     json: { type: 'boolean', default: false },
   },
@@ -39,10 +39,11 @@ function featureOf(name: string): Feature {
 }
 
 function* histories(): Generator<History> {
-  for (const file of files) yield JSON.parse(readFileSync(file, 'utf8'))
-  if (files.length > 0) return
-  for (let i = 0; i < integer('seeds'); i += 1)
-    yield generate(integer('seed') + i, values.with?.split(',').map(featureOf))
+  const saved = files.map((file): History => JSON.parse(readFileSync(file, 'utf8')))
+  for (let i = 0; i < integer('seeds'); i += 1) {
+    if (saved.length === 0) yield generate(integer('seed') + i, values.only?.split(',').map(featureOf))
+    for (const history of saved) yield { ...history, seed: history.seed + i }
+  }
 }
 
 /** Saves a history with one step per line, and returns the file's path. */

@@ -12,12 +12,12 @@ export class Violation extends Error {
   }
 }
 
-export function judge(ledger: Ledger, document: readonly Content[]): void {
+export function judge(ledger: Ledger, document: readonly Content[], tolerated: readonly string[]): void {
   const found = new Set<Mark>()
   for (const content of document) {
     for (const mark of content.marks) {
       const kind = found.has(mark) ? 'doubled' : faultOf(ledger, mark, content)
-      if (kind !== undefined) throw new Violation(kind, `${mark} in ${format(content)}`)
+      if (kind !== undefined && !tolerated.includes(kind)) throw new Violation(kind, `${mark} in ${format(content)}`)
       found.add(mark)
     }
   }
@@ -34,8 +34,8 @@ function faultOf(ledger: Ledger, mark: Mark, content: Content): string | undefin
   const intention = ledger.intentions.get(mark)
   if (intention === undefined) return 'invented'
   if (nameOf(intention.target) !== nameOf(content)) return 'misplaced'
-  if (content.kind === 'sequence' && !keepsOrder(ledger, mark, intention.target, content)) return 'reordered'
-  return mustGo(ledger, intention) ? 'revived' : undefined
+  if (mustGo(ledger, intention)) return 'revived'
+  return content.kind === 'sequence' && !keepsOrder(ledger, mark, intention.target, content) ? 'reordered' : undefined
 }
 
 /** Whether a mark is on the same side of every other as when it was written, unless one of them was moved. */

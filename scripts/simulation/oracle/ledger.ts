@@ -46,6 +46,8 @@ export class Ledger {
   readonly intentions = new Map<Mark, Intention>()
   /** Every undo and redo, including those without a visible effect. */
   readonly undos: Edit[] = []
+  /** The codes with which pages have reported refused edits. */
+  readonly refusals = new Set<string>()
 
   begin(author: string, local: Edit['local']): Edit {
     const edit = new Edit(author, local)

@@ -19,10 +19,10 @@ export class Disk {
     const call = async (isWrite: boolean, run: () => unknown) => {
       await (isWrite ? writes : reads).turn()
       if (isWrite && this.condition === 'full') throw new StoreError('STORE_FULL', 'the disk is full')
-      if (isWrite) this.#failAtRandom()
+      if (isWrite) this.#failAtRandom('STORE_IO')
       const result = await run()
       await results.turn()
-      if (isWrite) this.#failAtRandom()
+      if (isWrite) this.#failAtRandom('STORE_UNKNOWN')
       return result
     }
     return new Proxy(this.contents, {
@@ -36,7 +36,7 @@ export class Disk {
     })
   }
 
-  #failAtRandom(): void {
-    if (this.condition === 'flaky' && scheduler.random.below(8) === 0) throw new StoreError('STORE_IO', 'write failed')
+  #failAtRandom(code: 'STORE_IO' | 'STORE_UNKNOWN'): void {
+    if (this.condition === 'flaky' && scheduler.random.below(8) === 0) throw new StoreError(code, 'write failed')
   }
 }

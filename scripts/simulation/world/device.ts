@@ -28,6 +28,7 @@ export class Device {
 
   repairStorage(): void {
     this.disk.condition = 'healthy'
+    this.disk.writes.open()
     this.localStorage.isFull = false
   }
 }

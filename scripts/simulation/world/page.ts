@@ -113,6 +113,7 @@ export class Page {
 
   #noteRefused(): void {
     const shown = this.doc.refused.export().edits.map(({ change, ...rest }) => atob(change) + JSON.stringify(rest))
+    for (const { code } of this.doc.refused.list) this.options.ledger.refusals.add(code)
     if (shown.length > 0) this.options.ledger.refused(this.device.name, shown.join())
   }
 }

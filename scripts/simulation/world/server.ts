@@ -96,6 +96,11 @@ export class Server implements Destination {
     await this.resume()
   }
 
+  /** Lets a user write. After a restore, only owners may bring back the changes of others. */
+  admit(user: string): Promise<void> {
+    return this.grant(user, this.#features.has('restore') ? 'owner' : 'writer')
+  }
+
   async grant(user: string, role: string | undefined): Promise<void> {
     await this.resume()
     const request = new Request(`${ORIGIN}/v1/docs/${DOCUMENT}/access/user:${user}`, {

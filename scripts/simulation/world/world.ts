@@ -131,7 +131,7 @@ export class World {
   }
 
   async #invite(by: Page, device: Device): Promise<void> {
-    if (!this.features.has('encryption')) await this.server.grant(device.name, 'writer')
+    if (!this.features.has('encryption')) await this.server.admit(device.name)
     const page = await this.open(device)
     this.pages.push(page)
     if (!this.features.has('encryption')) return

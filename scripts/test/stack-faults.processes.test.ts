@@ -1,0 +1,25 @@
+// Release test: bundles the simulation once for each fault.
+/** The simulation of the stack notices faults. */
+import { expect, test } from 'vitest'
+import { exclusions } from '../simulation/exclusions.ts'
+import { plantedBugs } from './planted-bugs.ts'
+import { historyFile, namesIn, simulateStack } from './simulate-stack.ts'
+
+/** Any change of the product can shift a history's delays, so each is tried with many. */
+const TIMINGS = ['--seeds', '60']
+/** `error` would mean that the planted bug no longer fits the source. */
+const VIOLATION = /^(?!error)/
+
+test.each(Object.entries(plantedBugs))('finds the planted bug %s', async (name, bug) => {
+  const reports = await simulateStack([historyFile('fixed', name), ...TIMINGS], bug)
+  expect(reports.at(-1)?.kind).toMatch(VIOLATION)
+})
+
+test('each exclusion has a history', () => {
+  expect(Object.keys(exclusions).sort()).toEqual(namesIn('open').sort())
+})
+
+test.each(namesIn('open'))('the exclusion %s is still needed', async (name) => {
+  const reports = await simulateStack([historyFile('open', name), ...TIMINGS])
+  expect(reports.at(-1)?.kind).toMatch(VIOLATION)
+})
