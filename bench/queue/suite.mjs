@@ -38,7 +38,7 @@ async function drain(requests) {
   const { pending, refused } = await client.flush()
   const { user, system } = process.cpuUsage(before)
   const expected = [...Array(requests / REQUESTS_PER_OTHER_EDIT).fill('other'), 'first', 'last']
-  const { items } = (await client.get('plan')).value
+  const { items } = client.view('plan').value
   if (pending + refused > 0 || `${items}` !== `${expected}`)
     throw new Error(`${pending} pending, ${refused} refused, and the list is ${items}`)
   await Promise.all([client.close(), sync.close()])
