@@ -1,10 +1,12 @@
 /** Compiles the packages of a release from the git history. They run with today's third-party dependencies. */
-import { mkdirSync, readdirSync, symlinkSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { build, type Plugin } from 'esbuild'
 import { root } from '../package/packages.mjs'
 import { extractRelease } from '../releases/history.mjs'
 import { temporaryDirectory } from '../vitest/temporary-directory.ts'
+
+const CONSOLE = 'packages/cli/dist/console'
 
 const separateModules: Plugin = {
   name: 'separate-modules',
@@ -38,5 +40,7 @@ export async function releasedCheckout(commit: string): Promise<string> {
       plugins: [separateModules],
     })
   }
+  // The released commands refuse to start without pages for their console.
+  cpSync(join(root, CONSOLE), join(checkout, CONSOLE), { recursive: true })
   return checkout
 }

@@ -2,14 +2,13 @@
 /** Follows docs/guides/tutorial.md as two users: first in development, then behind Caddy with an OpenID provider. */
 import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { freePort, selfSigned } from '@joinery/test-servers'
+import { freePort, installed, selfSigned } from '@joinery/test-servers'
 import type { Page } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../scripts/browser/chromium.ts'
 import type { Program } from '../../../scripts/browser/programs.ts'
 import { readGuide } from '../../../scripts/vitest/guides.ts'
 import { startProvider } from '../../server/test/access/provider.ts'
-import { installed } from '../../test-servers/src/programs.ts'
 import { type Application, interrupt, newApplication, printed } from './application.ts'
 
 const timeout = 60_000

@@ -19,8 +19,7 @@ export function branchFor(outbox: Outbox, id: string, type: DocumentType): strin
 }
 
 /**
- * Takes a document's entries off their branch if the server can do without it what it has refused to do with it. Returns
- * false if that is not the case.
+ * Takes a document's entries off their branch if the branch is the reason for a refusal. Returns false otherwise.
  * @param isFirst whether the request was sent only once, so that no other server can have stored it.
  */
 export function leaveBranch(outbox: Outbox, seal: Seal, problem: Problem, isFirst: boolean): boolean {

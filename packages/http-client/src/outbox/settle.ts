@@ -190,8 +190,8 @@ export const RESETS: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Bases a document's queue on the current version, because the server cannot reproduce what its author saw. Entries that
- * would mean something else there are set aside, as are edits of an incarnation that has since been deleted.
+ * Bases a document's queue on the current version, because the server cannot reproduce what its author saw. Entries
+ * that would mean something else there are set aside, as are edits of an incarnation that has since been deleted.
  */
 export function moveQueue(outbox: Outbox, now: DocumentValue, problem: Problem): void {
   outbox.seal = undefined
