@@ -1,4 +1,3 @@
-// Release test: starts many processes.
 /** What the store's list of files knows reaches reports, and the copies of the store. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, rmSync } from 'node:fs'

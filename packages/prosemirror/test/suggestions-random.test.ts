@@ -1,4 +1,4 @@
-// Release test: many random histories.
+// Integration test: many random histories.
 /** Random commands on editors of which some suggest: that changes no text, and all show the same. */
 import { suggestions } from '@joinery/core/suggestions'
 import { historyRuns, historySeed } from '@joinery/testing'

@@ -1,4 +1,4 @@
-// Release test: many random histories.
+// Integration test: many random histories.
 // @vitest-environment jsdom
 
 import type { RichNode } from '@joinery/core'

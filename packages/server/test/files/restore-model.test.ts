@@ -1,4 +1,4 @@
-// Release test: many random histories.
+// Integration test: many random histories.
 /**
  * Stores are backed up, restored, imported and migrated at random, into places of their own and into those of others,
  * and all of them stay in use. Some uploads are abandoned. Each store must serve the files that it has had since its

@@ -42,8 +42,8 @@ export const historicalBugs: readonly HistoricalBug[] = [
     system: 'Cassandra gc_grace, Akka pruning',
     what: 'A node that was offline gets only the rest of a log that was folded meanwhile.',
     file: 'packages/core/src/document/history.ts',
-    find: 'if (version.get(actor) < counter) return undefined',
-    replace: 'if (version.get(actor) < -counter) return undefined',
+    find: 'if (this.#isPruned(version)) return undefined',
+    replace: '',
     history: { seed: 4, scenario: 'everything', limits: { foldBytesMin: 1 } },
   },
   {
