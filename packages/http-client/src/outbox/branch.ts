@@ -9,11 +9,12 @@ const TYPES: readonly string[] = ['doc', 'ormap', 'tree', 'orset', 'mvreg', 'ewf
 /** How long a server without branches is assumed not to have been upgraded. */
 const UPGRADE_MS = 600_000
 
-/** Returns the branch of a new entry. It has none if it may build on an entry that has none. */
-export function branchFor(outbox: Outbox, id: string, type: DocumentType): string | undefined {
-  const { meta, host } = outbox
-  if (!TYPES.includes(type) || outbox.queueOf(id).unbranched > 0) return undefined
-  if (host.nowMs() < outbox.unbranchedUntilMs) return undefined
+export const serverHasBranches = ({ host, unbranchedUntilMs }: Outbox): boolean => host.nowMs() >= unbranchedUntilMs
+
+/** Returns the branch for a document's entries. None of them may build on a queued entry without a branch. */
+export function branchFor(outbox: Outbox, type: DocumentType): string | undefined {
+  const { meta } = outbox
+  if (!TYPES.includes(type) || !serverHasBranches(outbox)) return undefined
   meta.branch ??= `queue-${meta.nextUid}`
   return meta.branch
 }
@@ -26,9 +27,10 @@ export function leaveBranch(outbox: Outbox, seal: Seal, problem: Problem, isFirs
   const queue = outbox.queueOf(seal.id)
   const [first] = queue.leading()
   const isUnknown = problem.code === 'BODY_INVALID' && JSON.stringify(problem).includes('branch')
-  // The server knows when each element arrived, even after a compaction. That is enough for removals.
-  const needsNoVersion = problem.code === 'SINCE_COMPACTED' && queue.premises.length === 0
-  if (first?.branch === undefined || !(isUnknown || needsNoVersion)) return false
+  // The server knows when each element arrived, even after a compaction. That may be enough.
+  const buildsOnBranch = queue.premises.length > 0 && outbox.record(seal.id)?.own !== undefined
+  const mayDoWithout = problem.code === 'SINCE_COMPACTED' && !buildsOnBranch
+  if (first?.branch === undefined || !(isUnknown || mayDoWithout)) return false
   if (isUnknown) outbox.unbranchedUntilMs = outbox.host.nowMs() + UPGRADE_MS
   if (isUnknown && !isFirst) outbox.meta.uncertainUpTo = seal.upTo
   outbox.saveMeta()

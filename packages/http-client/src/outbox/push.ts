@@ -29,7 +29,7 @@ export function pushOps(outbox: Outbox, id: string, type: DocumentType, given: r
     ops: [],
     micros: nextMicros(outbox),
     since: sinceOf(outbox, id),
-    branch: branchFor(outbox, id, type),
+    branch: outbox.queueOf(id).unbranched > 0 ? undefined : branchFor(outbox, type),
   }
   // The operations modify the view before they are queued, so discard the view if one of them is invalid.
   try {

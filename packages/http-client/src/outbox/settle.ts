@@ -7,6 +7,7 @@ import { unpackIds } from '../view/packed-ids.ts'
 import { resolveCreated } from '../view/resolve.ts'
 import { isRef, isSequenceType, unitsOf } from '../view/sequence.ts'
 import { keepsMeaning, keepsPositions } from '../view/unchanged.ts'
+import { branchFor, serverHasBranches } from './branch.ts'
 import { baseOf, learn, learnDeleted, learnNewer } from './learn.ts'
 import { misledEntries } from './misled.ts'
 import type { Outbox } from './outbox.ts'
@@ -143,12 +144,8 @@ function correctPositions(outbox: Outbox, refused: OpsEntry): void {
   const entries = [...queue.leading()]
   const misled = misledEntries(entries, [record, [refused]], record, keepsPositions)
   const isCountable = misled.size > 0 && ![refused, ...entries].some(({ shown }) => shown)
-  const ops =
-    isCountable &&
-    recount(
-      refused.ops,
-      entries.flatMap((entry) => entry.ops),
-    )
+  const later = entries.flatMap((entry) => entry.ops)
+  const ops = isCountable && recount(refused.ops, later)
   if (!ops) for (const entry of misled) setAside(outbox, entry, movedProblem())
   else for (const entry of entries) outbox.saveEntry(Object.assign(entry, { ops: ops.splice(0, entry.ops.length) }))
 }
@@ -200,7 +197,9 @@ export function moveQueue(outbox: Outbox, now: DocumentValue, problem: Problem):
   const record = outbox.record(now.id) as DocumentRecord
   const entries = [...outbox.queueOf(now.id).leading()]
   const isReset = RESETS.has(problem.code)
-  const misled = misledEntries(entries, [old, []], record, isReset ? keepsMeaning : keepsPositions)
+  // An earlier server could never merge successive whole values, and programs rely on their being stored.
+  const isUnchanged = isReset || serverHasBranches(outbox) ? keepsMeaning : keepsPositions
+  const misled = misledEntries(entries, [old, []], record, isUnchanged)
   const keepsLog = !isReset || problem.code === 'SINCE_COMPACTED'
   for (const [index, entry] of entries.entries()) {
     const reissued = (entry.reissued ?? 0) + Number(isReset && index === 0)
@@ -209,9 +208,11 @@ export function moveQueue(outbox: Outbox, now: DocumentValue, problem: Problem):
     if (isOver || (isLost && entry.since.version > 0) || reissued > outbox.limits.reissuesMax)
       setAside(outbox, entry, problem)
     else if (entry.since.version > 0 || old !== undefined) {
+      entry.branch = branchFor(outbox, entry.type)
       outbox.saveEntry(Object.assign(entry, { ops: shownOps(entry), shown: undefined, since: record.base, reissued }))
     }
   }
+  outbox.saveMeta()
   outbox.invalidate(now.id)
 }
 

@@ -1,5 +1,4 @@
 /** Chooses the `since` of a queued entry. */
-
 import { premisesOf } from '../view/positions.ts'
 import { EVERYTHING, overlaps, touchesOf } from '../view/touches.ts'
 import { type Base, type DocumentRecord, NOTHING_SEEN, type OpsEntry, sameBase } from './records.ts'
@@ -14,7 +13,6 @@ export function effectiveSince(entry: OpsEntry, record: DocumentRecord | undefin
   const { version } = entry.since
   // Advancing past own writes alone hides nothing, and positions count those writes.
   if (own.aloneSince !== undefined && version >= own.aloneSince && version < own.base.version) return own.base
-
   if (!overlaps(own.touched, touchedBy(entry)) && !buildsOnAccepted(entry, own.touched)) return entry.since
   const isLater = own.base.version > entry.since.version || own.base.incarnation !== entry.since.incarnation
   // Without a base version the server uses the current document, which already includes this client's write.

@@ -187,6 +187,16 @@ test.each<[string, JsonValue, Operation, Operation, JsonValue, string[]]>([
   expect([await stored(), refused()]).toEqual([expected, codes])
 })
 
+test('after a compaction, a removal beside a whole value spares what others have added', async () => {
+  const { push, send, other, compact, stored } = await start({ type: 'orset', value: ['a'] })
+  await push({ path: ['h'], of: 'ormap', type: 'set', key: 'k', value: { n: 1 } })
+  await push({ path: ['f'], of: 'orset', type: 'remove', elem: 'a' })
+  await other({ path: ['f'], of: 'orset', type: 'add', elem: 'a' })
+  await compact()
+  expect((await send(3)).pending).toBe(0)
+  expect(await stored()).toEqual(['a'])
+})
+
 test('a patch behind a write of another key is merged', async () => {
   const { push, send, other, stored } = await start({ type: 'ormap', value: {} })
   await push(patchField({ op: 'add', path: '/l', value: ['a', 'b'] }))
