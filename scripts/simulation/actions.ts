@@ -63,9 +63,9 @@ export const actions: Readonly<Record<string, Action>> = {
     world.hasMigration = true
     return reload(world, page)
   }),
-  /** A new device, which starts offline. */
+  /** A new device, which starts offline. An encrypted document cannot be shared with it, since it has no keys yet. */
   join: action(2, ['turnover'], async (world, _, { id }) => {
-    if (world.pages.length >= PAGES_MAX) return
+    if (world.pages.length >= PAGES_MAX || world.features.has('encryption')) return
     const device = world.createDevice(`guest${id}`)
     await world.server.admit(device.name)
     device.line.cut()
