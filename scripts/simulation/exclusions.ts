@@ -22,6 +22,7 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   'half-a-record-in-a-graph': { features: ['graph', 'removal'] },
   'whole-text-doubles': { features: ['wholeValues'] },
   'replaced-words-run-together': { features: ['replacements'] },
+  'queued-request-overwrites': { features: ['http'] },
   'changed-seed-doubles': { features: ['changedSeed', 'seed', 'turnover'] },
   'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },
   'edits-behind-a-relay-change-places': { features: ['relay', 'serverCrashes'], tolerates: 'reordered' },
