@@ -14,7 +14,7 @@ interface Exclusion {
 
 /**
  * Combinations with known faults, which seeds avoid. Each is named after a history in the corpus that must still fail,
- * so whoever fixes the fault has to remove its line.
+ * so a test reports an exclusion that is no longer needed.
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
   'undo-makes-a-copy': { features: ['undo'] },

@@ -7,7 +7,7 @@ import { historyFile, namesIn, simulateStack } from './simulate-stack.ts'
 
 /** Any change of the product can shift a history's delays, so each is tried with many. */
 const TIMINGS = ['--seeds', '60']
-/** `error` would mean that the planted bug no longer fits the source. */
+/** Matches every kind except `error`, which is an exception and not a finding of the oracle. */
 const VIOLATION = /^(?!error)/
 
 test.each(Object.entries(plantedBugs))('finds the planted bug %s', async (name, bug) => {

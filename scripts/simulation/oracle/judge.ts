@@ -56,7 +56,7 @@ function mustStay({ edit, events }: Intention): boolean {
   return !edit.isExcused && removers.size === 0
 }
 
-/** A mark must go if somebody removed it, and has not used undo since. */
+/** Whether a mark must be absent: an author removed it and made no later undo. */
 function mustGo({ edits, undos }: Ledger, { target, events }: Intention): boolean {
   if (events.some(({ effect }) => effect === 'restore' || (target.keepsEdited && effect !== 'remove'))) return false
   return events.some(({ effect, edit }) => {

@@ -34,7 +34,7 @@ export interface Branch {
   base: number
   /** The version up to which the log has been read. */
   read: number
-  /** What the author has seen. It is loaded once somebody else writes, and contains only stored changes. */
+  /** The document at `base` plus the branch's committed changes. Loaded only after a concurrent write. */
   seen?: Doc
   /** The copy that the last request edited. */
   copy?: OfflineCopy | undefined
