@@ -208,6 +208,31 @@ const amendments = {
   ],
   e16ee86a: [
     {
+      reason: "A staged release has no package to pack. Today's package is installed in it.",
+      edits: [
+        ['scripts/test/editor-recipes.browser.test.ts', 'cwd: root', "cwd: join(root, 'node_modules/joinery')"],
+        ['scripts/test/runtimes.processes.test.ts', 'packFolder(root', "packFolder(join(root, 'node_modules/joinery')"],
+      ],
+    },
+    {
+      reason: '`make test-tools` installs each program in a folder of its own.',
+      edits: [['packages/test-servers/src/programs.ts', "'conda/bin'", "program + '/bin'"]],
+    },
+    {
+      reason: "Svelte's bundler plugins also compile the `.svelte.js` modules of an installed package.",
+      edits: [
+        ['packages/client/test/frameworks/compile.ts', String.raw`svelte(\.ts)?`, String.raw`svelte(\.[jt]s)?`],
+        ['packages/client/test/frameworks/compile.ts', "path.endsWith('.ts')", "!path.endsWith('.svelte')"],
+      ],
+    },
+    {
+      reason: 'The page counts actors through an internal module.',
+      edits: [
+        ['packages/client/test/browser/lazy-page.ts', /^.*partsOfDocument.*$/gm, ''],
+        ['packages/client/test/browser/lazy.browser.test.ts', ', actors: 1', ''],
+      ],
+    },
+    {
       reason: 'Presence has a further method.',
       edits: [['packages/client/test/live/handles.sockets.test.ts', /as others set/, '$& setPart']],
     },

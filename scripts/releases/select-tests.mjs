@@ -18,7 +18,7 @@ const NOT_ABOUT_THE_API = [
   // They replace modules, which has no effect on an installed package.
   /^packages\/(transport\/test\/libp2p\/missing|server\/test\/embedded\/failed-start)\./,
   /^packages\/(core\/test\/(fast-paths|json-ld\/missing-package)|client\/test\/(encrypted\/dishonest|files\/owners))\./,
-  /\/(historical-bugs|typing)\.(processes\.)?test\.ts$/,
+  /\/(historical-bugs|hand-over-bugs|typing)\.(processes\.)?test\.ts$/,
   // The pages that the command serves, which are free to change.
   /^apps\/console\//,
   /^apps\/.*(\.browser|\/todo)\.test\.ts$/,
