@@ -6,8 +6,9 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { bundleCommand } from './bundle.mjs'
-import { builtModule, writeFrozenEntries } from './entries.mjs'
-import { writeNodeEntry } from './node-entry.mjs'
+import { declarationsOf } from './declarations.mjs'
+import { builtModule, entries, writeFrozenEntries } from './entries.mjs'
+import { NODE_ENTRY, writeNodeEntry } from './node-entry.mjs'
 import { nameInJoinery, packages, root } from './packages.mjs'
 
 const IMPORT = /((?:\bfrom|\bimport)\s*\(?\s*)(['"])(@joinery\/[^'"]+)\2/g
@@ -67,11 +68,8 @@ function withOptionalWsTypes(declarations) {
 
 /** @param {string} from @param {string} to */
 function put(from, to) {
-  if (from.endsWith('.d.ts')) {
-    // Without the map to a source that is not there.
-    const code = readFileSync(from, 'utf8').replace(/^\/\/# sourceMappingURL=.*\n?/m, '')
-    writeFileSync(to, withPaths(withOptionalWsTypes(code), to))
-  } else if (from.endsWith('.js')) writeFileSync(to, withPaths(readFileSync(from, 'utf8'), to))
+  if (from.endsWith('.d.ts')) writeFileSync(to, withPaths(withOptionalWsTypes(readFileSync(from, 'utf8')), to))
+  else if (from.endsWith('.js')) writeFileSync(to, withPaths(readFileSync(from, 'utf8'), to))
   else if (from.endsWith('.js.map')) writeFileSync(to, withSources(from))
   else copyFileSync(from, to)
 }
@@ -84,6 +82,16 @@ function putFolder(from, to) {
     const [source, target] = [join(from, entry.name), join(to, entry.name)]
     if (entry.isDirectory()) putFolder(source, target)
     else if (!isLeft(source) && !isBundled(source)) put(source, target)
+  }
+}
+
+function removeUnreachableDeclarations() {
+  const reached = declarationsOf([NODE_ENTRY, ...entries.map(({ file }) => file)])
+  for (const { name } of packages()) {
+    const dist = join('lib', name, 'dist')
+    for (const file of readdirSync(join(root, dist), { recursive: true, encoding: 'utf8' })) {
+      if (file.endsWith('.d.ts') && !reached.has(join(dist, file))) rmSync(join(root, dist, file))
+    }
   }
 }
 
@@ -100,4 +108,5 @@ for (const { name, folder, manifest } of packages()) {
 }
 writeNodeEntry()
 writeFrozenEntries()
+removeUnreachableDeclarations()
 await bundleCommand(join(root, 'lib/cli/dist'))

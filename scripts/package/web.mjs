@@ -3,15 +3,15 @@
  * name `joinery`, so their imports are the same with either package, and a project has only one of the two.
  */
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { decode, encode } from '@jridgewell/sourcemap-codec'
 import { buildSync } from 'esbuild'
+import { declarationsOf } from './declarations.mjs'
 import { exportsOf, entries as published } from './entries.mjs'
 import { commonFields, readManifest, root } from './packages.mjs'
 
 const PACKAGES = ['core', 'client', 'http-client', 'codemirror', 'prosemirror', 'tiptap']
 const NODE_ONLY = /\/(node|file-queue|sqlite-queue)$/
-const RELATIVE_IMPORT = /(?<=^(?!\s*\/?\*).*(?:from |import[ (])['"])\.[^'"]+/gm
 /** Entry points of the other packages, which are mostly for servers. */
 const FURTHER_ENTRIES = [
   'joinery/storage/indexeddb',
@@ -42,7 +42,7 @@ const isForPages = ({ workspace, specifier }) =>
 
 /** The modules that these reach, and the names of the packages that they import. @param {string[]} entryPoints */
 function reachedFrom(entryPoints) {
-  const { inputs, outputs } = buildSync({
+  const { inputs } = buildSync({
     entryPoints,
     absWorkingDir: root,
     bundle: true,
@@ -55,20 +55,7 @@ function reachedFrom(entryPoints) {
   }).metafile
   const outside = Object.values(inputs).flatMap(({ imports }) => imports.filter(({ external }) => external))
   const names = outside.map(({ path }) => path.split('/', path.startsWith('@') ? 2 : 1).join('/'))
-  const entries = Object.values(outputs).flatMap(({ entryPoint }) => entryPoint ?? [])
-  return { entries, modules: Object.keys(inputs), imported: [...new Set(names)].sort() }
-}
-
-/** The declarations of these modules, and those that they import. @param {string[]} modules */
-function declarationsOf(modules) {
-  const declarationOf = (/** @type {string} */ module) => module.replace(/\.(js|tsx?)$/, '.d.ts')
-  const reached = new Set(modules.map(declarationOf))
-  for (const file of reached) {
-    for (const [path] of readFileSync(join(root, file), 'utf8').matchAll(RELATIVE_IMPORT)) {
-      reached.add(join(dirname(file), declarationOf(path)))
-    }
-  }
-  return [...reached]
+  return { entries: entryPoints, modules: Object.keys(inputs), imported: [...new Set(names)].sort() }
 }
 
 /**
