@@ -34,7 +34,8 @@ export const SHARES = {
   webrtc: 25,
   relay: 25,
   parking: 15,
-  released: 15,
+  /** Takes effect only with `format1`. */
+  released: 50,
   compaction: 40,
   outages: 80,
   pageCrashes: 50,
@@ -46,6 +47,7 @@ export const SHARES = {
   expiry: 15,
   turnover: 25,
   restore: 15,
+  format1: 30,
 } as const
 
 export type Field = (typeof FIELDS)[number]

@@ -74,6 +74,7 @@ export {
   pnCounter,
   type RootFields,
   type Schema,
+  type SchemaOptions,
   type StructFields,
   type StructSpec,
   struct,

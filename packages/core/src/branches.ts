@@ -16,6 +16,7 @@ import { encodeSnapshot, readSnapshot } from './document/snapshot.ts'
 import { refuse } from './errors.ts'
 import { Decoder } from './kernel/codec.ts'
 import type { State } from './kernel/contract.ts'
+import { blockFormat } from './kernel/frame.ts'
 import * as $ from './kernel/members.ts'
 import { Site } from './kernel/site.ts'
 import { copyBody } from './renaming/bodies.ts'
@@ -41,6 +42,7 @@ export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[]
   // Nothing is written with this `Site`, so give it a placeholder actor that cannot occur in the snapshot.
   const site = new Site({ id: PAST_ACTOR, clock: new HybridClock(() => 0) }, false)
   const before = readSnapshot(snapshot, site)
+  site.format = blockFormat(snapshot)
   const { actors, context, reader } = before
   const renamed = new Map<number, Renamed>()
   for (const { actor, after, check, heir } of branches) {
@@ -53,7 +55,7 @@ export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[]
     return to === undefined || dotCounter(dot) <= to.after ? dot : packDot(to.index, dotCounter(dot))
   }
   const named = new Set([...actors, ...[...renamed.values()].map(({ index }) => index)])
-  const input = new Decoder(reader, site, { actors, context, claim: context, ownLast: 0 })
+  const input = new Decoder(reader, site, { actors, context, claim: context, ownLast: 0, format: site.format })
   const state: State = {
     [$.place]: { site },
     [$.refersTo]: (actor) => named.has(actor),

@@ -10,6 +10,7 @@ export { readUint32, writeUint32 } from './codec/numbers.ts'
 export { sha256 } from './codec/sha256.ts'
 export { truncate } from './codec/truncate.ts'
 export { isWellFormed, toWellFormed } from './codec/utf8.ts'
+export { isChange } from './document/change.ts'
 export { writtenFields } from './document/change-fields.ts'
 export { countEntries } from './document/count-entries.ts'
 export { partsAt, readableSnapshot, wholeParts } from './document/doc.ts'
@@ -50,6 +51,7 @@ export { listName, watchCopies } from './forward/watch.ts'
 export { siftDown, siftUp } from './heap.ts'
 export { unrecorded } from './kernel/container.ts'
 export { KIND_BUNDLE } from './kernel/frame.ts'
+export type { FormatChoice } from './kernel/later-format.ts'
 export { matchElements, type Origin, unmoved } from './kernel/lists/match-elements.ts'
 export { arrangeElements } from './kernel/lists/write-elements.ts'
 export { anchoringIn } from './kernel/spec.ts'
@@ -65,6 +67,7 @@ export {
   presentIndices,
   reassign,
   reinstate,
+  reinstateKey,
   reinstateList,
   reinstateRegister,
 } from './reinstate.ts'

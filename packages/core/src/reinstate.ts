@@ -3,6 +3,8 @@
  * (`kernel/lists/restored.ts`, `map/restorations.ts`), so that undoing its deletion does not duplicate it.
  */
 import { dotActor, dotCounter } from './causality/dot.ts'
+import { endOf, type Range } from './format-2/marks.ts'
+import { cancelDeletions } from './format-2/sequences.ts'
 import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/lists/assign.ts'
 import { findElementId } from './kernel/lists/element-id.ts'
 import type { Content } from './kernel/lists/local-edits.ts'
@@ -66,7 +68,8 @@ export function presentIndices(target: Undoable<unknown>, source: Rga | Text): (
 }
 
 /**
- * Reinserts copies of deleted elements in place, leaving containers empty. Skips elements that the target never had.
+ * Shows deleted elements again. Those deleted permanently are copied in place, leaving containers empty. Skips elements
+ * that the target never had.
  * @returns the source indices of the copied elements.
  */
 export function reinstate(
@@ -77,16 +80,29 @@ export function reinstate(
   const copied: number[] = []
   for (const run of standInsOf(target, source)) {
     for (const { first, index, count } of run.mayBeCopied ? deletedIn(target, run, isWanted) : []) {
-      const last = first + count - 1
-      target[$.touch]()
-      const copy = announceCopy(target[$.place].site, target[$.sequence], last, count)
-      target[$.pasteContent](shallowContent(source, index, count), target[$.slotOf](last))
-      target[$.restored].link(first, copy, count)
+      const content = shallowContent(source, index, count)
+      for (const purged of cancelDeletions(target, { first, count }, content)) {
+        insertCopy(target, purged, content.slice(purged.first - first, endOf(purged) - first))
+      }
       for (let i = 0; i < count; i += 1) copied.push(index + i)
     }
   }
   if (copied.length > 0) target[$.copiesChanged]()
   return copied
+}
+
+function insertCopy(target: Undoable<unknown>, { first, count }: Range, content: Content): void {
+  const last = first + count - 1
+  target[$.touch]()
+  const copy = announceCopy(target[$.place].site, target[$.sequence], last, count)
+  target[$.pasteContent](content, target[$.slotOf](last))
+  target[$.restored].link(first, copy, count)
+}
+
+/** Shows a removed value again if the map has kept its content, as it does in format 2. */
+export function reinstateKey(target: OrMap, key: string, tag: number): void {
+  const slot = target.slots.get(key, tag)
+  if (slot !== undefined && target[$.keepsContent]?.(slot)) slot.child?.[$.touch]()
 }
 
 /** Copies `source` into a new list, where the original ids still resolve. Nested containers are left empty. */

@@ -108,6 +108,8 @@ export interface PutRequest {
   readonly type: DocumentType
   /** The new content as JSON. */
   readonly value: JsonValue
+  /** Creates the document in format 2, or upgrades it. Otherwise it keeps its format, and a new one has format 1. */
+  readonly format?: 2 | undefined
   /** A description of the change, shown in the document's history. */
   readonly message?: string | undefined
   /** Makes a retry return the first response instead of writing again. */

@@ -7,14 +7,14 @@ import type { Sdk } from './sdk.ts'
 export const [ORIGIN, TENANT, DOCUMENT] = ['http://localhost', 'acme', 'board']
 export const MIGRATED = 'migrated once'
 
-export function schemaOf({ core }: Sdk) {
+export function schemaOf({ core }: Sdk, format: 1 | 2) {
   const card = core.struct({
     name: core.lww<string>(),
     notes: core.text(),
     steps: core.list<string>(),
     votes: core.pnCounter(),
   })
-  return core.defineSchema({
+  const fields = {
     text: core.text(),
     richText: core.richText(),
     list: core.list<string>(),
@@ -30,7 +30,8 @@ export function schemaOf({ core }: Sdk) {
     guarded: core.text(),
     files: core.list<FileValue>(),
     migration: core.text(),
-  })
+  }
+  return core.defineSchema(fields, { format })
 }
 
 export type Schema = ReturnType<typeof schemaOf>

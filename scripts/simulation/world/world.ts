@@ -69,8 +69,8 @@ export class World {
 
   open(device: Device, sessionStorage = new WebStorage()): Promise<Page> {
     const { features, network, ledger } = this
-    const sdk = features.has('released') && device.name === 'cleo' ? releasedSdk : currentSdk
-    const schema = schemaOf(sdk)
+    const sdk = features.has('released') && features.has('format1') && device.name === 'cleo' ? releasedSdk : currentSdk
+    const schema = schemaOf(sdk, features.has('format1') ? 1 : 2)
     const version = features.has('changedSeed') && device !== this.owner ? 'later' : 'first'
     const opening = {
       ...(features.has('seed') && { seed: seedOf(sdk, schema, features, version) }),

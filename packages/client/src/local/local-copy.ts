@@ -16,7 +16,7 @@ import {
   type Seed,
   VersionVector,
 } from '@joinery/core'
-import { wholeParts } from '@joinery/core/internal'
+import { type FormatChoice, wholeParts } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import type { AccessState, AuthorName, Position, RemoteDocument } from '@joinery/sync'
 import type { ReplicaOptions } from '../client/context.ts'
@@ -146,7 +146,10 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /** Creates a document that is empty except for the seed. The incarnation is random by default. */
-  blank(actor: Actor, incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '')): SchemaDoc<S> {
+  blank(
+    actor: Actor,
+    incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '') + this.#formatSuffix(),
+  ): SchemaDoc<S> {
     const doc = new SchemaDoc<S>({ ...this.#docOptions(actor), incarnation })
     if (this.#seed !== undefined) doc.apply(this.#seed.change(incarnation))
     return doc
@@ -158,7 +161,13 @@ export class LocalCopy<S extends FieldSpecs> {
 
   #docOptions(actor: Actor): DocOptions<S> {
     const { schema, types } = this.#options
-    return { actor, schema, copies: true, keepUnknownTypes: true, ...(types && { types }) }
+    // Until the server is reached, the document may exist there in format 1, and edits must not upgrade it.
+    const isNew = (): boolean => this.hasSeenServer && this.#state.doc.incarnation.endsWith(this.#formatSuffix())
+    return { actor, schema, isNew, copies: true, keepUnknownTypes: true, ...(types && { types }) }
+  }
+
+  #formatSuffix(): string {
+    return (this.schema as Partial<FormatChoice>).suffix ?? ''
   }
 
   /** Replaces the state with the one loaded from storage. */

@@ -7,6 +7,7 @@ import { Decoder } from '../kernel/codec.ts'
 import type { Container, ContainerSite } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { Interval } from '../kernel/dots.ts'
+import { blockFormat } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import type { Beginning } from './beginnings.ts'
@@ -75,6 +76,7 @@ export class ChangeReader {
       this.#read()()
     }
     this.#applied = record.prefix
+    if (input.format === 2) input.site.format = 2
     return input.author as number
   }
 
@@ -102,13 +104,14 @@ export class ChangeReader {
     this.#claim.to = this.#claim.from + header.length - 1
   }
 
-  #internActors({ actors, header }: ChangeRecord): void {
+  #internActors({ actors, header, bytes }: ChangeRecord): void {
     const input = this.#input
     const table = this.#site.actors
     const met = table.ids.length
     this.forget()
     input.actors = actors.map((id) => table.intern(id))
     input.author = input.actors[0]
+    input.format = blockFormat(bytes)
     if (table.ids.length === met || input.actors.length === 1) return
     input.strangers = new Set(input.actors.slice(1).filter((actor) => actor >= met))
     for (const { actor } of header.deps) input.strangers.delete(table.intern(actor))

@@ -8,7 +8,7 @@ import { refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { Encoder } from '../kernel/codec.ts'
 import type { ContainerSite } from '../kernel/container.ts'
-import { KIND_CHANGE, writeActors } from '../kernel/frame.ts'
+import { blockFormat, KIND_CHANGE, kindIn, writeActors } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
@@ -135,7 +135,7 @@ export class ChangeWriter {
     const { table } = this.#out
     if (!FAST_PATHS || flags !== this.#beginning?.flags || table.length !== this.#table.length) return undefined
     for (let i = 1; i < table.length; i += 1) if (table[i] !== this.#table[i]) return undefined
-    return this.#beginning
+    return blockFormat(this.#beginning.bytes) === this.#out.site.format ? this.#beginning : undefined
   }
 
   /** Builds a new header prefix. Throws `CORE_ID_INVALID` for an invalid actor or an empty incarnation. */
@@ -145,7 +145,7 @@ export class ChangeWriter {
     if (incarnation === '') refuse('CORE_ID_INVALID', 'the document is not loaded yet')
     if (this.#beginning === undefined) parseActorId(site.actors.id(SELF))
     const writer = Writer.take()
-    writer.byte(KIND_CHANGE)
+    writer.byte(kindIn(site.format, KIND_CHANGE))
     writer.varint(flags)
     writer.string(incarnation)
     writeActors(writer, site, table)

@@ -14,6 +14,7 @@ import { checkString, isWellFormed, takesMore } from '../codec/utf8.ts'
 import { borrowView } from '../codec/words.ts'
 import { putVarint, type Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
+import { KIND_CHANGE, kindIn } from '../kernel/frame.ts'
 import { checkMicros } from '../kernel/registers/writes.ts'
 import * as limits from '../limits.ts'
 import { type Beginning, readBeginning } from './beginnings.ts'
@@ -140,6 +141,11 @@ export function withBytes(
 /** Returns a record that does not share its buffer. */
 export function copyOf(record: ChangeRecord): ChangeRecord {
   return withBytes(record, plainBytes(record.bytes).slice())
+}
+
+/** Whether bytes are a change, and not a snapshot or bundle. */
+export function isChange(bytes: Uint8Array): boolean {
+  return bytes[0] === KIND_CHANGE || bytes[0] === kindIn(2, KIND_CHANGE)
 }
 
 export function isRecord(change: Uint8Array | ChangeRecord): change is ChangeRecord {

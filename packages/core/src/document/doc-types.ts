@@ -33,6 +33,11 @@ export interface DocOptions<S extends FieldSpecs> {
    * further behind then receive a snapshot.
    */
   readonly history?: boolean
+  /**
+   * Tells whether the document is new, and so takes the format of its schema at the next edit. By default it is new
+   * while it has no changes except a seed. Pass this if a document can be edited before it is loaded.
+   */
+  readonly isNew?: () => boolean
 }
 
 /** Options for creating an empty document. */

@@ -14,6 +14,7 @@ import { plainBytes } from '../codec/reader.ts'
 import { refuse } from '../errors.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
+import type { FormatChoice, IsNew } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
 import { SELF } from '../kernel/site.ts'
@@ -47,7 +48,8 @@ import { UndoManager, type UndoOptions } from './undo-manager.ts'
 export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends Handle {
   // Copied from the options object, whose hidden class can vary between documents and would deoptimize `change`.
   readonly #actor: Actor
-  readonly #schema: Schema<S> | undefined
+  readonly #schema: (Schema<S> & Partial<FormatChoice>) | undefined
+  readonly #isNew: IsNew | undefined
   readonly #copies: boolean
   readonly #replica: Replica
   readonly #site: ContainerSite
@@ -61,6 +63,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     checkIncarnation(incarnation)
     this.#actor = actor
     this.#schema = schema
+    this.#isNew = options.isNew
     this.#copies = options.copies === true
     this.#replica = new Replica(options, types)
     this.#site = this.#replica.site
@@ -157,6 +160,8 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     let record: ChangeRecord | undefined
     const effects: Effect[] | undefined = this.#undo && []
     site.inverses = effects
+    const { format } = site
+    this.#schema?.begin?.(site, this.#isNew)
     try {
       if (options.timeMicros !== undefined) site.startAt(options.timeMicros)
       site.open = true
@@ -178,6 +183,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
       if (this.#copies) record = copyOf(record)
       this.#commit(record, patches)
     } else {
+      site.format = format
       writer.drop()
       site.next()
     }

@@ -1,5 +1,6 @@
 /** All supported container types by tag, for documents and tools without a schema. */
 import type { Container, Place } from '../kernel/container.ts'
+import { classFor } from '../kernel/later-format.ts'
 import { requireResettable, type Spec, specIn } from '../kernel/spec.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
 import { GCounter } from '../types/g-counter.ts'
@@ -37,7 +38,7 @@ export function allTypes(tag: number, place: Place): Container | undefined {
   hideRetiredFields(place.site)
   if (isRegister(tag)) return openRegister(tag, place)
   const Type = constructors.get(tag)
-  return Type === undefined ? undefined : new Type(place)
+  return Type === undefined ? undefined : new (classFor(Type))(place)
 }
 
 /** Returns the spec for a type name, for tools without a schema. */

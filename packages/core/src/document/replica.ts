@@ -10,7 +10,7 @@ import { CoreError, refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { reusedActor, unknownTypes } from '../kernel/codec.ts'
 import { ContainerSite, rootPlace, type TypeTable } from '../kernel/container.ts'
-import { KIND_BUNDLE } from '../kernel/frame.ts'
+import { blockFormat, KIND_BUNDLE } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import { Struct } from '../types/struct.ts'
@@ -61,6 +61,7 @@ export class Replica {
     this.incarnation = incarnation
     this.site = new ContainerSite(actor, false)
     this.site.types = types
+    this.site.format = 1
     this.past = new Past(this.site)
     this.history = new History(this.site.actors, this.past, history)
     this.root = new Struct(rootPlace(this.site))
@@ -109,6 +110,7 @@ export class Replica {
     site.madeMax = made
     root[$.clear]()
     site.madeMax = Number.POSITIVE_INFINITY
+    site.format = rebuilt.site.format
     site.abandon()
     // The containers are now empty, so the snapshot merged next must be treated as entirely new.
     past.context.clear()
@@ -297,6 +299,7 @@ export class Replica {
     this.incarnation = snapshot.incarnation
     if (news.length === 0) return this.#nothing()
     this.opaque ||= opaque
+    if (blockFormat(bytes) === 2) site.format = 2
     const patches = events.record(site)
     apply()
     site.patches = undefined

@@ -6,7 +6,6 @@ import { checksum32 } from '../codec/checksum.ts'
 import { writeUint32 } from '../codec/numbers.ts'
 import { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
-import { KIND_CHANGE } from '../kernel/frame.ts'
 import { type Change, checkIncarnation, flagsOf, openChange, writeNote } from './change.ts'
 
 /** What to replace when unsent changes are rewritten. */
@@ -44,7 +43,7 @@ export function rewriteChange(
   const { incarnation = header.incarnation, timeMicros } = restamp
   if (header.signature !== undefined) refuse('CORE_PRECONDITION_FAILED', 'cannot rewrite a signed change')
   const writer = new Writer(bytes.length + 64)
-  writer.byte(KIND_CHANGE)
+  writer.byte(bytes[0] as number)
   writer.varint(flagsOf(header))
   writer.string(incarnation)
   writer.varint(actors.length)

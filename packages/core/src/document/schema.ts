@@ -10,6 +10,7 @@ import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
+import { classFor, laterFormat } from '../kernel/later-format.ts'
 import { enableAssignments } from '../kernel/lists/assign.ts'
 import * as $ from '../kernel/members.ts'
 import { type HandleOf, recordSpecs, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
@@ -80,7 +81,7 @@ function specBy<C extends Container>(tag: number, Type: new (place: Place) => C)
   return {
     tag,
     resettable: tags.isResettable(tag),
-    create: (place) => new Type(place),
+    create: (place) => new (classFor(Type))(place),
     handle: (container) => container as C,
   }
 }
@@ -177,7 +178,7 @@ export function orMap<H = unknown>(values?: Spec<H> & Removable<H>): Spec<OrMap<
     tag: tags.ormap,
     resettable: true,
     inner: values === undefined ? [] : [values],
-    create: (place) => new OrMap<H>(place),
+    create: (place) => new (classFor(OrMap))<H>(place),
     handle: (container) => (container as OrMap<H>)[$.bind](values),
     json: (container) => (container as OrMap<H>)[$.bind](values).toJSON(),
   }
@@ -191,7 +192,7 @@ export function list<E>(elements?: Spec<E>): Spec<Rga<E>> {
     tag: tags.rga,
     resettable: true,
     inner: elements === undefined ? [] : [elements],
-    create: (place) => new Rga<E>(place),
+    create: (place) => new (classFor(Rga))<E>(place),
     handle: (container) => (container as Rga<E>)[$.bind](elements, fill),
     json: (container) => (container as Rga<E>)[$.bind](elements).toJSON(),
   }
@@ -253,9 +254,19 @@ export function struct<S extends FieldSpecs>(fields: S, { required = [] }: Struc
   return spec
 }
 
+/** Options of `defineSchema`. */
+export interface SchemaOptions {
+  /** The format of new documents; existing ones keep theirs. Default 1. Format 2 needs `enableFormat2`. */
+  readonly format?: 1 | 2
+}
+
 /** Declares the root fields of a document. */
-export function defineSchema<S extends FieldSpecs>(fields: S): Schema<S> {
-  return struct(fields)
+export function defineSchema<S extends FieldSpecs>(fields: S, options: SchemaOptions): Schema<S>
+export function defineSchema<S extends FieldSpecs>(fields: S): Schema<S>
+export function defineSchema<S extends FieldSpecs>(fields: S, options?: SchemaOptions): Schema<S> {
+  const choice =
+    options?.format === 2 && (laterFormat?.choice ?? refuse('CORE_FORMAT_UNSUPPORTED', 'call enableFormat2()'))
+  return Object.assign(struct(fields), choice)
 }
 
 /**

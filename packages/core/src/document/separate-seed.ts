@@ -11,6 +11,7 @@ import { SEED_REPLICA, unnamed } from '../causality/reserved-actors.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { offsetsOf, overwritten } from '../codec/replace-bytes.ts'
+import { KIND_CHANGE } from '../kernel/block-layout.ts'
 import { shortName } from '../types/new-ids.ts'
 import { type Change, openChange } from './change.ts'
 import { contentActor } from './content-actor.ts'
@@ -31,7 +32,7 @@ export function separateSeed(changes: readonly Uint8Array[], content?: JsonValue
   const own = `.${shortName(before)}`.padEnd(shared.length, '0').slice(0, shared.length)
   if (content === undefined) {
     // The payload of an empty change is a field count of zero.
-    opened[0] = seed = { ...seed, bytes: Uint8Array.of(0), payloadAt: 0 }
+    opened[0] = seed = { ...seed, bytes: Uint8Array.of(KIND_CHANGE, 0), payloadAt: 1 }
     for (const { bytes, payloadAt } of opened) {
       for (const id of [shared, before]) if ([...offsetsOf(bytes, id, payloadAt)].length > 0) return changes
     }

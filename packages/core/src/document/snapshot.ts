@@ -15,7 +15,8 @@ import { refuse } from '../errors.ts'
 import { Decoder, Encoder } from '../kernel/codec.ts'
 import type { Container } from '../kernel/container.ts'
 import type { Apply, State } from '../kernel/contract.ts'
-import { actorsOf, KIND_SNAPSHOT, readActors, readKind, writeActors } from '../kernel/frame.ts'
+import { actorsOf, blockFormat, KIND_SNAPSHOT, kindIn, readActors, readKind, writeActors } from '../kernel/frame.ts'
+import { laterFormat } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
@@ -24,7 +25,7 @@ import type { PastState } from './past.ts'
 
 /** Whether bytes are a snapshot, and not a change or bundle. */
 export function isSnapshot(bytes: Uint8Array): boolean {
-  return bytes[0] === KIND_SNAPSHOT
+  return bytes[0] === KIND_SNAPSHOT || bytes[0] === kindIn(2, KIND_SNAPSHOT)
 }
 
 export interface Snapshot extends PastState {
@@ -45,7 +46,7 @@ export function encodeSnapshot(root: State, incarnation: string, past: PastState
   const table = actorsOf(root)
   const writer = new Writer(1024 + bytes + (bytes >> 3))
   const out = new Encoder(site, table, writer)
-  writer.byte(KIND_SNAPSHOT)
+  writer.byte(kindIn(site.format, KIND_SNAPSHOT))
   writer.varint(0)
   const checkAt = writer.length
   writeUint32(writer, 0)
@@ -73,7 +74,14 @@ export function encodeSnapshot(root: State, incarnation: string, past: PastState
 export function readRoot(root: Container, { actors, context, reader }: Snapshot, lazy = false): [Apply, boolean] {
   const { site } = root[$.place]
   const ownLast = site.resuming ? context.prefix(SELF) : site.last
-  const input = new Decoder(reader, site, { actors, context, claim: context, ownLast, lazy })
+  const input = new Decoder(reader, site, {
+    actors,
+    context,
+    claim: context,
+    ownLast,
+    lazy,
+    format: blockFormat(reader.bytes),
+  })
   const apply = root[$.read](input)
   reader.finish()
   return [apply, input.opaque]
@@ -95,7 +103,7 @@ interface Preamble {
 
 export function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   const reader = new Reader(bytes)
-  if (readKind(reader) !== KIND_SNAPSHOT) reader.invalid('unexpected type')
+  if (readKind(reader, laterFormat?.number) !== KIND_SNAPSHOT) reader.invalid('unexpected type')
   if (reader.varint() !== 0) reader.invalid('unknown flags')
   const check = readUint32(reader)
   if (checksum32(bytes.subarray(reader.at)) !== check) reader.invalid('damaged snapshot')

@@ -22,13 +22,15 @@ export interface ListListener {
   copied(list: Rga, run: CopiedRun): void
 }
 
-/** Sets the document's list listener, replacing any previous one. */
+/** Sets the document's list listener, replacing any previous one. It hears nothing in format 2. */
 export function watchLists(doc: Pick<SchemaDoc, 'find'>, listener: ListListener): void {
   const { site } = (doc.find([]) as Container)[$.place]
   site.listener = {
-    edited: (list, element, container) => listener.edited(list as Rga, element, container),
+    edited(list, element, container) {
+      if (site.format === 1) listener.edited(list as Rga, element, container)
+    },
     joined(list, entries, deleted) {
-      if (!(list instanceof Rga)) return
+      if (site.format !== 1 || !(list instanceof Rga)) return
       const runs = entries.map(({ run }) => run)
       for (const run of runs) {
         if (run.deleted && isMark(list[$.sequence], run)) listener.copied(list, announcedBy(run, [deleted, runs]))

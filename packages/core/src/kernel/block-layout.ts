@@ -3,7 +3,7 @@
 /** First byte of a block: the format version (1) in the high nibble, the block kind in the low nibble. */
 export const KIND_STATE = 0x11
 export const KIND_DELTA = 0x12
-/** The first byte of an encoded change, which distinguishes it from bundles and snapshots. */
+/** The first byte of an encoded change of format 1. In format 2 it is 0x23. */
 export const KIND_CHANGE = 0x13
 export const KIND_SNAPSHOT = 0x14
 export const KIND_BUNDLE = 0x15

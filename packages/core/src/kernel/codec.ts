@@ -91,6 +91,8 @@ export interface Frame {
   readonly ownLast: number
   /** Whether decoding of large parts may be deferred until they are accessed. */
   readonly lazy?: boolean
+  /** The format of a change or snapshot. @internal */
+  readonly format?: number | undefined
 }
 
 /** @typeParam S the `Site` type of the value being decoded. */
@@ -119,6 +121,8 @@ export class Decoder<S extends Site = Site> implements Frame {
   /** The byte offset at which the container being decoded ends. */
   declare partEnd: number
   declare readonly lazy: boolean
+  /** @internal */
+  declare format: number | undefined
   /**
    * `ALL_PASSED` if the whole block can be decoded lazily (see `lazy-container.ts`). This property's name and type are
    * published API and must not change.
@@ -134,6 +138,7 @@ export class Decoder<S extends Site = Site> implements Frame {
     this.time = frame.time ?? 0
     this.author = frame.author
     this.ownLast = frame.ownLast
+    this.format = frame.format
     this.lazy = frame.lazy ?? false
     this.partEnd = reader.end
   }

@@ -23,12 +23,18 @@ export { KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE }
 /** The maximum size of an actor id: a replica id, a separator and an epoch. */
 export const ACTOR_BYTES_MAX: number = limits.replicaIdBytesMax + 17
 
-/** Reads the first byte. Throws `CORE_FORMAT_UNSUPPORTED` if the format version is not 1. */
-export function readKind(reader: Reader): number {
+/** Reads the first byte, and returns it as in format 1. Throws `CORE_FORMAT_UNSUPPORTED` unless it is 1 or `later`. */
+export function readKind(reader: Reader, later?: number): number {
   const kind = reader.byte()
-  if (kind >>> 4 !== 1) refuse('CORE_FORMAT_UNSUPPORTED', `unknown format ${kind >>> 4}`)
-  return kind
+  if (kind >>> 4 !== 1 && kind >>> 4 !== later) refuse('CORE_FORMAT_UNSUPPORTED', `unknown format ${kind >>> 4}`)
+  return kindIn(1, kind)
 }
+
+/** Returns the first byte of a block. */
+export const kindIn = (format: number, kind: number): number => (format << 4) | (kind & 15)
+
+/** Returns the format of an encoded change or snapshot. */
+export const blockFormat = (bytes: Uint8Array): number => (bytes[0] as number) >>> 4
 
 export function writeActors(writer: Writer, site: Site, table: readonly number[]): void {
   writer.varint(table.length)

@@ -54,6 +54,8 @@ function piecesByAuthor(container: Container): [actor: number, count: number][] 
   return [...counts]
 }
 
+export const hasContent = (container: Container): boolean => piecesByAuthor(container).length > 0
+
 /** Whether other users wrote any of a container's visible content. */
 export function isShared(container: Container, isIgnored?: (actor: number) => boolean | undefined): boolean {
   return piecesByAuthor(container).some(([actor]) => !isSelfIn(container, actor) && !isIgnored?.(actor))

@@ -46,6 +46,8 @@ export class Site {
   /** Whether mutators may run: in a document only during `change`. */
   declare open: boolean
   declare readonly standalone: boolean
+  /** The format in which a document writes. Undefined for a standalone value. @internal */
+  declare format: number
   /** The latest timestamp accepted in decoded input. */
   timeMax: number = Number.POSITIVE_INFINITY
   /** The number of containers created so far. */

@@ -41,6 +41,9 @@ function fieldsToRestore(record: Container, fields: [name: string][]): JsonValue
 }
 
 export abstract class KeyedEdits extends KeyedValues {
+  /** Whether a removed value keeps its content, as in format 2. @internal */
+  protected [$.keepsContent]?(slot: Slot): boolean
+
   /** @internal */
   [$.childTouched](child: Container): void {
     this[$.noteOrder](child[$.place].step as string)
@@ -107,7 +110,7 @@ export abstract class KeyedEdits extends KeyedValues {
       if (tag !== undefined && tag !== slot.tag) continue
       slot.isNew = false
       slot.state.remove(site)
-      slot.child?.[$.reset]()
+      if (!this[$.keepsContent]?.(slot)) slot.child?.[$.reset]()
       // The next edit inside this value must mark the key as present again.
       if (slot.child !== undefined) slot.child[$.place].stamp = 0
       this.slots.enqueue(slot)

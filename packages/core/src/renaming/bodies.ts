@@ -1,9 +1,12 @@
 /** Re-encodes each container of a snapshot with renamed dots. See docs/protocol/format.md for the format. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { type JsonValue, writeJson } from '../codec/json.ts'
+import { receivedOrder } from '../format-2/elements.ts'
+import { hasExtension } from '../format-2/extension.ts'
 import { Encoder, unknownTypes } from '../kernel/codec.ts'
 import { dotOrder, readDot, readDots, writeDot, writeDots } from '../kernel/dots.ts'
 import { readMoves, writeMoves } from '../kernel/lists/move-codec.ts'
+import type { Move } from '../kernel/lists/moves.ts'
 import * as $ from '../kernel/members.ts'
 import { beginPart, endPart, readPart } from '../kernel/parts.ts'
 import { readRegister, writeRegister } from '../kernel/registers/register-block.ts'
@@ -16,7 +19,7 @@ import { readElems } from '../kernel/sets/elems.ts'
 import * as limits from '../limits.ts'
 import { isRegister } from '../types/registers.ts'
 import * as tags from '../types/tag-numbers.ts'
-import { type Copying, copySequence } from './sequences.ts'
+import { type Copying, copyMarks, copySequence } from './sequences.ts'
 
 /** Copies the fields of a struct, such as the root. */
 export function copyBody(it: Copying, removable = false): void {
@@ -77,11 +80,14 @@ function copyContainer(it: Copying, tag: number, removable: boolean): void {
       break
     case tags.ormap:
       copyMap(it)
+      while (hasExtension(it.input)) {
+        it.out.writer.byte(it.input.reader.byte())
+        copyWrites(it)
+      }
       break
     case tags.rga:
     case tags.text:
-      copySequence(it, tag)
-      if (tag === tags.rga) copyElements(it)
+      copyList(it, tag)
       break
     case tags.tree:
       copyTree(it)
@@ -157,10 +163,16 @@ function copyTree(it: Copying): void {
   if (hasOrder === 1) copyInPart(it, () => copySequence(it, tags.tree))
 }
 
+function copyMap(it: Copying, renamedValue?: (write: Write) => JsonValue): void {
+  copyWrites(it, renamedValue)
+  copyEach(it, 4, () => {
+    it.out.writer.string(it.input.reader.string(limits.keyBytesMax))
+    copySlot(it)
+  })
+}
+
 /** @param renamedValue returns the replacement for a write's value. */
-function copyMap(it: Copying, renamedValue: (write: Write) => JsonValue = ({ value }) => value): void {
-  const { input, out, rename } = it
-  const { reader } = input
+function copyWrites({ input, out, rename }: Copying, renamedValue = ({ value }: Write): JsonValue => value): void {
   const delta = readWrites(input)
   const writes = sorted(
     out,
@@ -175,10 +187,6 @@ function copyMap(it: Copying, renamedValue: (write: Write) => JsonValue = ({ val
     out.writer.string(key)
     writeDots(out, dots.map(rename))
   }
-  copyEach(it, 4, () => {
-    out.writer.string(reader.string(limits.keyBytesMax))
-    copySlot(it)
-  })
 }
 
 /** Copies a map value. Containers other than registers are preceded by the writes that mark them as present. */
@@ -187,8 +195,15 @@ function copySlot(it: Copying): void {
   copyPart(it, true, isRegister(tag) ? undefined : () => copyRegister(it))
 }
 
-/** Copies a list's moves and nested containers. */
-function copyElements(it: Copying): void {
+/** Copies a list or a text. */
+function copyList(it: Copying, tag: number): void {
+  const sequence = copySequence(it, tag)
+  const moves = tag === tags.rga ? copyElements(it) : []
+  if (sequence !== undefined) copyMarks(it, tag, receivedOrder(sequence, moves))
+}
+
+/** Copies a list's moves and nested containers, and returns the renamed moves. */
+function copyElements(it: Copying): Move[] {
   const { input, out, rename } = it
   const { moves, deleted } = readMoves(input)
   const renamed = moves.map(({ slot, element, time }) => ({ slot: rename(slot), element: rename(element), time }))
@@ -205,4 +220,5 @@ function copyElements(it: Copying): void {
     writeDot(out, dot)
     out.writer.append(bytes)
   }
+  return renamed
 }

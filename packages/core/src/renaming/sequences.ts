@@ -1,6 +1,10 @@
 /** Renames the ids of lists and texts. Siblings are ordered by actor, so the order of the content may change. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { readWtf8, writeWtf8 } from '../codec/wtf8.ts'
+import type { Order } from '../format-2/elements.ts'
+import { readRows, writeRows } from '../format-2/mark-codec.ts'
+import { clip } from '../format-2/marks.ts'
+import { markedRuns, toRows } from '../format-2/state-rows.ts'
 import type { Decoder, Encoder } from '../kernel/codec.ts'
 import { dotOrder } from '../kernel/dots.ts'
 import { type Item, readItems, writeItem } from '../kernel/lists/items.ts'
@@ -8,6 +12,7 @@ import { inDocument, loadRuns, readPart } from '../kernel/lists/run-block.ts'
 import { firstDot, type Run, sliceRun, writeColumns } from '../kernel/lists/runs.ts'
 import { firstWhere } from '../lists.ts'
 import { RunColumns } from '../sequence/run-columns.ts'
+import type { Sequence } from '../sequence/sequence.ts'
 import * as tags from '../types/tag-numbers.ts'
 
 /** The context for copying a snapshot with renamed dots. */
@@ -26,18 +31,37 @@ const readers: Readonly<Record<number, (input: Pick<Decoder, 'reader'>, count: n
   [tags.tree]: () => [],
 }
 
-export function copySequence(it: Copying, tag: number): void {
+/** Returns the renamed sequence, unless it is empty. */
+export function copySequence(it: Copying, tag: number): Sequence | undefined {
   const { input, out } = it
   const part = readPart(input, readers[tag] ?? readList)
+  let renamed: Sequence | undefined
   if (part === undefined) out.writer.byte(0)
   else {
     const runs = inDocument(loadRuns(input, part.runs), undefined).flatMap(({ run }) => renameRun(it, run))
-    writeRuns(it, runs, part.content)
+    renamed = writeRuns(it, runs, part.content)
   }
   // A sequence in a document never has pending ids, so both counts must be zero.
   if (input.reader.byte() + input.reader.byte() > 0) input.reader.invalid('unknown id')
   out.writer.byte(0)
   out.writer.byte(0)
+  return renamed
+}
+
+/** Copies the rows of format 2. Like the totals of counters, counts move only with an actor's entire history. */
+export function copyMarks({ input, out, rename }: Copying, tag: number, renamed: Order): void {
+  const rows = readRows(input, (count) => (readers[tag] ?? readList)(input, count)).flatMap((row) => {
+    const { first, count, mark } = row
+    const counts = new Map(Array.from(mark.counts, ([actor, each]) => [dotActor(rename(packDot(actor, 1))), each]))
+    const kept = firstWhere(count, (i) => rename(first + i) !== first + i)
+    return [
+      { first, count: kept },
+      { first: first + kept, count: count - kept },
+    ]
+      .filter((part) => part.count > 0)
+      .map((part) => ({ ...clip(row, part), first: rename(part.first), mark: { ...mark, counts } }))
+  })
+  writeRows(out, toRows(out, renamed, markedRuns(renamed, rows)), true)
 }
 
 function readText({ reader }: Pick<Decoder, 'reader'>): Content {
@@ -63,7 +87,7 @@ function renameRun({ rename }: Copying, run: Run): Run[] {
   })
 }
 
-function writeRuns({ input, out }: Copying, runs: readonly Run[], content: Content): void {
+function writeRuns({ input, out }: Copying, runs: readonly Run[], content: Content): Sequence {
   const order = dotOrder(out)
   const columns = new RunColumns()
   for (const run of [...runs].sort((a, b) => order(firstDot(a), firstDot(b)))) {
@@ -72,9 +96,11 @@ function writeRuns({ input, out }: Copying, runs: readonly Run[], content: Conte
   }
   out.writer.varint(columns.shown + 1)
   const byDot = [...runs].sort((a, b) => firstDot(a) - firstDot(b))
-  const pieces = inDocument(loadRuns(input, columns), undefined).flatMap(({ run }) => piecesOf(run, byDot, content))
+  const sequence = loadRuns(input, columns)
+  const pieces = inDocument(sequence, undefined).flatMap(({ run }) => piecesOf(run, byDot, content))
   writeContent(out, typeof content === 'string', pieces)
   writeColumns(out, columns)
+  return sequence
 }
 
 /** Collects a run's content from the original runs that it overlaps. */

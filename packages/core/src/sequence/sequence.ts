@@ -95,6 +95,11 @@ export class Sequence {
     this.#tree = new FugueTree(this.#compareActors)
     this.#spans = this.#tree.spans
     this.#idCount = 0
+    this.rewind()
+  }
+
+  /** Moves the cursor to the start. Call after changing the tree directly. @internal */
+  rewind(): void {
     this.#row = ROOT
     this.#start = 0
   }

@@ -8,6 +8,7 @@ import type { Actor } from '../causality/actor.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { Flag } from '../kernel/registers/flag.ts'
+import { withoutFallbacks } from '../kernel/registers/writes.ts'
 import * as tags from './tag-numbers.ts'
 
 /** A boolean that ends up false if one replica disables it while another enables it. */
@@ -22,7 +23,7 @@ export class DisableWinsFlag extends Flag {
 
   /** True if all concurrent writes enabled the flag. False if it has never been set. */
   get value(): boolean {
-    const writes = this.state.live()
+    const writes = withoutFallbacks(this.state.live())
     return writes.length > 0 && writes.every((write) => write.value === true)
   }
 }

@@ -12,7 +12,7 @@ import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { Register } from '../kernel/registers/register.ts'
 import type { RegisterState } from '../kernel/registers/register-state.ts'
-import type { Stamp } from '../kernel/registers/writes.ts'
+import { type Stamp, withoutFallbacks } from '../kernel/registers/writes.ts'
 import * as tags from './tag-numbers.ts'
 
 /** Holds one JSON value, but keeps all concurrent writes in `values` until a later write replaces them. */
@@ -37,7 +37,7 @@ export class MvRegister<T extends JsonValue = JsonValue> extends Register {
 
   /** All concurrent values, newest first. Empty if the register was never written. */
   get values(): readonly T[] {
-    return this.state.live().map((write) => write.value as T)
+    return withoutFallbacks(this.state.live()).map((write) => write.value as T)
   }
 
   toJSON(): NoInfer<T>[] {

@@ -20,7 +20,7 @@ import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import * as $ from '../kernel/members.ts'
 import { checkStamp, replicaOfWrite, type Stamp, withoutFallbacks } from '../kernel/registers/writes.ts'
-import { copyOf } from '../kernel/shared-edit-marks.ts'
+import { copyOf, hasContent } from '../kernel/shared-edit-marks.ts'
 import { requireResettable, type Spec } from '../kernel/spec.ts'
 import { trialActor } from '../kernel/trial-actor.ts'
 import { KeyedEdits } from '../map/keyed-edits.ts'
@@ -119,7 +119,7 @@ export class OrMap<
     const copied = former && copyOf(former)
     this.remove(key)
     // Create the key even if the value is empty.
-    made[$.touch]()
+    this.#open(key, spec)[$.touch]()
     try {
       fill(made, spec, value, key)
     } catch (error) {
@@ -183,7 +183,7 @@ export class OrMap<
     return type.handle(this.#open(key, type))
   }
 
-  /** Opens a container. In a change, first clears any content that a migration wrote while the key was removed. */
+  /** Opens a container. In a change, first clears any content that is hidden below a removed key. */
   #open(key: string, spec: Spec): Container {
     const container = this[$.container](key, spec)
     const { open, standalone } = this[$.place].site
@@ -265,12 +265,4 @@ export class OrMap<
         .map((key) => [key, this[$.json](key, this[$.presences].shown(key))]),
     ) as Record<string, MemberJson<H>>
   }
-}
-
-function hasContent(container: Container): boolean {
-  let has = false
-  container[$.visitAuthors](() => {
-    has = true
-  })
-  return has
 }

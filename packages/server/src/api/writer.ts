@@ -1,6 +1,7 @@
 /** The writing half of the document service: whole values, operations, and deletion. */
 
 import { type Actor, Doc } from '@joinery/core'
+import { upgradeFormat } from '@joinery/core/format-2'
 import { type DocumentHead, documentValue, type NewEntry } from '@joinery/sync'
 import { Arrivals } from '../documents/arrivals.ts'
 import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../documents/attributes.ts'
@@ -21,6 +22,7 @@ import { Rights } from '../permissions/rights.ts'
 import type { Gate } from '../policy/gate.ts'
 import type { WritePreview } from '../policy/policy.ts'
 import { fieldsOf, operating, putting, reading } from '../policy/requests.ts'
+import type { WriteContext } from '../records/context.ts'
 import { put } from '../records/operations.ts'
 import type { ConverterSource } from '../rich-text/convert.ts'
 import { type Branches, branchId } from '../since/branches.ts'
@@ -87,10 +89,14 @@ export class Writer {
     })
   }
 
-  async #put(caller: Caller, doc: Doc, { type, value, message }: PutRequest): Promise<NewEntry> {
+  async #put(caller: Caller, doc: Doc, { type, value, format, message }: PutRequest): Promise<NewEntry> {
     const converters = await convertersFor(this.#options, value)
     const op: Operation = { type: 'put', value }
-    return entryOf(caller, doc, op, this.#moment(message), (context) => put(doc, type, value, context), { converters })
+    const write = (context: WriteContext): void => {
+      if (format === 2) upgradeFormat({ root: doc.root, change: (inThisChange) => inThisChange() })
+      put(doc, type, value, context)
+    }
+    return entryOf(caller, doc, op, this.#moment(message), write, { converters })
   }
 
   async remove(

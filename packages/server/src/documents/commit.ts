@@ -27,6 +27,7 @@ import { labelOf } from './document-name.ts'
 import { type LoadedDocument, noteArrival } from './loaded-document.ts'
 import { canFollow, isConflict, reach, takeIn } from './other-servers.ts'
 import { headAfter, type Outcome, type WriteTask } from './outcome.ts'
+import { withPurges } from './purges.ts'
 import { answered, type Before, receiptFor, receiptLock, type ShortAnswer } from './receipts.ts'
 import type { DocumentRegistry } from './registry.ts'
 import { revisionOf } from './revision.ts'
@@ -133,7 +134,7 @@ export class Committer {
 
   /** Commits, retrying on conflicts. A retry appends client changes, unmodified, after the other server's changes. */
   async #commit<A>(key: DocumentKey, write: WriteTask<A>, request?: Repeatable<A>, standIn?: StandIn): Promise<A> {
-    const { turns, registry, observer } = this.#options
+    const { turns, registry, observer, nowMs } = this.#options
     let made: Outcome<A> | undefined
     for (let losses = 0; ; losses += 1) {
       const endTurn = await turns.take(key, losses)
@@ -142,7 +143,7 @@ export class Committer {
         const before = made
         made = undefined
         const make: WriteTask<A> = async (loaded) => {
-          made = before ?? (await write(loaded))
+          made = before ?? withPurges(await write(loaded), loaded?.head.version ?? 0, nowMs)
           return made
         }
         return await this.#attempt(key, make, request, standIn)

@@ -9,6 +9,7 @@ import {
   openChange,
   replicaId,
 } from '@joinery/core'
+import { enableFormat2 } from '@joinery/core/format-2'
 import {
   blocksOf,
   type DocumentHead,
@@ -24,6 +25,9 @@ import { arrivedWith, documentAttributes, isOfServer, subjectOf } from './attrib
 import { RunActors } from './run-actor.ts'
 import { readSnapshotAttributes } from './snapshot-attributes.ts'
 import { yieldToEventLoop } from './yield-to-event-loop.ts'
+
+// Every server, compaction thread and administrative operation loads this module before it reads a document.
+enableFormat2()
 
 export interface LoadedDocument {
   readonly head: DocumentHead

@@ -9,12 +9,12 @@ const NO_SESSION = {}
 /** Appends a log entry to `outcome` for each repair. The repairs must already have been applied to its document. */
 export function withRepairs<A>(outcome: Outcome<A>, repairs: readonly Uint8Array[], nowMs: number): Outcome<A> {
   if (repairs.length === 0) return outcome
-  const { entries, sources = [] } = outcome
+  const { entries, sources } = outcome
   const attributes = writeEntryAttributes({ node: SERVER, time: new Date(nowMs).toISOString(), op: { type: 'none' } })
   return {
     ...outcome,
     entries: [...entries, ...repairs.map((change) => ({ change, attributes }))],
-    sources: [...sources, ...repairs.map(() => NO_SESSION)],
+    ...(sources && { sources: [...sources, ...repairs.map(() => NO_SESSION)] }),
     isWhole: false,
   }
 }

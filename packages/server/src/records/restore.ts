@@ -33,6 +33,7 @@ import {
   pushTo,
   reassign,
   reinstate,
+  reinstateKey,
   reinstateList,
   reinstateRegister,
   tagOf,
@@ -169,7 +170,9 @@ function asFarAsPossible(write: () => void): void {
 function restoreMap(target: OrMap, source: OrMap, context: RestoreContext): void {
   for (const key of target.keys()) if (!source.has(key)) target.remove(key)
   for (const key of source.keys()) {
-    const [now, then] = [childOf(target, key), childOf(source, key) as Container]
+    const then = childOf(source, key) as Container
+    if (context.reinstates && !target.has(key)) reinstateKey(target, key, tagOf(then))
+    const now = childOf(target, key)
     const isSameType = now !== undefined && tagOf(now) === tagOf(then)
     if (!isSameType) target.remove(key)
     if (typeOf(then) !== 'lww') {

@@ -1,6 +1,7 @@
 /** One checker per guarantee, called at every step or at the end. No checker relies on engine internals. */
 
-import { type ActorId, type ChangeHeader, KIND_CHANGE, openChange, replicaOf } from '@joinery/core'
+import { type ActorId, type ChangeHeader, openChange, replicaOf } from '@joinery/core'
+import { isChange } from '@joinery/core/internal'
 import {
   changeRefusal,
   decodeProof,
@@ -63,7 +64,7 @@ export class Checkers {
     if (message.kind !== 'changes') return
     for (const incarnation of message.lives) {
       for (const part of incarnation.parts) {
-        if (part[0] !== KIND_CHANGE) continue
+        if (!isChange(part)) continue
         const { actor, first, length } = openChange(part).header
         if (!node.writesAs(actor)) continue
         if (!hasStored(node, incarnation, actor, first + length - 1))
@@ -180,7 +181,7 @@ export class Checkers {
     const forked = new Set(parts.map((part) => decodeProof(part)?.actor))
     for (const part of parts) {
       if (decodeProof(part) !== undefined) continue
-      const change = part[0] === KIND_CHANGE ? openChange(part) : undefined
+      const change = isChange(part) ? openChange(part) : undefined
       if (change?.header.signature === undefined && forked.has(change?.header.actor)) continue
       const code = change === undefined ? 'no change' : changeRefusal(signing, incarnation, change)
       if (code !== undefined) this.fail(`${node.name} accepted unverified data in ${incarnation.document}: ${code}`)

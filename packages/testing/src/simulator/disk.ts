@@ -1,5 +1,6 @@
 /** A simulated disk. Writes are atomic and become durable after a delay. A crash randomly loses pending ones. */
-import { KIND_CHANGE, openChange } from '@joinery/core'
+import { openChange } from '@joinery/core'
+import { isChange } from '@joinery/core/internal'
 import type { IncarnationKey, IncarnationWrite, StoredIncarnation } from '@joinery/sync/replication'
 import type { SeededRandom } from '../random.ts'
 
@@ -68,7 +69,7 @@ export class Disk {
     const before = kind === 'append' ? this.parts(key) : []
     this.#incarnations.set(nameOf(key), { key, ended: kind === 'end', parts: [...before, ...parts], summary })
     for (const part of parts) {
-      if (part[0] !== KIND_CHANGE) continue
+      if (!isChange(part)) continue
       const { actor, first, length } = openChange(part).header
       const name = `${actor} ${nameOf(key)}`
       this.#durable.set(name, Math.max(this.#durable.get(name) ?? 0, first + length - 1))

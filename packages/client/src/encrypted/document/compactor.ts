@@ -3,6 +3,7 @@
  * replaces stay until another device has computed the same bytes from them.
  */
 import { CoreError, type FieldSpecs } from '@joinery/core'
+import { purgeExpired } from '@joinery/core/format-2'
 import { equalBytes } from '@noble/ciphers/utils.js'
 import type { Opened } from '../content/inspect.ts'
 import type { Part, Snapshot } from '../content/parts.ts'
@@ -144,6 +145,8 @@ export class Compactor<S extends FieldSpecs> {
     const bytes = later.reduce((sum, record) => sum + record.bytes.length, 0)
     const isDue = (): boolean =>
       bytes > Math.max(this.#parts.keyring.options.limits.changeBytesMax, 2 * this.#snapshotBytes)
+    // The snapshot waits for the next step, when the purge has been sent.
+    if (isDue() && purgeExpired(this.#parts.plaintext.doc).length > 0) return true
     const snapshot = isDue() ? this.snapshot() : undefined
     return isDue() && this.#write(snapshot, all)
   }

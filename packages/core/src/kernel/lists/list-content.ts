@@ -44,6 +44,11 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** The schema of the elements, if they are containers. @internal */
   protected [$.elements]: Spec<E> | undefined
 
+  /** Whether a deleted element keeps its container, as in format 2. @internal */
+  protected [$.keepsContent]?(element: number): boolean
+  /** Makes the deletion of an element permanent, in format 2. @internal */
+  protected [$.purge]?(element: number): void
+
   protected get items(): ChunkedBuffer<Item, Item[]> {
     return this.#items
   }
@@ -270,7 +275,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
 
   /** Encodes the edited children. A separate method, so that deltas without child edits allocate no closure. */
   #writeTouched(out: Encoder): void {
-    this.#children.writePending(out, (child) => this[$.shownAt](child[$.place].step as number) !== undefined)
+    this.#children.writePending(out, (child) => !this.#isGone(child[$.place].step as number))
   }
 
   /** @internal */
@@ -286,7 +291,8 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     this.#children.retain((dot, child) => {
       if (!this[$.sequence].has(dotActor(dot), dotCounter(dot)) || this[$.isUnderWay](dot)) return true
       const position = this[$.shownAt](dot)
-      const item = position === undefined ? null : this.#items.get(position)
+      if (position === undefined) return !this.#isGone(dot)
+      const item = this.#items.get(position)
       return item instanceof Nested && item.tag === child[$.tag]
     }, this[$.place].site.joint !== undefined)
   }
@@ -294,7 +300,11 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** Whether an element is already deleted. A container created for it now would be incomplete. */
   #isTooLate(dot: number): boolean {
     const isHere = !this[$.place].site.standalone && this[$.sequence].has(dotActor(dot), dotCounter(dot))
-    return isHere && this[$.shownAt](dot) === undefined
+    return isHere && this.#isGone(dot)
+  }
+
+  #isGone(dot: number): boolean {
+    return this[$.shownAt](dot) === undefined && !this[$.keepsContent]?.(dot)
   }
 
   /** @internal */

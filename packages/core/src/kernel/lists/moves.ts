@@ -96,6 +96,11 @@ export class Moves {
     this.#deleted.add(element)
   }
 
+  /** @internal */
+  markShown(element: number): void {
+    this.#deleted.delete(element)
+  }
+
   /** Whether a move wins over the element's current move. */
   wins(site: Site, { slot, element, time }: Move): boolean {
     const other = this.#bySlot.get(this.slotOf(element))

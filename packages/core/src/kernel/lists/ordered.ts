@@ -69,7 +69,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
    * Reads moves, if the type has them. The returned function runs before the rest of the block is applied.
    * @internal
    */
-  protected [$.readMoves]?(input: Decoder, loaded: Sequence | undefined): Apply
+  protected [$.readMoves]?(input: Decoder, loaded: Sequence | undefined, content?: C): Apply | undefined
   /** Reads the content of `count` ids. @internal */
   protected abstract [$.readContent](input: Pick<Decoder, 'reader'>, count: number): C
 
@@ -190,8 +190,9 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     return left
   }
 
-  /** @internal */
-  [$.read](input: Decoder): Apply {
+  /** @param isOpening whether the input is the stored state whose decoding was deferred. @internal */
+  [$.read](input: Decoder, isOpening?: boolean): Apply {
+    if (isOpening) return this.#readWhole(input, true)
     const unread = input.lazy && this.isBottom() ? this.#skip(input) : undefined
     if (unread !== undefined) {
       return () => {
@@ -255,7 +256,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     const gone = readIds(input)
     const waiting = readEntries(input, this.#content)
     const loaded = part && loadRuns(input, part.runs)
-    const prepare = this[$.readMoves]?.(input, loaded)
+    const prepare = this[$.readMoves]?.(input, loaded, part?.content)
     const entries = adopts || loaded === undefined ? [] : orderRuns(inDocument(loaded, part?.content as C)).ordered
     return () => {
       prepare?.()
@@ -300,7 +301,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   #open(unread: UnreadIds): void {
     openUnread(unread, (input) => {
-      const apply = this.#readWhole(input, true)
+      const apply = this[$.read](input, true)
       return () => {
         this.#unread = undefined
         apply()

@@ -135,7 +135,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
       const part = content.slice(offset, end)
       offset = end
       if (first === undefined || !this.#hasAll(first, size)) at = this.#pasteRun(first, size, part, at) + size - 1
-      else if (!isDeleted) this.#bringBack(first, size, part)
+      else if (!isDeleted) this[$.bringBack](first, size, part)
     }
     if (at !== undefined && site.anchoring?.isAnchored(this)) site.anchoring.copied(this)
   }
@@ -181,7 +181,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   #insertDeleted([id, size, at, copied, moved = id]: Deleted): void {
     const element = findElementId(this[$.place].site, moved)
     const here = element === undefined ? undefined : this.#runHere(element, size)
-    if (here !== undefined) this.#bringBack(here, size, copied as Content)
+    if (here !== undefined) this[$.bringBack](here, size, copied as Content)
     // A list that was copied after the deletion has different ids, so fall back to the saved index.
     else this[$.isCopy](element, this[$.pasteContent](copied, this.#idBefore(Math.min(at, this.length))), size)
     if (here !== element) this.#markOthers(element)
@@ -206,8 +206,8 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     return this[$.sequence].has(actor, dotCounter(first)) && this[$.sequence].has(actor, dotCounter(first) + size - 1)
   }
 
-  /** Inserts copies of deleted elements at their old positions, skipping those that were already restored. */
-  #bringBack(first: number, size: number, content: Content): void {
+  /** Inserts copies of deleted elements at their old positions, skipping those that were already restored. @internal */
+  protected [$.bringBack](first: number, size: number, content: Content): void {
     const missing: (readonly [element: number, offset: number, count: number])[] = []
     this[$.restored].trace(first, size, (at, offset, count) => {
       // Skip elements that another user has restored: their copy is either visible or was deleted again later.

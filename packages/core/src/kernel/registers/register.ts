@@ -109,7 +109,7 @@ export abstract class Register extends CausalContainer {
   [$.noteWrite](written: JsonValue, beside = 0): void {
     if (isUnwritten(this.#state)) unmarkSharedEdit(this)
     // A write that is redone beside others replaces nothing.
-    const former = this.#keep === 'younger' && !sees(this[$.place].site, this.#state.dot) ? [] : this.#values()
+    const former = this.#hasFallbacks() && !sees(this[$.place].site, this.#state.dot) ? [] : this.#values()
     const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !isSelfIn(this, dotActor(dot)))
     noteInverse(this, 'write', written, former, shared, beside, this.#state.time)
   }
@@ -156,10 +156,15 @@ export abstract class Register extends CausalContainer {
     } else this.#unwrite()
   }
 
+  /** Whether undo can restore a value behind other writes. In format 1, flags and `mvRegister` would read it. */
+  #hasFallbacks(): boolean {
+    return this.#keep === 'younger' || (this.#keep === 'unseen' && this[$.place].site.format === 2)
+  }
+
   /** Restores a value behind the remaining writes, whose authors may be undoing them concurrently. */
   #addFallback(value: JsonValue | undefined, time = 0): void {
     const { site, parent, step } = this[$.place]
-    if (value === undefined || this.#keep !== 'younger' || parent?.observer?.mergesWrites?.(step as string)) return
+    if (value === undefined || !this.#hasFallbacks() || parent?.observer?.mergesWrites?.(step as string)) return
     const oldest = withoutFallbacks(this.#state.live()).at(-1)?.time ?? 0
     const timeMicros = Math.min(repeatedTime(time, site.time()), oldest - 1)
     if (timeMicros >= 0)
@@ -173,7 +178,12 @@ export abstract class Register extends CausalContainer {
   #restoringTime(former?: number): number | undefined {
     const { joint } = this[$.place].site
     const time = this.#keep === 'winner' ? this.#state.time : former
-    if (time === undefined || this.#keep === 'unseen' || joint?.isRedoing || joint?.isProvisional?.(time))
+    if (
+      time === undefined ||
+      (this.#keep === 'unseen' && !this.#hasFallbacks()) ||
+      joint?.isRedoing ||
+      joint?.isProvisional?.(time)
+    )
       return undefined
     return this.#keep === 'winner' ? after(time) : time
   }
@@ -215,7 +225,8 @@ export abstract class Register extends CausalContainer {
     if (site.inverses !== undefined) this[$.noteWrite](winner, others.length)
     // Remove the current writes first, because a write with an earlier time would not replace them.
     if (time !== undefined && this.#keep === 'younger') this.#state.remove(site)
-    unrecorded(this, () => this[$.write](winner, this.#stampBy(mayBeOthers ? RESTORED : undefined, time)))
+    const replica = time !== undefined && this.#keep === 'unseen' ? FALLBACK : mayBeOthers ? RESTORED : undefined
+    unrecorded(this, () => this[$.write](winner, this.#stampBy(replica, time)))
     for (const value of others) this.#state.add(site, value)
     if (others.length > 0 || parent?.[$.showsChild](this) === false) this.#emitShown()
   }

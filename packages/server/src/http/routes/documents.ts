@@ -10,6 +10,8 @@ import { atVersion, bytes, ids, message, noQuery, pageLimit, recordIds } from '.
 
 const DOCUMENT = '/v1/docs/{docID}'
 
+const format = z.literal(2).optional().meta({ description: 'Creates the document in format 2, or upgrades it.' })
+
 export function addDocumentRoutes(to: Endpoints): void {
   addPut(to)
   addGet(to)
@@ -27,7 +29,7 @@ function addPut(to: Endpoints): void {
     description:
       'An existing document is reset and the new value is written in a single change. Records are preserved, matched by `$id` or by content.',
     query: noQuery,
-    body: z.strictObject({ type: documentType, value: jsonValue, message }).meta(
+    body: z.strictObject({ type: documentType, value: jsonValue, format, message }).meta(
       component('PutRequest', {
         description: `\`value\` is the JSON value of the type; for \`doc\` an object of \`{ "type": T, "value": any }\` by field. T may also be \`record\` or \`richtext\`, and a field with records may have \`types\` (RecordTypes).`,
         example: { type: 'orset', value: ['buy-milk'] },

@@ -4,8 +4,9 @@
  *
  * Each node with such changes does this independently. All derive the same new actors, so the results merge.
  */
-import { type ActorId, CoreError, KIND_CHANGE, readChange, replicaOf, Writer } from '@joinery/core'
+import { type ActorId, CoreError, readChange, replicaOf, Writer } from '@joinery/core'
 import { renameBranches } from '@joinery/core/branches'
+import { isChange } from '@joinery/core/internal'
 import type { Context } from '../context.ts'
 import { hash64, hashKey, hashText } from '../hash64.ts'
 import type { Boundary } from '../messages/boundaries.ts'
@@ -109,7 +110,7 @@ export class PeerDeletions {
 
 /** Returns the frontier entry of each actor in a change or snapshot. */
 function knownOf(part: Uint8Array): FrontierEntry[] {
-  if (part[0] !== KIND_CHANGE) {
+  if (!isChange(part)) {
     return decodeChained(part).chains.map(([actor, boundaries]) => ({ actor, ...(boundaries.at(-1) as Boundary) }))
   }
   const { header, check } = readChange(part)

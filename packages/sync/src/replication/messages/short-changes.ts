@@ -5,7 +5,8 @@
  *
  *     per change:  size  form
  */
-import { CoreError, KIND_CHANGE, type KnownChange, KnownChanges, Reader, Writer } from '@joinery/core'
+import { CoreError, type KnownChange, KnownChanges, Reader, Writer } from '@joinery/core'
+import { isChange } from '@joinery/core/internal'
 import { ReplicationError } from '../errors.ts'
 import { type HashKey, hash64 } from '../hash64.ts'
 import { replicationLimits } from '../limits.ts'
@@ -70,7 +71,7 @@ export class ShortChanges {
   }
 
   #learn(part: Uint8Array, place: Place): Known | undefined {
-    if (part[0] !== KIND_CHANGE) return undefined
+    if (!isChange(part)) return undefined
     try {
       return this.#known.learn(part, place)
     } catch (error) {

@@ -9,11 +9,11 @@ import {
   type Change,
   type ChangeHeader,
   type ChangeSeal,
-  KIND_CHANGE,
   limits,
   openChange,
   readChangeRecord,
 } from '@joinery/core'
+import { isChange } from '@joinery/core/internal'
 import { documentParts } from '../../documents/chained-snapshot.ts'
 import { dotsOf, type EarlyChanges } from '../../documents/early-changes.ts'
 import type { ForkFinding, Histories, ReadChange, Verdict } from '../../documents/histories.ts'
@@ -67,7 +67,7 @@ export class SignedHistories implements Histories {
     const rest = documentParts(parts)
     for (const proof of parts.map(decodeProof)) if (proof !== undefined) this.#keep(proof)
     for (const part of rest) {
-      const change = part[0] === KIND_CHANGE ? openChange(part) : undefined
+      const change = isChange(part) ? openChange(part) : undefined
       if (change !== undefined) this.log.append(change)
       const isSigned = change?.header.signature?.length === claimBytes
       this.isPrivate ||= change === undefined || !(isSigned || this.#isOfFork(change))
@@ -100,7 +100,7 @@ export class SignedHistories implements Histories {
   }
 
   examine(part: Uint8Array): Verdict {
-    if (part[0] !== KIND_CHANGE || this.isPrivate) return { is: 'refused', code: 'REPLICATION_UNSIGNED' }
+    if (!isChange(part) || this.isPrivate) return { is: 'refused', code: 'REPLICATION_UNSIGNED' }
     const change = readChangeRecord(part)
     const { actor, first, length } = change.header
     const fork = this.forks.get(actor)

@@ -11,7 +11,6 @@ import {
   type ChangeHeader,
   type ChangeSeal,
   isSnapshot,
-  KIND_CHANGE,
   openChange,
   readBundle,
   readChangeRecord,
@@ -19,6 +18,7 @@ import {
   VersionVector,
 } from '@joinery/core'
 import type { Branch } from '@joinery/core/branches'
+import { isChange } from '@joinery/core/internal'
 import { type ActorChains, decodeChained, encodeChained, KIND_CHAINED } from '../../documents/chained-snapshot.ts'
 import { dotsOf, type EarlyChanges } from '../../documents/early-changes.ts'
 import type { Histories, Verdict } from '../../documents/histories.ts'
@@ -54,14 +54,14 @@ export class ChainedHistories implements Histories, ChangeSeal {
     this.#early = early
     for (const part of parts) {
       for (const [actor, boundaries] of decodeChained(part).chains) this.#join(actor, boundaries)
-      if (part[0] === KIND_CHANGE) this.#passed(openChange(part).header)
+      if (isChange(part)) this.#passed(openChange(part).header)
     }
     this.findRenamedActors()
   }
 
   examine(part: Uint8Array): Verdict {
     if (part[0] === KIND_CHAINED || isSnapshot(part)) return this.#examineSnapshot(part.slice())
-    if (part[0] !== KIND_CHANGE) return { is: 'refused', code: 'CORE_DECODE_INVALID' }
+    if (!isChange(part)) return { is: 'refused', code: 'CORE_DECODE_INVALID' }
     const change = readChangeRecord(part)
     const { actor, first, length } = change.header
     // Refuse changes by a renamed actor: such an actor only holds an old branch and never writes.

@@ -1,0 +1,201 @@
+/**
+ * The revocable deletions of one list or text. An id without a mark is either shown and never deleted, or purged. An id
+ * with a mark is shown while none of its counts is odd.
+ */
+import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
+import { type Decoder, type Encoder, isOwn, noteInverse } from '../kernel/container.ts'
+import { formatElementId } from '../kernel/lists/element-id.ts'
+import type { Content as SavedContent } from '../kernel/lists/local-edits.ts'
+import type { Moves } from '../kernel/lists/moves.ts'
+import type { Ordered } from '../kernel/lists/ordered.ts'
+import * as $ from '../kernel/members.ts'
+import { SELF } from '../kernel/site.ts'
+import * as limits from '../limits.ts'
+import { added, NOTHING_YET } from '../lists.ts'
+import { elementsIn, indexOf, type Order, showElements } from './elements.ts'
+import { writeRows } from './mark-codec.ts'
+import { MarkTable, type Piece } from './mark-table.ts'
+import { type Content, clip, deletedOnce, hides, joinRuns, type MarkedRun, type Range, secondsOf } from './marks.ts'
+import { toRows } from './state-rows.ts'
+
+/** A list or a text. Only lists have moves. */
+export type Host = Ordered<Content> & { readonly [$.moves]?: Moves }
+
+const DELETED_HERE = /* @__PURE__ */ deletedOnce(SELF)
+
+export class Deletions {
+  readonly #host: Host
+  readonly #marks: MarkTable
+  /** The rows of the next delta. */
+  #pending: MarkedRun[] = NOTHING_YET
+  /** False while no shown id has a mark, so that a deletion needs no lookup. */
+  #hasRestored: boolean
+
+  constructor(host: Host, marks: MarkTable = new MarkTable(), hasRestored = false) {
+    this.#host = host
+    this.#marks = marks
+    this.#hasRestored = hasRestored
+  }
+
+  #order(): Order {
+    return { sequence: this.#host[$.sequence], moves: this.#host[$.moves] }
+  }
+
+  has(element: number): boolean {
+    return this.#marks.has(element)
+  }
+
+  hidden(): MarkedRun[] {
+    return this.#marks.all().filter(({ mark }) => hides(mark))
+  }
+
+  /** Records a local deletion of ids that the host is hiding. @param kept the item of a record. */
+  delete(first: number, count: number, kept?: Content): void {
+    if (this.#hasRestored || kept !== undefined) {
+      for (const piece of this.#marks.pieces({ first, count })) this.#raise(piece, [SELF], piece.content ?? kept)
+      return
+    }
+    const run = { first, count, mark: DELETED_HERE, content: undefined }
+    this.#marks.add(run)
+    this.#pending = added(this.#pending, run)
+  }
+
+  /** Cancels this user's deletions of a range, or everybody's. Returns the parts of the range that have no mark. */
+  cancel(range: Range, content: Content, whose: 'own' | 'all'): Range[] {
+    const pieces = this.#marks.pieces(range)
+    for (const piece of pieces) {
+      const offset = piece.first - range.first
+      if (piece.mark) this.#cancel(piece, piece.content ?? content.slice(offset, offset + piece.count), whose)
+    }
+    return pieces.filter(({ mark }) => mark === undefined)
+  }
+
+  #cancel(run: MarkedRun, content: Content, whose: 'own' | 'all'): void {
+    const { site } = this.#host[$.place]
+    const counts = [...run.mark.counts]
+    const own = counts.filter(([actor]) => site.selves.has(actor))
+    // The user has no count if a client has repeated the deletion under another actor.
+    const cancelled = (whose === 'own' && own.length > 0 ? own : counts).filter(
+      ([, count]) => count % 2 === 1 && count < limits.dotCounterMax,
+    )
+    if (cancelled.length === 0) return
+    this.#host[$.touch]()
+    this.#raise(
+      run,
+      cancelled.map(([actor]) => actor),
+      content,
+      site.mark(),
+    )
+    if (this.show(run)) noteInverse(this.#host, 'delete', formatElementId(site, run.first), run.count)
+  }
+
+  #raise(piece: Piece, actors: readonly number[], content: Content | undefined, shownBy?: number): void {
+    const counts = new Map(actors.map((actor) => [actor, (piece.mark?.counts.get(actor) ?? 0) + 1]))
+    const seconds = content === undefined ? 0 : secondsOf(this.#host[$.place].site.time())
+    const row = { first: piece.first, count: piece.count, mark: { counts, seconds }, content, shownBy }
+    this.#set(piece.mark ? joinRuns(piece, row) : row)
+    this.#pending = added(this.#pending, row)
+  }
+
+  #set(run: MarkedRun): void {
+    this.#marks.set(run)
+    this.#hasRestored ||= !hides(run.mark)
+  }
+
+  /** Makes the deletion of hidden ids permanent, by sending it as format 1 does. The caller touches the host. */
+  purge({ first, count }: Range): void {
+    const host = this.#host
+    host[$.place].site.mark()
+    this.#marks.delete({ first, count })
+    host[$.gone] = added(host[$.gone], { actor: dotActor(first), counter: dotCounter(first), count })
+  }
+
+  /** Drops the marks of ids that a received block has purged. Call before the host hides them. */
+  drop(range: Range, input: Decoder | undefined): void {
+    if (this.#hasRestored && input?.format === 2) {
+      for (const run of this.#marks.pieces(range)) if (run.mark && !hides(run.mark)) this.#rescue(run, input)
+    }
+    this.#marks.delete(range)
+  }
+
+  /** If this user's undo loses to a purge that had not seen it, has the content inserted again under new ids. */
+  #rescue(run: MarkedRun, { context }: Decoder): void {
+    const host = this.#host
+    if (run.shownBy === undefined || !isOwn(host, run.shownBy) || context?.has(run.shownBy)) return
+    const order = this.#order()
+    for (const { first, count } of elementsIn(order, run).filter(({ isShown }) => isShown)) {
+      const saved = host[$.copyContent](indexOf(order, first), count) as SavedContent
+      host[$.place].site.joint?.repairs.push(() => host[$.shows]() && host[$.bringBack](first, count, saved))
+    }
+  }
+
+  /** Merges a row of a change, and hides what it deletes. Call `show` after merging the rest of the delta. */
+  joinRow(row: MarkedRun, { author, first }: Decoder): void {
+    const added = hides(row.mark) ? row : { ...row, shownBy: packDot(author as number, first) }
+    for (const elements of elementsIn(this.#order(), row)) {
+      for (const piece of this.#marks.pieces(elements)) {
+        if (piece.mark === undefined && !elements.isShown) continue
+        const run = piece.mark ? joinRuns(piece, clip(added, piece)) : clip(added, piece)
+        this.#set(run)
+        if (elements.isShown && hides(run.mark)) this.#hide(run)
+      }
+    }
+  }
+
+  #hide({ first, count }: Range): void {
+    const host = this.#host
+    const slot = host[$.slotOf](first)
+    if (host[$.moves]?.isMoved(first)) host[$.moves].markDeleted(first)
+    host[$.hide](dotActor(slot), dotCounter(slot), count)
+  }
+
+  /**
+   * Merges the marks of a state. The host then hides all that either side hides, so pass the returned runs to `show`
+   * after that.
+   */
+  joinState(order: Order, marks: MarkTable, input: Decoder): Range[] {
+    const purgedHere = marks.all().flatMap((run) => purgedIn(this.#order(), this.#marks, run))
+    for (const range of this.#marks.all().flatMap((run) => purgedIn(order, marks, run))) this.drop(range, input)
+    for (const range of purgedHere) marks.delete(range)
+    for (const run of marks.all()) {
+      for (const piece of this.#marks.pieces(run))
+        this.#set(piece.mark ? joinRuns(piece, clip(run, piece)) : clip(run, piece))
+    }
+    return this.#marks.all().filter(({ mark }) => !hides(mark))
+  }
+
+  /** Shows the ids in a range whose deletions are all cancelled. Returns whether there were any. */
+  show(range: Range): boolean {
+    if (!this.#hasRestored) return false
+    const order = this.#order()
+    const { length } = order.sequence
+    for (const run of this.#marks.pieces(range)) {
+      if (run.mark === undefined || hides(run.mark)) continue
+      for (const elements of elementsIn(order, run).filter(({ isShown }) => !isShown)) {
+        const index = showElements(order, elements)
+        this.#host[$.insertContent](index, run.content as Content, elements.first - run.first, elements.count)
+      }
+    }
+    if (order.sequence.length === length) return false
+    // Formats that are anchored to these ids must be placed again.
+    this.#host[$.copiesChanged]()
+    return true
+  }
+
+  writePending(out: Encoder): void {
+    if (this.#pending.length === 0) return
+    writeRows(out, this.#pending, false)
+    this.#pending = NOTHING_YET
+  }
+
+  writeState(out: Encoder): void {
+    writeRows(out, toRows(out, this.#order(), this.#marks.all()), true)
+  }
+}
+
+/** Returns the hidden elements of a range that have no mark. */
+function purgedIn(order: Order, marks: MarkTable, range: Range): Range[] {
+  return elementsIn(order, range)
+    .flatMap((elements) => (elements.isShown ? [] : marks.pieces(elements)))
+    .filter(({ mark }) => mark === undefined)
+}

@@ -1,0 +1,74 @@
+/** How a document gets format 2. It has that format once it includes one change of that format. */
+import { isReservedActor } from '../causality/reserved-actors.ts'
+import { refuse } from '../errors.ts'
+import { Container, type ContainerSite } from '../kernel/container.ts'
+import { addFormat, type IsNew, laterFormat } from '../kernel/later-format.ts'
+import * as $ from '../kernel/members.ts'
+import { SELF } from '../kernel/site.ts'
+import { OrMap } from '../types/or-map.ts'
+import { Rga } from '../types/rga.ts'
+import { Text } from '../types/text.ts'
+import { revocableMap } from './maps.ts'
+import { revocableList, revocableText } from './sequences.ts'
+
+/**
+ * A `Doc`, or a document from `client.open()`.
+ * @typeParam R what its `change` returns.
+ */
+export interface AnyDocument<R = unknown> {
+  /** The root fields. */
+  readonly root: object
+  /** Makes one change. */
+  change(mutate: () => void): R
+}
+
+/**
+ * Adds format 2 to this program. Call it before defining a schema or opening a document. Importing `joinery` in Node
+ * calls it for you; a bundle contains the code only if it has the call.
+ */
+export function enableFormat2(): void {
+  if (laterFormat !== undefined) return
+  const types = new Map<unknown, unknown>([
+    [Text, revocableText()],
+    [Rga, revocableList()],
+    [OrMap, revocableMap()],
+  ])
+  addFormat({ number: 2, types, choice: { suffix: '.f-2', begin } })
+}
+
+function begin(site: ContainerSite, isNew: IsNew | undefined): void {
+  if (site.format !== 2 && (isNew?.() ?? isUnedited(site))) site.format = 2
+}
+
+/** Seeds are always written in format 1, so that their bytes do not depend on the format. */
+function isUnedited({ actors, context }: ContainerSite): boolean {
+  return (
+    !isReservedActor(actors.id(SELF)) && actors.ids.every((id, actor) => !context?.prefix(actor) || isReservedActor(id))
+  )
+}
+
+/** Returns the container behind a field or record. Throws `CORE_VALUE_INVALID` for any other value. */
+export function containerOf(handle: object): Container {
+  if (handle instanceof Container) return handle
+  const parts = (handle as { readonly [$.parts]?: readonly [Container] })[$.parts]
+  return parts?.[0] ?? refuse('CORE_VALUE_INVALID', 'expected a list, map, text or record')
+}
+
+/** Returns the format of a document. A new document has format 1 until its first edit. */
+export function formatOf({ root }: Pick<AnyDocument, 'root'>): 1 | 2 {
+  return containerOf(root)[$.place].site.format === 2 ? 2 : 1
+}
+
+/**
+ * Upgrades a document to format 2 with one empty change, or does nothing if it has that format. This cannot be undone,
+ * and programs without format 2 can no longer open the document. Requires `enableFormat2`.
+ */
+export function upgradeFormat<R>(doc: AnyDocument<R>): R | undefined {
+  if (laterFormat === undefined) refuse('CORE_FORMAT_UNSUPPORTED', 'call enableFormat2() first')
+  if (formatOf(doc) === 2) return undefined
+  return doc.change(() => {
+    const { site } = containerOf(doc.root)[$.place]
+    site.format = 2
+    site.mark()
+  })
+}

@@ -1,0 +1,27 @@
+/** How containers report the deleted content that they still store. */
+import { Encoder } from '../kernel/codec.ts'
+import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+
+export interface Hidden {
+  /** The time of the deletion; 0 if only ids are stored. */
+  readonly seconds: number
+  /** Returns the approximate size of the content in a snapshot. */
+  bytes(): number
+  /** Makes the deletion permanent. The container must have been touched in this change. */
+  purge(): void
+}
+
+export const hidden: unique symbol = Symbol.for('joinery.hidden')
+
+export interface Hiding {
+  /** @param only an element id or a key. */
+  [hidden](only?: string): Hidden[]
+}
+
+export function encodedSize(container: Container | undefined): number {
+  if (container === undefined) return 0
+  const out = new Encoder(container[$.place].site)
+  container[$.writeState](out)
+  return out.finish().length
+}

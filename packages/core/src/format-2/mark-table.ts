@@ -1,0 +1,107 @@
+/** Disjoint runs of marked ids in ascending order. An operation costs O(log n) plus the runs that it covers. */
+import { firstWhere } from '../lists.ts'
+import { clip, endOf, isSameMark, type MarkedRun, type Range } from './marks.ts'
+
+/** Runs are stored in chunks, so that an insertion shifts at most this many. */
+const CHUNK_RUNS_MAX = 256
+
+/** A marked run, or a range without a mark. */
+export type Piece = MarkedRun | (Range & { readonly mark?: undefined; readonly content?: undefined })
+
+export class MarkTable {
+  /** No chunk is empty. */
+  readonly #chunks: MarkedRun[][] = []
+  /** Runs from `add` that are not yet in a chunk. */
+  #unsorted: MarkedRun[] = []
+
+  /** Adds a run whose ids have no mark. O(1), because sorting waits until the table is read. */
+  add(run: MarkedRun): void {
+    const last = this.#unsorted.length - 1
+    const former = last < 0 ? undefined : this.#unsorted[last]
+    const both = former && (united(run, former) ?? united(former, run))
+    if (both) this.#unsorted[last] = both
+    else this.#unsorted.push(run)
+  }
+
+  set(run: MarkedRun): void {
+    this.delete(run)
+    this.#insert(run)
+  }
+
+  delete(range: Range): void {
+    this.#sort()
+    for (let found = this.#next(range.first); found && found.first < endOf(range); found = this.#next(range.first)) {
+      this.#remove(found)
+      if (found.first < range.first) this.#insert(clip(found, { first: 0, count: range.first }))
+      if (endOf(found) > endOf(range)) this.#insert(clip(found, { first: endOf(range), count: found.count }))
+    }
+  }
+
+  has(id: number): boolean {
+    this.#sort()
+    return (this.#next(id)?.first ?? Number.POSITIVE_INFINITY) <= id
+  }
+
+  /** Divides a range into its marked runs and the gaps between them. */
+  pieces(range: Range): Piece[] {
+    this.#sort()
+    const pieces: Piece[] = []
+    for (let at = range.first; at < endOf(range); at = endOf(pieces.at(-1) as Piece)) {
+      const run = this.#next(at)
+      if (run !== undefined && run.first <= at) pieces.push(clip(run, range))
+      else pieces.push({ first: at, count: Math.min(run?.first ?? endOf(range), endOf(range)) - at })
+    }
+    return pieces
+  }
+
+  all(): MarkedRun[] {
+    this.#sort()
+    return this.#chunks.flat()
+  }
+
+  #sort(): void {
+    if (this.#unsorted.length === 0) return
+    for (const run of this.#unsorted) this.#insert(run)
+    this.#unsorted = []
+  }
+
+  /** The index of the first chunk with a run that ends after `id`, or that of the last chunk. */
+  #chunkFor(id: number): number {
+    return firstWhere(this.#chunks.length - 1, (i) => endOf(this.#chunks[i]?.at(-1) as MarkedRun) > id)
+  }
+
+  /** The run that contains `id`, or the next one. */
+  #next(id: number): MarkedRun | undefined {
+    const chunk = this.#chunks[this.#chunkFor(id)]
+    return chunk?.[indexIn(chunk, id)]
+  }
+
+  #remove({ first }: MarkedRun): void {
+    const at = this.#chunkFor(first)
+    const chunk = this.#chunks[at] as MarkedRun[]
+    chunk.splice(indexIn(chunk, first), 1)
+    if (chunk.length === 0) this.#chunks.splice(at, 1)
+  }
+
+  #insert(run: MarkedRun): void {
+    const at = this.#chunkFor(run.first)
+    this.#chunks[at] ??= []
+    const chunk = this.#chunks[at]
+    const index = indexIn(chunk, run.first)
+    const withNext = united(run, chunk[index])
+    const withFormer = index > 0 && united(chunk[index - 1] as MarkedRun, run)
+    if (withNext) chunk[index] = withNext
+    else if (withFormer) chunk[index - 1] = withFormer
+    else chunk.splice(index, 0, run)
+    if (chunk.length > CHUNK_RUNS_MAX) this.#chunks.splice(at + 1, 0, chunk.splice(CHUNK_RUNS_MAX / 2))
+  }
+}
+
+const indexIn = (chunk: readonly MarkedRun[], id: number): number =>
+  firstWhere(chunk.length, (i) => endOf(chunk[i] as MarkedRun) > id)
+
+/** Combines adjacent runs without content, which each press of Backspace would otherwise add. */
+function united(run: MarkedRun, next: MarkedRun | undefined): MarkedRun | undefined {
+  if (endOf(run) !== next?.first || run.content !== undefined || !isSameMark(run.mark, next.mark)) return undefined
+  return { first: run.first, count: run.count + next.count, mark: run.mark, content: undefined }
+}

@@ -1,0 +1,258 @@
+/** Lists and texts with revocable deletions. In a document of format 1 they behave as their base classes do. */
+import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
+import type { JsonValue } from '../codec/json.ts'
+import type { Container, Decoder, Encoder, Inverse, Place } from '../kernel/container.ts'
+import type { Apply } from '../kernel/contract.ts'
+import { lookUpElementId } from '../kernel/lists/element-id.ts'
+import { Nested } from '../kernel/lists/items.ts'
+import type { Content as SavedContent } from '../kernel/lists/local-edits.ts'
+import { readMoves } from '../kernel/lists/move-codec.ts'
+import type { Ordered } from '../kernel/lists/ordered.ts'
+import * as $ from '../kernel/members.ts'
+import { isPending } from '../kernel/seen.ts'
+import { markSharedEdit } from '../kernel/shared-edit-marks.ts'
+import { SELF } from '../kernel/site.ts'
+import type { Sequence } from '../sequence/sequence.ts'
+import { Rga } from '../types/rga.ts'
+import { Text } from '../types/text.ts'
+import { Deletions, type Host } from './deletions.ts'
+import { type Order, receivedOrder } from './elements.ts'
+import { hasExtension, skipExtension } from './extension.ts'
+import { encodedSize, type Hidden, type Hiding, hidden } from './hidden.ts'
+import { readRows } from './mark-codec.ts'
+import { type Content, clip, endOf, hides, type MarkedRun, type Range } from './marks.ts'
+import { fromRows } from './state-rows.ts'
+
+type SequenceClass = abstract new (place: Place) => Ordered<Content>
+
+const cancel: unique symbol = Symbol.for('joinery.cancel')
+const record: unique symbol = Symbol.for('joinery.record')
+
+/** Converts content that undo has saved. A record needs only its type, because its container was kept. */
+function contentOf(saved: SavedContent): Content {
+  if (typeof saved === 'string') return saved
+  return (saved as JsonValue[][]).map((item) =>
+    item.length === 1 ? (item[0] as JsonValue) : new Nested(item[0] as number),
+  )
+}
+
+function withDeletions(Base: SequenceClass): SequenceClass {
+  abstract class Revocable extends Base implements Hiding {
+    #known: Deletions | undefined
+    /** The body of the state that is being read. */
+    #body: { readonly order: Order; readonly content: Content } | undefined
+    /** The delta that is being merged. */
+    #delta: Decoder | undefined;
+
+    /** Returns the container of an element, even if it is hidden. */
+    [record]?(element: number): Container | undefined
+
+    /** The sequence must have been decoded, because that replaces the result. */
+    #deletions(): Deletions {
+      this.#known ??= new Deletions(this)
+      return this.#known
+    }
+
+    /** Ids that the same change has inserted are deleted permanently, since nobody can have edited around them. */
+    protected override [$.forget](actor: number, counter: number, count: number): void {
+      const { format, first } = this[$.place].site
+      if (format !== 2) super[$.forget](actor, counter, count)
+      else if (this[record]) for (let i = 0; i < count; i += 1) this.#deleteElement(packDot(actor, counter + i))
+      else if (actor !== SELF) this.#deletions().delete(packDot(actor, counter), count)
+      else if (counter < first) this.#deletions().delete(counter, Math.min(count, first - counter))
+    }
+
+    #deleteElement(slot: number): void {
+      const element = this[$.elementOf](slot)
+      if (isPending(this[$.place].site, element)) {
+        super[$.forget](dotActor(slot), dotCounter(slot), 1)
+        return
+      }
+      const [moves, container] = [(this as Host)[$.moves], this[record]?.(element)]
+      if (moves?.isMoved(element)) moves.markDeleted(element)
+      this.#deletions().delete(element, 1, container && [new Nested(container[$.tag])])
+    }
+
+    /** Only purged ids are left to the base class, which inserts their content again. */
+    protected override [$.bringBack](first: number, size: number, saved: SavedContent): void {
+      if (this.#known === undefined) {
+        super[$.bringBack](first, size, saved)
+        return
+      }
+      const purged: Range[] = []
+      this[$.restored].trace(first, size, (at, offset, count) => {
+        const content = contentOf(saved.slice(offset, offset + count))
+        for (const rest of this.#deletions().cancel({ first: at, count }, content, 'own')) {
+          purged.push({ first: offset + rest.first - at, count: rest.count })
+        }
+      })
+      for (const part of purged)
+        super[$.bringBack](first + part.first, part.count, saved.slice(part.first, endOf(part)))
+    }
+
+    [cancel](range: Range, saved: SavedContent): Range[] | undefined {
+      return this.#known?.cancel(range, contentOf(saved), 'all')
+    }
+
+    [$.keepsContent](element: number): boolean {
+      return this.#known?.has(element) === true
+    }
+
+    [$.purge](element: number): void {
+      if (this.#known?.has(element)) this.#known.purge({ first: element, count: 1 })
+    }
+
+    [hidden](only?: string): Hidden[] {
+      let runs = this[$.sequence].idCount > this.length ? (this.#known?.hidden() ?? []) : []
+      if (only !== undefined) {
+        const first = this[$.standIn](lookUpElementId(this[$.place].site, only) ?? 0)
+        runs = runs
+          .filter((run) => run.first <= first && first < endOf(run))
+          .map((run) => clip(run, { first, count: 1 }))
+      }
+      return runs.map((run) => ({
+        seconds: run.mark.seconds,
+        bytes: () => this.#bytesOf(run),
+        purge: () => this.#deletions().purge(run),
+      }))
+    }
+
+    #bytesOf({ first, content = '' }: MarkedRun): number {
+      if (typeof content === 'string') return content.length
+      const sizes = content.map((item, i) => encodedSize(this[record]?.(first + i)) || JSON.stringify(item).length)
+      return sizes.reduce((sum, size) => sum + size, 0)
+    }
+
+    /** Inside a deleted record, a reset is part of purging or replacing that record. */
+    override [$.reset](): void {
+      super[$.reset]()
+      if (this[$.place].site.format === 2 && !this[$.shows]()) for (const each of this[hidden]()) each.purge()
+    }
+
+    override [$.clear](): void {
+      super[$.clear]()
+      this.#known = undefined
+    }
+
+    override [$.writePending](out: Encoder): void {
+      super[$.writePending](out)
+      this.#known?.writePending(out)
+    }
+
+    override [$.writeState](out: Encoder): void {
+      super[$.writeState](out)
+      this.#known?.writeState(out)
+    }
+
+    protected override [$.bury](actor: number, counter: number, count: number): void {
+      this.#known?.drop({ first: packDot(actor, counter), count }, this.#delta)
+      super[$.bury](actor, counter, count)
+    }
+
+    override [$.joinPlain](input: Decoder): boolean {
+      this.#delta = input
+      const isJoined = super[$.joinPlain](input)
+      this.#delta = undefined
+      return isJoined
+    }
+
+    protected override [$.readMoves](
+      input: Decoder,
+      loaded: Sequence | undefined,
+      content?: Content,
+    ): Apply | undefined {
+      if (loaded !== undefined && (input.format === 2 || this.#known)) {
+        const { at } = input.reader
+        const order = receivedOrder(loaded, this[record] ? readMoves(input).moves : [])
+        input.reader.at = at
+        this.#body = { order, content: content as Content }
+      }
+      return super[$.readMoves]?.(input, loaded)
+    }
+
+    override [$.read](input: Decoder, isOpening?: boolean): Apply {
+      this.#body = undefined
+      const apply = super[$.read](input, isOpening)
+      const rows = hasExtension(input) ? readRows(input, (count) => this[$.readContent](input, count)) : []
+      return input.context ? this.#joinState(input, rows, apply, isOpening) : this.#joinDelta(input, rows, apply)
+    }
+
+    #joinDelta(input: Decoder, rows: readonly MarkedRun[], apply: Apply): Apply {
+      if (input.format !== 2) return apply
+      return () => {
+        for (const row of rows) this.#deletions().joinRow(row, input)
+        this.#delta = input
+        apply()
+        this.#delta = undefined
+        for (const row of rows) this.#deletions().show(row)
+      }
+    }
+
+    #joinState(input: Decoder, rows: readonly MarkedRun[], apply: Apply, isOpening = false): Apply {
+      const body = this.#body
+      this.#body = undefined
+      if (body === undefined || (rows.length === 0 && this.#known === undefined)) return apply
+      const marks = fromRows(body.order, rows, body.content)
+      return () => {
+        let restored: Range[] = []
+        if (isOpening || this.isBottom())
+          this.#known = new Deletions(
+            this,
+            marks,
+            rows.some(({ mark }) => !hides(mark)),
+          )
+        else restored = this.#deletions().joinState(body.order, marks, input)
+        apply()
+        for (const range of restored) this.#deletions().show(range)
+      }
+    }
+  }
+  return Revocable
+}
+
+export const revocableText = (): unknown => withDeletions(Text as SequenceClass)
+
+export function revocableList(): unknown {
+  return class RevocableList extends (withDeletions(Rga as SequenceClass) as typeof Rga) {
+    [record](element: number): Container | undefined {
+      return this.children.get(element)
+    }
+
+    /** Restores the note that others have edited a record, which a restart forgets while the record is hidden. */
+    protected override [$.bringBack](first: number, size: number, saved: SavedContent): void {
+      super[$.bringBack](first, size, saved)
+      for (const [i, [, , isShared]] of (saved as JsonValue[][]).entries()) {
+        const container = isShared && this[$.keepsContent]?.(first + i) && this[record](first + i)
+        if (container) markSharedEdit(container)
+      }
+    }
+
+    /** Redo hides exactly what undo has shown. Edits by others stay in the hidden record. */
+    #isRedoing(): boolean {
+      const { format, joint } = this[$.place].site
+      return format === 2 && joint?.isRedoing === true
+    }
+
+    protected override [$.isOthersAt](position: number, inserted?: number): boolean {
+      return !this.#isRedoing() && super[$.isOthersAt](position, inserted)
+    }
+
+    override [$.spared](inverse: Inverse): readonly string[] {
+      return this.#isRedoing() ? [] : super[$.spared](inverse)
+    }
+
+    override [$.pass](input: Decoder): boolean {
+      return skipExtension(input, super[$.pass](input))
+    }
+
+    override [$.jsonIn](input: Decoder): JsonValue | undefined {
+      return skipExtension(input, super[$.jsonIn](input))
+    }
+  }
+}
+
+/** Cancels everybody's deletions of a range. Returns the parts that are deleted permanently, as all are in format 1. */
+export function cancelDeletions(sequence: Container, range: Range, saved: SavedContent): Range[] {
+  type Cancelling = { [cancel]?(range: Range, saved: SavedContent): Range[] | undefined }
+  return (sequence as Cancelling)[cancel]?.(range, saved) ?? [range]
+}

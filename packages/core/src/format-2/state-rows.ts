@@ -1,0 +1,53 @@
+/**
+ * Converts between marked runs and the rows of a state. A row marks only those of its ids whose visibility agrees with
+ * its mark. One row therefore covers all that a single author has deleted in a text.
+ */
+import { dotActor } from '../causality/dot.ts'
+import type { Encoder } from '../kernel/codec.ts'
+import { dotOrder } from '../kernel/dots.ts'
+import { elementsIn, indexOf, type Order } from './elements.ts'
+import { MarkTable } from './mark-table.ts'
+import { type Content, clip, endOf, hides, isSameMark, type MarkedRun } from './marks.ts'
+
+/** Returns the canonical rows: sorted, and each as long as possible. */
+export function toRows(out: Encoder, order: Order, runs: readonly MarkedRun[]): MarkedRun[] {
+  const compare = dotOrder(out)
+  const groups: MarkedRun[][] = []
+  for (const run of runs.toSorted((a, b) => compare(a.first, b.first))) {
+    const group = groups.at(-1)
+    if (group && continues(order, group.at(-1) as MarkedRun, run)) group.push(run)
+    else groups.push([run])
+  }
+  return groups.map((group) => {
+    const { first, mark, content } = group[0] as MarkedRun
+    const parts = content && group.flatMap((run) => run.content as Content)
+    const count = endOf(group.at(-1) as MarkedRun) - first
+    return { first, count, mark, content: typeof content === 'string' ? (parts as string[]).join('') : parts }
+  })
+}
+
+function continues(order: Order, former: MarkedRun, run: MarkedRun): boolean {
+  if (dotActor(former.first) !== dotActor(run.first) || !isSameMark(former.mark, run.mark)) return false
+  const gap = { first: endOf(former), count: run.first - endOf(former) }
+  return gap.count === 0 || (run.mark.seconds === 0 && elementsIn(order, gap).every(({ isShown }) => isShown))
+}
+
+/** Returns the ids that rows mark. */
+export function markedRuns(order: Order, rows: readonly MarkedRun[]): MarkedRun[] {
+  return rows.flatMap((row) => {
+    const isHidden = hides(row.mark)
+    return elementsIn(order, row)
+      .filter(({ isShown }) => isShown !== isHidden)
+      .map((elements) => clip(row, elements))
+  })
+}
+
+/** @param shown the content of the state's body. */
+export function fromRows(order: Order, rows: readonly MarkedRun[], shown: Content): MarkTable {
+  const table = new MarkTable()
+  for (const run of markedRuns(order, rows)) {
+    const index = run.mark.seconds > 0 && run.content === undefined ? indexOf(order, run.first) : undefined
+    table.add(index === undefined ? run : { ...run, content: shown.slice(index, index + run.count) })
+  }
+  return table
+}

@@ -1,0 +1,29 @@
+/** Where format 2 attaches to the engine, which does not import it (see `format-2/DESIGN.md`). */
+import type { ContainerSite } from './container.ts'
+
+/** Tells whether a document counts as new, for hosts that may edit a document before they have loaded it. */
+export type IsNew = () => boolean
+
+/** The members that `defineSchema` adds to a schema of format 2. */
+export interface FormatChoice {
+  /** Marks the incarnation of a document that the SDK creates with this schema. */
+  readonly suffix: string
+  /** Called before each local change. Sets the format of a new document. */
+  begin(site: ContainerSite, isNew: IsNew | undefined): void
+}
+
+interface LaterFormat {
+  readonly number: number
+  readonly choice: FormatChoice
+  /** The types that differ in this format, and their replacements, which support both formats. */
+  readonly types: ReadonlyMap<unknown, unknown>
+}
+
+export let laterFormat: LaterFormat | undefined
+
+export function addFormat(format: LaterFormat): void {
+  laterFormat = format
+}
+
+/** Returns the class with which documents create containers of a type. */
+export const classFor = <T>(Type: T): T => (laterFormat?.types.get(Type) as T | undefined) ?? Type

@@ -1,0 +1,51 @@
+/** Damages the vectors. A receiver has all that precedes its input. */
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { checksum32 } from '../../src/codec/checksum.ts'
+import { purge } from '../../src/format-2.ts'
+import { Doc } from '../../src/index.ts'
+import { testActor } from '../fuzz/actors.ts'
+import { fuzz, hex, refusal, type Target } from '../fuzz/harness.ts'
+import { schema } from './board.ts'
+
+const vectors = JSON.parse(readFileSync(new URL('../golden/format-2.golden.json', import.meta.url), 'utf8')) as Record<
+  'name' | 'change' | 'snapshot',
+  string
+>[]
+const bytesOf = (text = ''): Uint8Array => Uint8Array.from(Buffer.from(text, 'hex'))
+
+function withChecksum(snapshot: Uint8Array): Uint8Array {
+  const forged = snapshot.slice()
+  if (forged.length >= 6) new DataView(forged.buffer).setUint32(2, checksum32(forged.subarray(6)), true)
+  return forged
+}
+
+function receiver(before: Uint8Array, forge: (bytes: Uint8Array) => Uint8Array): Target {
+  const doc = Doc.load(before, { schema, actor: testActor('receiver') })
+  doc.subscribe(() => {})
+  return {
+    take: (bytes) => doc.apply(forge(bytes)),
+    observe: () => hex(doc.snapshot()),
+    check() {
+      if (refusal(() => doc.snapshot())?.code === 'CORE_FORMAT_UNSUPPORTED') return
+      const copy = new Doc({ schema, actor: testActor('checker'), incarnation: 'first' })
+      copy.apply(doc.snapshot())
+      expect(copy.toJSON()).toEqual(doc.toJSON())
+      const undo = doc.undoManager()
+      doc.change(({ notes, list, map }) => [notes.clear(), list.clear(), map.clear()])
+      undo.undo()
+      doc.change((root) => purge(root))
+      copy.apply(doc.changesSince(copy.version()) as Uint8Array)
+      expect(copy.toJSON()).toEqual(doc.toJSON())
+    },
+  }
+}
+
+test.each([1, 3, 5, 6, 8])('damaged vector %i is refused without effect, or leaves a working document', (index) => {
+  const before = bytesOf(vectors[index - 1]?.snapshot)
+  for (const name of ['change', 'snapshot'] as const) {
+    const open = () => receiver(before, name === 'snapshot' ? withChecksum : (bytes) => bytes)
+    const { refused, taken } = fuzz({ name, corpus: [bytesOf(vectors[index]?.[name])], open }, index)
+    expect(Math.min(refused, taken)).toBeGreaterThan(0)
+  }
+})

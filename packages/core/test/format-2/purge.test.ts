@@ -1,0 +1,118 @@
+import { describe, expect, test } from 'vitest'
+import { purge, purgeExpired } from '../../src/format-2.ts'
+import { defineSchema, list, orMap, struct } from '../../src/index.ts'
+import { fields, holders, type Root, roof, schema } from './board.ts'
+import { DAY_MS, team, transfers } from './users.ts'
+
+const stores = ({ doc }: { doc: { snapshot(): Uint8Array } }, text: string) =>
+  Buffer.from(doc.snapshot()).includes(text)
+
+describe.each(['list', 'map'] as const)('a deleted record in a %s', (name) => {
+  const { add, get, remove } = holders[name]
+
+  test('is stored for 30 days, after which undo inserts it again', () => {
+    const { ann, ben, wall, sync } = team(schema, add)
+    ann.edit(remove)
+    sync()
+    wall.ms += 29 * DAY_MS
+    expect(purgeExpired(ben.doc)).toEqual([])
+    expect(stores(ben, 'Leaks')).toBe(true)
+    wall.ms += DAY_MS
+    ben.restart()
+    expect(purgeExpired(ben.doc)).toHaveLength(1)
+    expect(purgeExpired(ben.doc)).toEqual([])
+    sync()
+    expect(stores(ann, 'Leaks')).toBe(false)
+    ann.undo()
+    sync()
+    expect(get(ben.doc.root)?.toJSON()).toEqual(roof)
+  })
+
+  test.each(transfers)('returns although the undo crosses a purge that arrives in %s', (by) => {
+    const { ann, ben, sync } = team(schema, add, by)
+    ann.edit(remove)
+    sync()
+    ann.undo()
+    ann.edit((root) => get(root)?.notes.append('!'))
+    purgeExpired(ben.doc, { ageMsMax: 0 })
+    ann.receive(ben, by)
+    sync()
+    expect(get(ben.doc.root)?.toJSON()).toEqual({ ...roof, notes: 'Leaks.!' })
+  })
+
+  test.each(transfers)('can be purged in the change that deletes it, also after an undo (%s)', (by) => {
+    const { ann, ben, sync } = team(schema, add, by)
+    ann.edit(remove)
+    ann.undo()
+    sync()
+    const id = get(ben.doc.root)?.id
+    ben.edit((root) => [remove(root), purge(root[name], id)])
+    sync()
+    expect(stores(ann, 'Leaks')).toBe(false)
+  })
+})
+
+test('purging one record keeps the others', () => {
+  const { ann } = team(schema, ({ list }) => list.push({ title: 'first' }, { title: 'second' }))
+  const id = ann.doc.root.list.idAt(1)
+  ann.edit(({ list }) => [list.clear(), purge(list, id)])
+  expect([stores(ann, 'first'), stores(ann, 'second')]).toEqual([true, false])
+})
+
+test('above the byte budget the oldest records go, but none from the last hour', () => {
+  const notes = ['a', 'b', 'c'].map((letter) => letter.repeat(1000))
+  const { ann, wall } = team(schema, ({ list }) => list.push(...notes.map((each) => ({ notes: each }))))
+  for (const _ of notes) {
+    wall.ms += DAY_MS
+    ann.edit(({ list }) => list.delete(0))
+  }
+  purgeExpired(ann.doc, { bytesMax: 2500 })
+  expect(notes.map((each) => stores(ann, each))).toEqual([false, true, true])
+  purgeExpired(ann.doc, { bytesMax: 0 })
+  expect(notes.map((each) => stores(ann, each))).toEqual([false, false, true])
+})
+
+describe('inside a map value', () => {
+  const nested = defineSchema(
+    { boards: orMap(struct({ cards: fields.list, map: fields.map, words: list() })) },
+    { format: 2 },
+  )
+  function withDeleted() {
+    const all = team(nested, ({ boards }) => boards.set('b', { cards: [roof, roof], map: { r: roof, s: roof } }))
+    all.ann.edit(({ boards }) => [boards.open('b').cards.delete(0), boards.open('b').map.delete('r')])
+    all.sync()
+    return all
+  }
+
+  test('a purge does not keep the key from a concurrent deletion', () => {
+    const { ann, ben, sync } = withDeleted()
+    ann.edit(({ boards }) => boards.delete('b'))
+    expect(purgeExpired(ben.doc, { ageMsMax: 0 })).toHaveLength(1)
+    expect(sync()).toEqual({ boards: {} })
+  })
+
+  test('everything goes when the value is purged', () => {
+    const { ann, ben, sync } = withDeleted()
+    ann.edit(({ boards }) => [boards.delete('b'), purge(boards)])
+    sync()
+    expect(stores(ben, 'Leaks')).toBe(false)
+  })
+})
+
+test('a purged list is as small as in format 1', () => {
+  const fill = ({ list }: Root) => list.insertAll(0, new Array(1500).fill(roof))
+  const sizes = [defineSchema(fields), schema].map((each) => {
+    const { ann } = team(each, () => {})
+    ann.doc.change(fill, { undo: false })
+    ann.edit(({ list }) => list.clear())
+    purgeExpired(ann.doc, { ageMsMax: 0 })
+    return ann.doc.snapshot().length
+  })
+  expect(sizes[1]).toBe(sizes[0])
+})
+
+test('purge refuses to run outside a change, and on other values', () => {
+  const { ann } = team(schema, () => {})
+  expect(() => purge(ann.doc.root.list)).toThrow('outside of doc.change')
+  expect(() => ann.edit(() => purge({}))).toThrow('expected a list')
+})
