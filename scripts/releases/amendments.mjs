@@ -32,6 +32,12 @@ const withoutBundlerCondition = {
   edits: [['vitest.config.ts', /'module', /g, '']],
 }
 
+/** @type {Amendment} */
+const inOwnFolders = {
+  reason: '`make test-tools` installs each program in a folder of its own.',
+  edits: [['packages/test-servers/src/programs.ts', "'conda/bin'", "program + '/bin'"]],
+}
+
 /** @type {Record<string, Amendment[]>} */
 const amendments = {
   ab281bc: [
@@ -53,6 +59,17 @@ const amendments = {
   ],
   '6d19412f': [
     withoutBundlerCondition,
+    inOwnFolders,
+    {
+      reason: 'The description also names the errors of tokens, which are new and have a table of their own.',
+      edits: [
+        [
+          'packages/cluster/test/http.sockets.test.ts',
+          'of named) expect',
+          "of named) if (!code.startsWith('TOKEN_')) expect",
+        ],
+      ],
+    },
     {
       reason: 'An async function in `change` compiles again, as in the first release.',
       edits: [
@@ -76,7 +93,7 @@ const amendments = {
         [
           'packages/server/test/live/two-tenants.sockets.test.ts',
           'Object.entries(paths)',
-          String.raw`Object.entries(paths).filter(([path]) => !/\{docID\}\/(restore|versions|richtext)$/.test(path))`,
+          String.raw`Object.entries(paths).filter(([path]) => !/\{docID\}\/(restore|versions|richtext|geojson|jsonld|keys)|identities|closed/.test(path))`,
         ],
       ],
     },
@@ -201,10 +218,25 @@ const amendments = {
       'is not what its definition says',
       'differs from the reference model',
     ]),
-    reworded('docs/guides/http-api.md', [
-      'the document is at version 3 of',
-      'unusable \\"since\\": latest is version 3,',
+    reworded('packages/cli/test/docs.processes.test.ts', ['volatile.has(name)', "name === 'detail' || $&"]),
+    reworded('packages/cli/test/catalog-docs.processes.test.ts', [
+      "name === 'bytes'",
+      "name === 'detail' || name === 'advice' || $&",
     ]),
+    reworded(
+      'README.md',
+      ['The document has another type', 'The document has a different type'],
+      [
+        'the type the document has, or delete it first',
+        'the existing type of the document, or delete the document first',
+      ],
+    ),
+    ...['sync-server.sockets', 'browser.browser'].map((name) =>
+      reworded(`packages/server/test/embedded/${name}.test.ts`, [
+        /allowOrigins of createSyncServer/g,
+        'the option allowOrigins',
+      ]),
+    ),
   ],
   e16ee86a: [
     {
@@ -214,10 +246,7 @@ const amendments = {
         ['scripts/test/runtimes.processes.test.ts', 'packFolder(root', "packFolder(join(root, 'node_modules/joinery')"],
       ],
     },
-    {
-      reason: '`make test-tools` installs each program in a folder of its own.',
-      edits: [['packages/test-servers/src/programs.ts', "'conda/bin'", "program + '/bin'"]],
-    },
+    inOwnFolders,
     {
       reason: "Svelte's bundler plugins also compile the `.svelte.js` modules of an installed package.",
       edits: [

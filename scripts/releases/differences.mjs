@@ -104,6 +104,15 @@ export const differences = {
   ],
   '6d19412f': [
     {
+      reason:
+        'Typing in a field no longer rewrites or deletes the line breaks that others have written, as in e16ee86a.',
+      tests: { 'client/test/react/react.browser': /^useText (shows line breaks of other systems|works in a line)/ },
+    },
+    {
+      reason: 'The help texts of metrics are worded differently.',
+      tests: { 'node/test/metrics': /metrics\.md has all of them/ },
+    },
+    {
       reason: 'Redo does not let a write win that had lost against a concurrent one.',
       tests: {
         'core/test/document/undo-others': /^undo of a concurrent write.* (a value under a key|the title of a record)$/,
