@@ -120,7 +120,7 @@ describe.each(transfers)('exchanging %s', (by) => {
       const { ben, sync } = overwritten()
       if (isSynced) sync()
       ben.undo()
-      expect(sync()).toEqual({ locked: false, safe: true, status: ['ann'] })
+      expect(sync()).toEqual({ locked: false, safe: true, status: isSynced ? ['ann'] : ['ann', 'old'] })
     })
   })
 })

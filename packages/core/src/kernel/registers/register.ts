@@ -28,6 +28,7 @@ import {
   FALLBACK,
   isRestored,
   RESTORED,
+  RESTORED_ONCE,
   repeatedTime,
   type Stamp,
   type Write,
@@ -137,7 +138,9 @@ export abstract class Register extends CausalContainer {
     const equal = all.filter(({ value }) => valueKey(value) === valueKey(written))
     const own = equal.find(({ dot, by }) => isOwn(this, dot) || isRestored(by))
     if (own === undefined) return
-    const undone = equal.filter((write) => write === own || (write.by === FALLBACK && own.by === FALLBACK))
+    const undone = equal.filter(
+      (write) => write === own || [write, own].every(({ by }) => by === FALLBACK || by === RESTORED_ONCE),
+    )
     const others = (former.length > 0 ? live : all).filter((write) => !undone.includes(write))
     if (!live.includes(own) || others.some(({ dot, by }) => !isOwn(this, dot) || by === FALLBACK)) {
       this[$.touch]()
@@ -225,7 +228,9 @@ export abstract class Register extends CausalContainer {
     if (site.inverses !== undefined) this[$.noteWrite](winner, others.length)
     // Remove the current writes first, because a write with an earlier time would not replace them.
     if (time !== undefined && this.#keep === 'younger') this.#state.remove(site)
-    const replica = time !== undefined && this.#keep === 'unseen' ? FALLBACK : mayBeOthers ? RESTORED : undefined
+    // A flag has one value, which must be that of a concurrent write. An `mvRegister` can show both.
+    const marker = typeof this.toJSON() === 'boolean' ? FALLBACK : RESTORED_ONCE
+    const replica = time !== undefined && this.#keep === 'unseen' ? marker : mayBeOthers ? RESTORED : undefined
     unrecorded(this, () => this[$.write](winner, this.#stampBy(replica, time)))
     for (const value of others) this.#state.add(site, value)
     if (others.length > 0 || parent?.[$.showsChild](this) === false) this.#emitShown()

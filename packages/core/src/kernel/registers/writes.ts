@@ -3,6 +3,7 @@ import { type ActorId, epochOf, replicaId, replicaOf } from '../../causality/act
 import { dotActor, dotCounter } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { compareUtf8 } from '../../codec/utf8.ts'
+import { valueKey } from '../../codec/value-key.ts'
 import { refuse } from '../../errors.ts'
 import * as limits from '../../limits.ts'
 import type { Site } from '../site.ts'
@@ -76,12 +77,21 @@ export const RESTORED = 'restored'
 /** Like `RESTORED`, for a value that undo restored behind concurrent writes, in case those are undone too. */
 export const FALLBACK = 'restored behind'
 
+/** Like `RESTORED`, for a value of an `mvRegister` in format 2. It is listed once, however many users restore it. */
+export const RESTORED_ONCE = 'restored once'
+
 /** Whether undo made a write, possibly of another user's value. */
-export const isRestored = (by: string | undefined): boolean => by === RESTORED || by === FALLBACK
+export const isRestored = (by: string | undefined): boolean =>
+  by === RESTORED || by === FALLBACK || by === RESTORED_ONCE
 
 /** Filters writes that are sorted winner first. A fallback can win, but is never a conflict. */
-export const withoutFallbacks = <W extends Pick<Write, 'by'>>(writes: readonly W[]): W[] =>
-  writes.filter(({ by }, rank) => rank === 0 || by !== FALLBACK)
+export const withoutFallbacks = <W extends Pick<Write, 'by' | 'value'>>(writes: readonly W[]): W[] =>
+  writes
+    .filter(({ by }, rank) => rank === 0 || by !== FALLBACK)
+    .filter(
+      ({ by, value }, rank, all) =>
+        by !== RESTORED_ONCE || all.findIndex((other) => valueKey(other.value) === valueKey(value)) === rank,
+    )
 
 /** The replica that applications see as the author of a write. */
 export function replicaOfWrite(by: string | undefined, actor: ActorId): string {
