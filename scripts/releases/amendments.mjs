@@ -38,9 +38,23 @@ const inOwnFolders = {
   edits: [['packages/test-servers/src/programs.ts', "'conda/bin'", "program + '/bin'"]],
 }
 
+const rewordedTour = reworded(
+  'README.md',
+  ['The document has another type', 'The document has a different type'],
+  ['the type the document has, or delete it first', 'the existing type of the document, or delete the document first'],
+)
+
+/** @param {string} file @returns {Amendment} */
+const withTokenErrors = (file) => ({
+  reason: 'The description also names the errors of tokens, which are new and have a table of their own.',
+  edits: [[file, 'of named) expect', "of named) if (!code.startsWith('TOKEN_')) expect"]],
+})
+
 /** @type {Record<string, Amendment[]>} */
 const amendments = {
   ab281bc: [
+    rewordedTour,
+    withTokenErrors('packages/cluster/test/http.test.ts'),
     withoutBundlerCondition,
     awaitingCompaction('packages/cli/test/compact.test.ts'),
     reworded('packages/cli/test/documents.test.ts', ['not the address', 'not a valid server URL']),
@@ -60,16 +74,7 @@ const amendments = {
   '6d19412f': [
     withoutBundlerCondition,
     inOwnFolders,
-    {
-      reason: 'The description also names the errors of tokens, which are new and have a table of their own.',
-      edits: [
-        [
-          'packages/cluster/test/http.sockets.test.ts',
-          'of named) expect',
-          "of named) if (!code.startsWith('TOKEN_')) expect",
-        ],
-      ],
-    },
+    withTokenErrors('packages/cluster/test/http.sockets.test.ts'),
     {
       reason: 'An async function in `change` compiles again, as in the first release.',
       edits: [
@@ -223,14 +228,7 @@ const amendments = {
       "name === 'bytes'",
       "name === 'detail' || name === 'advice' || $&",
     ]),
-    reworded(
-      'README.md',
-      ['The document has another type', 'The document has a different type'],
-      [
-        'the type the document has, or delete it first',
-        'the existing type of the document, or delete the document first',
-      ],
-    ),
+    rewordedTour,
     ...['sync-server.sockets', 'browser.browser'].map((name) =>
       reworded(`packages/server/test/embedded/${name}.test.ts`, [
         /allowOrigins of createSyncServer/g,

@@ -6,6 +6,11 @@
 export const differences = {
   ab281bc: [
     {
+      reason:
+        'Typing in a field no longer rewrites or deletes the line breaks that others have written, as in e16ee86a.',
+      tests: { 'client/test/react/react': /^useText (shows line breaks of other systems|works in a line)/ },
+    },
+    {
       reason: 'Redo does not let a write win that had lost against a concurrent one.',
       tests: { 'core/test/document/undo-others': /^of what two wrote.* (a value under a key|the title of a record)$/ },
     },
