@@ -10,6 +10,10 @@ export { readUint32, writeUint32 } from './codec/numbers.ts'
 export { sha256 } from './codec/sha256.ts'
 export { truncate } from './codec/truncate.ts'
 export { isWellFormed, toWellFormed } from './codec/utf8.ts'
+export { ascending, unmoved } from './diff/order.ts'
+export { commonPairs, diff, type Pair, uniqueKeys } from './diff/sequence.ts'
+export { commonRanges, rewriteText, textChanges } from './diff/text.ts'
+export { type TextChange, wordChanges } from './diff/words.ts'
 export { isChange } from './document/change.ts'
 export { writtenFields } from './document/change-fields.ts'
 export { countEntries } from './document/count-entries.ts'
@@ -52,7 +56,7 @@ export { siftDown, siftUp } from './heap.ts'
 export { unrecorded } from './kernel/container.ts'
 export { KIND_BUNDLE } from './kernel/frame.ts'
 export type { FormatChoice } from './kernel/later-format.ts'
-export { matchElements, type Origin, unmoved } from './kernel/lists/match-elements.ts'
+export { matchElements, type Origin } from './kernel/lists/match-elements.ts'
 export { arrangeElements } from './kernel/lists/write-elements.ts'
 export { anchoringIn } from './kernel/spec.ts'
 export { dotCounterMax } from './limits.ts'
@@ -75,10 +79,8 @@ export type { PlannedWrite } from './rich/block-writer.ts'
 export { EMPTY_CONTAINER, fromUnits, isSameHead, sliceRuns, toUnits, unitsOf } from './rich/blocks.ts'
 export { documentAttributeKey } from './rich/containers.ts'
 export {
-  ascending,
   type Gap as BlockGap,
   gapsBetween,
-  longestCommon,
   removalOf,
   reordering,
   withMoves,
@@ -94,5 +96,4 @@ export { settleTables } from './rich/tables/settle.ts'
 export { arrangedView, type BlockView } from './rich/tables/view.ts'
 export { fromTree, headOfNode, inlineNodeOf, nodeOfHead } from './rich/tree.ts'
 export { concurrentTextBehind } from './rich/units.ts'
-export { type TextChange, wordChanges } from './rich/word-changes.ts'
 export { keepParent, pinPlaces } from './tree/rearrange.ts'

@@ -24,11 +24,11 @@ import {
   matchElements,
   type Origin,
   replaceMember,
+  textChanges,
 } from '@joinery/core/internal'
 import { ImportError } from './errors.ts'
 import { writeRich } from './rich/write.ts'
 import { EMPTY } from './source.ts'
-import { textChanges } from './text-changes.ts'
 import type { ListValue, MapValue, RichValue, Value } from './value.ts'
 
 /** The type that stores each kind of value. Their handles are the containers themselves. */

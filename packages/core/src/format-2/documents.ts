@@ -28,11 +28,13 @@ export interface AnyDocument<R = unknown> {
  */
 export function enableFormat2(): void {
   if (laterFormat !== undefined) return
-  const types = new Map<unknown, unknown>([
+  const types = new Map<{ readonly name: string }, unknown>([
     [Text, revocableText()],
     [Rga, revocableList()],
     [OrMap, revocableMap()],
   ])
+  // Consoles show the name of a value's class.
+  for (const [{ name }, Type] of types) Object.defineProperty(Type, 'name', { value: name })
   addFormat({ number: 2, types, choice: { suffix: '.f-2', begin } })
 }
 

@@ -1,6 +1,8 @@
 /** Lists and texts with revocable deletions. In a document of format 1 they behave as their base classes do. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { isWellFormed } from '../codec/utf8.ts'
+import { rewriteText } from '../diff/text.ts'
 import type { Container, Decoder, Encoder, Inverse, Place } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { lookUpElementId } from '../kernel/lists/element-id.ts'
@@ -12,6 +14,7 @@ import * as $ from '../kernel/members.ts'
 import { isPending } from '../kernel/seen.ts'
 import { markSharedEdit } from '../kernel/shared-edit-marks.ts'
 import { SELF } from '../kernel/site.ts'
+import { isReproducible } from '../rich/units.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 import { Rga } from '../types/rga.ts'
 import { Text } from '../types/text.ts'
@@ -210,7 +213,15 @@ function withDeletions(Base: SequenceClass): SequenceClass {
   return Revocable
 }
 
-export const revocableText = (): unknown => withDeletions(Text as SequenceClass)
+export function revocableText(): unknown {
+  return class RevocableText extends (withDeletions(Text as SequenceClass) as typeof Text) {
+    /** The base class refuses a malformed text, and writes the fixed bytes of a migration. */
+    override set(text: string): void {
+      if (this[$.place].site.format !== 2 || isReproducible(this) || !isWellFormed(text)) super.set(text)
+      else rewriteText(this, 0, this.toString(), text)
+    }
+  }
+}
 
 export function revocableList(): unknown {
   return class RevocableList extends (withDeletions(Rga as SequenceClass) as typeof Rga) {

@@ -14,7 +14,7 @@ import type { Merging, Target } from '../repeat/target.ts'
 import { anchoring } from '../rich/copied-anchors.ts'
 import type { Rga } from '../types/rga.ts'
 import { ListHistory, type Log, type Missed } from './list-history.ts'
-import { type MatchTexts, mergingBy } from './merging.ts'
+import { newMerging } from './merging.ts'
 import { Branch, containersOf, Replay, type Work } from './replay.ts'
 import { listName } from './watch.ts'
 
@@ -25,7 +25,6 @@ export interface ForwardOptions extends Omit<Log, 'pastOf'> {
   /** The encoded document before `changes`. Edits to elements already deleted at that point cannot be forwarded. */
   readonly parts: readonly Uint8Array[]
   readonly changes: readonly Uint8Array[]
-  readonly matchTexts: MatchTexts
   readonly onChange: (change: Uint8Array) => void
   /** Called for each element whose edits could not be fully forwarded. */
   readonly onError: (error: unknown) => void
@@ -102,9 +101,9 @@ function isShown(container: Container): boolean {
 /** `was` and `is` are the document before and after the edits (`is` defaults to the latest). `to` is the target. */
 type Versions = { readonly was: Doc; readonly is: Doc | undefined; readonly to: Doc }
 
-function write(batch: readonly Missed[], versions: Versions, { matchTexts, onChange, onError }: ForwardOptions): void {
+function write(batch: readonly Missed[], versions: Versions, { onChange, onError }: ForwardOptions): void {
   const { site } = (versions.to.find([]) as Container)[$.place]
-  const merging = mergingBy(matchTexts)
+  const merging = newMerging()
   const change = versions.to.change(() => {
     site.anchoring = anchoring
     for (const missed of batch) {

@@ -3,6 +3,7 @@ import { dotActor } from '../causality/dot.ts'
 import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { isArray, isObject } from '../codec/json-shapes.ts'
+import { commonRanges } from '../diff/text.ts'
 import { findElementId, formatElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import type { Register } from '../kernel/registers/register.ts'
@@ -11,22 +12,15 @@ import { pushTo } from '../lists.ts'
 import { isSame, type Merging, type Target } from '../repeat/target.ts'
 import { Rga } from '../types/rga.ts'
 
-/** Returns the ranges that two strings have in common, ordered by position in both. */
-export type MatchTexts = (
-  one: string,
-  other: string,
-) => Iterable<{ readonly from: number; readonly to: number; readonly length: number }>
-
 /** This rich text field refers to characters by id, so it always differs between an original and its copy. */
 const FORMATS = 'formats'
 
 type Pairs = Iterable<readonly [original: string, copy: string]>
 
-export function mergingBy(matchTexts: MatchTexts): Merging {
+export function newMerging(): Merging {
   const formerIds = new Map<Rga, Map<string, string[]>>()
   return {
-    pairs: (was, to) =>
-      was instanceof Rga && to instanceof Rga ? sameElements(was, to) : sameUnits(was, to, matchTexts),
+    pairs: (was, to) => (was instanceof Rga && to instanceof Rga ? sameElements(was, to) : sameUnits(was, to)),
 
     inserted(is, to, original, made) {
       if (!(is instanceof Rga && to instanceof Rga)) return
@@ -100,9 +94,9 @@ function* sameElements(was: Rga, to: Rga): Pairs {
 }
 
 /** Pairs characters by diffing the texts, because a copied text does not record former ids. */
-function* sameUnits(was: Target, to: Target, matchTexts: MatchTexts): Pairs {
+function* sameUnits(was: Target, to: Target): Pairs {
   const [originals, copies] = [was.ids(), to.ids()]
-  for (const match of matchTexts(`${was.toJSON()}`, `${to.toJSON()}`)) {
+  for (const match of commonRanges(`${was.toJSON()}`, `${to.toJSON()}`)) {
     for (let i = 0; i < match.length; i += 1)
       yield [originals[match.from + i] as string, copies[match.to + i] as string]
   }

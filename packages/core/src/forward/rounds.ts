@@ -4,12 +4,9 @@
  */
 import { type ActorId, actorId, type ReplicaId, replicaOf } from '../causality/actor.ts'
 import type { HybridClock } from '../causality/hybrid-clock.ts'
-import { textDifference } from '../codec/difference.ts'
 import { openChange } from '../document/change.ts'
 import { Doc } from '../document/full-doc.ts'
-import { wordChanges } from '../rich/word-changes.ts'
 import { type ForwardOptions, forwardEdits } from './forward.ts'
-import type { MatchTexts } from './merging.ts'
 import { pastIn, type Work } from './replay.ts'
 
 const REPAIR = 'joinery:repair' as ReplicaId
@@ -55,7 +52,7 @@ export function* nextRound(options: RoundOptions): Work<Round> {
     changes: log,
     firstNew,
     isForwarded: (index) => forwarded[index] === true,
-    matchTexts,
+
     onChange: (change) => changes.push(change),
     onError,
   })
@@ -71,15 +68,4 @@ function orderByRounds(changes: readonly Uint8Array[]): Uint8Array[] {
   }
   for (const index of changes.keys()) order.add(index)
   return Array.from(order, (index) => changes[index] as Uint8Array)
-}
-
-function* matchTexts(one: string, other: string): ReturnType<MatchTexts> {
-  let [from, to] = [0, 0]
-  for (const { at, count, inserted } of wordChanges(one, other)) {
-    const { start, end } = textDifference(one.slice(at, at + count), inserted)
-    yield { from, to, length: at - from + start }
-    to += at - from + inserted.length - end
-    from = at + count - end
-  }
-  yield { from, to, length: one.length - from }
 }

@@ -1,5 +1,7 @@
 /** Pairs old and new items, such as features, parts or vertices, by a series of criteria. */
-import { type Gap, indicesBy, type Origin, range, unmoved } from '../kernel/lists/match-elements.ts'
+
+import { unmoved } from '../diff/order.ts'
+import { type Gap, indicesBy, type Origin, range } from '../kernel/lists/match-elements.ts'
 
 export class Pairing<T> {
   /** For each new item, the old one. */

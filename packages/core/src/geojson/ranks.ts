@@ -1,5 +1,5 @@
 /** Features are ordered by a number, their rank. Moving one gives it a rank between those of its new neighbours. */
-import { unmoved } from '../kernel/lists/match-elements.ts'
+import { unmoved } from '../diff/order.ts'
 
 /**
  * Returns ascending ranks that differ from the present ones in as few places as possible.

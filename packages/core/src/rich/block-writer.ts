@@ -2,6 +2,7 @@
 
 import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { type TextChange, wordChanges } from '../diff/words.ts'
 import type { Text } from '../types/text.ts'
 import { addHidden, closeBlocks, endUnitAt, insertBeforeUnit } from './block-ends.ts'
 import { areBreaks, type Block, MARKER, unitsOf } from './blocks.ts'
@@ -20,7 +21,6 @@ import type { JoinedBlock } from './tables/place-cells.ts'
 import { insertUnits, typeAt } from './type-at.ts'
 import { deleteBlocksOnUndo } from './undone-blocks.ts'
 import { isReproducible } from './units.ts'
-import { type TextChange, wordChanges } from './word-changes.ts'
 
 /** What an editor knows about the edit with which it replaces blocks. */
 export interface WriteOptions {

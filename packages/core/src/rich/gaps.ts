@@ -1,10 +1,9 @@
 /** Diffs the current blocks of a text against the target blocks. */
 import { type Difference, difference } from '../codec/difference.ts'
-import { firstWhere, pushTo } from '../lists.ts'
+import { ascending } from '../diff/order.ts'
+import { diff, PAIRS_MAX } from '../diff/sequence.ts'
+import { pushTo } from '../lists.ts'
 import type { Block } from './blocks.ts'
-
-/** The maximum number of block pairs that are compared individually. */
-export const PAIRS_MAX = 250_000
 
 /** Replaces the blocks `[first, end)` with `wanted`. */
 export interface Gap {
@@ -48,43 +47,11 @@ export const removalOf = (block: Block, first: number): Gap => ({
 export function gapsBetween(present: readonly string[], wanted: readonly string[]): Gap[] {
   const { start, end } = difference(present, wanted, (a, b) => a === b)
   const [old, fresh] = [present.slice(start, present.length - end), wanted.slice(start, wanted.length - end)]
-  // Do not match empty blocks: they all look alike.
-  const common = old.length * fresh.length > PAIRS_MAX ? [] : longestCommon(old, fresh, '')
-  const gaps: Gap[] = []
-  let [i, k] = [0, 0]
-  for (const [a, b] of [...common, [old.length, fresh.length] as const]) {
-    if (a > i || b > k) gaps.push({ first: start + i, end: start + a, wanted: fresh.slice(k, b) })
-    i = a + 1
-    k = b + 1
-  }
-  return gaps
-}
-
-/** Returns the longest common subsequence of two lists, as pairs of indices. `ignored` matches nothing. */
-export function longestCommon(
-  a: readonly string[],
-  b: readonly string[],
-  ignored?: string,
-): (readonly [number, number])[] {
-  const width = b.length + 1
-  const lengths = new Uint32Array((a.length + 1) * width)
-  for (let i = a.length - 1; i >= 0; i -= 1) {
-    for (let k = b.length - 1; k >= 0; k -= 1) {
-      const here = i * width + k
-      lengths[here] =
-        a[i] === b[k] && a[i] !== ignored
-          ? (lengths[here + width + 1] as number) + 1
-          : Math.max(lengths[here + 1] as number, lengths[here + width] as number)
-    }
-  }
-  const pairs: (readonly [number, number])[] = []
-  for (let i = 0, k = 0; i < a.length && k < b.length; ) {
-    const here = i * width + k
-    if (a[i] === b[k] && a[i] !== ignored) pairs.push([i++, k++])
-    else if ((lengths[here + 1] as number) > (lengths[here + width] as number)) k += 1
-    else i += 1
-  }
-  return pairs
+  // Seeds and migrations have always replaced long ranges whole. Empty blocks match nothing, since they all look alike.
+  if (old.length * fresh.length > PAIRS_MAX) return [{ first: start, end: start + old.length, wanted: fresh }]
+  return diff(old, fresh, (a, b) => a === b && a !== '').map(({ from, to, nextFrom, nextTo }) => {
+    return { first: start + from, end: start + to, wanted: fresh.slice(nextFrom, nextTo) }
+  })
 }
 
 /** Turns a deletion and an insertion of the same blocks into a move. */
@@ -111,20 +78,6 @@ function withoutMoved(gap: Gap, moved: ReadonlySet<number>): Gap[] {
   const gaps: Gap[] = []
   for (let i = gap.first; i < gap.end; i += 1) if (!moved.has(i)) gaps.push({ ...gap, first: i, end: i + 1 })
   return gaps
-}
-
-/** The longest ascending subsequence of distinct numbers. */
-export function ascending(numbers: readonly number[]): Set<number> {
-  const ends: number[] = []
-  const previous = new Map<number, number | undefined>()
-  for (const number of numbers) {
-    const length = firstWhere(ends.length, (i) => (ends[i] as number) > number)
-    previous.set(number, ends[length - 1])
-    ends[length] = number
-  }
-  const found = new Set<number>()
-  for (let number = ends.at(-1); number !== undefined; number = previous.get(number)) found.add(number)
-  return found
 }
 
 /** Returns the moves that put the blocks listed in `wanted` in that order, and the new order of all blocks. */

@@ -119,7 +119,7 @@ export class Text extends Ordered<string> {
     this.insert(this.length, text)
   }
 
-  /** Replaces the whole text. Keeps the common prefix and suffix, which preserves concurrent edits in them. */
+  /** Replaces the whole text. Format 2 writes only the changed words; format 1 keeps the common prefix and suffix. */
   set(text: string): void {
     this.#checkText(text)
     const { start, end } = textDifference(this.toString(), text)

@@ -1,6 +1,6 @@
 /** Finds the elements of a list or text in a later value. The API has no ids for nested ones, so content decides. */
 import type { JsonValue } from '@joinery/core'
-import { canonicalJson, difference, isObject, longestCommon, matchElements, wordChanges } from '@joinery/core/internal'
+import { canonicalJson, commonPairs, difference, isObject, matchElements, wordChanges } from '@joinery/core/internal'
 
 /** The new index of each old element, or undefined if it was not found. */
 export type Alignment = (number | undefined)[]
@@ -58,6 +58,6 @@ function alignPassages(before: readonly string[], after: readonly string[]): Ali
 }
 
 function commonCharacters(a: readonly string[], b: readonly string[]): (readonly [number, number])[] {
-  const pairs = a.length * b.length <= PAIRS_MAX ? longestCommon(a, b) : []
+  const pairs = a.length * b.length <= PAIRS_MAX ? commonPairs(a, b) : []
   return pairs.length >= SHARED_MIN * Math.min(a.length, b.length) ? pairs : []
 }

@@ -1,7 +1,14 @@
 /** Turns matched blocks into the moves, insertions, deletions and edits that an editor would write. */
 import { textDifference } from '@joinery/core'
-import { type BlockGap, canonicalJson, type PlannedWrite, removalOf, reordering, toUnits } from '@joinery/core/internal'
-import { textChanges } from '../text-changes.ts'
+import {
+  type BlockGap,
+  canonicalJson,
+  type PlannedWrite,
+  removalOf,
+  reordering,
+  textChanges,
+  toUnits,
+} from '@joinery/core/internal'
 import type { Origins } from './match.ts'
 import { isInTable, type SourceBlock } from './outline.ts'
 

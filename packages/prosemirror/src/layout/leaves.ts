@@ -1,7 +1,7 @@
 /** Editor leaves are text blocks and other blocks without children. Most correspond to one stored block. */
 import { type Difference, firstWhere } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
-import { sameEnds } from '../diff.ts'
+import { sameEnds } from '../same-ends.ts'
 
 /** A node, and the position before it. */
 export interface Located {

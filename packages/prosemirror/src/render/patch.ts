@@ -1,8 +1,8 @@
 /** Computes small steps between old and new nodes, so that selections and decorations keep their positions. */
 import { textDifference } from '@joinery/core'
+import { diff } from '@joinery/core/internal'
 import { Fragment, Mark, type Node, Slice } from 'prosemirror-model'
 import { ReplaceStep, type Step, Transform } from 'prosemirror-transform'
-import { diff } from '../diff.ts'
 import { EMBED } from '../layout/units.ts'
 
 /** Returns the steps that replace the nodes `old` at `from` with `next`. The resulting document must be valid. */

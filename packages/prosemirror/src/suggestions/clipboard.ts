@@ -3,14 +3,13 @@
  * the clipboard gets only one version. Pasting into the same editor restores the suggestions.
  */
 import type { RichText } from '@joinery/core'
-import { type CopiedPart, copySuggestions, offsetsOf, pasteSuggestions } from '@joinery/core/internal'
+import { type CopiedPart, copySuggestions, diff, offsetsOf, pasteSuggestions } from '@joinery/core/internal'
 import { suggestions } from '@joinery/core/suggestions'
 import type { Slice } from 'prosemirror-model'
 import type { EditorState } from 'prosemirror-state'
 import type { Transform } from 'prosemirror-transform'
 import type { EditorView } from 'prosemirror-view'
 import type { Binding } from '../binding.ts'
-import { diff } from '../diff.ts'
 import { afterNextEdit, attached } from '../editor/attachment.ts'
 import { type EditorRange, type ExcerptUnit, excerptOf, storedUnits, stringOf } from './excerpt.ts'
 

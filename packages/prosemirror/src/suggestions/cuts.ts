@@ -1,8 +1,7 @@
 /** Finds the unchanged text between the ranges that an edit modifies. */
 import type { Block } from '@joinery/core'
-import { type Cut, unitsOf } from '@joinery/core/internal'
+import { type Cut, diff, unitsOf } from '@joinery/core/internal'
 import { Mapping, type StepMap } from 'prosemirror-transform'
-import { diff } from '../diff.ts'
 import type { Layout } from '../layout/layout.ts'
 import type { Edit, Replacement } from '../write/edit.ts'
 import type { Lineage } from '../write/plan.ts'

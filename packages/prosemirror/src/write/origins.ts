@@ -1,9 +1,8 @@
 /** Matches nodes after an edit to nodes before it: by step mapping, or by content if the steps replaced them. */
 
-import { ascending, pushTo } from '@joinery/core/internal'
+import { ascending, diff, pushTo } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { StepMap } from 'prosemirror-transform'
-import { diff } from '../diff.ts'
 import type { Leaf, Located } from '../layout/leaves.ts'
 import { unitsOf } from '../layout/units.ts'
 import { isTable } from '../render/tables.ts'

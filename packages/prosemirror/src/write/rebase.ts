@@ -2,9 +2,10 @@
  * Rebases steps that were made while the editor was out of date, as during an IME composition, onto the current text.
  * They never delete content that the editor had not shown.
  */
+
+import { diff } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import { Mapping, ReplaceStep, type Step, StepMap, Transform } from 'prosemirror-transform'
-import { diff } from '../diff.ts'
 import { type Range, refit, targetOf } from './refit.ts'
 
 /** A pair of corresponding positions in the outdated and the current document. */

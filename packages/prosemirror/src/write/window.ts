@@ -2,9 +2,9 @@
 
 import type { Difference } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
-import { sameEnds } from '../diff.ts'
 import { FILLER, type Layout } from '../layout/layout.ts'
 import { countLeaves, isLeaf, leavesBefore, listLeaves, recount, type Span } from '../layout/leaves.ts'
+import { sameEnds } from '../same-ends.ts'
 import type { Window } from './origins.ts'
 
 /** Counts the leading and trailing leaves that are unchanged and still in the same containers. */

@@ -8,7 +8,6 @@ import type { Repairs } from '../documents/inbox.ts'
 import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
 import type { Outcome } from '../documents/outcome.ts'
 import { yieldToEventLoop } from '../documents/yield-to-event-loop.ts'
-import { commonRanges } from '../records/write-text.ts'
 import { CopyWatch } from './copy-watch.ts'
 import { isRepair, withRepairs } from './entries.ts'
 
@@ -73,7 +72,7 @@ export class ForwardedEdits implements Repairs {
         changes: entries.map(({ change }) => change),
         firstNew: stored.entries.length,
         isForwarded: (index) => isRepair(entries[index] as NewEntry),
-        matchTexts: commonRanges,
+
         onChange: (change) => repairs.push(change),
         onError,
       })

@@ -1,7 +1,6 @@
 /** Restores a text to another version. Characters never move, so those in both versions are in the same order. */
 import type { Text } from '@joinery/core'
-import { presentIndices, reinstate } from '@joinery/core/internal'
-import { rewriteRange } from './write-text.ts'
+import { presentIndices, reinstate, rewriteText } from '@joinery/core/internal'
 
 /** A range where the texts differ: `present` at `from` in the target, and `wanted` at `to` in the source. */
 interface Gap {
@@ -47,5 +46,5 @@ export function reinstateText(target: Text, source: Text): void {
 export function restoreText(target: Text, source: Text, reinstates = false): void {
   if (target.toString() === source.toString()) return
   if (reinstates) reinstateText(target, source)
-  for (const { from, present, wanted } of gapsOf(target, source)) rewriteRange(target, from, present, wanted)
+  for (const { from, present, wanted } of gapsOf(target, source)) rewriteText(target, from, present, wanted)
 }

@@ -1,8 +1,9 @@
 /** Matches the characters of two rich texts, by comparing whole blocks first, then words, then letters. */
 import { type Block, textDifference } from '@joinery/core'
+import { commonPairs, type Pair, uniqueKeys } from '@joinery/core/internal'
 import { addressOf, isBlank, isLeaf } from './block-kinds.ts'
-import { commonPairs, gapsOf, type Pair, uniqueKeys } from './common-pairs.ts'
 import { contentOf, type FlatText, type Line, NONE, range } from './flat-text.ts'
+import { gapsOf } from './gaps.ts'
 
 export interface Alignment {
   /** Maps each index in the second text to one in the first, or `NONE`. Ascending, except in moved lines. */

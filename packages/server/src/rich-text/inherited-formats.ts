@@ -1,8 +1,7 @@
 /** Chooses marks and block types for plain text that replaces formatted text. */
 import type { Block, Marks, NodeHead, PlacedBlock, Run } from '@joinery/core'
-import { sliceRuns } from '@joinery/core/internal'
+import { commonRanges, sliceRuns } from '@joinery/core/internal'
 import { refuse } from '../records/context.ts'
-import { commonRanges } from '../records/write-text.ts'
 
 /** Replaces `deleted`, which starts at position `from`, with `inserted`. */
 export interface Edit {

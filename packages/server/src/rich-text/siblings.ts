@@ -1,6 +1,6 @@
 /** Matches the children of two versions of a container, such as table rows or list items. */
-import { unmoved } from '@joinery/core/internal'
-import { commonPairs, gapsOf, type Pair, uniqueKeys } from './common-pairs.ts'
+import { commonPairs, type Pair, uniqueKeys, unmoved } from '@joinery/core/internal'
+import { gapsOf } from './gaps.ts'
 
 export interface Sibling {
   readonly kind: string

@@ -1,6 +1,7 @@
 /** Finds out what an edit did, because drawing tools and files give only the whole new geometry. */
 import { difference, isSameJson } from '../../codec/difference.ts'
-import { type Gap, unmoved } from '../../kernel/lists/match-elements.ts'
+import { unmoved } from '../../diff/order.ts'
+import type { Gap } from '../../kernel/lists/match-elements.ts'
 import { Pairing } from '../pairing.ts'
 import type { Position } from '../types.ts'
 import {

@@ -14,6 +14,7 @@ import { difference, isSameJson } from '../../codec/difference.ts'
 import { definedEntries, type JsonValue } from '../../codec/json.ts'
 import { isArray, isObject, isScalar, type JsonArray } from '../../codec/json-shapes.ts'
 import { canonicalText } from '../../codec/value-key.ts'
+import { unmoved } from '../../diff/order.ts'
 import { firstWhere, pushTo } from '../../lists.ts'
 
 /** Where an element of the new array comes from. */
@@ -57,22 +58,6 @@ export function matchElements(before: JsonArray, after: JsonArray): readonly (Or
   for (const gap of matching.gaps()) matching.pairSimilar(gap)
   for (const gap of matching.gaps()) matching.pairAssigned(gap)
   return matching.origins
-}
-
-/** Returns the new indices of a longest subsequence of elements that kept their order. All others must move. */
-export function unmoved(origins: readonly (Origin | undefined)[]): number[] {
-  const fromAt = (to: number | undefined): number => (origins[to as number] as Origin).from
-  const ends: number[] = []
-  const previous: (number | undefined)[] = []
-  for (const [to, origin] of origins.entries()) {
-    if (origin === undefined) continue
-    const length = firstWhere(ends.length, (i) => fromAt(ends[i]) > origin.from)
-    previous[to] = ends[length - 1]
-    ends[length] = to
-  }
-  const row: number[] = []
-  for (let to = ends.at(-1); to !== undefined; to = previous[to]) row.push(to)
-  return row.reverse()
 }
 
 /**

@@ -2,9 +2,10 @@
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import type { JsonArray } from '../../codec/json-shapes.ts'
+import { unmoved } from '../../diff/order.ts'
 import * as $ from '../members.ts'
 import type { ArrayMethods } from './array-methods.ts'
-import { matchElements, type Origin, unmoved } from './match-elements.ts'
+import { matchElements, type Origin } from './match-elements.ts'
 
 type List = ArrayMethods<unknown, JsonValue, JsonValue>
 

@@ -27,6 +27,7 @@ import {
   checkStamp,
   FALLBACK,
   isRestored,
+  isShownOnce,
   RESTORED,
   RESTORED_ONCE,
   repeatedTime,
@@ -138,9 +139,7 @@ export abstract class Register extends CausalContainer {
     const equal = all.filter(({ value }) => valueKey(value) === valueKey(written))
     const own = equal.find(({ dot, by }) => isOwn(this, dot) || isRestored(by))
     if (own === undefined) return
-    const undone = equal.filter(
-      (write) => write === own || [write, own].every(({ by }) => by === FALLBACK || by === RESTORED_ONCE),
-    )
+    const undone = equal.filter((write) => write === own || [write, own].every(isShownOnce))
     const others = (former.length > 0 ? live : all).filter((write) => !undone.includes(write))
     if (!live.includes(own) || others.some(({ dot, by }) => !isOwn(this, dot) || by === FALLBACK)) {
       this[$.touch]()

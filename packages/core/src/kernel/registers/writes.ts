@@ -1,9 +1,9 @@
 /** Register writes and their timestamp ordering. */
 import { type ActorId, epochOf, replicaId, replicaOf } from '../../causality/actor.ts'
 import { dotActor, dotCounter } from '../../causality/dot.ts'
+import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { compareUtf8 } from '../../codec/utf8.ts'
-import { valueKey } from '../../codec/value-key.ts'
 import { refuse } from '../../errors.ts'
 import * as limits from '../../limits.ts'
 import type { Site } from '../site.ts'
@@ -80,18 +80,24 @@ export const FALLBACK = 'restored behind'
 /** Like `RESTORED`, for a value of an `mvRegister` in format 2. It is listed once, however many users restore it. */
 export const RESTORED_ONCE = 'restored once'
 
+/** Whether equal writes by several undos stand for one. */
+export const isShownOnce = ({ by }: Pick<Write, 'by'>): boolean => by === FALLBACK || by === RESTORED_ONCE
+
 /** Whether undo made a write, possibly of another user's value. */
 export const isRestored = (by: string | undefined): boolean =>
   by === RESTORED || by === FALLBACK || by === RESTORED_ONCE
 
 /** Filters writes that are sorted winner first. A fallback can win, but is never a conflict. */
-export const withoutFallbacks = <W extends Pick<Write, 'by' | 'value'>>(writes: readonly W[]): W[] =>
-  writes
-    .filter(({ by }, rank) => rank === 0 || by !== FALLBACK)
-    .filter(
-      ({ by, value }, rank, all) =>
-        by !== RESTORED_ONCE || all.findIndex((other) => valueKey(other.value) === valueKey(value)) === rank,
-    )
+export function withoutFallbacks<W extends Pick<Write, 'by'> & { readonly value?: JsonValue }>(
+  writes: readonly W[],
+): W[] {
+  const shown: W[] = []
+  for (const write of writes) {
+    const hides = ({ value }: W): boolean => write.by === FALLBACK || isSameJson(value, write.value as JsonValue)
+    if (!(isShownOnce(write) && shown.some(hides))) shown.push(write)
+  }
+  return shown
+}
 
 /** The replica that applications see as the author of a write. */
 export function replicaOfWrite(by: string | undefined, actor: ActorId): string {

@@ -2,10 +2,10 @@
 
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
+import { ascending } from '../../diff/order.ts'
 import { unrecorded } from '../../kernel/container.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import type { Wrapper } from '../blocks.ts'
-import { ascending } from '../gaps.ts'
 import { type Axis, byAxis, COLUMNS, type Grid, ROWS } from './grid.ts'
 import {
   chosenKey,

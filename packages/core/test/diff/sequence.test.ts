@@ -1,7 +1,7 @@
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { diff } from '../src/diff.ts'
+import { commonPairs, diff, type Pair } from '../../src/diff/sequence.ts'
 
 function distance(a: string, b: string): number {
   if (a === '' || b === '') return a.length + b.length
@@ -30,4 +30,23 @@ test('sequences that differ too much give one hunk', () => {
   expect(diff(`<${'a-'.repeat(500)}`, `<${'b-'.repeat(500)}`)).toEqual([
     { from: 1, to: 1000, nextFrom: 1, nextTo: 1000 },
   ])
+})
+
+test('among equally short results, it matches and then deletes as early as possible', () => {
+  // The last elements differ, because a common end is matched first.
+  const word = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), maxLength: 7 })
+  const property = fc.property(
+    word.map((a) => `${a}a`),
+    word.map((b) => `${b}b`),
+    (a, b) => {
+      const pairs: Pair[] = []
+      for (let x = 0, y = 0; x < a.length && y < b.length; ) {
+        if (a[x] === b[y]) pairs.push([x++, y++])
+        else if (distance(a.slice(x + 1), b.slice(y)) <= distance(a.slice(x), b.slice(y + 1))) x += 1
+        else y += 1
+      }
+      expect(commonPairs([...a], [...b])).toEqual(pairs)
+    },
+  )
+  fc.assert(property, { seed: historySeed, numRuns: 25 * historyRuns })
 })

@@ -1,8 +1,8 @@
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { wordChanges } from '../../src/diff/words.ts'
 import { Doc, defineSchema, richText } from '../../src/index.ts'
-import { wordChanges } from '../../src/rich/word-changes.ts'
 import { newActor } from '../../src/system.ts'
 
 const unit = fc.constantFrom('one ', 'two ', 'six', '1.5', '电', '😀', '😁', ' ', '\n', '\n')

@@ -1,5 +1,5 @@
 /** Compares two texts by lines and then by words, so that the text between two changes is not written again. */
-import { ascending, type Gap, gapsBetween, PAIRS_MAX } from './gaps.ts'
+import { diffKeys } from './sequence.ts'
 
 /** Replaces `count` code units at offset `at` of the old text. */
 export interface TextChange {
@@ -30,36 +30,11 @@ function divided(old: string, { at, count, inserted }: TextChange, pattern: RegE
   const tokens = old.slice(at, at + count).match(pattern) ?? []
   const offsets = [at]
   for (const { length } of tokens) offsets.push((offsets.at(-1) as number) + length)
-  return gapsOfAnySize(tokens, inserted.match(pattern) ?? []).map(({ first, end, wanted }) => {
-    const [from, to] = [offsets[first] as number, offsets[end] as number]
-    return { at: from, count: to - from, inserted: wanted.join('') }
+  const wanted = inserted.match(pattern) ?? []
+  return diffKeys(tokens, wanted).map(({ from, to, nextFrom, nextTo }) => {
+    const start = offsets[from] as number
+    return { at: start, count: (offsets[to] as number) - start, inserted: wanted.slice(nextFrom, nextTo).join('') }
   })
-}
-
-/** Diffs two token lists. Long lists are first split at tokens that occur once in each, as in patience diff. */
-function gapsOfAnySize(old: readonly string[], next: readonly string[]): Gap[] {
-  const anchors = old.length * next.length > PAIRS_MAX ? uniquePairs(old, next) : []
-  return [...anchors, [old.length, next.length] as const].flatMap(([end, nextEnd], i) => {
-    const [first = 0, nextFirst = 0] = anchors[i - 1]?.map((index) => index + 1) ?? []
-    const gaps = gapsBetween(old.slice(first, end), next.slice(nextFirst, nextEnd))
-    return gaps.map((gap) => ({ ...gap, first: first + gap.first, end: first + gap.end }))
-  })
-}
-
-function uniquePairs(old: readonly string[], next: readonly string[]): (readonly [number, number])[] {
-  const places = uniquePlaces(next)
-  const pairs = Array.from(uniquePlaces(old), ([token, i]) => [i, places.get(token) ?? -1] as const).filter(
-    (pair) => !pair.includes(-1),
-  )
-  const ordered = ascending(pairs.map(([, place]) => place))
-  return pairs.filter(([, place]) => ordered.has(place))
-}
-
-/** Maps each token to its index, or to -1 if it occurs more than once. */
-function uniquePlaces(tokens: readonly string[]): Map<string, number> {
-  const places = new Map<string, number>()
-  for (const [i, token] of tokens.entries()) places.set(token, places.has(token) ? -1 : i)
-  return places
 }
 
 /** Merges changes separated only by spaces or punctuation, so that concurrently written phrases do not interleave. */
