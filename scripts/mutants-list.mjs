@@ -83,8 +83,8 @@ export const mutants = [
   {
     name: 'presence-not-refreshed',
     file: `${core}/map/keyed-edits.ts`,
-    find: 'if (slot.child !== undefined && !refreshed && !isKept)',
-    replace: 'if (slot.child !== undefined && slot.state.dot === 0)',
+    find: 'if (slot.child && !refreshed && !isKept)',
+    replace: 'if (slot.child && slot.state.dot === 0)',
     tests: named,
     only: 'refreshes the presence',
   },
@@ -147,8 +147,8 @@ export const mutants = [
   {
     name: 'chain-check-ignored',
     file: `${core}/document/check-changes.ts`,
-    find: 'if (previous !== checkAt(known, actor, head, history)) forked()',
-    replace: '',
+    find: 'previous !== checkAt(known, actor, head, history)',
+    replace: 'false',
     tests: ['packages/core/test/document/forks.test.ts'],
   },
   {
@@ -162,7 +162,7 @@ export const mutants = [
   {
     name: 'hidden-values-tell-subscribers',
     file: `${core}/kernel/container.ts`,
-    find: 'if (patches !== undefined && container[$.shows]())',
+    find: 'if (patches && container[$.shows]())',
     replace: 'if (patches !== undefined)',
     tests: [...documents, 'packages/core/test/document/patches.test.ts'],
     only: 'patches|document rga of struct',

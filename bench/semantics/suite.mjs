@@ -1,9 +1,12 @@
 /** The suite `semantics`: what two people end with who change a document at the same time, here and elsewhere. */
 import { writeFileSync } from 'node:fs'
+import { setImmediate } from 'node:timers/promises'
 import { markdown, plain } from '../lib/format.mjs'
 import { dateAndCommit } from '../lib/machine.mjs'
 import { cases } from './cases.mjs'
 import { engines } from './peers.mjs'
+import { faultOf } from './undo-model.mjs'
+import { undoEngines } from './undo-peers.mjs'
 
 const REPORT = new URL('../results/semantics.md', import.meta.url)
 
@@ -30,15 +33,40 @@ function outcome(name, { begin, one, other }) {
   return [...new Set(results)].join(' or ')
 }
 
-export function run() {
+const UNDO = `## Undo
+
+Three people edit a list of three cards in 40 random steps, without a server: they type and erase words, move cards, and exchange changes. Some steps delete a card or several words by mistake, and each of those is later undone. A history fails unless the result is what the other edits alone would give; it counts under its first fault from the left. Conflicts are far denser than in real use, so the rates only compare designs.`
+
+async function undoTable(histories) {
+  const kinds = ['undo throws', 'lost', 'doubled or revived', 'misplaced']
+  const lines = []
+  for (const [name, start] of Object.entries(undoEngines)) {
+    const faults = []
+    for (let seed = 1; seed <= histories; seed += 1) {
+      faults.push(faultOf(start, seed))
+      // Loro frees its documents in finalizers.
+      await setImmediate()
+    }
+    const counts = kinds.map((kind) => faults.filter((fault) => fault === kind).length)
+    lines.push([name, histories, faults.filter(Boolean).length, ...counts].map((cell) => cell.toLocaleString('en')))
+  }
+  return { head: ['engine', 'histories', 'failed', ...kinds], lines }
+}
+
+export async function run({ flags }) {
+  const undo = await undoTable(flags.quick ? 300 : 10_000)
   const names = Object.keys(engines)
   const lines = cases.map((each) => [each.does, each.means, ...names.map((name) => outcome(name, each))])
   const table = { head: ['at the same time', 'meant', ...names], lines }
-  process.stdout.write(`${plain(table)}\n`)
+  process.stdout.write(`${plain(table)}\n\n${plain(undo)}\n`)
+  if (flags.quick) return
   const asCode = lines.map(([does, means, ...cells]) => [
     does,
     means,
     ...cells.map((cell) => (cell === '-' ? cell : `\`${cell}\``)),
   ])
-  writeFileSync(REPORT, `${INTRO}\n\n${markdown({ ...table, lines: asCode })}\n\n${dateAndCommit()}.\n`)
+  writeFileSync(
+    REPORT,
+    `${INTRO}\n\n${markdown({ ...table, lines: asCode })}\n\n${UNDO}\n\n${markdown(undo)}\n\n${dateAndCommit()}.\n`,
+  )
 }

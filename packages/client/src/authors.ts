@@ -90,11 +90,11 @@ function partsOf(stretch: WrittenStretch, entries: readonly HistoryEntry[]): Aut
   return parts
 }
 
-const NOTHING: Found = { last: Number.POSITIVE_INFINITY, entry: undefined }
+const NOTHING: Found = { last: Infinity, entry: undefined }
 
 /** Finds the history entry for `actor` and `counter`, if any. The result also holds for all counters up to `last`. */
 function find(entries: readonly HistoryEntry[], actor: string, counter: number): Found {
-  let next = Number.POSITIVE_INFINITY
+  let next = Infinity
   for (const entry of entries) {
     for (const range of entry.ids ?? []) {
       if (range.actor !== actor || range.last < counter) continue

@@ -1,7 +1,7 @@
 /** Appends to the list under a key, creating the list if needed. */
 export function pushTo<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   const list = lists.get(key)
-  if (list === undefined) lists.set(key, [value])
+  if (!list) lists.set(key, [value])
   else list.push(value)
 }
 

@@ -11,7 +11,7 @@ type EmbeddedUrl = Extract<StoreUrl, { readonly path: string }>
 
 /** Opens an embedded store after checking all its files, whatever their size. */
 export async function openCheckedStore({ kind, path }: EmbeddedUrl): Promise<Store> {
-  const options = { path, limits: { checkedBytesMax: Number.POSITIVE_INFINITY } }
+  const options = { path, limits: { checkedBytesMax: Infinity } }
   if (kind === 'sqlite') return (await import('./sqlite.ts')).sqliteStore(options)
   return (await import('./leveldb.ts')).levelStore(options)
 }

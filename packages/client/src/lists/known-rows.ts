@@ -23,7 +23,7 @@ export class KnownRows {
   #cancelWrite: (() => void) | undefined
   /** Ids removed while the stored rows were still loading. Undefined afterwards. */
   #gone: Set<string> | undefined = new Set()
-  #writtenMs = Number.NEGATIVE_INFINITY
+  #writtenMs = -Infinity
   /** Resolves when the stored rows have been loaded. */
   readonly ready: Promise<void>
 

@@ -210,7 +210,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
   /** Drops cached rows that match the query but that the server omitted: they are deleted, forbidden or stale. */
   #forgetOthers(): void {
     const { known } = this.#source
-    const { limit = Number.POSITIVE_INFINITY, ...unlimited } = this.#asked
+    const { limit = Infinity, ...unlimited } = this.#asked
     const all = queryOf(unlimited)
     for (const [id, row] of [...known.entries(), ...(this.#rows ?? [])]) all.set(id, row)
     let left = limit

@@ -137,7 +137,7 @@ export class LocalCopy<S extends FieldSpecs> {
     return id === undefined ? actor : { ...actor, id }
   }
 
-  get schema(): Schema<S> {
+  get schema(): Schema<S> & Partial<FormatChoice> {
     return this.#options.schema
   }
 
@@ -148,10 +148,10 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Creates a document that is empty except for the seed. The incarnation is random by default. */
   blank(
     actor: Actor,
-    incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '') + this.#formatSuffix(),
+    incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '') + (this.schema.suffix ?? ''),
   ): SchemaDoc<S> {
     const doc = new SchemaDoc<S>({ ...this.#docOptions(actor), incarnation })
-    if (this.#seed !== undefined) doc.apply(this.#seed.change(incarnation))
+    if (this.#seed) doc.apply(this.#seed.change(incarnation))
     return doc
   }
 
@@ -162,12 +162,9 @@ export class LocalCopy<S extends FieldSpecs> {
   #docOptions(actor: Actor): DocOptions<S> {
     const { schema, types } = this.#options
     // Until the server is reached, the document may exist there in format 1, and edits must not upgrade it.
-    const isNew = (): boolean => this.hasSeenServer && this.#state.doc.incarnation.endsWith(this.#formatSuffix())
+    const isNew = (): boolean =>
+      this.hasSeenServer && this.#state.doc.incarnation.endsWith(this.schema.suffix as string)
     return { actor, schema, isNew, copies: true, keepUnknownTypes: true, ...(types && { types }) }
-  }
-
-  #formatSuffix(): string {
-    return (this.schema as Partial<FormatChoice>).suffix ?? ''
   }
 
   /** Replaces the state with the one loaded from storage. */
@@ -210,7 +207,7 @@ export class LocalCopy<S extends FieldSpecs> {
       throw error
     }
     const known = version ?? (parts.length === 0 ? new VersionVector() : this.load(parts, this.drawActor()).version())
-    const updates = state.seed === undefined ? unstoredUpdates(state, known) : []
+    const updates = !state.seed ? unstoredUpdates(state, known) : []
     if (updates.length > 0 || isSynced(loaded)) state.synced = true
     this.hasSeenServer ||= state.synced
     const made = unwritten(state.pending)
@@ -229,7 +226,7 @@ export class LocalCopy<S extends FieldSpecs> {
 
   #open({ log, found, scope, parts }: LoadedReplica): void {
     this.#found = scope
-    if (this.LogWriter === undefined) return
+    if (!this.LogWriter) return
     const { id, context, onStatus } = this.#options
     const { host, limits, onStorageError: onError } = context
     this.delegate = undefined
@@ -273,7 +270,7 @@ export class LocalCopy<S extends FieldSpecs> {
       refusal: undefined,
       unsubscribe: doc.subscribe(({ origin, header, record, patches }) => {
         // Queue the change before notifying listeners, since their own changes would depend on it.
-        if ((origin === 'local' || this.#isTaking) && record !== undefined) this.#add(state, record)
+        if ((origin === 'local' || this.#isTaking) && record) this.#add(state, record)
         this.#isTaking = false
         // Clear the seed, which the author of this change is responsible for sending.
         state.seed = undefined
@@ -304,11 +301,11 @@ export class LocalCopy<S extends FieldSpecs> {
   queueSeed(state: ReplicaState<S> = this.#state): void {
     const { seed } = state
     state.seed = undefined
-    if (seed !== undefined) this.#add(state, readChangeRecord(seed))
+    if (seed) this.#add(state, readChangeRecord(seed))
   }
 
   #add(state: ReplicaState<S>, record: ChangeRecord): void {
-    if (state.seed !== undefined) this.queueSeed(state)
+    if (state.seed) this.queueSeed(state)
     const change = localChange(record, this.#nextOrder(), 'made')
     state.pending.push(change)
     this.#write(change)
@@ -317,7 +314,7 @@ export class LocalCopy<S extends FieldSpecs> {
   #write(change: LocalChange): void {
     const { id, context } = this.#options
     const writer = this.behind ?? this.#log ?? this.delegate
-    if (writer === undefined) {
+    if (!writer) {
       this.#written(this.#state, [change])
       return
     }
@@ -384,7 +381,7 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Checks that another change is allowed. Throws `CLIENT_READ_ONLY` or `CLIENT_QUEUE_FULL`. */
   requireRoom(pending: number): void {
-    if (this.#access !== undefined && !mayWrite(this.#access)) {
+    if (this.#access && !mayWrite(this.#access)) {
       refuseReadOnly(`role ${this.#access.role} cannot edit: ${this.#access.reason}`)
     }
     const { pendingChangesMax } = this.#options.context.limits
@@ -395,7 +392,7 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Resolves when the server has stored all local changes made so far. */
   async saved(): Promise<void> {
     const { refusal, pending } = this.#state
-    if (refusal !== undefined && pending.length > 0) throw refusedError(refusal)
+    if (refusal && pending.length > 0) throw refusedError(refusal)
     return this.waiters.until(this.own.at(-1)?.order)
   }
 
@@ -418,7 +415,7 @@ export class LocalCopy<S extends FieldSpecs> {
   #emitReplaced(): void {
     const before = this.#before
     this.#before = undefined
-    if (before !== undefined) for (const observer of this.observers) observer.replaced(this.#state, before)
+    if (before) for (const observer of this.observers) observer.replaced(this.#state, before)
   }
 
   /** Whether a replacement state is still being written. Other tabs are notified only afterwards. */
@@ -437,7 +434,7 @@ export class LocalCopy<S extends FieldSpecs> {
     const log = this.#log
     this.enter(state, false)
     const record = { actor: actor.id, stored: 0, former: [], timed: true }
-    if (log === undefined) this.#written(state, state.pending)
+    if (!log) this.#written(state, state.pending)
     else await log.replace({ base, pending: [...state.pending], position, record, parked })
     this.dropWrittenAhead(before)
   }
@@ -469,7 +466,7 @@ export class LocalCopy<S extends FieldSpecs> {
   onStored(names: ReadonlySet<string>): void {
     const state = this.#state
     this.#drop(state.pending.filter((change) => names.has(nameOf(change))))
-    if (state.refusal === undefined || state.pending.length > 0) return
+    if (!state.refusal || state.pending.length > 0) return
     // The refused changes were accepted after all, because other clients sent their dependencies.
     state.refusal = undefined
     this.#options.onStatus()

@@ -29,7 +29,7 @@ export class SaveWaiters {
   }
 
   /** Resolves the waiters for all changes before `oldest`, the oldest pending change. Default: all waiters. */
-  settle(oldest: number = Number.POSITIVE_INFINITY): void {
+  settle(oldest: number = Infinity): void {
     const done = this.#waiting.filter(({ order }) => order < oldest)
     this.#waiting = this.#waiting.filter(({ order }) => order >= oldest)
     for (const { resolve } of done) resolve()

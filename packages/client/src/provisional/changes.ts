@@ -54,7 +54,7 @@ export function withDependents(
   own: ReadonlySet<LocalChange>,
 ): LocalChange[] {
   const from = new Map<ActorId, number>()
-  const isLost = ({ actor, counter }: Dot): boolean => counter >= (from.get(actor) ?? Number.POSITIVE_INFINITY)
+  const isLost = ({ actor, counter }: Dot): boolean => counter >= (from.get(actor) ?? Infinity)
   let hasOwn = false
   return pending.filter((change) => {
     const follows = from.has(change.actor) || (hasOwn && own.has(change))

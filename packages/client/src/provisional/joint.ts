@@ -34,7 +34,7 @@ export function planJointly(lost: readonly LocalChange[], removed: readonly Loca
 /** Timestamps follow causality, unless a clock was corrected or an edit has been repeated before. */
 function isCausal(ordered: readonly LocalChange[], beginnings: readonly Dot[]): boolean {
   const next = new Map(beginnings.map(({ actor, counter }) => [actor, counter]))
-  const isAhead = ({ actor, counter }: Dot): boolean => counter >= (next.get(actor) ?? Number.POSITIVE_INFINITY)
+  const isAhead = ({ actor, counter }: Dot): boolean => counter >= (next.get(actor) ?? Infinity)
   for (const change of ordered) {
     if (change.first !== next.get(change.actor) || recordOf(change).header.deps.some(isAhead)) return false
     next.set(change.actor, change.last + 1)
@@ -52,7 +52,7 @@ function successorOf(edit: LocalChange, lost: LocalChange): ActorId {
 
 /** Sorting may have swapped the edits of two tabs, but `saved()` relies on ascending orders among own changes. */
 export function inOrder(changes: readonly LocalChange[], own: ActorId): LocalChange[] {
-  let order = Number.POSITIVE_INFINITY
+  let order = Infinity
   const lower = (change: LocalChange): LocalChange => {
     if (change.actor !== own) return change
     order = Math.min(order, change.order)

@@ -42,8 +42,7 @@ export class Inbox {
 
   withdraw(from: Counters, { node }: ListedPage): void {
     const own = new Map(from.filter(([actor]) => isActorOf(node, actor)))
-    const isKept = ({ header }: ChangeRecord): boolean =>
-      header.first < (own.get(header.actor) || Number.POSITIVE_INFINITY)
+    const isKept = ({ header }: ChangeRecord): boolean => header.first < (own.get(header.actor) || Infinity)
     this.#keep(this.#queue.filter(isKept))
     const version = this.#document.version()
     const dots = Array.from(own, ([actor, counter]) => ({ actor, counter }))

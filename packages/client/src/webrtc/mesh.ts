@@ -20,7 +20,7 @@ export class Mesh implements PeerOwner {
   /** By the ids of both pages, because this page gets another id when another user signs in. */
   readonly #peers = new Map<string, Peer>()
   readonly #announced = new WeakSet<object>()
-  #promptedMs = Number.NEGATIVE_INFINITY
+  #promptedMs = -Infinity
 
   constructor(options: MeshOptions) {
     this.#options = options

@@ -44,7 +44,7 @@ export class Peer {
   readonly #documents = new Set<PeerDocument>()
   /** Identifies the current link in signals. */
   #attempt: unknown
-  #attemptMs = Number.NEGATIVE_INFINITY
+  #attemptMs = -Infinity
   #failures = 0
   #cancelRetry: (() => void) | undefined
   #cancelIdle: (() => void) | undefined

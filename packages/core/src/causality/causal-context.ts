@@ -26,7 +26,7 @@ export class CausalContext {
 
   /** Returns whether no dot of the actor is known. */
   isEmpty(actor: number): boolean {
-    return this.prefix(actor) === 0 && this.#cloud[actor] === undefined
+    return this.prefix(actor) === 0 && !this.#cloud[actor]
   }
 
   /** Returns whether a packed dot is known. */
@@ -41,7 +41,7 @@ export class CausalContext {
     const last = counter + count - 1
     if (last <= (this.#prefix[actor] ?? 0)) return true
     const runs = this.#cloud[actor]
-    if (runs === undefined) return false
+    if (!runs) return false
     const at = firstEndingAt(runs, counter)
     return at < runs.length && (runs[at] as number) <= counter && (runs[at + 1] as number) >= last
   }
@@ -50,7 +50,7 @@ export class CausalContext {
   advance(actor: number, counter: number): void {
     while (this.#prefix.length <= actor) this.#prefix.push(0)
     if (counter > (this.#prefix[actor] as number)) this.#prefix[actor] = counter
-    if (this.#cloud[actor] !== undefined) this.#compact(actor)
+    if (this.#cloud[actor]) this.#compact(actor)
   }
 
   /** Adds the dots `first..last` of an actor. */
@@ -62,8 +62,8 @@ export class CausalContext {
       return
     }
     const runs = this.#cloud[actor]
-    if (runs === undefined) this.#cloud[actor] = [first, last]
-    else insertRun(runs, first, last)
+    if (runs) insertRun(runs, first, last)
+    else this.#cloud[actor] = [first, last]
   }
 
   /** Merges runs that touch the prefix into it. */
@@ -85,7 +85,7 @@ export class CausalContext {
     for (let actor = 0; actor < other.actorCount; actor += 1) {
       if (other.prefix(actor) > 0) this.advance(actor, other.prefix(actor))
       const theirs = other.#cloud[actor]
-      if (theirs === undefined) continue
+      if (!theirs) continue
       // Merge both lists in one pass. Adding the runs one at a time would take quadratic time.
       this.#cloud[actor] = uniteRuns(this.#cloud[actor] ?? [], theirs)
       this.advance(actor, 0)

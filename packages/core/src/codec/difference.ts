@@ -29,7 +29,7 @@ export function difference<E>(
   a: ArrayLike<E>,
   b: ArrayLike<E>,
   isEqual: (a: E, b: E) => boolean,
-  startMax: number = Number.POSITIVE_INFINITY,
+  startMax: number = Infinity,
 ): Difference {
   const most = Math.min(a.length, b.length)
   let start = 0

@@ -39,7 +39,8 @@ function scheduleOf(view: DataView, at: number): Int32Array {
   const words = new Int32Array(64)
   for (let i = 0; i < 16; i += 1) words[i] = view.getInt32(at + 4 * i)
   for (let i = 16; i < 64; i += 1) {
-    const [near, far] = [words[i - 2] as number, words[i - 15] as number]
+    const near = words[i - 2] as number
+    const far = words[i - 15] as number
     const s0 = rotate(far, 7) ^ rotate(far, 18) ^ (far >>> 3)
     const s1 = rotate(near, 17) ^ rotate(near, 19) ^ (near >>> 10)
     words[i] = (words[i - 16] as number) + s0 + (words[i - 7] as number) + s1

@@ -18,7 +18,7 @@ const units16 =
 /** Converts UTF-16 code units to a string, preserving lone surrogates. */
 export function textOfUnits(units: Uint16Array, from: number, to: number): string {
   if (to - from === 1) return String.fromCharCode(units[from] as number)
-  if (to - from >= UNITS_DECODED_MIN && units16 !== undefined) {
+  if (to - from >= UNITS_DECODED_MIN && units16) {
     const text = units16.decode(units.subarray(from, to))
     if (!text.includes('\ufffd')) return text
   }

@@ -105,7 +105,10 @@ function readAscii(bytes: Uint8Array, from: number, to: number): string {
   let text = ''
   let i = from
   for (; i + 8 <= to; i += 8) {
-    const [a, b, c, d] = [unit(i), unit(i + 1), unit(i + 2), unit(i + 3)]
+    const a = unit(i)
+    const b = unit(i + 1)
+    const c = unit(i + 2)
+    const d = unit(i + 3)
     text += String.fromCharCode(a, b, c, d, unit(i + 4), unit(i + 5), unit(i + 6), unit(i + 7))
   }
   if (i + 4 <= to) {

@@ -30,7 +30,7 @@ export function readWtf8(bytes: Uint8Array, from: number, to: number): string {
 
 /** Decodes a string that contains lone surrogates. Throws on any other invalid UTF-8. */
 function readCut(bytes: Uint8Array, from: number, to: number): string {
-  const parts: string[] = []
+  let text = ''
   let start = from
   let before = 0
   for (let i = from; i + 2 < to; i += 1) {
@@ -42,11 +42,10 @@ function readCut(bytes: Uint8Array, from: number, to: number): string {
     if (i === start && unit >= 0xdc00 && before >= 0xd800 && before < 0xdc00) {
       refuse('CORE_DECODE_INVALID', 'invalid WTF-8')
     }
-    parts.push(readUtf8(bytes, start, i), String.fromCharCode(unit))
+    text += readUtf8(bytes, start, i) + String.fromCharCode(unit)
     before = unit
     start = i + 3
     i += 2
   }
-  parts.push(readUtf8(bytes, start, to))
-  return parts.join('')
+  return text + readUtf8(bytes, start, to)
 }

@@ -35,11 +35,12 @@ function judging(root: Container, address: Address, schema?: Spec): Judging | un
 function follow(root: Container, address: Address, schema?: Spec): Container | undefined {
   let container: Container | undefined = root
   let spec = schema
-  for (let i = 0; i < address.length && container !== undefined; i += 2) {
-    const [step, tag] = [`${address[i]}`, Number(address[i + 1])]
-    container = container[$.childAt] === undefined ? container[$.find]?.(step, tag) : container[$.childAt](step, tag)
-    spec = spec?.fields === undefined ? spec?.inner?.[0] : spec.fields[step]
-    if (container !== undefined && spec?.tag === tag) spec.handle(container)
+  for (let i = 0; i < address.length && container; i += 2) {
+    const step = `${address[i]}`
+    const tag = Number(address[i + 1])
+    container = container[$.childAt] ? container[$.childAt](step, tag) : container[$.find]?.(step, tag)
+    spec = spec?.fields ? spec.fields[step] : spec?.inner?.[0]
+    if (container && spec?.tag === tag) spec.handle(container)
   }
   return container
 }
@@ -57,14 +58,14 @@ export function sparedBy(root: Container, { address, inverse }: AddressedEffect,
 /** Applies `inverse` to the container at `address`, or to its restored copy. Does nothing if neither exists. */
 export function revert(root: Container, { address, inverse }: AddressedEffect): void {
   const container = follow(root, address)
-  if (container === undefined || isInDeletedNode(container)) return
+  if (!container || isInDeletedNode(container)) return
   container[$.revert]?.(root[$.place].site.anchoring?.rewrite(container, inverse) ?? inverse)
 }
 
 /** Whether a container is inside a deleted tree node. A write there would restore the node. */
 function isInDeletedNode(container: Container): boolean {
   const { parent } = container[$.place]
-  if (parent === undefined) return false
+  if (!parent) return false
   return (parent[$.tag] === tags.tree && !parent[$.showsChild](container)) || isInDeletedNode(parent)
 }
 

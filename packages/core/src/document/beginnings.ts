@@ -46,7 +46,7 @@ export function readBeginning(reader: Reader, view: DataView, known?: ActorTable
 }
 
 function matches(beginning: Beginning | undefined, view: DataView, from: number, to: number): beginning is Beginning {
-  if (!FAST_PATHS || beginning === undefined) return false
+  if (!FAST_PATHS || !beginning) return false
   const { groups, bytes } = beginning
   let at = from + bytes.length
   if (at > to) return false
@@ -61,7 +61,7 @@ function matches(beginning: Beginning | undefined, view: DataView, from: number,
 function groupsOf(view: DataView, from: number, to: number): number[] {
   const groups: number[] = []
   // 0 and -0 are the only equal floats with different bytes. Store them as NaN, which forces a cache miss.
-  for (let at = to; at > from; at -= 8) groups.push(view.getFloat64(Math.max(from, at - 8), true) || Number.NaN)
+  for (let at = to; at > from; at -= 8) groups.push(view.getFloat64(Math.max(from, at - 8), true) || NaN)
   return groups
 }
 

@@ -42,8 +42,7 @@ export class CausalBuffer {
 
   /** Whether any change by `actor` is buffered. */
   holds(actor: ActorId): boolean {
-    for (const { header } of this.#waiting.values()) if (header.actor === actor) return true
-    return false
+    return this.changes().some(({ header }) => header.actor === actor)
   }
 
   changes(): readonly ChangeRecord[] {
@@ -57,7 +56,7 @@ export class CausalBuffer {
     this.#bytes = 0
     for (const change of changes) {
       const need = needOf(change)
-      if (need !== undefined) this.add(change, need)
+      if (need) this.add(change, need)
     }
   }
 
@@ -93,7 +92,7 @@ export class CausalBuffer {
   /** Removes and returns the changes that were waiting for one of the actor's counters up to `known`. */
   release(actor: ActorId, known: number): ChangeRecord[] {
     const filed = this.#filed.get(actor)
-    if (filed === undefined) return []
+    if (!filed) return []
     const released = filed.splice(placeOf(filed, known)).map(({ change }) => change)
     if (filed.length === 0) this.#filed.delete(actor)
     for (const change of released) {
@@ -125,7 +124,7 @@ export class CausalBuffer {
 
 const NONE: readonly ChangeRecord[] = []
 
-function keyOf({ header }: ChangeRecord): string {
+export function keyOf({ header }: ChangeRecord): string {
   return `${header.first}@${header.actor}`
 }
 

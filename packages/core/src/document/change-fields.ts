@@ -19,7 +19,7 @@ export function changedFields(
   const fields = writtenFields(change)
   // A migration marker has no content, but hides a field's old type (see `retired-fields.ts`), so list that field.
   const retired = change.header && retirementBy(change.header.actor)
-  if (retired === undefined) return fields
+  if (!retired) return fields
   return [...fields, { name: retired.path[0] as string, tag: retired.path.length === 1 ? retired.to : 0 }]
 }
 

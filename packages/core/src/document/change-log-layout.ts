@@ -16,3 +16,6 @@ export const END = 2
 export const ACTOR = 3
 export const LAST = 4
 export const ENTRY = 5
+
+/** The size of each number in an entry. */
+export const CELL_BYTES = 4

@@ -7,6 +7,7 @@ import { Slab } from '../codec/slab.ts'
 import { firstWhere } from '../lists.ts'
 import {
   ACTOR,
+  CELL_BYTES,
   END,
   ENTRIES_MIN,
   ENTRIES_NEXT,
@@ -36,7 +37,7 @@ export class ChangeLog {
 
   /** The memory used by the log, including its entries, which are significant when changes are small. */
   get memoryBytes(): number {
-    return this.#byteLength + this.#count * ENTRY * Int32Array.BYTES_PER_ELEMENT
+    return this.#byteLength + this.#count * ENTRY * CELL_BYTES
   }
 
   /** Makes room for the next change, and returns where it begins in the slab. */
@@ -99,9 +100,8 @@ export class ChangeLog {
   find(actor: number, last: number): Uint8Array | undefined {
     for (; this.#indexed < this.#count; this.#indexed += 1) {
       const by = this.#actor(this.#indexed)
-      const own = this.#byActor[by]
-      if (own === undefined) this.#byActor[by] = [this.#indexed]
-      else own.push(this.#indexed)
+      this.#byActor[by] ??= []
+      this.#byActor[by].push(this.#indexed)
     }
     const own = this.#byActor[actor] ?? []
     const index = own[firstWhere(own.length, (i) => this.#last(own[i] as number) >= last)]

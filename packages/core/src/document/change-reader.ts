@@ -71,7 +71,7 @@ export class ChangeReader {
     const input = this.#input
     const at = this.from + record.payloadAt
     this.#begin(record, at, true)
-    if (!FAST_PATHS || input.strangers !== undefined || !this.#root[$.joinPlain](input)) {
+    if (!FAST_PATHS || input.strangers || !this.#root[$.joinPlain](input)) {
       this.reader.at = at
       this.#read()()
     }
@@ -95,7 +95,7 @@ export class ChangeReader {
     if (record.prefix !== this.#applied) this.#internActors(record)
     input.first = header.first
     input.time = header.timeMicros
-    input.ownLast = site.resuming ? Number.POSITIVE_INFINITY : site.last
+    input.ownLast = site.resuming ? Infinity : site.last
     input.opaque = false
     input.isDue = isDue
     input.depth = 0
@@ -123,7 +123,7 @@ export class ChangeReader {
     this.reader.finish()
     // Reject unused actor ids, which could fill the actor table. Allow them if skipped content may refer to them.
     const { strangers, opaque } = this.#input
-    if (strangers !== undefined && strangers.size > 0 && !opaque) this.reader.invalid('unused actor id')
+    if (strangers && strangers.size > 0 && !opaque) this.reader.invalid('unused actor id')
     return apply
   }
 

@@ -66,7 +66,7 @@ export class ChangeWriter {
     let header = isAlone ? this.#writeHeader(note, NO_DEPS) : undefined
     const payloadAt = writer.length
     root[$.writePending](out)
-    if (header === undefined || out.table.length > 1) header = this.#replaceHeader(from, payloadAt, note)
+    if (!header || out.table.length > 1) header = this.#replaceHeader(from, payloadAt, note)
     const bytes = slab.since(from)
     if (bytes.length > limits.changeBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.changeBytesMax exceeded')
     seal?.sign(bytes)
@@ -143,7 +143,7 @@ export class ChangeWriter {
     const { site, incarnation } = this.#replica
     const { table } = this.#out
     if (incarnation === '') refuse('CORE_ID_INVALID', 'the document is not loaded yet')
-    if (this.#beginning === undefined) parseActorId(site.actors.id(SELF))
+    if (!this.#beginning) parseActorId(site.actors.id(SELF))
     const writer = Writer.take()
     writer.byte(kindIn(site.format, KIND_CHANGE))
     writer.varint(flags)

@@ -84,8 +84,7 @@ export function checkNote(note: ChangeNote & { readonly timeMicros?: number }): 
   const { author, message, schemaVersion, signature, timeMicros } = note
   if (timeMicros !== undefined) checkMicros(timeMicros)
   for (const text of [author, message]) if (text !== undefined) checkString(text, limits.noteBytesMax, 'noteBytesMax')
-  if (signature !== undefined && signature.length > limits.noteBytesMax)
-    refuse('CORE_LIMIT_EXCEEDED', 'limits.noteBytesMax exceeded')
+  if (signature && signature.length > limits.noteBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.noteBytesMax exceeded')
   if (schemaVersion !== undefined && !(Number.isSafeInteger(schemaVersion) && schemaVersion >= 0)) {
     refuse('CORE_VALUE_INVALID', 'invalid schema version')
   }

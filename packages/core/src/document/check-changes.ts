@@ -6,7 +6,7 @@ import type { ActorId } from '../causality/actor.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { refuse } from '../errors.ts'
 import { reusedActor } from '../kernel/codec.ts'
-import type { CausalBuffer } from './causal-buffer.ts'
+import { type CausalBuffer, keyOf } from './causal-buffer.ts'
 import { type ChangeRecord, lastOf } from './change.ts'
 import type { Past } from './past.ts'
 
@@ -31,7 +31,7 @@ export function checkChanges(changes: readonly ChangeRecord[], history: History)
   let earlyBytes = 0
   const knownOf = (actor: ActorId): number => {
     const head = heads.get(actor)
-    return head === undefined ? history.past.known(actor) : lastOf(head.header)
+    return head ? lastOf(head.header) : history.past.known(actor)
   }
   for (const change of changes) {
     const { header } = change
@@ -43,12 +43,12 @@ export function checkChanges(changes: readonly ChangeRecord[], history: History)
       heads.set(header.actor, change)
       continue
     }
-    const key = `${header.first}@${header.actor}`
+    const key = keyOf(change)
     const waiting = buffer.duplicateOf(change)
     const duplicate = waiting ?? early.get(key)
-    if (duplicate !== undefined && duplicate.check !== change.check) forked()
-    if (duplicate === undefined) earlyBytes += change.bytes.length
-    if (waiting === undefined) early.set(key, change)
+    if (duplicate && duplicate.check !== change.check) forked()
+    if (!duplicate) earlyBytes += change.bytes.length
+    if (!waiting) early.set(key, change)
   }
   buffer.requireRoom(early.size, earlyBytes)
 }
@@ -58,16 +58,14 @@ function isNews(change: ChangeRecord, head: ChangeRecord | undefined, history: H
   const { header } = change
   const { actor, first, previous } = header
   const here = history.past.known(actor)
-  const known = head === undefined ? here : lastOf(head.header)
+  const known = head ? lastOf(head.header) : here
   if (actor === history.own && lastOf(header) > here) reusedActor()
   if (lastOf(header) <= known) {
     const check = checkAt(lastOf(header), actor, head, history)
     if (check !== undefined && check !== change.check) forked()
     return false
   }
-  if (first <= known) forked()
-  if (first > known + 1) return true
-  if (previous !== checkAt(known, actor, head, history)) forked()
+  if (first <= known || (first === known + 1 && previous !== checkAt(known, actor, head, history))) forked()
   return true
 }
 
@@ -78,7 +76,7 @@ function checkAt(
   head: ChangeRecord | undefined,
   { past, logged }: History,
 ): number | undefined {
-  if (head !== undefined && last === lastOf(head.header)) return head.check
+  if (head && last === lastOf(head.header)) return head.check
   if (last === past.known(actor)) return past.checkOf(actor)
   const change = logged(actor, last)
   return change && checksum32(change)

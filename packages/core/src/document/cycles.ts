@@ -37,10 +37,13 @@ export function arrowsInTheWay(arrows: readonly Arrow[]): Set<string> {
  */
 export function isReached(from: string, to: string, { after, before }: Neighbours): boolean {
   if (from === to) return true
-  const [ahead, behind] = [new Set([from]), new Set([to])]
-  const [forward, backward] = [explore(ahead, after), explore(behind, before)]
+  const ahead = new Set([from])
+  const behind = new Set([to])
+  const forward = explore(ahead, after)
+  const backward = explore(behind, before)
   for (;;) {
-    const [next, former] = [forward.next().value, backward.next().value]
+    const next = forward.next().value
+    const former = backward.next().value
     if (next === undefined || former === undefined) return false
     if (behind.has(next) || ahead.has(former)) return true
   }

@@ -69,12 +69,6 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     this.#site = this.#replica.site
   }
 
-  /** Creates the writer on the first change, because many documents are only read. */
-  #makeWriter(): ChangeWriter {
-    this.#writer = new ChangeWriter(this.#replica)
-    return this.#writer
-  }
-
   /**
    * Loads a document from stored snapshots, changes or bundles, in order. The actor resumes after its last change.
    * Throws `CORE_DECODE_*`, or `CORE_PRECONDITION_FAILED` if the input is empty or local changes lack dependencies.
@@ -155,8 +149,10 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
       checkNote(options)
       if (options.observed !== undefined) observe(site, options.observed)
     }
-    const writer = this.#writer ?? this.#makeWriter()
-    const patches = this.#replica.events.record(this.#site)
+    // Created on the first change, because many documents are only read.
+    this.#writer ??= new ChangeWriter(this.#replica)
+    const writer = this.#writer
+    const patches = this.#replica.events.record(site)
     let record: ChangeRecord | undefined
     const effects: Effect[] | undefined = this.#undo && []
     site.inverses = effects
@@ -178,8 +174,8 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
       site.twin = undefined
       site.patches = undefined
     }
-    if (record !== undefined) {
-      if (effects !== undefined && options.undo !== false) this.#undo?.note(effects)
+    if (record) {
+      if (effects && options.undo !== false) this.#undo?.note(effects)
       if (this.#copies) record = copyOf(record)
       this.#commit(record, patches)
     } else {
@@ -344,7 +340,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
 function observe(site: ContainerSite, observed: Observed): void {
   const { actors } = site
   site.observes = (dot) => observed.sees({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) })
-  if (observed.find !== undefined) site.twin = (container) => observed.find?.(container)
+  if (observed.find) site.twin = (container) => observed.find?.(container)
 }
 
 /**

@@ -83,7 +83,7 @@ export class EdgeIndex {
   /** Returns the index for a graph's node and edge maps. All handles of the graph share it. */
   static of(nodes: OrMap, edges: OrMap, acyclic: boolean): EdgeIndex {
     const known = (edges.observer as EdgeObserver | undefined)?.index
-    return known !== undefined && known.#acyclic === acyclic ? known : new EdgeIndex(nodes, edges, acyclic)
+    return known && known.#acyclic === acyclic ? known : new EdgeIndex(nodes, edges, acyclic)
   }
 
   #edgeChanged(id: string, isPresence: boolean): void {
@@ -184,7 +184,7 @@ export class EdgeIndex {
   /** Updates the index entries of an edge. Returns whether the edge exists. */
   #place(id: string): boolean {
     const ends = endsOf(id)
-    if (ends === undefined) return false
+    if (!ends) return false
     const isThere = this.#edges.has(id)
     enter(this.#from, ends.from, id, isThere)
     enter(this.#to, ends.to, id, isThere)
@@ -223,7 +223,8 @@ export class EdgeIndex {
 
   /** Sorts the most recently written edge first. Edges from the same change are sorted by id. */
   #compareAge(a: string, b: string): number {
-    const [writeA, writeB] = [this.#edges.presence(a), this.#edges.presence(b)]
+    const writeA = this.#edges.presence(a)
+    const writeB = this.#edges.presence(b)
     const order = writeA && writeB ? compareWrites(this.#edges[$.place].site, writeB, writeA) : 0
     return order || (a < b ? -1 : 1)
   }
@@ -232,6 +233,6 @@ export class EdgeIndex {
 function enter(into: Map<string, Set<string>>, node: string, id: string, isThere: boolean): void {
   const ids = into.get(node)
   if (!isThere) ids?.delete(id)
-  else if (ids === undefined) into.set(node, new Set([id]))
+  else if (!ids) into.set(node, new Set([id]))
   else ids.add(id)
 }

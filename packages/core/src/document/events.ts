@@ -74,7 +74,7 @@ export class Events {
   }
 
   emit(event: DocEvent): void {
-    if (this.#held !== undefined) {
+    if (this.#held) {
       this.#held.push(event)
       return
     }

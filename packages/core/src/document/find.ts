@@ -27,13 +27,13 @@ export function findContainer(
   for (let i = 0; i < path.length; i += 1) {
     const step = path[i] as string | number
     const above: TreeLike | undefined = at?.[$.place].parent
-    if (at !== undefined && step === 'children' && above?.[$.childBelow] !== undefined) {
+    if (at && step === 'children' && above?.[$.childBelow]) {
       i += 1
       at = above[$.childBelow](at, path[i])
       continue
     }
     if (type !== undefined && i === path.length - 1) return at?.[$.find]?.(step, tags[type])
-    const inner: Spec | undefined = spec?.fields === undefined ? spec?.inner?.[0] : spec.fields[step]
+    const inner: Spec | undefined = spec?.fields ? spec.fields[step] : spec?.inner?.[0]
     at = at && childOf(at, step, spec?.fields && inner?.tag)
     spec = inner?.tag === at?.[$.tag] ? inner : undefined
   }
@@ -43,7 +43,7 @@ export function findContainer(
 /** Returns the child at `step`, preferring a non-empty child of type `tag`, which the schema declares. */
 function childOf(parent: Container, step: string | number, tag: number | undefined): Container | undefined {
   const named = tag === undefined ? undefined : parent[$.find]?.(step, tag)
-  return named === undefined || named.isBottom() ? parent[$.find]?.(step) : named
+  return !named || named.isBottom() ? parent[$.find]?.(step) : named
 }
 
 /** Returns the dots of all removable items in a container. */

@@ -36,7 +36,7 @@ export class Gesture {
       const index = this.#latest.get(key) ?? -1
       const earlier = step[index]
       const inverse = earlier && merged(earlier.inverse, effect.inverse)
-      const at = inverse === undefined ? step.length : index
+      const at = inverse ? index : step.length
       step[at] = { address: effect.address, inverse: inverse ?? effect.inverse }
       this.#latest.delete(key)
       if (MERGEABLE.includes(effect.inverse[0])) this.#latest.set(keyOf(effect, true), at)
@@ -93,5 +93,5 @@ function isRun([id, size, , content]: Deleted, first: JsonValue, count: JsonValu
 
 /** Returns the amount that an effect added to a counter, or NaN for other effects. */
 function counted([does, by]: Inverse): number {
-  return does === 'up' ? (by as number) : does === 'down' ? -(by as number) : Number.NaN
+  return does === 'up' ? (by as number) : does === 'down' ? -(by as number) : NaN
 }

@@ -21,8 +21,8 @@ export function pin(nodes: OrMap, id: string): void {
   const { site } = nodes[$.place]
   const slot = nodes.slots.get(id, tags.struct)
   const writes = slot?.state.live() ?? []
-  if (slot === undefined || writes.length === 0) return
-  if (site.inverses === undefined || writes.length > PINS_MAX) slot.child?.[$.touch]()
+  if (!slot || writes.length === 0) return
+  if (!site.inverses || writes.length > PINS_MAX) slot.child?.[$.touch]()
   else if (!writes.some(({ dot }) => isPending(site, dot))) {
     nodes[$.touch]()
     slot.state.add(site, null)
@@ -43,7 +43,7 @@ function unpin(nodes: OrMap, id: string, name: string): void {
   const pinned = findElementId(site, name)
   const writes = slot?.state.live() ?? []
   noteInverse(nodes, 'pin', id)
-  if (slot === undefined || !writes.some(({ dot }) => dot === pinned)) return
+  if (!slot || !writes.some(({ dot }) => dot === pinned)) return
   // If this pin is the node's only remaining write, another user has deleted the node, so remove it.
   if (writes.length === 1) {
     nodes.remove(id)

@@ -79,7 +79,7 @@ export class History {
     if (last === known) return this.#past.checks[actor] ?? 0
     if (last > known || last <= this.baseVersion.get(this.#actors.id(actor))) return undefined
     const change = this.log.find(actor, last)
-    return change === undefined ? Number.NaN : checksum32(change)
+    return change ? checksum32(change) : NaN
   }
 
   /** Estimates the size of a snapshot from the size of the base state. */
@@ -98,29 +98,22 @@ export class History {
     this.#logBytesMax = this.#share * Math.min(wanted, limits.logBytesMax)
   }
 
-  #isPruned(version: VersionVector): boolean {
-    for (const [actor, counter] of this.baseVersion.entries()) if (version.get(actor) < counter) return true
-    return false
-  }
-
   /** Returns the changes not in `version` as one bundle, or undefined if the log does not go back that far. */
   changesSince(version: VersionVector): Uint8Array | undefined {
-    if (this.#isPruned(version)) return undefined
+    if (!includes(version, this.baseVersion)) return undefined
     return encodeBundle(this.log.select((actor, last) => version.get(this.#actors.id(actor)) < last))
   }
 
   /** Returns the logged changes in `version`. Throws `CORE_PRECONDITION_FAILED` for a pruned or unknown version. */
   changesUpTo(version: VersionVector): Uint8Array[] {
-    if (this.#isPruned(version)) refuse('CORE_PRECONDITION_FAILED', 'the version is older than the log')
-    for (const [actor, counter] of version.entries()) {
-      if (this.#past.known(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'unknown version')
-    }
+    if (!includes(version, this.baseVersion)) refuse('CORE_PRECONDITION_FAILED', 'the version is older than the log')
+    if (!includes(this.#past.version(), version)) refuse('CORE_PRECONDITION_FAILED', 'unknown version')
     return this.log.select((actor, last) => last <= version.get(this.#actors.id(actor)))
   }
 
   /** Returns `changesUpTo(to)`, after checking that `from` precedes or equals `to`. */
   changesBetween(from: VersionVector, to: VersionVector): Uint8Array[] {
-    if (!['before', 'equal'].includes(from.compare(to))) {
+    if (!includes(to, from)) {
       refuse('CORE_PRECONDITION_FAILED', 'the versions are out of order')
     }
     return this.changesUpTo(to)
@@ -141,4 +134,9 @@ export function patchesOf(past: Replayed, changes: readonly Uint8Array[]): Patch
   })
   replay(past, changes)
   return patches
+}
+
+function includes(version: VersionVector, other: VersionVector): boolean {
+  for (const [actor, counter] of other.entries()) if (version.get(actor) < counter) return false
+  return true
 }

@@ -48,7 +48,7 @@ let playing = false
 export function keepCompiled(Type: DocClass, schema: Spec | undefined): void {
   if (playing || living?.left.size === 0) return
   const next = nextEdit(living?.left ?? EDITS, schema)
-  if (next === undefined) return
+  if (!next) return
   // Prevents recursion: the documents created below call this function too.
   playing = true
   const open = (name: string) => {
@@ -62,7 +62,7 @@ export function keepCompiled(Type: DocClass, schema: Spec | undefined): void {
   // Edit twice on each side, because the first edit takes a different code path.
   for (const from of [a, b, a, b]) {
     const update = from.change(edit)
-    if (update !== undefined) (from === a ? b : a).apply(update)
+    if (update) (from === a ? b : a).apply(update)
   }
   playing = false
 }

@@ -44,9 +44,9 @@ export class KnownChanges<Place> {
   #keepSpare(place: Place): KnownChange<Place> {
     const change = this.#spare
     const same = this.#byCheck.get(change.check | 0)
-    if (same !== undefined) return same
+    if (same) return same
     const oldest = this.#all[this.#oldest]
-    if (oldest !== undefined) this.#byCheck.delete(oldest.check | 0)
+    if (oldest) this.#byCheck.delete(oldest.check | 0)
     this.#spare = oldest ?? new RecentChange()
     this.#all[this.#oldest] = change
     this.#oldest = (this.#oldest + 1) % KNOWN_MAX
@@ -62,7 +62,7 @@ export class KnownChanges<Place> {
   write(writer: Writer, bytes: Uint8Array, { change }: KnownChange<Place>, before?: KnownChange<Place>): boolean {
     const last = this.#byCheck.get(change.previous | 0)
     const table = last && this.#tableOf(change, last)
-    if (last === undefined || table === undefined || !change.follows(last.change)) return false
+    if (!last || !table || !change.follows(last.change)) return false
     const flags = change.fields | (table === last ? 0 : TABLE) | (last === before ? NEXT : 0)
     writer.byte(flags)
     if (last !== before) writeUint32(writer, last.change.check)
@@ -74,7 +74,7 @@ export class KnownChanges<Place> {
   /** Returns the author's most recent earlier change with the same header prefix. */
   #tableOf({ beginning }: RecentChange, last: KnownChange<Place>): KnownChange<Place> | undefined {
     let known: KnownChange<Place> | undefined = last
-    for (let left = TABLE_REACH_MAX; known !== undefined && left > 0; left -= 1) {
+    for (let left = TABLE_REACH_MAX; known && left > 0; left -= 1) {
       if (isSameBeginning(known.change.beginning, beginning)) return known
       known = this.#byCheck.get(known.change.previous | 0)
     }
@@ -90,7 +90,7 @@ export class KnownChanges<Place> {
     if (flags & ~(TABLE | LENGTH | DEPS | NEXT)) reader.invalid('unknown flags')
     const last = flags & NEXT ? before : this.#byCheck.get(readUint32(reader) | 0)
     const table = flags & TABLE ? this.#byCheck.get(readUint32(reader) | 0) : last
-    if (last === undefined || table === undefined) return undefined
+    if (!last || !table) return undefined
     this.#spare.restore(reader, writer, flags, last.change, table.change.beginning)
     return this.#keepSpare(last.place)
   }

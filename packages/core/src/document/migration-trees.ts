@@ -32,7 +32,7 @@ export function loadCopy<S extends FieldSpecs>(
   const trees: TreeState[] = []
   const types: TypeTable = (tag, place) => {
     const made = table(tag, place)
-    if (made !== undefined && tag === tags.tree) trees.push(made as TreeState)
+    if (made && tag === tags.tree) trees.push(made as TreeState)
     return made
   }
   const doc = SchemaDoc.load<S>(snapshot, { schema, actor: unnamedActor(replica), types })

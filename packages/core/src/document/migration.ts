@@ -71,7 +71,8 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
   step: MigrationStep<From, To, R>,
 ): Migration<To> {
   const replica = migrationReplica(name)
-  const [old, present] = [typesIn(from), typesIn(to)]
+  const old = typesIn(from)
+  const present = typesIn(to)
   const types: TypeTable = (tag, place) => {
     hideRetiredFields(place.site)
     return present(tag, place) ?? old(tag, place)
@@ -83,7 +84,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
     onUnconverted?: (error: unknown) => void,
   ): Uint8Array {
     const written: TypeTable = (tag, place) => {
-      return tag === tags.lww && typeIn(from, tag, place) === undefined ? new NewValue(place) : known(tag, place)
+      return tag === tags.lww && !typeIn(from, tag, place) ? new NewValue(place) : known(tag, place)
     }
     const before = loadCopy(snapshot, from, replica, known)
     const migration = { deleted: new Set<Container>() }
@@ -128,13 +129,13 @@ class NewValue extends LwwRegister {
 
 /** Returns the spec that a schema declares for a container, if any. */
 function typeIn(schema: Spec, tag: number, { parent, step }: Place): Spec | undefined {
-  if (parent === undefined) return schema
+  if (!parent) return schema
   const around = typeIn(schema, parent[$.tag], parent[$.place])
-  if (around === undefined) return undefined
+  if (!around) return undefined
   const { fields, inner = [] } = around
   // JSON fields and untyped maps can hold any type.
-  if (fields === undefined && inner.length !== 1) return around
-  const spec = fields === undefined ? inner[0] : fields[step]
+  if (!fields && inner.length !== 1) return around
+  const spec = fields ? fields[step] : inner[0]
   return spec?.tag === tag ? spec : undefined
 }
 

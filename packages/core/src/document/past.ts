@@ -93,7 +93,7 @@ export class Past implements PastState {
     const { actor, first, previous } = header
     const known = this.known(actor)
     if (first <= known || (first === known + 1 && previous !== this.checkOf(actor))) return true
-    return need === undefined && !this.#isTrusted(header)
+    return !need && !this.#isTrusted(header)
   }
 
   /** Returns a missing dependency of a change, or undefined if it has none. */

@@ -28,7 +28,7 @@ export class RecentChanges {
   lastLike(beginning: Beginning, before: number): RecentChange | undefined {
     for (let back = 1; back < REACH_MAX && back <= before; back += 1) {
       const change = this.at(before - back)
-      if (change !== undefined && isSameBeginning(change.beginning, beginning)) return change
+      if (change && isSameBeginning(change.beginning, beginning)) return change
     }
     return undefined
   }

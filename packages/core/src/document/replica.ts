@@ -91,10 +91,10 @@ export class Replica {
    * Rolls back to the first `count` changes of the log. Reuses the containers, so that handles stay valid.
    * @param made the number of containers that existed at that point. Newer ones are dropped.
    */
-  rollBack(count: number, made: number = Number.POSITIVE_INFINITY): void {
+  rollBack(count: number, made: number = Infinity): void {
     const { site, past, root, history } = this
     // Disable the limit on future timestamps: the changes replayed below were already accepted.
-    site.timeMax = Number.POSITIVE_INFINITY
+    site.timeMax = Infinity
     const rebuilt = new Replica(
       { actor: this.#actor, incarnation: this.incarnation, keepUnknownTypes: true },
       site.types as TypeTable,
@@ -109,7 +109,7 @@ export class Replica {
     site.patches = undefined
     site.madeMax = made
     root[$.clear]()
-    site.madeMax = Number.POSITIVE_INFINITY
+    site.madeMax = Infinity
     site.format = rebuilt.site.format
     site.abandon()
     // The containers are now empty, so the snapshot merged next must be treated as entirely new.
@@ -132,7 +132,7 @@ export class Replica {
     } finally {
       // Drop the actors of rejected, duplicate or buffered changes, so that a sender cannot fill the table.
       actors.truncate(Math.max(known, this.actorsKept))
-      site.timeMax = Number.POSITIVE_INFINITY
+      site.timeMax = Infinity
       site.patches = undefined
       this.#reader?.close()
       this.boundLog()
@@ -228,7 +228,7 @@ export class Replica {
     })
     this.incarnation ||= changes[0]?.header.incarnation ?? ''
     // Disable the limit on future timestamps: new changes were checked above, and buffered ones on arrival.
-    site.timeMax = Number.POSITIVE_INFINITY
+    site.timeMax = Infinity
     const queue: ChangeRecord[] = []
     const outcome: Outcome = { applied: [], refused: [] }
     let duplicates = 0
@@ -237,7 +237,7 @@ export class Replica {
       if (past.isKnown(change.header)) duplicates += 1
       // Check for forks again, because buffered changes may have been applied since `checkChanges` ran.
       else if (past.isFork(change.header, need)) outcome.refused.push(change.header)
-      else if (need !== undefined) duplicates += buffer.add(change, need) ? 0 : 1
+      else if (need) duplicates += buffer.add(change, need) ? 0 : 1
       else {
         queue.push(change)
         this.#drain(queue, outcome, change)
@@ -279,7 +279,7 @@ export class Replica {
       if (past.isKnown(change.header)) continue
       const need = past.need(change.header)
       if (past.isFork(change.header, need)) refused.push(change.header)
-      else if (need !== undefined) buffer.add(change, need)
+      else if (need) buffer.add(change, need)
       else queue.push(change)
     }
   }
@@ -303,7 +303,7 @@ export class Replica {
     const patches = events.record(site)
     apply()
     site.patches = undefined
-    site.timeMax = Number.POSITIVE_INFINITY
+    site.timeMax = Infinity
     past.join(snapshot, news)
     this.actorsKept = site.actors.ids.length
     site.clock.observe(snapshot.timeMicros)

@@ -26,7 +26,7 @@ export interface Restamp {
  */
 export function restampChanges(changes: readonly Uint8Array[], restamp: Restamp): Uint8Array[] {
   if (restamp.incarnation !== undefined) checkIncarnation(restamp.incarnation)
-  let previous = restamp.after === undefined ? undefined : checksum32(restamp.after)
+  let previous = restamp.after ? checksum32(restamp.after) : undefined
   return changes.map((bytes) => {
     const written = rewriteChange(openChange(bytes), restamp, previous)
     previous = checksum32(written)
@@ -41,7 +41,7 @@ export function rewriteChange(
   previous?: number,
 ): Uint8Array {
   const { incarnation = header.incarnation, timeMicros } = restamp
-  if (header.signature !== undefined) refuse('CORE_PRECONDITION_FAILED', 'cannot rewrite a signed change')
+  if (header.signature) refuse('CORE_PRECONDITION_FAILED', 'cannot rewrite a signed change')
   const writer = new Writer(bytes.length + 64)
   writer.byte(bytes[0] as number)
   writer.varint(flagsOf(header))

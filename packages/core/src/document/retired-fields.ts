@@ -32,8 +32,9 @@ export function retirementAuthors(from: Spec, to: Spec, position: number): Repli
 }
 
 function* retypedFields(from: Spec, to: Spec, path: readonly string[]): Generator<readonly (number | string)[]> {
-  if (from.fields === undefined || to.fields === undefined) {
-    const [before, after] = [from.inner?.[0], to.inner?.[0]]
+  if (!from.fields || !to.fields) {
+    const before = from.inner?.[0]
+    const after = to.inner?.[0]
     const isUniform = from.inner?.length === 1 && to.inner?.length === 1
     if (isUniform && before && after && before.tag === after.tag) yield* retypedFields(before, after, path)
     return
@@ -41,7 +42,7 @@ function* retypedFields(from: Spec, to: Spec, path: readonly string[]): Generato
   for (const [name, before] of Object.entries(from.fields)) {
     const after = Object.hasOwn(to.fields, name) ? to.fields[name] : undefined
     if (after?.tag === before.tag) yield* retypedFields(before, after, [...path, name])
-    else if (after !== undefined) yield [before.tag, after.tag, ...path, name]
+    else if (after) yield [before.tag, after.tag, ...path, name]
   }
 }
 
@@ -74,7 +75,7 @@ function retiredIn(site: ContainerSite): (field: Container) => boolean {
       last = ids[count - 1]
       marks = ids.flatMap((id, author) => {
         const retirement = retirementBy(id)
-        return retirement === undefined ? [] : [{ ...retirement, author }]
+        return retirement ? [{ ...retirement, author }] : []
       })
       marks.sort((a, b) => a.position - b.position || site.actors.compare(a.author, b.author))
     }
@@ -90,7 +91,7 @@ function retiredIn(site: ContainerSite): (field: Container) => boolean {
 
 function isAt(field: Container, path: readonly string[]): boolean {
   let left = path.length
-  for (let at = field[$.place]; at.parent !== undefined; at = at.parent[$.place]) {
+  for (let at = field[$.place]; at.parent; at = at.parent[$.place]) {
     if (at.parent[$.tag] !== tags.struct) continue
     left -= 1
     if (at.step !== path[left]) return false

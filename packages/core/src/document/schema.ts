@@ -191,7 +191,7 @@ export function list<E>(elements?: Spec<E>): Spec<Rga<E>> {
   return {
     tag: tags.rga,
     resettable: true,
-    inner: elements === undefined ? [] : [elements],
+    inner: elements ? [elements] : [],
     create: (place) => new (classFor(Rga))<E>(place),
     handle: (container) => (container as Rga<E>)[$.bind](elements, fill),
     json: (container) => (container as Rga<E>)[$.bind](elements).toJSON(),

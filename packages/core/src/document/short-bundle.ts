@@ -75,7 +75,7 @@ export class ShortBundleWriter {
       const from = writer.length
       const refersTo = this.#write(writer, isRecord(change) ? change : readChangeRecord(change), number + i)
       if (i + 1 < changes.length) insertSize(writer, from + 1)
-      if (refersTo === undefined) continue
+      if (!refersTo) continue
       needs = Math.min(needs, refersTo.number)
       const { author } = refersTo.beginning
       if (!authors.includes(author)) authors = added(authors, author)
@@ -92,7 +92,7 @@ export class ShortBundleWriter {
     const { beginning } = change
     const last = recent.lastOf(beginning.author, number)
     const table = last?.beginning === beginning ? last : recent.lastLike(beginning, number)
-    if (table === undefined || last === undefined || !change.follows(last)) {
+    if (!table || !last || !change.follows(last)) {
       writer.byte(WHOLE)
       writer.append(bytes)
       return undefined

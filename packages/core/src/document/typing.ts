@@ -22,7 +22,8 @@ export function typedIn(effects: readonly AddressedEffect[]): string | undefined
 
 /** Whether two values are strings that differ by one inserted or deleted character. */
 function isTyped(now: JsonValue | undefined, before: JsonValue | undefined): boolean {
-  const [a, b] = [now, before ?? '']
+  const a = now
+  const b = before ?? ''
   if (typeof a !== 'string' || typeof b !== 'string') return false
   const [long, short] = a.length > b.length ? [a, b] : [b, a]
   let same = 0

@@ -142,7 +142,7 @@ export class UndoManager {
 
   /** Ends the step started by `beginStep`, if it is still open. @internal */
   endStep(): void {
-    if (this.#gesture !== undefined) this.stopGrouping()
+    if (this.#gesture) this.stopGrouping()
   }
 
   /** Whether a step started by `beginStep` is open and has not timed out. @internal */
@@ -199,7 +199,7 @@ export class UndoManager {
   #run(from: Step[], mode: 'undo' | 'redo'): Uint8Array | undefined {
     this.endStep()
     const step = from.pop()
-    if (step === undefined) return undefined
+    if (!step) return undefined
     this.#mode = mode
     this.#sharedEdits.isRedoing = mode === 'redo'
     this.#closed = true
@@ -247,11 +247,11 @@ export class UndoManager {
     const steps = this.#mode === 'undo' ? this.#undone : this.#done
     let step = steps.at(-1)
     // Changes that a listener makes in response to an undo join the same step, regardless of the elapsed time.
-    if (!this.#belongs(step, timeMicros, effects, manner) || this.#closed || step === undefined) {
+    if (!this.#belongs(step, timeMicros, effects, manner) || this.#closed || !step) {
       step = { effects: [], timeMicros, dots: [actor, from, to] }
       steps.push(step)
     }
-    if (this.#gesture !== undefined) this.#gesture.add(step.effects, effects, timeMicros)
+    if (this.#gesture) this.#gesture.add(step.effects, effects, timeMicros)
     else for (const effect of effects) step.effects.push(effect)
     step.timeMicros = timeMicros
     step.dots = step.dots?.[0] === actor ? [actor, step.dots[1], to] : undefined

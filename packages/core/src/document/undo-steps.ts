@@ -53,7 +53,7 @@ interface Written {
 export function writeSteps({ done, undone }: Steps, site: Site): JsonValue {
   const write = ({ timeMicros, effects, dots }: Step): WrittenStep => {
     const written = effects.map(({ address, inverse }) => [address, inverse] as const)
-    return dots === undefined ? [timeMicros, written] : [timeMicros, written, dots]
+    return dots ? [timeMicros, written, dots] : [timeMicros, written]
   }
   const actors = [...site.selves].map((actor) => site.actors.id(actor))
   const copies = writeCopies(site, [...done, ...undone])
@@ -89,7 +89,8 @@ export function readSteps(steps: JsonValue, site: Site): { done: Step[]; undone:
     if (actor !== undefined) site.selves.add(actor)
   }
   for (const [element, copy, size] of copies) {
-    const [from, to] = [findElementId(site, element), findElementId(site, copy)]
+    const from = findElementId(site, element)
+    const to = findElementId(site, copy)
     if (from === undefined || to === undefined) continue
     site.copies ??= new Copies()
     site.copies.set(from, to, size)
@@ -104,22 +105,20 @@ function checked(steps: JsonValue): Written {
   const { format, done, undone, copies, joint, actors } = (steps ?? {}) as Partial<Record<keyof Written, JsonValue>>
   const isWell =
     (format === FORMAT || format === 3 || format === 2) &&
-    Array.isArray(done) &&
-    Array.isArray(undone) &&
-    [...done, ...undone].every(isStep) &&
-    Array.isArray(copies) &&
-    copies.length <= limits.undoCopiesMax &&
-    copies.every(areCopies) &&
-    Array.isArray(joint) &&
-    joint.length <= limits.undoCopiesMax &&
-    joint.every(isAddress) &&
-    Array.isArray(actors) &&
-    actors.every((id) => typeof id === 'string')
+    isListOf(done, isStep) &&
+    isListOf(undone, isStep) &&
+    isListOf(copies, areCopies, limits.undoCopiesMax) &&
+    isListOf(joint, isAddress, limits.undoCopiesMax) &&
+    isListOf(actors, (id) => typeof id === 'string')
   return isWell ? (steps as unknown as Written) : refuse('CORE_VALUE_INVALID', 'invalid undo history')
 }
 
+function isListOf(list: JsonValue | undefined, isItem: (item: JsonValue) => boolean, most = Infinity): boolean {
+  return Array.isArray(list) && list.length <= most && list.every(isItem)
+}
+
 function isStep(step: JsonValue): boolean {
-  return Array.isArray(step) && typeof step[0] === 'number' && Array.isArray(step[1]) && step[1].every(isEffect)
+  return Array.isArray(step) && typeof step[0] === 'number' && isListOf(step[1], isEffect)
 }
 
 function isEffect(effect: JsonValue): boolean {
@@ -137,4 +136,4 @@ function areCopies(run: JsonValue): boolean {
 }
 
 const isAddress = (address: JsonValue): boolean =>
-  Array.isArray(address) && address.every((step) => typeof step === 'string' || typeof step === 'number')
+  isListOf(address, (step) => typeof step === 'string' || typeof step === 'number')

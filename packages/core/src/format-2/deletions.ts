@@ -16,7 +16,7 @@ import { elementsIn, indexOf, type Order, showElements } from './elements.ts'
 import { writeRows } from './mark-codec.ts'
 import { MarkTable, type Piece } from './mark-table.ts'
 import { type Content, clip, deletedOnce, hides, joinRuns, type MarkedRun, type Range, secondsOf } from './marks.ts'
-import { toRows } from './state-rows.ts'
+import { fromRows, markedRuns, toRows } from './state-rows.ts'
 
 /** A list or a text. Only lists have moves. */
 export type Host = Ordered<Content> & { readonly [$.moves]?: Moves }
@@ -25,16 +25,34 @@ const DELETED_HERE = /* @__PURE__ */ deletedOnce(SELF)
 
 export class Deletions {
   readonly #host: Host
-  readonly #marks: MarkTable
+  readonly #marks = new MarkTable()
+  /** Rows of a loaded text that are not in the table yet. Typing does not need them. */
+  #unread: readonly MarkedRun[] = NOTHING_YET
   /** The rows of the next delta. */
   #pending: MarkedRun[] = NOTHING_YET
   /** False while no shown id has a mark, so that a deletion needs no lookup. */
-  #hasRestored: boolean
+  #hasRestored = false
 
-  constructor(host: Host, marks: MarkTable = new MarkTable(), hasRestored = false) {
+  constructor(host: Host) {
     this.#host = host
-    this.#marks = marks
-    this.#hasRestored = hasRestored
+  }
+
+  /** Takes the rows of the state that an empty host is about to adopt. */
+  load(order: Order, rows: readonly MarkedRun[], shown: Content): void {
+    this.#hasRestored = rows.some(({ mark }) => !hides(mark))
+    if (typeof shown === 'string' && !this.#hasRestored) this.#unread = rows
+    else for (const run of fromRows(order, rows, shown)) this.#marks.add(run)
+  }
+
+  #table(): MarkTable {
+    if (this.#unread.length === 0) return this.#marks
+    // Ids that were deleted after loading have their marks already.
+    const runs = markedRuns(this.#order(), this.#unread).flatMap((run) =>
+      this.#marks.pieces(run).flatMap((piece) => (piece.mark ? [] : clip(run, piece))),
+    )
+    for (const run of runs) this.#marks.add(run)
+    this.#unread = NOTHING_YET
+    return this.#marks
   }
 
   #order(): Order {
@@ -42,17 +60,19 @@ export class Deletions {
   }
 
   has(element: number): boolean {
-    return this.#marks.has(element)
+    return this.#table().has(element)
   }
 
   hidden(): MarkedRun[] {
-    return this.#marks.all().filter(({ mark }) => hides(mark))
+    return this.#table()
+      .all()
+      .filter(({ mark }) => hides(mark))
   }
 
   /** Records a local deletion of ids that the host is hiding. @param kept the item of a record. */
   delete(first: number, count: number, kept?: Content): void {
     if (this.#hasRestored || kept !== undefined) {
-      for (const piece of this.#marks.pieces({ first, count })) this.#raise(piece, [SELF], piece.content ?? kept)
+      for (const piece of this.#table().pieces({ first, count })) this.#raise(piece, [SELF], piece.content ?? kept)
       return
     }
     const run = { first, count, mark: DELETED_HERE, content: undefined }
@@ -62,7 +82,7 @@ export class Deletions {
 
   /** Cancels this user's deletions of a range, or everybody's. Returns the parts of the range that have no mark. */
   cancel(range: Range, content: Content, whose: 'own' | 'all'): Range[] {
-    const pieces = this.#marks.pieces(range)
+    const pieces = this.#table().pieces(range)
     for (const piece of pieces) {
       const offset = piece.first - range.first
       if (piece.mark) this.#cancel(piece, piece.content ?? content.slice(offset, offset + piece.count), whose)
@@ -98,7 +118,7 @@ export class Deletions {
   }
 
   #set(run: MarkedRun): void {
-    this.#marks.set(run)
+    this.#table().set(run)
     this.#hasRestored ||= !hides(run.mark)
   }
 
@@ -106,16 +126,16 @@ export class Deletions {
   purge({ first, count }: Range): void {
     const host = this.#host
     host[$.place].site.mark()
-    this.#marks.delete({ first, count })
+    this.#table().delete({ first, count })
     host[$.gone] = added(host[$.gone], { actor: dotActor(first), counter: dotCounter(first), count })
   }
 
   /** Drops the marks of ids that a received block has purged. Call before the host hides them. */
   drop(range: Range, input: Decoder | undefined): void {
     if (this.#hasRestored && input?.format === 2) {
-      for (const run of this.#marks.pieces(range)) if (run.mark && !hides(run.mark)) this.#rescue(run, input)
+      for (const run of this.#table().pieces(range)) if (run.mark && !hides(run.mark)) this.#rescue(run, input)
     }
-    this.#marks.delete(range)
+    this.#table().delete(range)
   }
 
   /** If this user's undo loses to a purge that had not seen it, has the content inserted again under new ids. */
@@ -129,11 +149,23 @@ export class Deletions {
     }
   }
 
+  /** Fast path: merges the first deletion of adjacent text. Otherwise changes nothing and returns false. */
+  joinPlain(row: MarkedRun): boolean {
+    const sequence = this.#host[$.sequence]
+    const actor = dotActor(row.first)
+    const counter = dotCounter(row.first)
+    if (this.#hasRestored || row.content !== undefined) return false
+    if (!sequence.hasAll(actor, counter, row.count) || !sequence.isVisible(actor, counter)) return false
+    this.#marks.add(row)
+    this.#host[$.hide](actor, counter, row.count)
+    return true
+  }
+
   /** Merges a row of a change, and hides what it deletes. Call `show` after merging the rest of the delta. */
   joinRow(row: MarkedRun, { author, first }: Decoder): void {
     const added = hides(row.mark) ? row : { ...row, shownBy: packDot(author as number, first) }
     for (const elements of elementsIn(this.#order(), row)) {
-      for (const piece of this.#marks.pieces(elements)) {
+      for (const piece of this.#table().pieces(elements)) {
         if (piece.mark === undefined && !elements.isShown) continue
         const run = piece.mark ? joinRuns(piece, clip(added, piece)) : clip(added, piece)
         this.#set(run)
@@ -153,15 +185,22 @@ export class Deletions {
    * Merges the marks of a state. The host then hides all that either side hides, so pass the returned runs to `show`
    * after that.
    */
-  joinState(order: Order, marks: MarkTable, input: Decoder): Range[] {
-    const purgedHere = marks.all().flatMap((run) => purgedIn(this.#order(), this.#marks, run))
-    for (const range of this.#marks.all().flatMap((run) => purgedIn(order, marks, run))) this.drop(range, input)
+  joinState(order: Order, runs: readonly MarkedRun[], input: Decoder): Range[] {
+    const marks = new MarkTable()
+    for (const run of runs) marks.add(run)
+    const purgedHere = runs.flatMap((run) => purgedIn(this.#order(), this.#table(), run))
+    for (const range of this.#table()
+      .all()
+      .flatMap((run) => purgedIn(order, marks, run)))
+      this.drop(range, input)
     for (const range of purgedHere) marks.delete(range)
     for (const run of marks.all()) {
-      for (const piece of this.#marks.pieces(run))
+      for (const piece of this.#table().pieces(run))
         this.#set(piece.mark ? joinRuns(piece, clip(run, piece)) : clip(run, piece))
     }
-    return this.#marks.all().filter(({ mark }) => !hides(mark))
+    return this.#table()
+      .all()
+      .filter(({ mark }) => !hides(mark))
   }
 
   /** Shows the ids in a range whose deletions are all cancelled. Returns whether there were any. */
@@ -169,7 +208,7 @@ export class Deletions {
     if (!this.#hasRestored) return false
     const order = this.#order()
     const { length } = order.sequence
-    for (const run of this.#marks.pieces(range)) {
+    for (const run of this.#table().pieces(range)) {
       if (run.mark === undefined || hides(run.mark)) continue
       for (const elements of elementsIn(order, run).filter(({ isShown }) => !isShown)) {
         const index = showElements(order, elements)
@@ -189,7 +228,7 @@ export class Deletions {
   }
 
   writeState(out: Encoder): void {
-    writeRows(out, toRows(out, this.#order(), this.#marks.all()), true)
+    writeRows(out, toRows(out, this.#order(), this.#table().all()), true)
   }
 }
 

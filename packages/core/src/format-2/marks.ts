@@ -25,8 +25,13 @@ export interface MarkedRun extends Range {
 
 export const endOf = ({ first, count }: Range): number => first + count
 
-/** The mark of ids that one actor has deleted once. */
-export const deletedOnce = (actor: number): Mark => ({ counts: new Map([[actor, 1]]), seconds: 0 })
+let latest: Mark | undefined
+
+/** The mark of ids that one actor has deleted once. Successive deletions share it, so they compare quickly. */
+export function deletedOnce(actor: number): Mark {
+  if (!latest?.counts.has(actor)) latest = { counts: new Map([[actor, 1]]), seconds: 0 }
+  return latest
+}
 
 /** Converts the time of a change, avoiding 0. */
 export const secondsOf = (micros: number): number => Math.max(1, Math.floor(micros / 1e6))

@@ -23,7 +23,7 @@ import { type Order, receivedOrder } from './elements.ts'
 import { hasExtension, skipExtension } from './extension.ts'
 import { encodedSize, type Hidden, type Hiding, hidden } from './hidden.ts'
 import { readRows } from './mark-codec.ts'
-import { type Content, clip, endOf, hides, type MarkedRun, type Range } from './marks.ts'
+import { type Content, clip, endOf, type MarkedRun, type Range } from './marks.ts'
 import { fromRows } from './state-rows.ts'
 
 type SequenceClass = abstract new (place: Place) => Ordered<Content>
@@ -50,7 +50,6 @@ function withDeletions(Base: SequenceClass): SequenceClass {
     /** Returns the container of an element, even if it is hidden. */
     [record]?(element: number): Container | undefined
 
-    /** The sequence must have been decoded, because that replaces the result. */
     #deletions(): Deletions {
       this.#known ??= new Deletions(this)
       return this.#known
@@ -153,10 +152,20 @@ function withDeletions(Base: SequenceClass): SequenceClass {
     }
 
     override [$.joinPlain](input: Decoder): boolean {
+      const { reader } = input
+      const { bytes, at } = reader
+      // The body of a text's delta is three zeros if it has only rows.
+      if (bytes[at] === 0 && bytes[at + 1] === 0 && bytes[at + 2] === 0 && !this[record]) return this.#joinRow(input)
       this.#delta = input
       const isJoined = super[$.joinPlain](input)
       this.#delta = undefined
       return isJoined
+    }
+
+    #joinRow(input: Decoder): boolean {
+      input.reader.skip(3)
+      const [row, other] = readRows(input, (count) => this[$.readContent](input, count))
+      return row !== undefined && !other && input.reader.remaining === 0 && this.#deletions().joinPlain(row)
     }
 
     protected override [$.readMoves](
@@ -195,16 +204,11 @@ function withDeletions(Base: SequenceClass): SequenceClass {
       const body = this.#body
       this.#body = undefined
       if (body === undefined || (rows.length === 0 && this.#known === undefined)) return apply
-      const marks = fromRows(body.order, rows, body.content)
+      const { order, content } = body
       return () => {
         let restored: Range[] = []
-        if (isOpening || this.isBottom())
-          this.#known = new Deletions(
-            this,
-            marks,
-            rows.some(({ mark }) => !hides(mark)),
-          )
-        else restored = this.#deletions().joinState(body.order, marks, input)
+        if (isOpening || this.isBottom()) this.#deletions().load(order, rows, content)
+        else restored = this.#deletions().joinState(order, fromRows(order, rows, content), input)
         apply()
         for (const range of restored) this.#deletions().show(range)
       }

@@ -6,7 +6,6 @@ import { dotActor } from '../causality/dot.ts'
 import type { Encoder } from '../kernel/codec.ts'
 import { dotOrder } from '../kernel/dots.ts'
 import { elementsIn, indexOf, type Order } from './elements.ts'
-import { MarkTable } from './mark-table.ts'
 import { type Content, clip, endOf, hides, isSameMark, type MarkedRun } from './marks.ts'
 
 /** Returns the canonical rows: sorted, and each as long as possible. */
@@ -43,11 +42,10 @@ export function markedRuns(order: Order, rows: readonly MarkedRun[]): MarkedRun[
 }
 
 /** @param shown the content of the state's body. */
-export function fromRows(order: Order, rows: readonly MarkedRun[], shown: Content): MarkTable {
-  const table = new MarkTable()
-  for (const run of markedRuns(order, rows)) {
-    const index = run.mark.seconds > 0 && run.content === undefined ? indexOf(order, run.first) : undefined
-    table.add(index === undefined ? run : { ...run, content: shown.slice(index, index + run.count) })
-  }
-  return table
+export function fromRows(order: Order, rows: readonly MarkedRun[], shown: Content): MarkedRun[] {
+  return markedRuns(order, rows).map((run) => {
+    if (hides(run.mark)) return run
+    const index = indexOf(order, run.first)
+    return { ...run, content: shown.slice(index, index + run.count) }
+  })
 }

@@ -24,8 +24,8 @@ export class Encoder<S extends Site = Site> {
     this.site = site
     this.writer = writer
     this.table = table ?? [SELF]
-    this.#references = table === undefined ? [0] : []
-    if (table !== undefined) for (let i = 0; i < table.length; i += 1) this.#references[table[i] as number] = i
+    this.#references = table ? [] : [0]
+    if (table) for (let i = 0; i < table.length; i += 1) this.#references[table[i] as number] = i
   }
 
   /** Begins another delta, with the author as its only actor. */

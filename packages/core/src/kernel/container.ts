@@ -278,7 +278,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
       place.stamp = site.stamp
       const { parent } = place
       // Always notify the direct parent, because a removal in the same change may have made the key absent again.
-      if (parent === undefined || (known && child !== this)) return
+      if (!parent || (known && child !== this)) return
       parent[$.childTouched](child)
       child = parent
       place = parent[$.place]
@@ -288,13 +288,13 @@ export abstract class Container extends RetiredMembers implements Encodable {
   /** Returns the path from the root to this container, as field names, map keys and list indices. */
   path(): Path {
     const { parent, step } = this[$.place]
-    return parent === undefined ? [] : parent[$.childPath](step)
+    return parent ? parent[$.childPath](step) : []
   }
 
   /** Whether this container and all its ancestors are visible. @internal */
   [$.shows](): boolean {
     const { parent } = this[$.place]
-    return parent === undefined || (parent[$.showsChild](this) && parent[$.shows]())
+    return !parent || (parent[$.showsChild](this) && parent[$.shows]())
   }
 
   /** Creates the `Place` for a child of this container. @internal */
@@ -334,7 +334,7 @@ export function unrecorded(container: Container, edit: () => void): void {
 /** Queues a patch for subscribers if the container is visible. */
 export function emit(container: Container, patch: (path: Path) => Patch): void {
   const { patches } = container[$.place].site
-  if (patches !== undefined && container[$.shows]()) patches.push(patch(container.path()))
+  if (patches && container[$.shows]()) patches.push(patch(container.path()))
 }
 
 /** Queues a patch with the current value of a register, flag or counter. */

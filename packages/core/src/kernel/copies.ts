@@ -30,7 +30,7 @@ export class Copies {
   get(element: number): number | undefined {
     const runs = this.#groups.get(Math.floor(element / GROUP)) ?? NONE
     const run = runs[firstWhere(runs.length, (i) => endOf(runs[i] as CopyRun) > element)]
-    return run === undefined || run.first > element ? undefined : run.copy + element - run.first
+    return !run || run.first > element ? undefined : run.copy + element - run.first
   }
 
   /** Splits a range of element ids into pieces that have either consecutive copies or no copies. */
@@ -38,7 +38,7 @@ export class Copies {
     const found: Piece[] = []
     const add = (piece: Piece): void => {
       const last = found.at(-1)
-      if (last !== undefined && last.copy === (piece.copy && piece.copy - last.count)) last.count += piece.count
+      if (last && last.copy === (piece.copy && piece.copy - last.count)) last.count += piece.count
       else found.push({ ...piece })
     }
     const end = first + count
@@ -51,7 +51,7 @@ export class Copies {
         if (from > at) add({ first: at, copy: undefined, count: from - at })
         at = Math.max(at, from)
         const part = cut(run, at, to)
-        if (part === undefined) break
+        if (!part) break
         add(part)
         at += part.count
       }
@@ -71,14 +71,15 @@ export class Copies {
 
   #setIn(group: number, added: CopyRun): void {
     const runs = this.#groups.get(group)
-    if (runs === undefined) {
+    if (!runs) {
       this.#groups.set(group, [added])
       return
     }
     const from = firstWhere(runs.length, (i) => endOf(runs[i] as CopyRun) > added.first)
     const to = firstWhere(runs.length, (i) => (runs[i] as CopyRun).first >= endOf(added))
-    const [former, latter] = [runs[from], runs[to - 1]]
-    const kept = [cut(former, 0, added.first), added, cut(latter, endOf(added), Number.POSITIVE_INFINITY)]
+    const former = runs[from]
+    const latter = runs[to - 1]
+    const kept = [cut(former, 0, added.first), added, cut(latter, endOf(added), Infinity)]
     runs.splice(from, to - from, ...kept.filter((run) => run !== undefined))
   }
 
@@ -112,7 +113,7 @@ const endOf = ({ first, count }: CopyRun): number => first + count
 
 /** Clips a run to `from..to`. Returns undefined if nothing remains. */
 function cut(run: CopyRun | undefined, from: number, to: number): CopyRun | undefined {
-  if (run === undefined) return undefined
+  if (!run) return undefined
   const first = Math.max(run.first, from)
   const count = Math.min(endOf(run), to) - first
   return count > 0 ? { first, copy: run.copy + first - run.first, count } : undefined

@@ -34,7 +34,7 @@ export function writeDotColumn(out: Encoder, dots: readonly number[], counts?: r
     let before = 0
     for (let i = from; i < end; i += 1) {
       const counter = dotCounter(dots[i] as number)
-      const count = counts === undefined ? 1 : (counts[i] as number)
+      const count = counts ? (counts[i] as number) : 1
       writer.varint(2 * (counter - before - 1) + (count > 1 ? 1 : 0))
       if (count > 1) writer.varint(count - 2)
       before = counter

@@ -69,7 +69,7 @@ export class Ascending {
  * @param order enforces ascending order if the dot is part of a list.
  */
 export function readOwnDot(input: Decoder, order?: Ascending): number {
-  const dot = order === undefined ? readDot(input) : order.read(input)
+  const dot = order ? order.read(input) : readDot(input)
   if (!input.claim.has(dot)) input.reader.invalid('unknown id')
   return dot
 }

@@ -48,7 +48,7 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
 
   /** Decodes the content if it is still encoded. Throws `CORE_DECODE_*` if it is corrupt. @internal */
   protected [$.ensureRead](): void {
-    if (this.#unread !== undefined) this.#open(this.#unread)
+    if (this.#unread) this.#open(this.#unread)
   }
 
   #open(unread: Unread): void {
@@ -68,9 +68,9 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
 
   /** @internal */
   [$.read](input: Decoder): Apply {
-    if (input.lazy && this[$.place].parent !== undefined && this.isBottom()) {
+    if (input.lazy && this[$.place].parent && this.isBottom()) {
       const unread = this.#skip(input)
-      if (unread !== undefined) {
+      if (unread) {
         return () => {
           this.#unread = unread
         }
@@ -99,7 +99,7 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
 
   /** @internal */
   [$.writeState](out: Encoder): void {
-    if (this.#unread === undefined) this[$.writeContent](out)
+    if (!this.#unread) this[$.writeContent](out)
     else if (!copyUnread(out, this.#unread)) {
       // Decode into a temporary container, so that taking a snapshot does not keep every decoded record in memory.
       const reader = (out.site.types?.(this[$.tag], this[$.place]) ?? this) as LazyContainer
@@ -121,9 +121,9 @@ function readerOf(parent: Container, tag: number, removable: boolean): (Containe
   readers.set(site, known)
   const key = 2 * tag + (removable ? 1 : 0)
   let reader = known.get(key)
-  if (reader === undefined) {
+  if (!reader) {
     reader = site.types?.(tag, parent[$.placeOf]('', removable))
-    if (reader !== undefined) known.set(key, reader)
+    if (reader) known.set(key, reader)
   }
   return reader
 }
@@ -140,11 +140,11 @@ export function passPart(
   head?: (input: Decoder) => void,
 ): boolean {
   const child = readerOf(parent, tag, removable)
-  if (child === undefined) return false
+  if (!child) return false
   const read = (): boolean => {
     head?.(input)
-    const passes = child[$.pass] === undefined || child[$.pass](input)
-    if (!passes || child[$.pass] === undefined) input.reader.at = input.partEnd
+    const passes = !child[$.pass] || child[$.pass](input)
+    if (!passes || !child[$.pass]) input.reader.at = input.partEnd
     return passes
   }
   return readPart(input, { [$.read]: read })

@@ -67,7 +67,7 @@ export class ListOrder {
 
 /** Skips a nested container whose type this build does not know. */
 export function skipPart(input: Decoder): void {
-  input.reader.view(input.reader.varint())
+  input.reader.skip(input.reader.varint())
   input.opaque = true
 }
 

@@ -14,7 +14,7 @@ export function isPrivate(site: Site, dot: number): boolean {
 
 /** True when the author of the change in progress had seen this dot. */
 export function sees(site: Site, dot: number): boolean {
-  return site.observes === undefined || isPending(site, dot) || site.observes(dot)
+  return !site.observes || isPending(site, dot) || site.observes(dot)
 }
 
 /** True for a dot that was received, even if its write or element has since been removed. */

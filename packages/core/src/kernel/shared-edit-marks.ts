@@ -8,7 +8,7 @@ import type { Address } from './shared-edits.ts'
 
 export function addressOf(container: Container): Address {
   const address: (string | number)[] = []
-  for (let child = container; child[$.place].parent !== undefined; child = child[$.place].parent) {
+  for (let child = container; child[$.place].parent; child = child[$.place].parent) {
     const { parent, step } = child[$.place]
     address.push(child[$.tag], parent[$.stepName]?.(step) ?? step)
   }
@@ -33,7 +33,7 @@ function adoptionMarker(item: Container, migration: number): Address {
 export function isSelfIn(container: Container, actor: number): boolean {
   const { site, parent } = container[$.place]
   if (site.selves.has(actor) || adopted.get(container)?.includes(actor)) return true
-  if (parent === undefined || !isMigrationActor(site.actors.id(actor))) return false
+  if (!parent || !isMigrationActor(site.actors.id(actor))) return false
   return site.joint?.has(adoptionMarker(container, actor)) || isSelfIn(parent, actor)
 }
 
@@ -74,7 +74,7 @@ function ownPieces(container: Container): number {
 
 function hasOtherPieces(container: Container): boolean {
   const before = piecesBefore.get(container)
-  return before === Number.POSITIVE_INFINITY || (before !== undefined && ownPieces(container) !== before)
+  return before === Infinity || (before !== undefined && ownPieces(container) !== before)
 }
 
 /**
@@ -82,8 +82,7 @@ function hasOtherPieces(container: Container): boolean {
  * @param counts whether to also count the local user's content, in O(size). Valid only before the edit is applied.
  */
 export function noteOthersEdit(container: Container, counts = false): void {
-  if (!piecesBefore.has(container))
-    piecesBefore.set(container, counts ? ownPieces(container) : Number.POSITIVE_INFINITY)
+  if (!piecesBefore.has(container)) piecesBefore.set(container, counts ? ownPieces(container) : Infinity)
 }
 
 /**
@@ -93,14 +92,14 @@ export function noteOthersEdit(container: Container, counts = false): void {
  */
 export function settleOthersEdit(container: Container): boolean {
   if (!Number.isFinite(piecesBefore.get(container))) return false
-  if (hasOtherPieces(container) || isShared(container)) piecesBefore.set(container, Number.POSITIVE_INFINITY)
+  if (hasOtherPieces(container) || isShared(container)) piecesBefore.set(container, Infinity)
   else piecesBefore.delete(container)
   return true
 }
 
 /** Adds markers for facts that a restart would otherwise lose: deletions by other users, and adopted migrations. */
 export function persistOthersEdit(container: Container | undefined): void {
-  if (container === undefined) return
+  if (!container) return
   for (const actor of adopted.get(container) ?? []) container[$.place].site.joint?.add(adoptionMarker(container, actor))
   if (hasOtherPieces(container) && !isShared(container)) markSharedEdit(container)
 }

@@ -60,7 +60,7 @@ export class SharedEdits {
   /** Yields the marked addresses that have no marked descendants, newest first. */
   *addresses(): Generator<Address> {
     const waiting: [Address, Marks][] = [...this.#root].map(([step, marks]) => [[step], marks])
-    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    for (let next = waiting.pop(); next; next = waiting.pop()) {
       const [address, marks] = next
       if (marks.size === 0) yield address
       for (const [step, below] of marks) waiting.push([[...address, step], below])
@@ -85,6 +85,6 @@ export class SharedEdits {
 }
 
 function set(at: Marks, step: string | number, next: Marks | undefined): void {
-  if (next === undefined) at.delete(step)
+  if (!next) at.delete(step)
   else at.set(step, next)
 }

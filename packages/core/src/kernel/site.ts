@@ -49,11 +49,11 @@ export class Site {
   /** The format in which a document writes. Undefined for a standalone value. @internal */
   declare format: number
   /** The latest timestamp accepted in decoded input. */
-  timeMax: number = Number.POSITIVE_INFINITY
+  timeMax: number = Infinity
   /** The number of containers created so far. */
   made = 0
   /** During a rollback: the number of containers that existed before the changes being rolled back. */
-  madeMax: number = Number.POSITIVE_INFINITY
+  madeMax: number = Infinity
   /** True while loading a state that the local actor wrote. */
   resuming = false
   /** Tests whether the author of the current change had seen a dot. Undefined if the author had seen all dots. */

@@ -59,13 +59,13 @@ export function anchoringIn(spec: Spec | undefined): Anchoring | undefined {
 /** Whether a record lacks a field that its type requires. */
 export function isRest(record: Container | undefined, spec: Spec): boolean {
   const { required } = spec as Partial<RequiringSpec>
-  if (required === undefined || record?.[$.tag] !== spec.tag) return false
+  if (!required || record?.[$.tag] !== spec.tag) return false
   return required.some((name) => record[$.find]?.(name, spec.fields?.[name]?.tag)?.isBottom() !== false)
 }
 
 /** Converts a container to plain JSON, using the spec's own conversion if it has one for this type. */
 export function jsonBy(spec: Spec | undefined, container: Container): JsonValue {
-  return spec?.json === undefined || spec.tag !== container[$.tag] ? container.toJSON() : spec.json(container)
+  return !spec?.json || spec.tag !== container[$.tag] ? container.toJSON() : spec.json(container)
 }
 
 /** Returns a type table that contains only the given spec, if any. */

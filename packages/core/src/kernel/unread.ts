@@ -26,7 +26,7 @@ export function readUnread<T>({ input: frame, at, end }: Unread, read: (input: D
   input.selfContained = ALL_PASSED
   const { made, timeMax } = site
   // The timestamps were accepted when the state was loaded. The current limit applies only to new input.
-  site.timeMax = Number.POSITIVE_INFINITY
+  site.timeMax = Infinity
   // Backdate the decoded containers, so that rolling back the current change does not drop them.
   site.made = MADE_BEFORE
   let result: T | undefined

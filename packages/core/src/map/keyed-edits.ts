@@ -56,18 +56,18 @@ export abstract class KeyedEdits extends KeyedValues {
     const { site } = this[$.place]
     // Mark the key as present only once per change, because a change's writes share a timestamp. In a standalone value,
     // mark it on every edit.
-    const refreshed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
+    const refreshed = !site.standalone && !slot.state.rest && isPrivate(site, slot.state.dot)
     const was = this[$.heard](slot.key)
     this.observer?.changed(slot.key, this[$.hidesRests] || slot.state.dot === 0)
-    if (slot.child !== undefined && slot.state.dot === 0) {
+    if (slot.child && slot.state.dot === 0) {
       unmarkSharedEdit(slot.child)
       noteInverse(this, 'disappear', slot.key, slot.tag)
-    } else if (site.joint !== undefined) {
-      if (site.inverses !== undefined && this.#isOthersEmpty(slot)) markSharedEdit(child)
+    } else if (site.joint) {
+      if (site.inverses && this.#isOthersEmpty(slot)) markSharedEdit(child)
       beforeOwnEdit(slot)
     }
     const isKept = site.migration !== undefined && slot.state.dot !== 0
-    if (slot.child !== undefined && !refreshed && !isKept) slot.state.set(site, null, undefined, 'unseen')
+    if (slot.child && !refreshed && !isKept) slot.state.set(site, null, undefined, 'unseen')
     this.slots.enqueue(slot)
     this[$.tell](slot.key, was, false)
   }
@@ -85,7 +85,7 @@ export abstract class KeyedEdits extends KeyedValues {
 
   /** @param tag the type to remove. By default, values of all types are removed. @internal */
   protected [$.removeKey](key: string, tag?: number): void {
-    const present = this[$.place].site.inverses === undefined ? [] : this[$.presences].of(key)
+    const present = this[$.place].site.inverses ? this[$.presences].of(key) : []
     const removed = present.filter((each) => each.tag === (tag ?? each.tag))
     const copied = removed.length > 0 && this.#copyKey(key, removed)
     for (const each of removed) unmarkSharedEdit(this[$.findTyped](key, each.tag) as Container)
@@ -112,7 +112,7 @@ export abstract class KeyedEdits extends KeyedValues {
       slot.state.remove(site)
       if (!this[$.keepsContent]?.(slot)) slot.child?.[$.reset]()
       // The next edit inside this value must mark the key as present again.
-      if (slot.child !== undefined) slot.child[$.place].stamp = 0
+      if (slot.child) slot.child[$.place].stamp = 0
       this.slots.enqueue(slot)
       this.observer?.changed(key, true)
     }
@@ -140,7 +140,7 @@ export abstract class KeyedEdits extends KeyedValues {
     const { site } = this[$.place]
     const [shown, ...hidden] = types.map(({ tag }) => this.#copyOf(key, tag)) as [ContainerCopy, ...ContainerCopy[]]
     const slot = this.slots.get(key, shown[0])
-    if (slot?.child !== undefined) return [key, ...shown, ...hidden, versionOf(site, slot.state)]
+    if (slot?.child) return [key, ...shown, ...hidden, versionOf(site, slot.state)]
     // Forget any earlier restoration of an equal value, so that this removal can be undone.
     if (site.joint?.restored.size) site.joint.restored.delete(restorationId(this, key, winnerOf(shown[1])))
     return [key, ...shown, ...hidden]
@@ -162,7 +162,7 @@ export abstract class KeyedEdits extends KeyedValues {
     if (slot?.isNew && tag === tags.struct) copied = fieldsToRestore(slot.child as Container, copied as [string][])
     const values: ContainerCopy[] = [[tag, copied, shared], ...hidden]
     for (const value of values.toReversed()) this[$.pasteKey](key, value)
-    if (version !== undefined) {
+    if (version) {
       // If the key has values of several types, the timestamp determines which one is visible.
       const isAlone = this[$.presences].of(key).length === 1
       const timeMicros = isAlone ? repeatedTime(version.time, site.time()) : site.time()
@@ -185,7 +185,7 @@ export abstract class KeyedEdits extends KeyedValues {
 
   /** Saves the precedence of a key's value types for undo. Call before a write changes the visible type. @internal */
   protected [$.noteOrder](key: string): void {
-    if (this[$.place].site.inverses === undefined || this.slots.isEmpty) return
+    if (!this[$.place].site.inverses || this.slots.isEmpty) return
     const order = this[$.presences].of(key).map(({ tag }) => tag)
     if (order.length > 1) noteInverse(this, 'order', key, order)
   }
@@ -194,7 +194,7 @@ export abstract class KeyedEdits extends KeyedValues {
   #reorder(key: string, order: readonly number[]): void {
     const { site } = this[$.place]
     const present = this[$.presences].of(key)
-    if (present[0] === undefined || !isOwn(this, present[0].write.dot)) return
+    if (!present[0] || !isOwn(this, present[0].write.dot)) return
     this[$.noteOrder](key)
     let behind: Omit<Write, 'value'> | undefined
     for (const tag of order.toReversed()) {
@@ -211,13 +211,12 @@ export abstract class KeyedEdits extends KeyedValues {
     const slot = this.slots.get(key, tag)
     this[$.touch]()
     const was = this[$.heard](key)
-    if (slot === undefined) this[$.plainRegister](key).state.set(site, this[$.json](key, tag), { timeMicros }, 'unseen')
-    else {
-      const [value = null, ...others] = slot.child === undefined ? slot.state.live().map((write) => write.value) : []
+    if (slot) {
+      const [value = null, ...others] = slot.child ? [] : slot.state.live().map((write) => write.value)
       slot.state.set(site, value, { timeMicros }, 'unseen')
       for (const other of others) slot.state.add(site, other)
       this.slots.enqueue(slot)
-    }
+    } else this[$.plainRegister](key).state.set(site, this[$.json](key, tag), { timeMicros }, 'unseen')
     this[$.tell](key, was, false)
   }
 
@@ -235,7 +234,7 @@ export abstract class KeyedEdits extends KeyedValues {
   [$.spared]([does, name, tag]: Inverse): readonly string[] {
     const key = name as string
     const container = does === 'disappear' ? this[$.findTyped](key, tag as number) : undefined
-    if (container === undefined) return []
+    if (!container) return []
     if (this.observer?.keeps?.(key)) return [key]
     if (!this.#isKept(container)) return []
     // If two users created the value concurrently, each user can undo their own writes to it.
@@ -262,7 +261,7 @@ export abstract class KeyedEdits extends KeyedValues {
   /** Undoes the creation of a key's value, unless others have edited it. */
   #disappear(key: string, tag: number): void {
     const container = this[$.findTyped](key, tag)
-    if (container === undefined || this.#isKept(container)) return
+    if (!container || this.#isKept(container)) return
     if (!this.observer?.keeps?.(key)) this[$.removeChild](container)
   }
 }

@@ -16,7 +16,7 @@ import type { Slot } from '../types/slots.ts'
 
 /** If another user made the last edit, records that fact for undo. */
 export function noteLastEditor(slot: Slot | undefined): void {
-  if (slot?.child === undefined || slot.state.dot === 0) return
+  if (!slot?.child || slot.state.dot === 0) return
   const { selves } = slot.child[$.place].site
   if (isSelfIn(slot.child, dotActor(slot.state.dot))) return
   // If the local user also has a live write, other users have not edited the value. They have only created it
@@ -42,9 +42,9 @@ export function beforeOwnEdit(slot: Slot): void {
 
 /** Records for undo that another user is editing a value last edited locally. Call before applying their change. */
 export function beforeArrival({ child, state }: Slot, author: number | undefined): void {
-  if (child === undefined || author === undefined || state.dot === 0) return
+  if (!child || author === undefined || state.dot === 0) return
   const { joint, selves } = child[$.place].site
-  if (joint === undefined || selves.has(author)) return
+  if (!joint || selves.has(author)) return
   const editor = dotActor(state.dot)
   if (selves.has(editor) && adoptMigration(child, author)) return
   if (editor === SELF) noteOthersEdit(child, true)

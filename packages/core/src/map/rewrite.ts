@@ -55,7 +55,7 @@ export function refuseSpreadRecords(spec: Spec | undefined, value: unknown): voi
 /** Strips a record's unchanged fields, which need no validation and may be unknown to the schema. */
 export function changedPart(spec: Spec | undefined, present: JsonValue | undefined, value: JsonValue): JsonValue {
   const fields = spec && fieldsOf(spec)
-  if (fields === undefined || !isObject(present) || !isObject(value)) return value
+  if (!fields || !isObject(present) || !isObject(value)) return value
   return Object.fromEntries(
     Object.entries(value)
       .filter(([name, member]) => !isSameJson(memberOf(present, name), member))
@@ -93,8 +93,8 @@ function rewriteValues(to: Target, spec: Spec, values: JsonArray): void {
     return
   }
   const { parent } = to[$.place]
-  if (parent?.[$.removeChild] === undefined) to.observedReset()
-  else parent[$.removeChild](to)
+  if (parent?.[$.removeChild]) parent[$.removeChild](to)
+  else to.observedReset()
   fill(to, spec, values)
 }
 
@@ -107,7 +107,8 @@ function recount(to: Target, tag: number, present: number, value: number): void 
 /** Rewrites a record's fields. Fields that are not in the schema are left unchanged. */
 function rewriteFields(to: Target, { fields = {} }: Spec, present: Members, values: Members): void {
   for (const [name, spec] of Object.entries(fields)) {
-    const [former, value] = [memberOf(present, name), memberOf(values, name)]
+    const former = memberOf(present, name)
+    const value = memberOf(values, name)
     if (value === undefined ? former === undefined : isSameJson(former, value)) continue
     const field = to.field(name, spec)
     // Ignore `former` if the field is empty: it may be a value of another type, from another schema version.
@@ -125,7 +126,8 @@ function rewriteKeys(to: Target, present: Members, values: Members): void {
 
 function rewriteSet(to: Target, present: JsonArray, values: JsonArray): void {
   const keyOf = (elem: JsonValue): unknown => valueKey(normalizeJson(elem))
-  const [had, wanted] = [new Set(present.map(keyOf)), new Set(values.map(keyOf))]
+  const had = new Set(present.map(keyOf))
+  const wanted = new Set(values.map(keyOf))
   for (const elem of present) if (!wanted.has(keyOf(elem))) to.remove(elem)
   for (const elem of values) if (!had.has(keyOf(elem))) to.add(elem)
 }
@@ -143,7 +145,9 @@ export function rewriteList(list: List, typeFor: (value: JsonValue) => Spec | un
     if (type !== undefined) fill(list[$.find](index) as Container, type, value)
   }
   const edit = (index: number, value: JsonValue): void => {
-    const [element, present, type] = [list[$.find](index), list[$.jsonAt](index), typeFor(value)]
+    const element = list[$.find](index)
+    const present = list[$.jsonAt](index)
+    const type = typeFor(value)
     const isEditable = type !== undefined && element?.[$.tag] === type.tag && !haveOtherIds(present, value)
     if (isEditable && !needsReset(type, present, value)) rewrite(element, type, present, value)
     else assign(index, value)
@@ -157,7 +161,7 @@ function needsReset(spec: Spec, present: JsonValue | undefined, value: JsonValue
   if (value === undefined) return true
   if (spec.tag !== tags.lww && kindOf(present) !== kindOf(value)) return present !== null
   const fields = fieldsOf(spec)
-  if (fields !== undefined && isObject(present)) {
+  if (fields && isObject(present)) {
     return Object.entries(fields).some(([name, field]) =>
       needsReset(field, memberOf(present as Members, name), memberOf(value as Members, name)),
     )

@@ -99,7 +99,7 @@ export const headOf = ({ type, attrs = {} }: NodeHead): NodeHead =>
 /** The stored text of a block. */
 export const unitsOf = ({ runs }: Pick<Block, 'runs'>): string => runs.map(({ text }) => toUnits(text)).join('')
 
-export function sliceRuns(runs: readonly Run[], from: number, to: number = Number.POSITIVE_INFINITY): Run[] {
+export function sliceRuns(runs: readonly Run[], from: number, to: number = Infinity): Run[] {
   const found: Run[] = []
   let at = 0
   for (const run of runs) {

@@ -21,7 +21,7 @@ export const anchoring: Anchoring = {
 
   copied(text) {
     const formats = text[$.place].parent?.[$.find]?.('formats', tags.ormap) as OrMap | undefined
-    if (formats === undefined) return
+    if (!formats) return
     for (const key of formats.keys()) {
       const { value = null, timeMicros = 0 } = formats.writes(key)[0] ?? {}
       const now = rewritten(text as Text, key, value)
@@ -36,7 +36,7 @@ export const anchoring: Anchoring = {
     const [does, first, second, third, ...rest] = inverse as readonly [string, JsonValue, JsonValue, ...JsonValue[]]
     const { parent, step } = container[$.place]
     const text = textOf(does === 'write' ? parent : container)
-    if (text === undefined) return inverse
+    if (!text) return inverse
     const all = (key: string, formats: JsonValue | undefined): JsonValue[] =>
       (formats as JsonValue[]).map((format) => rewritten(text, key, format))
     if (does === 'write') return [does, ...all(`${step}`, [first]), all(`${step}`, second), third as JsonValue, ...rest]
@@ -80,15 +80,14 @@ function anchorOfCopy(text: Text, key: string, written: JsonValue): string | und
   while (unit !== undefined && !sequence.has(dotActor(unit), dotCounter(unit))) {
     unit = text[$.place].site.copies?.get(unit)
   }
-  return anchor === undefined || unit === undefined || unit === anchor.unit
-    ? undefined
-    : anchors.name(unit, anchor.isEnd)
+  return !anchor || unit === undefined || unit === anchor.unit ? undefined : anchors.name(unit, anchor.isEnd)
 }
 
 /** Maps an anchor to the same or the nearest character of the target text. Returns undefined if unchanged. */
 function transferred({ from, to, key, locate }: Transfer, written: JsonValue): string | undefined {
-  const [source, target] = [textOf(from), textOf(to)]
-  if (source === undefined || !target?.length) return undefined
+  const source = textOf(from)
+  const target = textOf(to)
+  if (!source || !target?.length) return undefined
   const [anchor, known] = [source, target].map((text) => anchorsOf(text).read(written, key))
   const position = anchor && sideOf(source, anchor.unit, anchor.isEnd)
   if (!anchor || position === undefined || (known && sideOf(target, known.unit, false) !== undefined)) return undefined

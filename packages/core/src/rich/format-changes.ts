@@ -40,10 +40,12 @@ function valueChanges(
 /** Diffs the inline formatting of two versions of a block that have the same text. */
 function runChanges({ from, runs: present }: StoredBlock, wanted: readonly Run[]): Wanted[] {
   const changes: Wanted[] = []
-  const [a, b] = [lengthsOf(present), lengthsOf(wanted)]
+  const a = lengthsOf(present)
+  const b = lengthsOf(wanted)
   let at = from
   for (let i = 0, k = 0; i < a.length && k < b.length; ) {
-    const [old, shall] = [a[i] as Measured, b[k] as Measured]
+    const old = a[i] as Measured
+    const shall = b[k] as Measured
     const to = Math.min(from + old.end, from + shall.end)
     if (to > at) changes.push(...valueChanges(valuesOf(old.run), valuesOf(shall.run), { from: at, to }))
     if (from + old.end === to) i += 1
@@ -75,4 +77,4 @@ function lengthsOf(runs: readonly Run[]): Measured[] {
 
 /** Returns a run's formats by name. An embed's missing `attrs` is normalized to `{}`. */
 const valuesOf = ({ marks, embed }: Run): Record<string, JsonValue> =>
-  embed === undefined ? marks : { ...marks, [EMBEDDED]: { attrs: {}, ...embed } as JsonValue }
+  embed ? { ...marks, [EMBEDDED]: { attrs: {}, ...embed } as JsonValue } : marks

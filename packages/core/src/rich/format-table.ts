@@ -58,7 +58,8 @@ export class FormatTable {
   /** Returns the formats that overlap or touch a range. */
   over(start: number, end: number): Format[] {
     const found: Format[] = []
-    const [from, to] = [this.#from, this.#to]
+    const from = this.#from
+    const to = this.#to
     for (let row = 0; row < this.#formats.length; row += 1) {
       if ((to[row] as number) >= start && (from[row] as number) <= end) found.push(this.#at(row))
     }
@@ -68,9 +69,11 @@ export class FormatTable {
   /** Shifts all formats after a text edit. Returns the formats that border an insertion and must be resolved again. */
   shift({ at, count }: Edit): Format[] {
     const beside: Format[] = []
-    const [from, to] = [this.#from, this.#to]
+    const from = this.#from
+    const to = this.#to
     for (let row = 0; row < this.#formats.length; row += 1) {
-      const [begin, end] = [from[row] as number, to[row] as number]
+      const begin = from[row] as number
+      const end = to[row] as number
       if (count > 0 && (begin === at || end === at)) beside.push(this.#formats[row] as Format)
       if (begin > at) from[row] = Math.max(at, begin + count)
       if (end > at) to[row] = Math.max(at, end + count)

@@ -41,7 +41,7 @@ export class FormatWriter {
     const byName = new Map<string, Wanted[]>()
     for (const each of this.#joined(wanted)) pushTo(byName, each.name, each)
     const present = new Map<string, Format[]>()
-    const first = wanted.reduce((begin, { from }) => Math.min(begin, from), Number.POSITIVE_INFINITY)
+    const first = wanted.reduce((begin, { from }) => Math.min(begin, from), Infinity)
     const last = wanted.reduce((end, { to }) => Math.max(end, to), 0)
     // Exclude formats that start at the end of the range, where the formats of deleted blocks accumulate.
     for (const format of this.#index.formats.over(first, last - 1)) pushTo(present, format.name, format)

@@ -102,7 +102,7 @@ export class Anchors {
 /** Parses the format under a key. Returns undefined if it is missing or malformed. */
 export function readFormat(formats: OrMap, key: string, anchors: Anchors): Format | undefined {
   const [write] = formats.writes(key)
-  if (write === undefined || !Array.isArray(write.value)) return undefined
+  if (!write || !Array.isArray(write.value)) return undefined
   const [name, value, from, to, history] = write.value as readonly JsonValue[]
   const begin = from === OUTSIDE ? 'start' : anchors.read(from, key)
   const end = to === OUTSIDE ? 'end' : to === MARKER_BEFORE ? 'start' : anchors.read(to, key)
@@ -115,7 +115,7 @@ export function place(format: Format, text: Text): void {
   const { begin, end } = format
   format.from = begin === 'start' ? -1 : (sideOf(text, begin.unit, begin.isEnd) ?? 0)
   if (end === 'start') format.to = 0
-  else format.to = end === 'end' ? Number.POSITIVE_INFINITY : (sideOf(text, end.unit, end.isEnd) ?? 0)
+  else format.to = end === 'end' ? Infinity : (sideOf(text, end.unit, end.isEnd) ?? 0)
 }
 
 /** Sorts formats oldest first; the newest wins. Formats from one change are ordered by the counter in their key. */

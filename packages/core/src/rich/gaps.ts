@@ -46,7 +46,8 @@ export const removalOf = (block: Block, first: number): Gap => ({
 /** Returns the ranges in which two sequences of blocks differ. */
 export function gapsBetween(present: readonly string[], wanted: readonly string[]): Gap[] {
   const { start, end } = difference(present, wanted, (a, b) => a === b)
-  const [old, fresh] = [present.slice(start, present.length - end), wanted.slice(start, wanted.length - end)]
+  const old = present.slice(start, present.length - end)
+  const fresh = wanted.slice(start, wanted.length - end)
   // Seeds and migrations have always replaced long ranges whole. Empty blocks match nothing, since they all look alike.
   if (old.length * fresh.length > PAIRS_MAX) return [{ first: start, end: start + old.length, wanted: fresh }]
   return diff(old, fresh, (a, b) => a === b && a !== '').map(({ from, to, nextFrom, nextTo }) => {

@@ -21,7 +21,8 @@ export function shownOrder(index: FormatIndex, around: Row['around'] | undefined
   const whole = keepWhole(moved ?? [...lines.all.keys()], {
     around,
     areConcurrent: (a, b) => {
-      const [one, other] = [unitOf(a), unitOf(b)]
+      const one = unitOf(a)
+      const other = unitOf(b)
       if (one === undefined || other === undefined || one === other) return false
       const pair = `${one} ${other}`
       const known = index.concurrent.get(pair) ?? areConcurrent(text, one, other)

@@ -30,7 +30,8 @@ export function slotsOf(index: FormatIndex): ReadonlyMap<number, Slot> {
 export function movedOrder({ text, lines }: FormatIndex, slots: ReadonlyMap<number, Slot>): readonly number[] {
   const moved = new Map<number, number[]>()
   for (const line of [...slots.keys()].sort((a, b) => a - b)) pushTo(moved, (slots.get(line) as Slot).unit, line)
-  const [before, behind] = [new Map<number, number[]>(), new Map<number, number[]>()]
+  const before = new Map<number, number[]>()
+  const behind = new Map<number, number[]>()
   for (const unit of inOrder(text, [...moved.keys()])) {
     const home = lines.at(sideOf(text, unit, false) as number).index
     for (const line of moved.get(unit) as number[]) pushTo(slots.get(line)?.isEnd ? before : behind, home, line)

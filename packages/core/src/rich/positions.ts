@@ -35,7 +35,8 @@ export class Positions {
   /** Returns a span per block, or undefined if positions equal stored indices. O(blocks) after a change. */
   blocks(): readonly Span[] | undefined {
     if (this.#isAsStored) return undefined
-    const [lines, containers] = [this.#index.lines.share(), this.#index.containers.version]
+    const lines = this.#index.lines.share()
+    const containers = this.#index.containers.version
     if (this.#known?.[0] !== lines || this.#known[1] !== containers) this.#known = [lines, containers, this.slice(0)]
     return this.#known[2]
   }

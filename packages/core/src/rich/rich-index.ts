@@ -69,7 +69,8 @@ export class RichIndex extends FormatIndex {
   }
 
   #listed(): Versions {
-    const [lines, shown] = [this.lines.share(), this.#shown()]
+    const lines = this.lines.share()
+    const shown = this.#shown()
     if (this.#versions?.lines !== lines || this.#versions.shown !== shown) {
       const listed = this.#hasLoose()
         ? this.#contents()
@@ -81,7 +82,8 @@ export class RichIndex extends FormatIndex {
 
   /** Runs on every keystroke, so it avoids `flatMap`, which is several times slower. */
   #contents(): Pick<Versions, 'blocks' | 'firsts'> {
-    const [{ order }, { all }] = [this, this.lines]
+    const { order } = this
+    const { all } = this.lines
     const blocks = new Array<StoredBlock>(order.length + this.rare.length)
     const firsts = new Uint32Array(order.length + 1)
     let count = 0
@@ -119,7 +121,9 @@ export class RichIndex extends FormatIndex {
 
   /** Sums line lengths to find the last row that satisfies `holds`. The result may be one past the last line. */
   seek(holds: (...row: Row) => boolean): Row {
-    const [{ order }, { all }, hasLoose] = [this, this.lines, this.#hasLoose()]
+    const { order } = this
+    const { all } = this.lines
+    const hasLoose = this.#hasLoose()
     let rank = 0
     let block = 0
     let position = 0
@@ -159,7 +163,8 @@ export class RichIndex extends FormatIndex {
   /** Returns the visible lines in display order, or undefined if all lines are displayed in stored order. */
   #shown(): readonly number[] | undefined {
     const { layout, containers } = this
-    const [known, hidesFirst] = [this.#order, this.#hidesFirst()]
+    const known = this.#order
+    const hidesFirst = this.#hidesFirst()
     if (known?.layout === layout && known.containers === containers.version && known.hidesFirst === hidesFirst) {
       return known.lines
     }
@@ -220,7 +225,8 @@ export class RichIndex extends FormatIndex {
       .map((i) => ({ line: lines.all[i] as Line, start: lines.startOf(i) }))
     if (missing.length === 0) return
     const ranges = missing.map(({ line, start }) => ({ start, end: start + line.length }))
-    const [first, last] = [(ranges[0] as Range).start, (ranges.at(-1) as Range).end]
+    const first = (ranges[0] as Range).start
+    const last = (ranges.at(-1) as Range).end
     const covering = coveredBy(this.formats.over(first - 1, last), ranges)
     for (const [i, { line, start }] of missing.entries()) {
       line.content = { start, blocks: readLine(this.text, start, start + line.length, covering[i] as Format[]) }

@@ -129,7 +129,7 @@ export class RichText extends Handle {
   override toString(): string {
     const [blocks, ranges, cells] = this.#withSuggested()
     return leaveOut(this.#index, blocks, ranges, cells)
-      .map(({ runs }) => runs.map(({ text, embed }) => (embed === undefined ? text : '')).join(''))
+      .map(({ runs }) => runs.map(({ text, embed }) => (embed ? '' : text)).join(''))
       .join('\n')
   }
 

@@ -17,7 +17,8 @@ const stored = struct(parts)
 export function richText(options: RichTextOptions = {}): Spec<RichText> {
   const handle = (container: Container): RichText => {
     const field = (name: keyof typeof parts): Container => (container as Struct).field(name, parts[name])
-    const [formats, containers] = [field('formats') as OrMap, field('containers') as OrMap]
+    const formats = field('formats') as OrMap
+    const containers = field('containers') as OrMap
     const newId = takenIds(container)
     return new RichText({ text: field('text') as Text, formats, containers, newId }, options)
   }

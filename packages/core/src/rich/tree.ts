@@ -79,7 +79,7 @@ export function inlineNodeOf({ text, marks, embed }: Run): RichNode {
     .sort()
     .map((type): RichMark => markOf(type, marks[type] as JsonValue))
   const content = (embed as RichNode | undefined)?.content
-  const node = embed === undefined ? { type: 'text', text } : { ...headOf(embed), ...(content && { content }) }
+  const node = embed ? { ...headOf(embed), ...(content && { content }) } : { type: 'text', text }
   return list.length > 0 ? { ...node, marks: list } : node
 }
 

@@ -24,7 +24,8 @@ export function sideOf(text: Text, unit: number, isEnd: boolean): number | undef
   // Follow only replicated copy links, so that all replicas agree.
   let now = unit
   for (let copy = copies.get(now); copy !== undefined; copy = copies.get(now)) now = copy
-  const [actor, counter] = [dotActor(now), dotCounter(now)]
+  const actor = dotActor(now)
+  const counter = dotCounter(now)
   if (!sequence.has(actor, counter)) return undefined
   const position = sequence.positionOf(actor, counter)
   return isEnd && sequence.isVisible(actor, counter) ? position + 1 : position
@@ -54,8 +55,10 @@ export function areConcurrent(text: Text, a: number, b: number): boolean {
   const ways = [a, b].map((unit) => ({ step: { unit, side: undefined } as Step, passed: new Map<number, Step>() }))
   // Walk both paths alternately, because one of them may be long.
   for (let i = 0; ; i = 1 - i) {
-    const [way, other] = [ways[i] as (typeof ways)[0], ways[1 - i] as (typeof ways)[0]]
-    const [actor, counter] = [dotActor(way.step.unit), dotCounter(way.step.unit)]
+    const way = ways[i] as (typeof ways)[0]
+    const other = ways[1 - i] as (typeof ways)[0]
+    const actor = dotActor(way.step.unit)
+    const counter = dotCounter(way.step.unit)
     const first = actor < 0 ? counter : sequence.firstOf(actor, counter)
     const met = other.passed.get(packDot(actor, first))
     if (met) return isBeside(way.step, met)

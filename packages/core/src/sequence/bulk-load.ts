@@ -111,7 +111,7 @@ function createSpans({ spans }: FugueTree, runs: RunColumns, cut: Float64Array):
   let created = 0
   let nextCut = 0
   let stretch = 0
-  let stretchEnd = stretches[0] ?? Number.POSITIVE_INFINITY
+  let stretchEnd = stretches[0] ?? Infinity
   let base = 0
   for (let i = 0; i < length; i += 1) {
     const end = base + (counts[i] as number)
@@ -119,11 +119,9 @@ function createSpans({ spans }: FugueTree, runs: RunColumns, cut: Float64Array):
       while ((cut[nextCut] as number) <= from) nextCut += 1
       while (from >= stretchEnd) {
         stretch += 1
-        stretchEnd += stretches[stretch] ?? Number.POSITIVE_INFINITY
+        stretchEnd += stretches[stretch] ?? Infinity
       }
-      const next = cut[nextCut] ?? end
-      let to = next < end ? next : end
-      if (stretchEnd < to) to = stretchEnd
+      const to = Math.min(cut[nextCut] ?? end, end, stretchEnd)
       const row = createSpan(spans, runs, i, (counters[i] as number) + from - base, to - from)
       if (stretch % 2 === 0) spans.cells[row + WEIGHT] = to - from
       handles[created] = row
@@ -134,7 +132,7 @@ function createSpans({ spans }: FugueTree, runs: RunColumns, cut: Float64Array):
     base = end
     firsts[i + 1] = created
   }
-  assert(stretches.length === 0 || base >= sum(stretches), 'too many deleted ids')
+  assert(base >= stretches.reduce((sum, count) => sum + count, 0), 'unknown id')
   return { handles: handles.subarray(0, created), starts, firsts }
 }
 
@@ -151,12 +149,6 @@ function createSpan(spans: Spans, runs: RunColumns, run: number, counter: number
     parentCounters[run] as number,
     sides[run] as number,
   )
-}
-
-function sum(numbers: readonly number[]): number {
-  let total = 0
-  for (const number of numbers) total += number
-  return total
 }
 
 /** Returns the index of the span within a run that contains an offset. */
@@ -203,15 +195,11 @@ function unfold(tree: FugueTree, top: number, stack: number[]): number {
 
 /** Returns the spans sorted by actor index. */
 function byActor({ actors }: RunColumns, groups: readonly number[], { handles, firsts }: Created): Int32Array {
-  const parts: { actor: number; part: Int32Array }[] = []
-  for (let i = 1; i < groups.length; i += 1) {
-    const from = groups[i - 1] as number
-    const part = handles.subarray(firsts[from] as number, firsts[groups[i] as number] as number)
-    parts.push({ actor: actors[from] as number, part })
-  }
   const sorted = new Int32Array(handles.length)
+  const bounds = groups.slice(1).map((to, i) => [groups[i] as number, to] as const)
   let at = 0
-  for (const { part } of parts.sort((a, b) => a.actor - b.actor)) {
+  for (const [from, to] of bounds.sort(([a], [b]) => (actors[a] as number) - (actors[b] as number))) {
+    const part = handles.subarray(firsts[from], firsts[to])
     sorted.set(part, at)
     at += part.length
   }

@@ -106,7 +106,7 @@ export class IdIndex {
   }
 
   remove(row: number): void {
-    assert(this.floor(this.#spans.actor(row), this.#spans.counter(row)) === row, 'span is not indexed')
+    assert(this.floor(this.#spans.actor(row), this.#spans.counter(row)) === row, 'unknown id')
     const chunk = this.#chunks[this.#chunk]!
     chunk.splice(this.#slot, 1)
     if (chunk.length === 0) this.#chunks.splice(this.#chunk--, 1)
@@ -120,6 +120,6 @@ export class IdIndex {
   /** Returns the key of the span that follows the last search result. */
   #followingKey(): number {
     const row = this.#chunks[this.#chunk]![this.#slot + 1] ?? this.#chunks[this.#chunk + 1]?.[0]
-    return row === undefined ? Number.POSITIVE_INFINITY : this.#key(row)
+    return row === undefined ? Infinity : this.#key(row)
   }
 }

@@ -41,7 +41,7 @@ export class RunColumns {
       parentCounter === counter - 1 &&
       this.actors[last] === actor &&
       (this.counters[last] as number) + (this.counts[last] as number) === counter
-    if (continues) this.counts[last] = (this.counts[last] as number) + count
+    if (continues) this.counts[last]! += count
     else {
       this.actors.push(actor)
       this.counters.push(counter)
@@ -59,10 +59,8 @@ export class RunColumns {
 
   #addDeleted(count: number): void {
     const { stretches } = this
-    if (this.#tail === 0 && stretches.length > 0) {
-      const last = stretches.length - 1
-      stretches[last] = (stretches[last] as number) + count
-    } else stretches.push(this.#tail, count)
+    if (this.#tail === 0 && stretches.length > 0) stretches[stretches.length - 1]! += count
+    else stretches.push(this.#tail, count)
     this.#tail = 0
   }
 }

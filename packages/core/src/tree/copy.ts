@@ -44,7 +44,7 @@ export function eraseNodes(container: Container, tree: TreeNodes, ids: readonly 
   if (nodes.size === 0) return
   for (const node of nodes) for (const child of shape.allChildren(node)) nodes.add(child)
   const { site } = container[$.place]
-  if (site.inverses !== undefined) noteInverse(container, 'paste', copyNodes(tree, site, nodes))
+  if (site.inverses) noteInverse(container, 'paste', copyNodes(tree, site, nodes))
   unrecorded(container, () => tree.erase(Array.from(nodes, ({ id }) => id)))
 }
 
@@ -57,7 +57,7 @@ export function pasteNodes(container: Container, tree: TreeNodes, copied: JsonVa
   eraseNodes(
     container,
     tree,
-    ids.filter((id) => tree.shown(id) === undefined),
+    ids.filter((id) => !tree.shown(id)),
   )
   // If the enclosing list element was copied, this is a new tree and its sibling positions must be recreated.
   for (const slot of slots.map((name) => order.named(name))) if (!order.has(slot)) order.replace(slot)

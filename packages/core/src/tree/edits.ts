@@ -66,8 +66,8 @@ export class TreeEdits {
     const record = nodes.recordFor(id)
     const deleted = nodes.shape.get(id)
     // Mark the replaced node's children as directly deleted.
-    if (deleted !== undefined) this.show(nodes.shape.allChildren(deleted).map((child) => [child.id, false, true]))
-    const replaced = deleted === undefined || this.#site.inverses === undefined ? [] : [this.#saved(deleted)]
+    if (deleted) this.show(nodes.shape.allChildren(deleted).map((child) => [child.id, false, true]))
+    const replaced = !deleted || !this.#site.inverses ? [] : [this.#saved(deleted)]
     unmarkSharedEdit(record)
     this.#site.migration?.deleted.delete(record)
     // Undo removes the whole node, so the individual writes need no undo records.
@@ -104,7 +104,8 @@ export class TreeEdits {
     if (isRecorded && this.#isPlacedByOthers(node.id)) markSharedEdit(this.#nodes.recordFor(node.id))
     this.#nodes.move(node, parent, before, former)
     if (!isRecorded) return
-    const [put, was] = [slotName(site, node.slot), slotName(site, left)]
+    const put = slotName(site, node.slot)
+    const was = slotName(site, left)
     noteInverse(this.#tree, 'move', node.id, put, from.id, was, deletedFrom(from), parent.id)
   }
 
@@ -118,7 +119,7 @@ export class TreeEdits {
     unrecorded(this.#tree, () =>
       nodes.layout.settling(() => {
         for (const [id, isPresent, mark] of states) {
-          if (this.#site.joint !== undefined) noteLastEditor(nodes.slotOf(id))
+          if (this.#site.joint) noteLastEditor(nodes.slotOf(id))
           if (isPresent) this.#bringBack(nodes.recordFor(id))
           else nodes.conceal(id)
           nodes.places.markDeleted(id, mark)
@@ -145,7 +146,7 @@ export class TreeEdits {
   /** Records that an edit of a deleted node is about to restore that node. */
   noteRevived(record: Container): void {
     const { inverses } = this.#site
-    if (inverses === undefined) return
+    if (!inverses) return
     // Insert this record before the edit's own inverses, so that undo reverts the edit before deleting the node.
     const inner = inverses.splice(inverses.findLastIndex(([container]) => !isWithin(container, record)) + 1)
     this.#noteShowing([record[$.place].step as string])
@@ -154,7 +155,7 @@ export class TreeEdits {
 
   /** Records the nodes' current presence for undo. @param ids parents before children. */
   #noteShowing(ids: readonly string[]): void {
-    if (this.#site.inverses === undefined) return
+    if (!this.#site.inverses) return
     const { layout, places, shape } = this.#nodes
     const states = ids.map((id): Showing => [id, layout.isPresent(id), places.markOf(id)])
     for (const state of states) recordedAt.set(state, this.#site.stamp)
@@ -173,13 +174,13 @@ export class TreeEdits {
   }
 
   /** Shows or hides nodes as recorded. Skips nodes that were purged, or that others edited, restored or deleted. */
-  #showAgain(states: readonly Showing[], deletedAbove = Number.POSITIVE_INFINITY): void {
+  #showAgain(states: readonly Showing[], deletedAbove = Infinity): void {
     const { shape } = this.#nodes
     const staysDeleted = new Set<TreeNode | undefined>()
     const left = states.filter((state) => {
       const [id, isPresent, mark] = state
       const node = shape.get(id)
-      if (node === undefined) return false
+      if (!node) return false
       if (node.isPresent) return !isPresent && !this.#nodes.isLastEditedByOthers(id) && !this.#isTakenOver(state)
       if (staysDeleted.has(node.parent) || (!mark && this.#isDeletedByOthers(id))) staysDeleted.add(node)
       return !staysDeleted.has(node)
@@ -212,13 +213,13 @@ export class TreeEdits {
   #toggle(comes: boolean, [id, deletedAbove = 0, replaced]: CreationNote): void {
     const { shape } = this.#nodes
     const node = shape.get(id)
-    if (node === undefined || node.shows === comes) return
-    const parent = replaced === undefined ? node.parent : shape.get(replaced[1])
+    if (!node || node.shows === comes) return
+    const parent = replaced ? shape.get(replaced[1]) : node.parent
     if (comes ? this.#isDeletedByOthers(id) || hiddenFrom(parent) > deletedAbove : this.isKept(id)) return
-    const opposite = [id, deletedFrom(node.parent), ...(replaced === undefined ? [] : [this.#saved(node)])]
+    const opposite = [id, deletedFrom(node.parent), ...(replaced ? [this.#saved(node)] : [])]
     this.#tree[$.touch]()
     unrecorded(this.#tree, () => {
-      if (replaced !== undefined) this.#replace(node, replaced)
+      if (replaced) this.#replace(node, replaced)
       this.show([[id, comes, replaced?.[0] ?? !comes]])
     })
     noteInverse(this.#tree, comes ? 'unmake' : 'remake', ...opposite)
@@ -236,7 +237,7 @@ export class TreeEdits {
   /** Whether undo must keep a node because other users have edited or moved it or a descendant. */
   isKept(id: string): boolean {
     const top = this.#nodes.shown(id)
-    if (top === undefined) return false
+    if (!top) return false
     for (const node of subtree(top)) {
       const record = this.#nodes.recordFor(node.id)
       noteLastEditor(this.#nodes.slotOf(node.id))
@@ -263,10 +264,11 @@ export class TreeEdits {
   }
 
   /** Reverts a move if it still applies. Returns false if the former parent is now a descendant of the node. */
-  #tryMoveBack([id, put, parent, left, deletedAbove = Number.POSITIVE_INFINITY, to]: MoveNote): boolean {
+  #tryMoveBack([id, put, parent, left, deletedAbove = Infinity, to]: MoveNote): boolean {
     const { shape, order } = this.#nodes
-    const [node, above] = [shape.get(id), shape.get(parent)]
-    if (node === undefined || above === undefined || hiddenFrom(above) > deletedAbove) return true
+    const node = shape.get(id)
+    const above = shape.get(parent)
+    if (!node || !above || hiddenFrom(above) > deletedAbove) return true
     if (!this.#standsAt(node, order.named(put), to)) return true
     if (shape.isAbove(node, above)) return false
     this.move(node, above, undefined, order.named(left))
@@ -295,6 +297,6 @@ const hiddenFrom = (node: TreeNode | undefined): number => countUp(node, ({ show
 
 function countUp(from: TreeNode | undefined, holds: (node: TreeNode) => boolean): number {
   let count = 0
-  for (let at = from; at?.parent !== undefined && holds(at); at = at.parent) count += 1
+  for (let at = from; at?.parent && holds(at); at = at.parent) count += 1
   return count
 }

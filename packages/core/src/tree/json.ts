@@ -63,7 +63,7 @@ export class TreeJson implements ShapeListener {
   stepsTo(node: TreeNode): Path | undefined {
     const shape = this.#source.shape()
     const indices = shape.indicesOf(node)
-    if (indices === undefined) return undefined
+    if (!indices) return undefined
     const levels = this.#levels
     if (indices.length >= levels) {
       const deeper = indices.splice(levels - 1)

@@ -62,12 +62,12 @@ export class TreeLayout {
 
   /** Runs `operation`, then recomputes the positions of all nodes passed to `noteChanged` during the call. */
   settling(operation: () => void): void {
-    if (this.#changed !== undefined) {
+    if (this.#changed) {
       operation()
       return
     }
     // Update the shape first, because patches for subscribers are relative to it.
-    if (this.#site.patches !== undefined) this.#shape = this.shape
+    if (this.#site.patches) this.#shape = this.shape
     const changed = new Set<string>()
     this.#changed = changed
     try {
@@ -87,7 +87,7 @@ export class TreeLayout {
   add(id: string, parent: TreeNode, isLast: boolean, write: () => number): void {
     const { shape } = this
     // Use the general path if other replicas may have moved a node with this id or given it children.
-    if (this.#missing.has(id) || this.#changed !== undefined || shape.get(id) !== undefined) {
+    if (this.#missing.has(id) || this.#changed || shape.get(id)) {
       this.settling(() => {
         this.noteChanged(id)
         write()
@@ -116,7 +116,7 @@ export class TreeLayout {
   #catchUp(): void {
     const stale = this.#stale
     this.#stale = new Set()
-    if (this.#shape === undefined || stale.size > Math.max(FEW, this.#shape.size / 8)) {
+    if (!this.#shape || stale.size > Math.max(FEW, this.#shape.size / 8)) {
       this.#shape = undefined
       return
     }
@@ -149,7 +149,7 @@ export class TreeLayout {
     this.#missing.clear()
     for (const node of shape.all()) {
       const [last] = this.#placesOf(node.id, shape)
-      if (last === undefined) return false
+      if (!last) return false
       node.parent = shape.get(last.parent)
       node.slot = last.slot
     }
@@ -161,7 +161,7 @@ export class TreeLayout {
     const all = this.#parts.places.of(id)
     const isThere = ({ parent }: Placement): boolean => shape.get(parent) !== undefined
     if (all.every(isThere)) return all
-    for (const { parent } of all) if (shape.get(parent) === undefined) this.#missing.add(parent)
+    for (const { parent } of all) if (!shape.get(parent)) this.#missing.add(parent)
     return all.filter(isThere)
   }
 
@@ -174,8 +174,8 @@ export class TreeLayout {
   }
 
   #settle(changed: ReadonlySet<string>): void {
-    if (this.#shape === undefined || changed.size === 0) return
-    if (this.#site.patches !== undefined) this.#rearrange(changed)
+    if (!this.#shape || changed.size === 0) return
+    if (this.#site.patches) this.#rearrange(changed)
     else for (const id of changed) this.#stale.add(id)
   }
 

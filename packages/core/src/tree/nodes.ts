@@ -34,7 +34,7 @@ export class TreeNodes implements TreeParts {
   /** Returns the node with an id if it is visible. */
   shown(id: string): TreeNode | undefined {
     const node = this.shape.get(id)
-    return node?.parent !== undefined && node.shows ? node : undefined
+    return node?.parent && node.shows ? node : undefined
   }
 
   /** Returns the entry that stores a node's content and whether it is present. Also finds deleted nodes. */
@@ -51,13 +51,13 @@ export class TreeNodes implements TreeParts {
   /** Call before locally editing or deleting a node. Records whether another user edited it last. */
   noteTakeover(id: string): void {
     const { joint, stamp } = this.#tree[$.place].site
-    if (joint !== undefined && this.isLastEditedByOthers(id)) this.takenOver.set(id, stamp)
+    if (joint && this.isLastEditedByOthers(id)) this.takenOver.set(id, stamp)
   }
 
   /** Returns a node's content record, creating it if necessary. */
   recordFor(id: string): Container {
     const known = this.slotOf(id)?.child
-    if (known !== undefined) return known
+    if (known) return known
     const record = new Struct(this.#tree[$.placeOf](id, true))
     this.addRecord(id, record)
     return record
@@ -75,7 +75,7 @@ export class TreeNodes implements TreeParts {
 
   /** Creates a node under `parent`, before the sibling `before` or as the last child. `write` writes its content. */
   make(id: string, parent: TreeNode, before: TreeNode | undefined, write: () => void): void {
-    this.layout.add(id, parent, before === undefined && this.#isOrdered(parent), () => {
+    this.layout.add(id, parent, !before && this.#isOrdered(parent), () => {
       const slot = this.newSlot(parent, before)
       this.put(id, parent.id, slot)
       write()
@@ -92,17 +92,17 @@ export class TreeNodes implements TreeParts {
     const slot = former === undefined ? this.newSlot(parent, before) : this.order.replace(former)
     this.put(node.id, parent.id, slot)
     shape.cut(node)
-    shape.link(node, parent, slot, before === undefined && former === undefined && this.#isOrdered(parent))
+    shape.link(node, parent, slot, !before && former === undefined && this.#isOrdered(parent))
   }
 
   /** Whether all children have known positions. Checks only the last child, because corrupt positions sort last. */
   #isOrdered({ children }: TreeNode): boolean {
     const last = children.at(-1)
-    return last === undefined || this.order.has(last.slot)
+    return !last || this.order.has(last.slot)
   }
 
   newSlot({ children }: TreeNode, before: TreeNode | undefined): number {
-    return before === undefined ? this.order.addBehind(children.at(-1)?.slot) : this.order.addBefore(before.slot)
+    return before ? this.order.addBefore(before.slot) : this.order.addBehind(children.at(-1)?.slot)
   }
 
   /**
@@ -111,7 +111,7 @@ export class TreeNodes implements TreeParts {
    */
   confirmPlaces(): void {
     for (const node of this.layout.takeYielding()) {
-      if (node.parent === undefined) continue
+      if (!node.parent) continue
       node.slot = this.order.replace(node.slot)
       this.put(node.id, node.parent.id, node.slot)
     }
@@ -123,11 +123,11 @@ export class TreeNodes implements TreeParts {
    */
   conceal(id: string): void {
     const slot = this.slotOf(id)
-    if (slot === undefined || slot.state.dot === 0) return
+    if (!slot || slot.state.dot === 0) return
     this.noteTakeover(id)
     slot.state.remove(this.#tree[$.place].site)
     // Reset the stamp so that the next edit marks the node as present again.
-    if (slot.child !== undefined) slot.child[$.place].stamp = 0
+    if (slot.child) slot.child[$.place].stamp = 0
     this.records.enqueue(slot)
     this.layout.noteChanged(id)
   }
@@ -142,7 +142,7 @@ export class TreeNodes implements TreeParts {
       for (const id of ids) {
         const slot = this.slotOf(id)
         slot?.child?.[$.reset]()
-        if (slot !== undefined) this.records.enqueue(slot)
+        if (slot) this.records.enqueue(slot)
         this.places.forget(id)
         this.layout.noteChanged(id)
       }

@@ -22,5 +22,5 @@ export function pinPlaces(tree: Tree<unknown>): void {
  */
 export function keepParent(tree: Tree<unknown>, id: string): void {
   const parent = tree[$.nodes].shown(id)?.parent
-  if (parent?.parent !== undefined && !parent.isPresent) tree[$.nodes].recordFor(parent.id)[$.touch]()
+  if (parent?.parent && !parent.isPresent) tree[$.nodes].recordFor(parent.id)[$.touch]()
 }

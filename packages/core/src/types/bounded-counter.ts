@@ -171,7 +171,7 @@ export class BoundedCounter extends Counter {
 
   /** Whether to reject unknown transfers by the local actor. They indicate lost state, and risk double spending. */
   #mustKnow({ standalone, resuming }: Site): boolean {
-    return standalone && !resuming && this[$.place].parent === undefined
+    return standalone && !resuming && !this[$.place].parent
   }
 
   /** @internal */

@@ -101,7 +101,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   protected [$.container](key: string, spec: Spec): Container {
     const { tag } = spec
     const known = this.slots.get(key, tag)
-    if (known !== undefined) return this.#containerOf(known)
+    if (known) return this.#containerOf(known)
     checkKey(key)
     if (tag === tags.lww) return this[$.plainRegister](key)
     const child = isRegister(tag) ? undefined : spec.create(this[$.placeOf](key, true))
@@ -127,7 +127,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   protected [$.findTyped](key: string, tag: number): Container | undefined {
     if (tag === tags.lww) return this.plain.has(key) ? this[$.plainRegister](key) : undefined
     const slot = this.slots.get(key, tag)
-    return slot === undefined || slot.state.dot === 0 ? undefined : this.#containerOf(slot)
+    return !slot || slot.state.dot === 0 ? undefined : this.#containerOf(slot)
   }
 
   /** @internal */
@@ -156,13 +156,13 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
 
   /** Returns the tag of the visible type under a key, or `NOTHING` if there are no subscribers. @internal */
   protected [$.heard](key: string): number {
-    return this[$.place].site.patches === undefined ? NOTHING : this[$.presences].shown(key)
+    return this[$.place].site.patches ? this[$.presences].shown(key) : NOTHING
   }
 
   /** Queues a patch for a key if its visible type differs from `was`, or if `always` is set. @internal */
   protected [$.tell](key: string, was: number, always: boolean): void {
     const { patches } = this[$.place].site
-    if (patches === undefined || !this[$.shows]()) return
+    if (!patches || !this[$.shows]()) return
     const now = this[$.presences].shown(key)
     if (now === NOTHING) {
       if (was !== NOTHING) patches.push({ type: 'unset', path: this[$.childPath](key) })
@@ -221,7 +221,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   /** @deprecated Not part of the public API. */
   isBottom(): boolean {
     if (this[$.isUnread]) return false
-    if (this.#presences === undefined) return true
+    if (!this.#presences) return true
     const { site } = this[$.place]
     return this.plain.isBottom(site) && this.slots.isBottom(site)
   }
@@ -265,7 +265,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   protected [$.readContent](input: Decoder): Apply {
     const plain = readWrites(input)
     const count = input.reader.count(4)
-    if (count === 0 && (input.context === undefined || this.slots.isEmpty)) return () => this.#joinPlain(input, plain)
+    if (count === 0 && (!input.context || this.slots.isEmpty)) return () => this.#joinPlain(input, plain)
     const { fresh, steps } = this.slots.read(
       input,
       count,
@@ -292,10 +292,10 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   }
 
   #joinPlain(input: Decoder, plain: WritesDelta): void {
-    if (this[$.place].site.joint !== undefined && namesRestored(plain)) {
+    if (this[$.place].site.joint && namesRestored(plain)) {
       for (const { key, write } of writesOf(plain)) noteRestoration(this, key, write)
     }
-    if (this[$.place].site.patches === undefined && this.#observer === undefined) {
+    if (!this[$.place].site.patches && !this.#observer) {
       this.plain.join(input, plain, undefined)
       return
     }
@@ -310,7 +310,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   #arriving(key: string, tag: number): Slot | undefined {
     if (isRegister(tag)) return this.#newSlot(key, tag)
     const child = this[$.place].site.types?.(tag, this[$.placeOf](key, true))
-    return child === undefined ? undefined : this.#newSlot(key, tag, child)
+    return child ? this.#newSlot(key, tag, child) : undefined
   }
 
   #readSlot(input: Decoder, slot: Slot): Apply {
@@ -337,7 +337,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
       apply?.()
       if (joint) joint.isRestorationArriving = false
       site.patches = patches
-      this[$.tell](slot.key, was, changed && slot.child === undefined)
+      this[$.tell](slot.key, was, changed && !slot.child)
     }
   }
 }

@@ -54,7 +54,8 @@ export class NodePlaces {
   note(key: string): string | undefined {
     const split = key.indexOf(BELOW)
     if (split < 1) return undefined
-    const [id, parent] = [key.slice(0, split), key.slice(split + 1)]
+    const id = key.slice(0, split)
+    const parent = key.slice(split + 1)
     if (this.#parents.get(id)?.includes(parent) !== true) pushTo(this.#parents, id, parent)
     this.#unsorted.add(id)
     return id
@@ -65,7 +66,7 @@ export class NodePlaces {
     const found: Placement[] = []
     for (const parent of this.#parents.get(id) ?? []) {
       const write = this.writes.winner(id + BELOW + parent)
-      if (write === undefined) continue
+      if (!write) continue
       found.push({ parent, slot: slotOf(write), write })
       if (write.time > this.#timeMax && !this.#isOfThisChange(write)) this.#timeMax = write.time
     }
@@ -93,14 +94,14 @@ export class NodePlaces {
     if (now > this.#timeMax) return undefined
     const last = this.of(id)[0]?.write
     // Within one change, the later placement wins without needing a new timestamp.
-    if (last === undefined || last.time < now || this.#isOfThisChange(last)) return undefined
+    if (!last || last.time < now || this.#isOfThisChange(last)) return undefined
     return { timeMicros: after(last.time) }
   }
 
   /** Records a node's newest parent and removes placements beyond the `KEPT` newest. */
   #noteLast(id: string, parent: string): void {
     const parents = this.#parents.get(id)
-    if (parents === undefined) {
+    if (!parents) {
       this.#parents.set(id, [parent])
       return
     }

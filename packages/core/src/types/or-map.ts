@@ -125,7 +125,7 @@ export class OrMap<
     } catch (error) {
       // Restore the former value, in case the application catches the error and continues the change.
       this.remove(key)
-      if (copied !== undefined) this[$.pasteKey](key, copied)
+      if (copied) this[$.pasteKey](key, copied)
       throw error
     }
   }
@@ -139,13 +139,13 @@ export class OrMap<
     if (row === NONE) checkKey(key)
     this[$.touch]()
     const was = this[$.heard](key)
-    if (this[$.place].site.inverses !== undefined) {
+    if (this[$.place].site.inverses) {
       this[$.noteOrder](key)
       this[$.plainRegister](key)[$.noteWrite](normal)
     }
     this.plain.set(this[$.place].site, key, row, normal, stamp)
     this.observer?.changed(key, true)
-    if (this[$.place].site.patches !== undefined) this[$.tell](key, was, true)
+    if (this[$.place].site.patches) this[$.tell](key, was, true)
   }
 
   /** The plain value under a key; undefined when there is none. O(1). */
@@ -257,7 +257,7 @@ export class OrMap<
 
   /** Returns the visible values as a plain object, with keys in code-unit order. */
   toJSON(): Record<string, MemberJson<H>> {
-    const unread = this.values?.json === undefined ? this[$.unreadJson]() : undefined
+    const unread = this.values?.json ? undefined : this[$.unreadJson]()
     if (unread !== undefined) return unread as Record<string, MemberJson<H>>
     return Object.fromEntries(
       this.keys()

@@ -93,7 +93,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 
   #removeSeen(row: number): void {
-    if (this[$.place].site.inverses !== undefined) {
+    if (this[$.place].site.inverses) {
       // Record the stored element, because the application may later mutate the object that it passed.
       const elem = this.#table.elemAt(row)
       noteInverse(this, 'add', elem, this.#isShared(row))
@@ -117,11 +117,11 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   #setDots(row: number, dots: readonly number[]): void {
     const elem = this.#table.elemAt(row)
     this.#table.setDots(row, dots)
-    if (dots.length === 0 && this[$.place].site.patches !== undefined) this.#emit('remove', elem)
+    if (dots.length === 0 && this[$.place].site.patches) this.#emit('remove', elem)
   }
 
   #insert(key: ValueKey, elem: T, dot: number): number {
-    if (this[$.place].site.patches !== undefined) this.#emit('add', elem)
+    if (this[$.place].site.patches) this.#emit('add', elem)
     return this.#table.insert(key, elem, dot)
   }
 
@@ -292,7 +292,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 
   #join({ site, context }: Decoder, { elems, dots }: Additions<T>, removed: readonly number[]): void {
-    if (context !== undefined && this.#table.size > 0) {
+    if (context && this.#table.size > 0) {
       const shown = new Set(dots)
       for (const dot of this.#table.dots()) if (context.has(dot) && !shown.has(dot)) this.#joinRemoval(dot)
     }

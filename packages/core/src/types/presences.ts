@@ -49,7 +49,7 @@ export class Presences {
   of(key: string): Presence[] {
     const present: Presence[] = []
     const plain = this.plain.winner(key)
-    if (plain !== undefined) present.push({ tag: tags.lww, write: plain })
+    if (plain) present.push({ tag: tags.lww, write: plain })
     for (const { tag, state } of this.slots.of(key)) if (state.dot !== 0) present.push({ tag, write: state })
     if (present.length < 2) return present
     return present.sort((a, b) => compareWrites(this.#site, b.write, a.write) || a.tag - b.tag)

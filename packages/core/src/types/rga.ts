@@ -102,7 +102,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   insertAllAfter(id: string | undefined, values: readonly V[]): string[] {
     const items = this.#itemsFor(values as readonly JsonValue[])
     const ids = this[$.insertBehind](id, items, items.length)
-    if (ids[0] === undefined || this.#fill === undefined || this[$.elements] === undefined) return ids
+    if (ids[0] === undefined || !this.#fill || !this[$.elements]) return ids
     const index = this.indexOf(ids[0]) as number
     this.#fillFrom(index, values as readonly JsonValue[], true)
     return ids.map((_, i) => this.idAt(index + i) as string)
@@ -110,7 +110,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
 
   /** Returns the items to insert: the normalised values, or one container placeholder per value. */
   #itemsFor(values: readonly JsonValue[]): readonly Item[] {
-    if (this.#fill === undefined || this[$.elements] === undefined) return normalizeAll(values)
+    if (!this.#fill || !this[$.elements]) return normalizeAll(values)
     this.#checkDepth()
     const { tag } = this[$.elements]
     return values.map(() => new Nested(tag))
@@ -121,7 +121,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
    * @param keepsMisfits whether to store a value that does not fit the schema as a plain value instead of throwing.
    */
   #fillFrom(index: number, values: readonly JsonValue[], keepsMisfits: boolean): void {
-    if (this.#fill === undefined || this[$.elements] === undefined) return
+    if (!this.#fill || !this[$.elements]) return
     try {
       for (const [i, value] of values.entries()) {
         try {
@@ -176,7 +176,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   }
 
   #createWith(values: JsonValue, index: number = this.length): unknown {
-    if (this.#fill === undefined || this[$.elements] === undefined) throw new TypeError('initial values need a schema')
+    if (!this.#fill || !this[$.elements]) throw new TypeError('initial values need a schema')
     this[$.checkRange](index, 0)
     this.#insertItems(index, this.#itemsFor([values]))
     this.#fillFrom(index, [values], false)
@@ -197,7 +197,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     const item = this.items.get(index)
     if (!(item instanceof Nested)) return item as E
     const child = this[$.child](this[$.dotAt](index), item)
-    if (child === undefined) return undefined
+    if (!child) return undefined
     return this[$.elements]?.tag === item.tag ? this[$.elements].handle(child) : (child as E)
   }
 

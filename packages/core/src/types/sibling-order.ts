@@ -31,7 +31,7 @@ export class SiblingOrder extends Ordered<undefined> {
   /** Adds a position that replaces `slot`. Undo steps that refer to the old position resolve to the new one. */
   replace(slot: number): number {
     const added = this.addBehind(slot)
-    if (slot !== 0 && this[$.place].site.joint !== undefined) this[$.isCopy](slot, added, 1)
+    if (slot !== 0 && this[$.place].site.joint) this[$.isCopy](slot, added, 1)
     return added
   }
 
@@ -84,7 +84,7 @@ export class SiblingOrder extends Ordered<undefined> {
     const head = reader.byte()
     if (head > 1) reader.invalid('unknown flags')
     if (head === 1) return readPart(input, this)
-    return context === undefined || this.isBottom() ? undefined : this[$.read](emptyPart(input))
+    return !context || this.isBottom() ? undefined : this[$.read](emptyPart(input))
   }
 
   toJSON(): JsonValue {

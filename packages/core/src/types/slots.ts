@@ -63,7 +63,7 @@ export class Slots {
     const vacated = this.#vacated.get(name)
     const held = vacated?.held.deref()
     this.#vacated.delete(name)
-    if (vacated === undefined || held === undefined) return undefined
+    if (!vacated || !held) return undefined
     const { born } = vacated
     return this.add(
       held instanceof DotWrites ? new Slot(key, tag, born, undefined, held) : new Slot(key, tag, born, held),
@@ -85,7 +85,7 @@ export class Slots {
     const found: Slot[] = []
     for (const slots of this.#byTag.values()) {
       const slot = slots.get(key)
-      if (slot !== undefined) found.push(slot)
+      if (slot) found.push(slot)
     }
     return found
   }
@@ -109,7 +109,7 @@ export class Slots {
 
   add(slot: Slot): Slot {
     let slots = this.#byTag.get(slot.tag)
-    if (slots === undefined) {
+    if (!slots) {
       slots = new Map()
       this.#byTag.set(slot.tag, slots)
     }
@@ -153,7 +153,7 @@ export class Slots {
 
   /** Drops empty entries, left by removed keys and keys that were only read. Returns the non-empty entries. */
   tidy(site: Site): Slot[] {
-    for (const [name, { held }] of this.#vacated) if (held.deref() === undefined) this.#vacated.delete(name)
+    for (const [name, { held }] of this.#vacated) if (!held.deref()) this.#vacated.delete(name)
     const slots: Slot[] = []
     for (const slot of this.all()) {
       if (!isEmpty(site, slot)) slots.push(slot)
@@ -184,7 +184,7 @@ export class Slots {
       order.pass(key, tag)
       const known = this.get(key, tag)
       const slot = known ?? make(key, tag)
-      if (slot === undefined) {
+      if (!slot) {
         skipPart(input)
         continue
       }
@@ -196,11 +196,11 @@ export class Slots {
         step()
         continue
       }
-      if (known === undefined) fresh.push(slot)
+      if (!known) fresh.push(slot)
       steps.push(step)
     }
     // Merge an empty state into every entry that a full state omits.
-    if (context !== undefined) {
+    if (context) {
       for (const slot of this.all()) if (!listed.has(slot)) steps.push(readSlot(emptyPart(input), slot))
     }
     return { fresh, steps }
@@ -217,7 +217,7 @@ export class Slots {
 const nameOf = (key: string, tag: number): string => `${tag} ${key}`
 
 function isEmpty(site: Site, { state, child }: Slot): boolean {
-  return state.isBottom(site) && (child === undefined || child.isBottom())
+  return state.isBottom(site) && (!child || child.isBottom())
 }
 
 /** Writes an entry's key and type tag, then a length-prefixed part with its state and its container, if any. */

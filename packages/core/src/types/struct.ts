@@ -68,7 +68,7 @@ export class Struct extends LazyContainer implements Parent {
   /** Returns the field with a name and type, creating it if needed. Throws `CORE_VALUE_INVALID` for a bad name. */
   field(name: string, spec: Spec): Container {
     const known = this.#field(name, spec.tag)
-    if (known !== undefined) return known.container
+    if (known) return known.container
     checkKey(name)
     const container = spec.create(this[$.placeOf](name, this[$.place].removable))
     this.#add({ name, tag: spec.tag, container })
@@ -77,7 +77,7 @@ export class Struct extends LazyContainer implements Parent {
 
   #field(name: string, tag: number): Field | undefined {
     const fields = this.#fields.get(name)
-    if (fields !== undefined) for (const field of fields) if (field.tag === tag) return field
+    if (fields) for (const field of fields) if (field.tag === tag) return field
     return undefined
   }
 
@@ -99,9 +99,9 @@ export class Struct extends LazyContainer implements Parent {
   /** Returns a field, creating it if necessary. @internal */
   override [$.childAt](name: string, tag: number): Container | undefined {
     const known = this.#field(name, tag)
-    if (known !== undefined) return known.container
+    if (known) return known.container
     const container = this[$.place].site.types?.(tag, this[$.placeOf](name, this[$.place].removable))
-    if (container !== undefined) this.#add({ name, tag, container })
+    if (container) this.#add({ name, tag, container })
     return container
   }
 
@@ -142,7 +142,7 @@ export class Struct extends LazyContainer implements Parent {
     const shown: Field[] = []
     for (const [name, fields] of this.#fields) {
       const field = shownOf(fields, specs[name]?.tag)
-      if (field !== undefined && !isTakenOut(field)) shown.push(field)
+      if (field && !isTakenOut(field)) shown.push(field)
     }
     return Object.fromEntries(shown.sort(byName).map(({ name, container }) => [name, jsonBy(specs[name], container)]))
   }
@@ -182,7 +182,7 @@ export class Struct extends LazyContainer implements Parent {
   /** @deprecated Not part of the public API. */
   isBottom(): boolean {
     if (this[$.isUnread]) return false
-    if (this.#read === undefined) return true
+    if (!this.#read) return true
     for (const container of this.#containers()) if (!container.isBottom()) return false
     return true
   }
@@ -230,7 +230,7 @@ export class Struct extends LazyContainer implements Parent {
   /** @internal */
   protected [$.writeContent](out: Encoder): void {
     const { writer } = out
-    if (this[$.place].parent === undefined) this.#tidy()
+    if (!this[$.place].parent) this.#tidy()
     const fields = this[$.parts]()
     writer.varint(fields.length)
     for (const { name, container } of fields) {
@@ -271,16 +271,16 @@ export class Struct extends LazyContainer implements Parent {
       const known = this.#field(name, tag)
       const container =
         known?.container ?? this[$.place].site.types?.(tag, this[$.placeOf](name, this[$.place].removable))
-      if (container === undefined) {
+      if (!container) {
         skipPart(input)
         continue
       }
-      if (known === undefined) fresh.push({ name, tag, container })
+      if (!known) fresh.push({ name, tag, container })
       else this.#arrived = known
       shown?.add(container)
       steps.push(readPart(input, container))
     }
-    if (shown !== undefined) {
+    if (shown) {
       for (const container of this.#containers()) {
         if (!shown.has(container)) steps.push(container[$.read](emptyPart(input)))
       }
@@ -295,7 +295,7 @@ export class Struct extends LazyContainer implements Parent {
   override [$.joinPlain](input: Decoder): boolean {
     const { reader } = input
     const last = this.#arrived
-    if (last === undefined || reader.byte() !== 1 || !reader.takes(last.name)) return false
+    if (!last || reader.byte() !== 1 || !reader.takes(last.name)) return false
     return reader.byte() === last.tag && reader.varint() === reader.remaining && last.container[$.joinPlain](input)
   }
 }
@@ -319,7 +319,7 @@ function shownOf(fields: readonly Field[], tag: number | undefined): Field | und
     if (field.container.isBottom()) continue
     if (field.tag === tag) return field
     if (field.container[$.place].site.isRetired?.(field.container)) continue
-    if (shown === undefined || field.tag > shown.tag) shown = field
+    if (!shown || field.tag > shown.tag) shown = field
   }
   return shown
 }

@@ -150,10 +150,10 @@ export class Text extends Ordered<string> {
 
   /** Returns the cached string, if any, decoding loaded text on first use. */
   #wholeText(): string | undefined {
-    if (this.#unread !== undefined) {
+    if (this.#unread) {
       const { bytes, at, end } = this.#unread
       // Use a fresh reader, so that corrupt text throws again on the next access.
-      this.#whole = new Reader(bytes, at, end).string(Number.MAX_SAFE_INTEGER, readWtf8)
+      this.#whole = new Reader(bytes, at, end).string(Infinity, readWtf8)
       this.#unread = undefined
     }
     return this.#whole
@@ -187,7 +187,7 @@ export class Text extends Ordered<string> {
 
   /** Returns the string if the next edit should be applied to it rather than to a `UnitBuffer`. */
   #editedString(): string | undefined {
-    if (!FAST_PATHS || this.#edited !== undefined) return undefined
+    if (!FAST_PATHS || this.#edited) return undefined
     const whole = this.#wholeText() ?? ''
     if (whole === '') this.#stringEdits = 0
     return this.#stringEdits++ < STRING_EDITS_MAX ? whole : undefined
@@ -223,15 +223,15 @@ export class Text extends Ordered<string> {
   /** @internal */
   protected [$.insertContent](position: number, content: string, offset: number, count: number): void {
     const whole = this.#editedString()
-    if (whole !== undefined) {
-      const inserted = content.slice(offset, offset + count)
-      this.#whole = whole === '' ? inserted : whole.slice(0, position) + inserted + whole.slice(position)
-    } else {
+    if (whole === undefined) {
       this.#units().insert(position, content, offset, count)
       this.#whole = undefined
+    } else {
+      const inserted = content.slice(offset, offset + count)
+      this.#whole = whole === '' ? inserted : whole.slice(0, position) + inserted + whole.slice(position)
     }
     this.#observer?.inserted(position, content.slice(offset, offset + count))
-    if (this[$.place].site.patches !== undefined) this.#tellInsert(position, content, offset, count)
+    if (this[$.place].site.patches) this.#tellInsert(position, content, offset, count)
   }
 
   /** @internal */
@@ -241,7 +241,7 @@ export class Text extends Ordered<string> {
     this.#stringEdits = 0
     this.#whole = content
     this.#observer?.cleared()
-    if (this[$.place].site.patches !== undefined) this.#tellInsert(0, content, 0, count)
+    if (this[$.place].site.patches) this.#tellInsert(0, content, 0, count)
   }
 
   #tellInsert(position: number, content: string, offset: number, count: number): void {
@@ -253,11 +253,10 @@ export class Text extends Ordered<string> {
   protected [$.deleteContent](position: number, count: number): void {
     this.#observer?.deleted(position, count)
     const whole = this.#editedString()
-    if (whole !== undefined) this.#whole = whole.slice(0, position) + whole.slice(position + count)
-    else {
+    if (whole === undefined) {
       this.#units().delete(position, count)
       this.#whole = undefined
-    }
+    } else this.#whole = whole.slice(0, position) + whole.slice(position + count)
   }
 
   /** @internal */
@@ -279,7 +278,7 @@ export class Text extends Ordered<string> {
   /** @internal */
   protected [$.writeContent](out: Encoder, sources: readonly Source<string>[]): void {
     const [only] = sources
-    if (sources.length === 1 && only !== undefined && only.content === undefined) {
+    if (sources.length === 1 && only && only.content === undefined) {
       this[$.writePlaced](out, only.from, only.count)
       return
     }
@@ -298,7 +297,7 @@ export class Text extends Ordered<string> {
   /** @internal */
   protected override [$.writeTyped](out: Encoder, counter: number): boolean {
     const position = this[$.sequence].typedAt(SELF, counter)
-    const unit = position < 0 || this.#edited === undefined ? 128 : this.#edited.unit(position)
+    const unit = position < 0 || !this.#edited ? 128 : this.#edited.unit(position)
     if (unit > 127) return false
     writeTyped(out, unit, counter)
     return true
@@ -317,7 +316,7 @@ export class Text extends Ordered<string> {
 
   /** @internal */
   protected [$.readContent]({ reader }: Decoder, count: number): string {
-    const text = reader.string(Number.MAX_SAFE_INTEGER, readWtf8)
+    const text = reader.string(Infinity, readWtf8)
     if (text.length !== count) reader.invalid('invalid length')
     return text
   }

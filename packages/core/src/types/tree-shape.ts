@@ -70,7 +70,7 @@ export class TreeShape {
   /** Returns the node with an id, creating it if necessary. */
   node(id: string): TreeNode {
     let node = this.#nodes.get(id)
-    if (node === undefined) {
+    if (!node) {
       node = new TreeNode(id)
       this.#nodes.set(id, node)
     }
@@ -89,7 +89,7 @@ export class TreeShape {
 
   /** Returns a node's children, including deleted ones, in no particular order. The first call is O(n). */
   allChildren(node: TreeNode): TreeNode[] {
-    if (this.#below === undefined) {
+    if (!this.#below) {
       this.#below = new Map()
       for (const each of this.all()) this.#enter(each)
     }
@@ -98,13 +98,13 @@ export class TreeShape {
 
   #enter(node: TreeNode): void {
     const { parent } = node
-    if (parent !== undefined) this.#below?.set(parent, (this.#below.get(parent) ?? new Set<TreeNode>()).add(node))
+    if (parent) this.#below?.set(parent, (this.#below.get(parent) ?? new Set<TreeNode>()).add(node))
   }
 
   /** Detaches a node and its subtree from its parent. */
   cut(node: TreeNode): void {
     const { parent } = node
-    if (parent === undefined) return
+    if (!parent) return
     if (node.shows) this.#vanish(node)
     node.parent = undefined
     const siblings = this.#below?.get(parent)
@@ -114,7 +114,7 @@ export class TreeShape {
   /** Hides a node, along with any deleted ancestors that were visible only because of that node. */
   #vanish(node: TreeNode): void {
     let top = node
-    while (top.parent?.parent !== undefined && !top.parent.isPresent && top.parent.children.length === 1) {
+    while (top.parent?.parent && !top.parent.isPresent && top.parent.children.length === 1) {
       top = top.parent
     }
     const parent = top.parent as TreeNode
@@ -133,7 +133,7 @@ export class TreeShape {
   }
 
   #appear(node: TreeNode, isLast: boolean): void {
-    for (let top = node; top.parent !== undefined; top = top.parent) {
+    for (let top = node; top.parent; top = top.parent) {
       const { parent } = top
       const isSeen = parent === this.root || parent.shows
       const index = isLast && top === node ? parent.children.length : this.#indexFor(parent.children, top)
@@ -156,8 +156,7 @@ export class TreeShape {
     for (const node of nodes) node.isPresent = (moves.get(node) as Standing).isPresent
     for (const node of nodes) {
       const way: TreeNode[] = []
-      for (let at = node; at.parent === undefined && at !== this.root; at = (moves.get(at) as Standing).parent)
-        way.push(at)
+      for (let at = node; !at.parent && at !== this.root; at = (moves.get(at) as Standing).parent) way.push(at)
       for (const at of way.reverse()) {
         const { parent, slot } = moves.get(at) as Standing
         this.link(at, parent, slot)
@@ -177,7 +176,7 @@ export class TreeShape {
     for (const node of shown) if (node !== this.root) bySlot.set(node.slot, node)
     for (const slot of slots) {
       const node = bySlot.get(slot)
-      if (node === undefined) continue
+      if (!node) continue
       node.parent?.children.push(node)
       shown.delete(node)
     }
@@ -203,7 +202,7 @@ export class TreeShape {
     }
     // Most nodes are added at the end.
     const last = siblings.at(-1)
-    if (last === undefined || isBefore(last)) return siblings.length
+    if (!last || isBefore(last)) return siblings.length
     return firstWhere(siblings.length, (i) => !isBefore(siblings[i] as TreeNode))
   }
 
@@ -212,7 +211,7 @@ export class TreeShape {
     let walk = 0
     for (const node of this.all()) {
       walk += 1
-      for (let at: TreeNode | undefined = node; at !== undefined; at = at.parent) {
+      for (let at: TreeNode | undefined = node; at; at = at.parent) {
         if (at.walk === walk) return true
         if (at.walk > 0) break
         at.walk = walk
@@ -225,7 +224,7 @@ export class TreeShape {
   indicesOf(node: TreeNode): number[] | undefined {
     const indices: number[] = []
     let at = node
-    for (; at.parent !== undefined; at = at.parent) {
+    for (; at.parent; at = at.parent) {
       if (!at.shows) return undefined
       indices.push(this.#indexOf(at.parent.children, at))
     }
@@ -234,7 +233,7 @@ export class TreeShape {
 
   /** Whether `node` is `other` or one of its ancestors. */
   isAbove(node: TreeNode, other: TreeNode): boolean {
-    for (let at: TreeNode | undefined = other; at !== undefined; at = at.parent) if (at === node) return true
+    for (let at: TreeNode | undefined = other; at; at = at.parent) if (at === node) return true
     return false
   }
 }
@@ -242,6 +241,6 @@ export class TreeShape {
 /** Returns the number of ancestors of a node: 0 for the root. */
 export function depthOf(node: TreeNode): number {
   let depth = 0
-  for (let at = node.parent; at !== undefined; at = at.parent) depth += 1
+  for (let at = node.parent; at; at = at.parent) depth += 1
   return depth
 }

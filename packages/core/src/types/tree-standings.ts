@@ -73,7 +73,7 @@ export class Standings {
     const hasNext = (id: string): boolean => (this.#passes.get(id) ?? 0) + 1 < placements.of(id).length
     for (const id of concerned) {
       let way = wayUp(id, parentOf, settled)
-      while (way.circle !== undefined) {
+      while (way.circle) {
         const gives = givesWay(this.#site, way.circle, standing, hasNext)
         this.#giveWay(gives, way.circle)
         concerned.add(gives)
@@ -108,7 +108,7 @@ export class Standings {
 
 function addTo(sets: Map<string, Set<string>>, key: string, value: string): void {
   const set = sets.get(key)
-  if (set === undefined) sets.set(key, new Set([value]))
+  if (!set) sets.set(key, new Set([value]))
   else set.add(value)
 }
 

@@ -49,7 +49,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
       shape: () => nodes.shape,
       fields: (id) => {
         const record = nodes.slotOf(id)?.child
-        return record === undefined ? {} : (this[$.recordJson](record) as object)
+        return record ? (this[$.recordJson](record) as object) : {}
       },
       levelsAbove: () => this.#levelsAbove(),
     })
@@ -67,9 +67,9 @@ export abstract class TreeState extends TreeOperations implements Parent {
   /** For a tree nested in nodes of other trees, returns the sum of those nodes' depths. */
   #levelsAbove(): number {
     let levels = 0
-    for (let { parent, step } = this[$.place]; parent !== undefined; { parent, step } = parent[$.place]) {
+    for (let { parent, step } = this[$.place]; parent; { parent, step } = parent[$.place]) {
       const node = parent instanceof TreeState ? parent[$.nodes].shape.get(step as string) : undefined
-      if (node !== undefined) levels += depthOf(node)
+      if (node) levels += depthOf(node)
     }
     return levels
   }
@@ -106,13 +106,13 @@ export abstract class TreeState extends TreeOperations implements Parent {
     }
     const { site } = this[$.place]
     const slot = this.#records.get(child[$.place].step as string, child[$.tag]) as Slot
-    if (site.joint !== undefined) beforeOwnEdit(slot)
+    if (site.joint) beforeOwnEdit(slot)
     this[$.nodes].noteTakeover(slot.key)
     // Mark the node present once per change, since its writes share a timestamp. Standalone trees mark on every write.
-    const isRenewed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
+    const isRenewed = !site.standalone && !slot.state.rest && isPrivate(site, slot.state.dot)
     if (slot.state.dot === 0) {
       if (!site.migration?.deleted.has(child)) this.#makePresent(slot, child)
-    } else if (!isRenewed && site.migration === undefined) slot.state.set(site, null, undefined, 'unseen')
+    } else if (!isRenewed && !site.migration) slot.state.set(site, null, undefined, 'unseen')
     this.#records.enqueue(slot)
   }
 
@@ -156,7 +156,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
   [$.renew](inverse: Inverse): Inverse {
     const [does, id] = inverse as readonly [string, string]
     const nodes = this[$.nodes]
-    if (does === 'unmake' && nodes.shape.get(id) !== undefined) persistOthersEdit(nodes.slotOf(id)?.child)
+    if (does === 'unmake' && nodes.shape.get(id)) persistOthersEdit(nodes.slotOf(id)?.child)
     return does === 'show' ? this[$.edits].withoutTakenOver(inverse) : inverse
   }
 
@@ -272,7 +272,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     if (tag !== tags.struct) reader.invalid('unexpected type')
     if (!isNodeId(key)) reader.invalid('invalid node id')
     const child = this[$.place].site.types?.(tag, this[$.placeOf](key, true))
-    return child === undefined ? undefined : new Slot(key, tag, this[$.place].site.made++, child)
+    return child ? new Slot(key, tag, this[$.place].site.made++, child) : undefined
   }
 
   #readRecord(input: Decoder, slot: Slot): Apply {

@@ -62,7 +62,7 @@ function placeFrom(place: NewNode | string): NodePlace {
 
 function rootOf(container: Container): Container {
   const { parent } = container[$.place]
-  return parent === undefined ? container : rootOf(parent)
+  return parent ? rootOf(parent) : container
 }
 
 /**
@@ -109,12 +109,12 @@ export class Tree<N = Struct> extends TreeState {
     if (name !== undefined) this.#checkNew(name)
     const id = name ?? this.#newId()
     // When replacing a deleted node, validate the values in a scratch tree first, so a failure leaves it intact.
-    if (this[$.shape].get(id) !== undefined) {
+    if (this[$.shape].get(id)) {
       new Tree(trialActor(this), this.#nodes, this[$.place].site.types)[$.bind](this.#nodes, this.#fill).create(values)
     }
     const write = (record: Container): void => {
       if (values === undefined) return
-      if (this.#fill === undefined) throw new TypeError('initial values need a schema')
+      if (!this.#fill) throw new TypeError('initial values need a schema')
       this.#fill(record, this.#nodes, values as JsonValue, 'node')
     }
     return this.#nodes.handle(this[$.edits].create(id, parent, before, write))
@@ -134,7 +134,7 @@ export class Tree<N = Struct> extends TreeState {
     const beside = before === undefined ? (after ?? undefined) : before
     const sibling = beside === undefined ? undefined : this.#node(beside)
     const parent = id === undefined ? (sibling?.parent ?? this[$.shape].root) : this.#node(id)
-    if (sibling !== undefined && sibling.parent !== parent) {
+    if (sibling && sibling.parent !== parent) {
       refuse('CORE_POSITION_INVALID', `node "${beside}" is not a child of "parent"`)
     }
     this.#checkAbove(parent, moved)
@@ -144,7 +144,7 @@ export class Tree<N = Struct> extends TreeState {
 
   /** Throws if the parent is too deep or is inside the subtree being moved. */
   #checkAbove(parent: TreeNode, moved?: TreeNode): void {
-    for (let at: TreeNode | undefined = parent; at !== undefined; at = at.parent) {
+    for (let at: TreeNode | undefined = parent; at; at = at.parent) {
       if (at === moved) refuse('CORE_POSITION_INVALID', 'cannot move a node into itself')
     }
     if (depthOf(parent) >= limits.treeDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.treeDepthMax exceeded')
@@ -156,8 +156,8 @@ export class Tree<N = Struct> extends TreeState {
 
   /** Returns a visible node. Within a change based on an older version, also returns deleted nodes. */
   #known(id: string): TreeNode | undefined {
-    const node = this[$.place].site.observes === undefined ? undefined : this[$.shape].get(id)
-    return this[$.nodes].shown(id) ?? (node?.parent === undefined ? undefined : node)
+    const node = this[$.place].site.observes ? this[$.shape].get(id) : undefined
+    return this[$.nodes].shown(id) ?? (node?.parent ? node : undefined)
   }
 
   /**
@@ -178,7 +178,7 @@ export class Tree<N = Struct> extends TreeState {
   /** Deletes a node and the descendants that this replica has seen. Returns whether the node was in the tree. */
   delete(id: string): boolean {
     const node = this[$.nodes].shown(id)
-    if (node === undefined) return false
+    if (!node) return false
     const present = Array.from(subtree(node)).filter((each) => each.isPresent || each === node)
     this[$.edits].show(present.map((each) => [each.id, false, each === node]))
     return true
@@ -227,7 +227,7 @@ export class Tree<N = Struct> extends TreeState {
   #deletedFrom(id: string, passes: (id: string) => boolean): string[] {
     const shape = this[$.shape]
     const top = shape.get(id)
-    const found = top === undefined || top.shows || id === ROOT ? [] : [top]
+    const found = !top || top.shows || id === ROOT ? [] : [top]
     for (const node of found) for (const child of shape.allChildren(node)) if (passes(child.id)) found.push(child)
     return found.map((node) => node.id)
   }
@@ -260,13 +260,13 @@ export class Tree<N = Struct> extends TreeState {
   /** Returns a node's parent, or undefined at the top. Throws `CORE_POSITION_INVALID` if `id` is not in the tree. */
   parent(id: string): N | undefined {
     const { parent } = this.#node(id)
-    return parent === undefined || parent.id === ROOT ? undefined : this.#handle(parent)
+    return !parent || parent.id === ROOT ? undefined : this.#handle(parent)
   }
 
   /** Returns the nodes from the top level down to `id`. Throws `CORE_POSITION_INVALID` if `id` is not in the tree. */
   pathTo(id: string): N[] {
     const way: N[] = []
-    for (let at = this.#node(id); at.parent !== undefined; at = at.parent) way.push(this.#handle(at))
+    for (let at = this.#node(id); at.parent; at = at.parent) way.push(this.#handle(at))
     return way.reverse()
   }
 

@@ -42,7 +42,7 @@ export function mapJson(input: Decoder, map: Container): JsonValue | undefined {
 
 function readPlain(input: Decoder): Member[] {
   const { single, block } = readWrites(input)
-  if (single !== undefined) return [[single.key, single.value]]
+  if (single) return [[single.key, single.value]]
   return block?.keys.map((key, i) => [key, block.values[i] as JsonValue]) ?? []
 }
 

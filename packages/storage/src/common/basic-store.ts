@@ -73,7 +73,7 @@ export class BasicStore<Source, T extends Transaction, Queries extends BasicRead
   }
 
   values(prefix: string, onDamaged?: OnDamaged): Promise<readonly HostValue[]> {
-    const all = { after: undefined, limit: Number.POSITIVE_INFINITY, onDamaged }
+    const all = { after: undefined, limit: Infinity, onDamaged }
     return this.#calls.list((reads, source) => reads.values(source, prefix), checkedValue, all)
   }
 

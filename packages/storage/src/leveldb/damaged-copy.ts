@@ -77,7 +77,7 @@ async function wholeFiles(path: string, names: readonly string[]): Promise<strin
   const manifest = newest === undefined ? undefined : readManifest(await readFile(join(path, newest)))
   if (manifest === undefined || manifest.log === 0) return undefined
   try {
-    await inspectFiles(manifest, { path, names, limits: { checkedBytesMax: Number.POSITIVE_INFINITY } })
+    await inspectFiles(manifest, { path, names, limits: { checkedBytesMax: Infinity } })
   } catch (error) {
     if (error instanceof DamagedStoreError) return undefined
     throw error

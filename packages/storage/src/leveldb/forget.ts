@@ -39,7 +39,7 @@ function forget(transaction: LevelTransaction, key: DocumentKey): void {
 /** A concurrent write can cause a false positive, which only costs a scan. */
 async function isDamaged(context: ReadContext, key: DocumentKey): Promise<boolean> {
   const head = await levelReads.head(context, key)
-  const log = await levelReads.log(context, key, { after: 0, limit: Number.POSITIVE_INFINITY })
+  const log = await levelReads.log(context, key, { after: 0, limit: Infinity })
   const tombstone = await levelReads.tombstone(context, key)
   if (!head) return log.length > 0 || tombstone !== undefined
   if (!isIntact(head) || (tombstone ? !isIntactEntry(tombstone) : head.deleted)) return true

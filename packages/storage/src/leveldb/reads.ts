@@ -31,7 +31,7 @@ function get({ database, tables }: ReadContext, key: string, check: Check = tabl
 
 /** Returns a consistent view of up to `limit` keys and values in a range. */
 export async function scan(context: ReadContext, range: Scan): Promise<[string, Uint8Array][]> {
-  const { gte, lt, limit = Number.POSITIVE_INFINITY } = range
+  const { gte, lt, limit = Infinity } = range
   const check = context.tables.begin()
   check.range(range, Math.min(limit + 1, BLOCKS_AHEAD_MAX))
   const found = await iterate(context, range)

@@ -77,7 +77,7 @@ export class TableGuard {
         const at = inByteOrder(key)
         for (const run of state.runs) this.#checkKey(run, at, checked)
       },
-      range: ({ gte, lt }, blocksMax = Number.POSITIVE_INFINITY) => {
+      range: ({ gte, lt }, blocksMax = Infinity) => {
         if (this.#damage) throw this.#damage
         const range = { gte: inByteOrder(gte), lt: inByteOrder(lt) }
         for (const run of this.#tables.runs()) this.#checkRange(run, range, blocksMax, checked)

@@ -48,7 +48,7 @@ export const receiptCases: readonly StoreCase[] = [
       const receipt = await store.receipt('tenant', 'scope', `at ${at}`)
       assertEqual(receipt !== undefined, at > 1000, `expiring at ${at}`)
     }
-    assertEqual(await store.purgeReceipts(Number.POSITIVE_INFINITY), 2, 'purge of all expiring receipts')
+    assertEqual(await store.purgeReceipts(Infinity), 2, 'purge of all expiring receipts')
     assertEqual(await store.receipt('tenant', 'scope', 'for ever'), receiptOf('for ever'), 'permanent receipt')
     await assertRefused(store.purgeReceipts(Number.NaN), 'STORE_ARGUMENT', 'a time of NaN')
   }),

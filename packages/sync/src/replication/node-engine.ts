@@ -296,8 +296,8 @@ export class NodeEngine {
   #wake(): void {
     for (const part of this.#timed) part.wake()
     // Round up: a timer that fired a fraction of a millisecond early would have to be requested again.
-    const atMs = Math.ceil(this.#timed.reduce((least, { dueMs }) => Math.min(least, dueMs), Number.POSITIVE_INFINITY))
-    if (atMs === this.#wakeMs || atMs === Number.POSITIVE_INFINITY) return
+    const atMs = Math.ceil(this.#timed.reduce((least, { dueMs }) => Math.min(least, dueMs), Infinity))
+    if (atMs === this.#wakeMs || atMs === Infinity) return
     this.#wakeMs = atMs
     this.#context.emit({ type: 'wake', atMs })
   }

@@ -18,7 +18,7 @@ export class Timers<T> {
   }
 
   get dueMs(): number {
-    return this.#heap[0]?.atMs ?? Number.POSITIVE_INFINITY
+    return this.#heap[0]?.atMs ?? Infinity
   }
 
   add(atMs: number, task: T): void {

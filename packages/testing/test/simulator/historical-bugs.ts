@@ -42,7 +42,7 @@ export const historicalBugs: readonly HistoricalBug[] = [
     system: 'Cassandra gc_grace, Akka pruning',
     what: 'A node that was offline gets only the rest of a log that was folded meanwhile.',
     file: 'packages/core/src/document/history.ts',
-    find: 'if (this.#isPruned(version)) return undefined',
+    find: 'if (!includes(version, this.baseVersion)) return undefined',
     replace: '',
     history: { seed: 4, scenario: 'everything', limits: { foldBytesMin: 1 } },
   },

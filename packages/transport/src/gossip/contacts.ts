@@ -35,7 +35,7 @@ export class Contacts {
   choose(found: ReadonlySet<string>): void {
     const { contactsMax, contactMsMax } = this.#limits
     const nowMs = this.#scheduler.nowMs()
-    const ageMsMax = found.size > contactsMax ? contactMsMax : Number.POSITIVE_INFINITY
+    const ageMsMax = found.size > contactsMax ? contactMsMax : Infinity
     for (const [address, { leave, sinceMs }] of this.#contacts) {
       if (found.has(address) && nowMs - sinceMs < ageMsMax) continue
       leave()

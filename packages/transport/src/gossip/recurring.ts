@@ -12,8 +12,8 @@ export interface RecurringOptions {
 
 export class Recurring {
   readonly #options: RecurringOptions
-  #ranMs = Number.NEGATIVE_INFINITY
-  #dueMs = Number.POSITIVE_INFINITY
+  #ranMs = -Infinity
+  #dueMs = Infinity
   #cancel: () => void = () => {}
 
   constructor(options: RecurringOptions) {
@@ -27,7 +27,7 @@ export class Recurring {
   /** Cancels scheduled runs until `ask` is called again. */
   stop(): void {
     this.#cancel()
-    this.#dueMs = Number.POSITIVE_INFINITY
+    this.#dueMs = Infinity
   }
 
   #at(dueMs: number): void {
@@ -36,7 +36,7 @@ export class Recurring {
     this.#dueMs = dueMs
     const { scheduler, msMax, run } = this.#options
     this.#cancel = scheduler.after(dueMs - scheduler.nowMs(), () => {
-      this.#dueMs = Number.POSITIVE_INFINITY
+      this.#dueMs = Infinity
       this.#ranMs = scheduler.nowMs()
       this.#at(this.#ranMs + msMax)
       run()

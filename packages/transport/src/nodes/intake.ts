@@ -12,7 +12,7 @@ export class Intake {
   readonly #messages: TokenBucket
   readonly #bytes: TokenBucket
   #cancel: (() => void) | undefined
-  #toldAtMs = Number.NEGATIVE_INFINITY
+  #toldAtMs = -Infinity
 
   constructor(stream: Duplex, scheduler: Scheduler, limits: NodeTransportLimits) {
     const { receivedMessagesPerSecondMax: messages, receivedBytesPerSecondMax: bytes } = limits

@@ -58,7 +58,7 @@ class Bridge implements GossipBridge {
     this.#notification = new Recurring({
       scheduler,
       msMin: doorbellMsMin,
-      msMax: Number.POSITIVE_INFINITY,
+      msMax: Infinity,
       run: () => this.#notify(),
     })
     this.#members = new Recurring({ scheduler, msMin: membersMsMin, msMax: membersMsMax, run: () => this.#ask() })

@@ -49,7 +49,7 @@ export function weightOf({ version }: Snapshot): number {
 export function replay(parts: readonly Part[], { from, upTo }: { from?: Known; upTo?: VersionVector } = {}): Replay {
   const reached = new Map<ActorId, number>()
   const known: Known = (actor) => reached.get(actor) ?? from?.(actor) ?? 0
-  const limit: Known = (actor) => upTo?.get(actor) ?? Number.POSITIVE_INFINITY
+  const limit: Known = (actor) => upTo?.get(actor) ?? Infinity
   const queues = queuesOf(parts)
   const steps: Step[] = []
 

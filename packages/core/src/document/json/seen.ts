@@ -17,7 +17,7 @@ export function sawValue(parent: OrMap | Rga, step: string | number): boolean {
 /** Whether the author had seen the element at an index, or an earlier element that it replaced. */
 export function sawElement(list: Rga, index: number): boolean {
   const { site } = list[$.place]
-  if (site.observes === undefined || sawValue(list, index)) return true
+  if (!site.observes || sawValue(list, index)) return true
   return originalsOf(list, list[$.dotAt](index)).some((original) => sees(site, original))
 }
 

@@ -88,7 +88,7 @@ function assign(into: Rga, index: number, value: JsonValue): Container | undefin
     assignElement(into, index, [empty[$.tag], null, false])
   }
   const made = into[$.find](index)
-  if (made !== undefined) writeInto(made, value)
+  if (made) writeInto(made, value)
   return made
 }
 

@@ -49,7 +49,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
 
   /** Returns the actors that may have a non-zero total. */
   protected counters(): readonly number[] {
-    return this.#others === undefined ? OWN : [SELF, ...this.#others.keys()]
+    return this.#others ? [SELF, ...this.#others.keys()] : OWN
   }
 
   /** Validates an amount for `raise`. Throws `CORE_VALUE_INVALID` or `CORE_LIMIT_EXCEEDED`. */
@@ -75,7 +75,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
   /** Returns the sum over all actors. Loses precision beyond the safe integer range. */
   total(): number {
     let total = this.counted(SELF)
-    if (this.#others !== undefined) for (const actor of this.#others.keys()) total += this.counted(actor)
+    if (this.#others) for (const actor of this.#others.keys()) total += this.counted(actor)
     return total
   }
 
@@ -118,7 +118,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
   }
 
   isBottom(): boolean {
-    return this.#mine === 0 && this.#others === undefined
+    return this.#mine === 0 && !this.#others
   }
 
   clear(): void {

@@ -22,7 +22,7 @@ type State = CounterState<ContainerSite>
 
 function newState(place: Place): State {
   const { cutTally } = place.site
-  return place.removable && cutTally !== undefined ? cutTally(place) : new CounterState(place)
+  return place.removable && cutTally ? cutTally(place) : new CounterState(place)
 }
 
 export abstract class Counter extends Container {
@@ -47,10 +47,10 @@ export abstract class Counter extends Container {
     const { site, parent } = this[$.place]
     state.requireRoom(by)
     // A standalone counter is always writable and has no parent to notify.
-    if (parent !== undefined) this[$.touch]()
-    if (site.inverses !== undefined) noteInverse(this, state === this[$.up] ? 'up' : 'down', by)
+    if (parent) this[$.touch]()
+    if (site.inverses) noteInverse(this, state === this[$.up] ? 'up' : 'down', by)
     state.raise(by)
-    if (site.patches !== undefined) emitValue(this)
+    if (site.patches) emitValue(this)
   }
 
   /** Undoes an increment or decrement by applying its opposite. Does nothing in a grow-only counter. @internal */
@@ -162,8 +162,8 @@ export abstract class Counter extends Container {
   /** @internal */
   [$.reset](): void {
     const { inverses, twin } = this[$.place].site
-    if (inverses !== undefined) noteInverse(this, 'reset', this[$.copy]())
-    const seen = twin === undefined ? this : twin(this)
+    if (inverses) noteInverse(this, 'reset', this[$.copy]())
+    const seen = twin ? twin(this) : this
     const seenStates = seen instanceof Counter && seen[$.tag] === this[$.tag] ? seen.#states : []
     for (const [i, state] of this.#states.entries()) state.cut(seenStates[i])
     emitValue(this)

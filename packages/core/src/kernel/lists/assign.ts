@@ -47,10 +47,10 @@ export function assignElement(list: List, index: number, content: Content): void
   const copy = list[$.pasteContent]([content], list[$.slotOf](element))
   site.inverses = inverses
   if (isLinked) restored.link(element, copy, 1)
-  else if (inverses !== undefined) list[$.isCopy](element, copy, 1)
+  else if (inverses) list[$.isCopy](element, copy, 1)
   known.delete(element)
   depths.set(list, known.set(copy, isLinked ? depth + 1 : 0))
-  if (former === undefined) return
+  if (!former) return
   noteInverse(list, 'assign', formatElementId(site, copy), 0, former, content, formatElementId(site, element))
 }
 
@@ -77,7 +77,8 @@ export function originalsOf(list: List, element: number): number[] {
   const sequence = list[$.sequence]
   const originals: number[] = []
   for (let at = element; originals.length < COPIES_MAX; ) {
-    const [actor, counter] = [dotActor(at), dotCounter(at) - 1]
+    const actor = dotActor(at)
+    const counter = dotCounter(at) - 1
     if (counter === 0 || !isMark(sequence, { actor, counter, count: 1 })) break
     const { parentActor, parentCounter } = sequence.placementOf(actor, counter)
     at = packDot(parentActor, parentCounter)

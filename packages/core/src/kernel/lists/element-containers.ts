@@ -131,18 +131,18 @@ export class ElementContainers {
       listed.add(dot)
       const known = this.find(dot)
       const container = known?.[$.tag] === tag ? known : make(tag, dot)
-      if (container === undefined) {
+      if (!container) {
         skipPart(input)
         continue
       }
       const step = readPart(input, container)
       // An element's type is fixed at creation. Ignore a container of another type instead of rejecting the block,
       // because a block's validity must not depend on the state of this replica.
-      if (known !== undefined && known !== container) continue
+      if (known && known !== container) continue
       containers.set(dot, container)
       steps.push(step)
     }
-    if (context !== undefined) {
+    if (context) {
       for (const [dot, container] of this.#live) {
         if (!containers.has(dot)) steps.push(container[$.read](emptyPart(input)))
       }

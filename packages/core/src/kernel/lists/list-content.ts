@@ -72,7 +72,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     const known = this.#children.get(dot)
     if (known?.[$.tag] === tag) return known
     const child = this[$.place].site.types?.(tag, this[$.placeOf](dot, false))
-    if (child !== undefined) this.#children.set(dot, child)
+    if (child) this.#children.set(dot, child)
     return child
   }
 
@@ -83,7 +83,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     if (this[$.shownAt](dot) === undefined || this.#children.get(dot) !== child) {
       refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
     }
-    if (this[$.place].site.joint !== undefined) settleOthersEdit(child)
+    if (this[$.place].site.joint) settleOthersEdit(child)
     this.#children.touch(child)
   }
 
@@ -167,7 +167,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
 
   #childJson(dot: number, item: Nested): JsonValue {
     const child = this[$.child](dot, item)
-    return child === undefined ? null : jsonBy(this[$.elements], child)
+    return child ? jsonBy(this[$.elements], child) : null
   }
 
   /** @internal */
@@ -178,7 +178,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
         items[at + i] = item instanceof Moved ? null : item
       }
     })
-    if (this[$.place].site.patches === undefined) return
+    if (!this[$.place].site.patches) return
     const value = content.slice(offset, offset + count).map((item, i) => this.#json(item, position + i))
     emit(this, (path) => ({ type: 'insert', path, index: position, value }))
   }
@@ -206,7 +206,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
       const item = this.#items.get(position + i)
       if (!(item instanceof Nested)) return [item instanceof Moved ? null : item]
       const child = this[$.find](position + i)
-      if (child === undefined) return [item.tag, null, false]
+      if (!child) return [item.tag, null, false]
       return this.#children.hasTouched(child) ? [...copyOf(child), true] : copyOf(child)
     })
   }
@@ -215,7 +215,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   protected override [$.latest](first: number, copied: JsonValue): JsonValue {
     return (copied as CopiedItem[]).map((item, i) => {
       const child = this.#children.find(first + i)
-      if (child === undefined || item.length === 1 || child[$.tag] !== item[0]) return item
+      if (!child || item.length === 1 || child[$.tag] !== item[0]) return item
       // If one change edited and deleted the element, the log omits those edits, so the saved content may be needed.
       const isComplete = !item[3] || aheadOfLog.has(child)
       return isComplete ? [...copyOf(child), ...item.slice(3)] : item
@@ -231,7 +231,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
       const child = this[$.child](first + i, items[i] as Nested)
       // No undo record is needed: deleting the element again saves its content.
       unrecorded(this, () => child?.[$.paste](value))
-      if (shared && child !== undefined) markSharedEdit(child)
+      if (shared && child) markSharedEdit(child)
     }
     return first
   }
@@ -251,8 +251,8 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** @internal */
   protected [$.writeContent](out: Encoder, sources: readonly Source<readonly Item[]>[]): void {
     for (const { content, from, count } of sources) {
-      if (content === undefined) this[$.writePlaced](out, from, count)
-      else for (let i = from; i < from + count; i += 1) writeItem(out.writer, content[i] as Item)
+      if (content) for (let i = from; i < from + count; i += 1) writeItem(out.writer, content[i] as Item)
+      else this[$.writePlaced](out, from, count)
     }
   }
 
@@ -326,7 +326,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   override [$.read](input: Decoder): Apply {
     const applyRuns = super[$.read](input)
     const count = input.reader.count(4)
-    const isDelta = input.context === undefined
+    const isDelta = !input.context
     if (count === 0 && isDelta) return applyRuns
     const { site } = this[$.place]
     const { containers, steps } = this.#children.read(input, count, (tag, dot) =>

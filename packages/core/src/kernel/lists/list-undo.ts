@@ -19,7 +19,7 @@ export function isOthersAt(list: List, position: number, inserted?: number): boo
   // Keep an element that another user has copied. Assignments are stored as copies, so the copy may hold a new value.
   if (!isRedoing && inserted !== undefined && isReplacedByOthers(list, inserted)) return true
   const child = list[$.find](position)
-  if (child === undefined) return false
+  if (!child) return false
   // Redo deletes the restored element even if another user's copy has replaced the local one.
   if (isRedoing && !isOwn(list, child[$.place].step as number)) return false
   return isShared(child) || isKeptByUndo(child)

@@ -57,14 +57,13 @@ export abstract class LocalEdits<C> extends ElementIds {
   }
 
   #noteInserted(first: number, count: number): void {
-    if (this[$.place].site.inverses !== undefined)
-      noteInverse(this, 'delete', formatElementId(this[$.place].site, first), count)
+    if (this[$.place].site.inverses) noteInverse(this, 'delete', formatElementId(this[$.place].site, first), count)
   }
 
   /** Records how to undo a deletion: by reinserting the content next to its tombstones. */
   #noteDeleted(position: number, count: number): void {
     const { site } = this[$.place]
-    if (site.inverses === undefined) return
+    if (!site.inverses) return
     const runs: Deleted[] = []
     for (let at = position; at < position + count; ) {
       const { actor, counter } = this[$.sequence].idAt(at)
@@ -178,7 +177,7 @@ export abstract class LocalEdits<C> extends ElementIds {
   /** @internal */
   protected [$.cut](position: number, count: number): void {
     this[$.deleteContent](position, count)
-    if (this[$.place].site.patches !== undefined) this.#tellDelete(position, count)
+    if (this[$.place].site.patches) this.#tellDelete(position, count)
   }
 
   #tellDelete(index: number, count: number): void {

@@ -72,7 +72,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
 
   /** Records a move for undo. Undo moves the element back, unless it has since been moved again or deleted. */
   #noteMoved(element: number, from: number): void {
-    if (this[$.place].site.inverses === undefined) return
+    if (!this[$.place].site.inverses) return
     const { site } = this[$.place]
     const former = from === 0 ? null : formatElementId(site, this[$.dotAt](from - 1))
     // The ids of the position that the element is moving to and of the position it is leaving.

@@ -41,7 +41,8 @@ function idOf(value: JsonValue): string | undefined {
 
 /** Whether two values are records with different ids. */
 export function haveOtherIds(a: JsonValue, b: JsonValue): boolean {
-  const [one, other] = [idOf(a), idOf(b)]
+  const one = idOf(a)
+  const other = idOf(b)
   return one !== undefined && other !== undefined && one !== other
 }
 
@@ -103,7 +104,7 @@ class Matching {
 
   /** Pairs an old and a new element, unless either is already paired or their ids differ. */
   pair(from: number, to: number, replaces = false): void {
-    if (this.#taken.has(from) || this.origins[to] !== undefined) return
+    if (this.#taken.has(from) || this.origins[to]) return
     if (haveOtherIds(this.#before[from] as JsonValue, this.#after[to] as JsonValue)) return
     this.#taken.add(from)
     this.origins[to] = { from, replaces }
@@ -127,7 +128,7 @@ class Matching {
     )
     let last = -1
     for (const [to, value] of this.#after.entries()) {
-      const equal = this.origins[to] === undefined ? candidates.get(canonicalText(value)) : undefined
+      const equal = this.origins[to] ? undefined : candidates.get(canonicalText(value))
       if (equal?.length) {
         const next = firstWhere(equal.length, (i) => (equal[i] as number) > last)
         this.pair(equal.splice(next % equal.length, 1)[0] as number, to)
@@ -139,11 +140,12 @@ class Matching {
   gaps(): Gap[] {
     if (this.#isDone) return []
     const gaps: Gap[] = []
-    let [from, to] = [0, 0]
+    let from = 0
+    let to = 0
     for (const toEnd of [...unmoved(this.origins), this.#after.length]) {
       const fromEnd = this.origins[toEnd]?.from ?? this.#before.length
       const old = range(from, fromEnd).filter((i) => !this.#taken.has(i))
-      const fresh = range(to, toEnd).filter((i) => this.origins[i] === undefined)
+      const fresh = range(to, toEnd).filter((i) => !this.origins[i])
       if (old.length > 0 && fresh.length > 0) gaps.push([old, fresh])
       from = fromEnd + 1
       to = toEnd + 1

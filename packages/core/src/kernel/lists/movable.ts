@@ -18,7 +18,7 @@ function carriedBy(entries: readonly Entry<readonly Item[]>[], moves: Moves): Re
   for (const { run, content } of entries) {
     const move = run.deleted ? undefined : moves.at(firstDot(run))
     const item = content[run.offset]
-    if (move === undefined || item === undefined || item instanceof Moved) continue
+    if (!move || item === undefined || item instanceof Moved) continue
     carried ??= new Map()
     carried.set(move.element, item)
   }
@@ -75,15 +75,16 @@ export abstract class Movable extends LocalMoves {
   /** Records a remote move. It takes effect once the id of its target position has been received. */
   #learn(move: Move): void {
     const { slot, element } = move
-    if (this[$.moves].at(slot) !== undefined) return
+    if (this[$.moves].at(slot)) return
     // Ignore malicious input that moves an element to an existing id, or moves a position id instead of an element.
     if (this[$.sequence].has(dotActor(slot), dotCounter(slot))) return
-    if (this[$.moves].at(element) !== undefined || this[$.moves].isMoved(slot)) return
+    if (this[$.moves].at(element) || this[$.moves].isMoved(slot)) return
     const first = !this[$.moves].isMoved(element)
     this[$.moves].add(move)
     if (!first) return
     // This is the element's first known move, so an element that is already invisible must have been deleted.
-    const [actor, counter] = [dotActor(element), dotCounter(element)]
+    const actor = dotActor(element)
+    const counter = dotCounter(element)
     const known = this[$.sequence].has(actor, counter)
     if (known ? !this[$.sequence].isVisible(actor, counter) : this[$.isEarly](element))
       this[$.moves].markDeleted(element)
@@ -101,8 +102,8 @@ export abstract class Movable extends LocalMoves {
   protected override [$.put](entry: Entry<readonly Item[]>): void {
     const { run } = entry
     const move = this[$.moves].at(packDot(run.actor, run.counter))
-    if (move !== undefined) this.#putMove(entry, move)
-    else if (run.deleted && this.#carried !== undefined) this.#putMoved(run, this.#carried)
+    if (move) this.#putMove(entry, move)
+    else if (run.deleted && this.#carried) this.#putMoved(run, this.#carried)
     else super[$.put](entry)
   }
 
@@ -168,13 +169,13 @@ export abstract class Movable extends LocalMoves {
   /** @internal */
   protected override [$.readMoves](input: Decoder, loaded: Sequence | undefined): Apply {
     const { moves, deleted } = readMoves(input)
-    if (input.context !== undefined) checkMoves(input, { moves, deleted }, loaded)
+    if (input.context) checkMoves(input, { moves, deleted }, loaded)
     return () => {
       this.#movedThere = moves.length === 0 ? undefined : new Set(moves.map(({ element }) => element))
       const adopted = this.isBottom() ? new Set(deleted) : undefined
       for (const move of moves) {
         this[$.place].site.mentioned.add(dotActor(move.element))
-        if (adopted === undefined) this.#learn(move)
+        if (!adopted) this.#learn(move)
         else this.#adoptMove(move, loaded, adopted.has(move.element))
       }
       for (const element of deleted) if (this[$.moves].isMoved(element)) this.#deleteMoved(element)
@@ -184,7 +185,8 @@ export abstract class Movable extends LocalMoves {
   /** Adopts a move from a full state. Also sets the element's position if this is its current or final move. */
   #adoptMove(move: Move, loaded: Sequence | undefined, isDeleted: boolean): void {
     this[$.moves].add(move)
-    const [actor, counter] = [dotActor(move.slot), dotCounter(move.slot)]
+    const actor = dotActor(move.slot)
+    const counter = dotCounter(move.slot)
     if (!loaded?.has(actor, counter)) return
     if (isDeleted ? this[$.moves].wins(this[$.place].site, move) : loaded.isVisible(actor, counter))
       this[$.moves].settle(move)

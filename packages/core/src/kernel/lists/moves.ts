@@ -104,9 +104,10 @@ export class Moves {
   /** Whether a move wins over the element's current move. */
   wins(site: Site, { slot, element, time }: Move): boolean {
     const other = this.#bySlot.get(this.slotOf(element))
-    if (other === undefined) return true
+    if (!other) return true
     if (time !== other.time) return time > other.time
-    const [actor, otherActor] = [dotActor(slot), dotActor(other.slot)]
+    const actor = dotActor(slot)
+    const otherActor = dotActor(other.slot)
     if (actor !== otherActor) return site.actors.compare(actor, otherActor) > 0
     return slot > other.slot
   }

@@ -56,7 +56,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** The sequence of ids, decoded on first access. Throws `CORE_DECODE_*` if it is corrupt. @internal */
   protected get [$.sequence](): Sequence {
-    if (this.#unread !== undefined) this.#open(this.#unread)
+    if (this.#unread) this.#open(this.#unread)
     return this.#sequence
   }
 
@@ -75,7 +75,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** The number of visible elements. For text, this counts UTF-16 code units. */
   get length(): number {
-    return this.#unread === undefined ? this.#sequence.length : this.#unread.shown
+    return this.#unread ? this.#unread.shown : this.#sequence.length
   }
 
   /** Applies a deletion of known ids. @internal */
@@ -108,7 +108,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     const { site } = this[$.place]
     for (const { run } of this.#waiting) this.#deleteWaiting(run)
     if (this.length === 0) return
-    if (site.observes === undefined) {
+    if (!site.observes) {
       this[$.deleteRange](0, this.length)
       return
     }
@@ -125,12 +125,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** @deprecated Not part of the public API. */
   isBottom(): boolean {
-    return (
-      this.#unread === undefined &&
-      this.#sequence.idCount === 0 &&
-      this.#waiting.length === 0 &&
-      this.#early === undefined
-    )
+    return !this.#unread && this.#sequence.idCount === 0 && this.#waiting.length === 0 && !this.#early
   }
 
   /** @internal */
@@ -176,7 +171,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   /** Returns the ids whose deletion has arrived but whose insertion has not. Stops tracking ids that have arrived. */
   #earlyIds(table: readonly number[]): Ids[] {
     const early = this.#early
-    if (early === undefined) return []
+    if (!early) return []
     const left = table.flatMap((actor) => {
       const runs = early.runs(actor)
       if (runs.length === 0) return []
@@ -194,14 +189,14 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   [$.read](input: Decoder, isOpening?: boolean): Apply {
     if (isOpening) return this.#readWhole(input, true)
     const unread = input.lazy && this.isBottom() ? this.#skip(input) : undefined
-    if (unread !== undefined) {
+    if (unread) {
       return () => {
         this.#unread = unread
       }
     }
     // Decode the stored state now, so that corruption is detected before the block is applied.
-    if (this.#unread !== undefined) this.#open(this.#unread)
-    return input.context === undefined ? this.#readDelta(input) : this.#readWhole(input)
+    if (this.#unread) this.#open(this.#unread)
+    return input.context ? this.#readWhole(input) : this.#readDelta(input)
   }
 
   /** The number of trailing zero bytes in a delta that contains only insertions. @internal */
@@ -214,7 +209,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** Fast path: merges a delta that consists of deletions and at most one inserted run. @internal */
   override [$.joinPlain](input: Decoder): boolean {
-    if (this.#unread !== undefined || this.#waiting.length > 0) return false
+    if (this.#unread || this.#waiting.length > 0) return false
     const { reader } = input
     const { at } = reader
     if (this[$.joinTyped]?.(input)) return true
@@ -222,10 +217,10 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     const shown = reader.varint()
     const content = shown === 0 ? undefined : this[$.readContent](input, shown - 1)
     const run = shown === 0 ? undefined : readSingle(input, shown - 1)
-    if (shown > 0 && run === undefined) return false
+    if (shown > 0 && !run) return false
     const gone = readIds(input)
     if (!reader.endsInZeros(this[$.emptyTail] - 1)) return false
-    if (run !== undefined) this[$.put]({ run, content: content as C })
+    if (run) this[$.put]({ run, content: content as C })
     for (const ids of gone) this.#delete(ids)
     return true
   }
@@ -238,15 +233,8 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     const prepare = this[$.readMoves]?.(input, undefined)
     return () => {
       prepare?.()
-      this.#arriveAll(entries)
-      for (const entry of this[$.arrange](entries)) {
-        // Only standalone values need to check for duplicate ids, because a document applies each change once.
-        if (standalone) this.#integrate(entry)
-        else this[$.put](entry)
-      }
-      for (const ids of gone) this.#delete(ids)
-      if (waiting.length > 0 || this.#waiting.length > 0) this.#release(waiting)
-      this[$.learnRestored]()
+      // A document applies each change once, so its deltas repeat no ids.
+      this.#join(entries, gone, waiting, standalone)
       listener?.joined(this, entries, gone)
     }
   }
@@ -257,16 +245,23 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     const waiting = readEntries(input, this.#content)
     const loaded = part && loadRuns(input, part.runs)
     const prepare = this[$.readMoves]?.(input, loaded, part?.content)
-    const entries = adopts || loaded === undefined ? [] : orderRuns(inDocument(loaded, part?.content as C)).ordered
+    const entries = adopts || !loaded ? [] : orderRuns(inDocument(loaded, part?.content as C)).ordered
     return () => {
       prepare?.()
-      if (adopts && loaded !== undefined) this.#adopt(loaded, part?.content as C)
-      this.#arriveAll(entries)
-      for (const entry of this[$.arrange](entries)) this.#integrate(entry)
-      for (const ids of gone) this.#delete(ids)
-      if (waiting.length > 0 || this.#waiting.length > 0) this.#release(waiting)
-      this[$.learnRestored]()
+      if (adopts && loaded) this.#adopt(loaded, part?.content as C)
+      this.#join(entries, gone, waiting, true)
     }
+  }
+
+  #join(entries: readonly Entry<C>[], gone: readonly Ids[], waiting: readonly Entry<C>[], mayBeKnown: boolean): void {
+    this.#arriveAll(entries)
+    for (const entry of this[$.arrange](entries)) {
+      if (mayBeKnown) this.#integrate(entry)
+      else this[$.put](entry)
+    }
+    for (const ids of gone) this.#delete(ids)
+    if (waiting.length > 0 || this.#waiting.length > 0) this.#release(waiting)
+    this[$.learnRestored]()
   }
 
   #arriveAll(entries: readonly Entry<C>[]): void {
@@ -357,9 +352,9 @@ export abstract class Ordered<C> extends PendingRuns<C> {
       return
     }
     const position = this[$.sequence].integrate(run.actor, run.counter, run.count, run.placement, run.deleted)
-    if (!run.deleted) this[$.insertContent](position, content, run.offset, run.count)
-    else this[$.arriveHidden](run)
-    if (this.#early === undefined) return
+    if (run.deleted) this[$.arriveHidden](run)
+    else this[$.insertContent](position, content, run.offset, run.count)
+    if (!this.#early) return
     const early = this.#early.runs(run.actor)
     for (let i = 0; i < early.length; i += 2) {
       const first = Math.max(run.counter, early[i] as number)

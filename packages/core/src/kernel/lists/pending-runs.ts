@@ -45,7 +45,7 @@ export abstract class PendingRuns<C> extends Undoable<C> {
   /** Fast path: encodes the inserted ids if they form one visible run. Otherwise writes nothing and returns false. */
   #writeOne(out: Encoder, first: number, last: number): boolean {
     const run = this[$.sequence].runAt(SELF, first, last)
-    if (run === undefined) return false
+    if (!run) return false
     out.writer.varint(run.count + 1)
     this[$.writePlaced](out, run.position, run.count)
     writeSingle(out, run)

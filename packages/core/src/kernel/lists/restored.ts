@@ -124,7 +124,8 @@ export class Restored {
 /** Whether an actor's ids `counter` and `counter - 1` are right children of the same parent. */
 function hasSameParentAsFormer(sequence: Sequence, actor: number, counter: number): boolean {
   if (counter === 1 || !sequence.has(actor, counter) || !sequence.has(actor, counter - 1)) return false
-  const [here, before] = [sequence.placementOf(actor, counter), sequence.placementOf(actor, counter - 1)]
+  const here = sequence.placementOf(actor, counter)
+  const before = sequence.placementOf(actor, counter - 1)
   const isSame = here.parentActor === before.parentActor && here.parentCounter === before.parentCounter
   return isSame && here.side === 1 && before.side === 1 && here.parentActor >= 0
 }

@@ -31,7 +31,7 @@ export function readDelta<C>(input: Decoder, readContent: ReadContent<C>): reado
   if (shown === 0) return NO_ENTRIES
   const content = readContent(input, shown - 1)
   const run = FAST_PATHS ? readSingle(input, shown - 1) : undefined
-  if (run !== undefined) return [{ run, content }]
+  if (run) return [{ run, content }]
   input.reader.at = from
   const { ordered, circular } = orderRuns(readEntries(input, readContent))
   if (circular.length > 0) input.reader.invalid('invalid encoding')
@@ -41,7 +41,7 @@ export function readDelta<C>(input: Decoder, readContent: ReadContent<C>): reado
 /** Reads runs whose content is stored in run order rather than document order. */
 export function readEntries<C>(input: Decoder, readContent: ReadContent<C>): readonly Entry<C>[] {
   const part = readPart(input, readContent)
-  return part === undefined ? NO_ENTRIES : toRuns(part.runs).map((run) => ({ run, content: part.content }))
+  return part ? toRuns(part.runs).map((run) => ({ run, content: part.content })) : NO_ENTRIES
 }
 
 export function readPart<C>(input: Decoder, readContent: ReadContent<C>): Part<C> | undefined {

@@ -33,7 +33,7 @@ export function withoutDuplicates<R extends Placed>(runs: readonly R[], onDelete
   let before: Run | undefined
   for (const entry of byId(runs)) {
     const { run } = entry
-    const twice = before === undefined ? 0 : overlap(before, run)
+    const twice = before ? overlap(before, run) : 0
     if (twice > 0 && run.deleted && before?.deleted === false) onDeleted(sliceRun(run, 0, twice))
     if (twice === run.count) continue
     const rest = sliceRun(run, twice, run.count)
@@ -49,13 +49,13 @@ export function withoutDuplicates<R extends Placed>(runs: readonly R[], onDelete
  */
 export function orderRuns<R extends Placed>(runs: readonly R[], other?: (run: Run) => number | undefined): RunOrder<R> {
   const sorted = byId(runs)
-  if (other === undefined && isOfOneActor(sorted)) return { ordered: sorted, circular: [] }
+  if (!other && isOfOneActor(sorted)) return { ordered: sorted, circular: [] }
   const waiting = new Map<number, number[]>()
   const lacking = new Int32Array(sorted.length)
   const need = (i: number, id: number): void => {
     const holder = holderOf(sorted, id)
     if (holder < 0) return
-    lacking[i] = (lacking[i] as number) + 1
+    lacking[i]! += 1
     pushTo(waiting, holder, i)
   }
   for (const [i, { run }] of sorted.entries()) {
@@ -68,7 +68,7 @@ export function orderRuns<R extends Placed>(runs: readonly R[], other?: (run: Ru
   // `order` grows during iteration: a run is appended once all its dependencies are in it.
   for (const i of order) {
     for (const next of waiting.get(i) ?? []) {
-      lacking[next] = (lacking[next] as number) - 1
+      lacking[next]! -= 1
       if (lacking[next] === 0) order.push(next)
     }
   }
@@ -87,5 +87,5 @@ function isOfOneActor<R extends Placed>(sorted: readonly R[]): boolean {
 function holderOf(sorted: readonly Placed[], id: number): number {
   const index = firstWhere(sorted.length, (i) => firstDot((sorted[i] as Placed).run) > id) - 1
   const run = sorted[index]?.run
-  return run !== undefined && id < firstDot(run) + run.count ? index : -1
+  return run && id < firstDot(run) + run.count ? index : -1
 }

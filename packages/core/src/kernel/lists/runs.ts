@@ -257,7 +257,7 @@ export function toRuns(columns: RunColumns): Run[] {
   const { actors, counters, counts, parentActors, parentCounters, sides, stretches } = columns
   const runs: Run[] = []
   let stretch = 0
-  let left = stretches[0] ?? Number.POSITIVE_INFINITY
+  let left = stretches[0] ?? Infinity
   let offset = 0
   for (let i = 0; i < actors.length; i += 1) {
     const whole: Run = {
@@ -275,7 +275,7 @@ export function toRuns(columns: RunColumns): Run[] {
     for (let from = 0; from < whole.count; ) {
       while (left === 0) {
         stretch += 1
-        left = stretches[stretch] ?? Number.POSITIVE_INFINITY
+        left = stretches[stretch] ?? Infinity
       }
       const to = Math.min(whole.count, from + left)
       const deleted = stretch % 2 === 1

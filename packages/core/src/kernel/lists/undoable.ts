@@ -27,7 +27,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   protected get [$.restored](): Restored {
     // Get the sequence first: that may trigger lazy decoding, which resets `#restored`.
     const sequence = this[$.sequence]
-    if (this.#restored === undefined) {
+    if (!this.#restored) {
       this.#restored = new Restored(this[$.place].site, (ids) => this.#drop(ids))
       for (const mark of marksIn(sequence)) this.#restored.learn(sequence, mark)
     }
@@ -235,7 +235,8 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   /** Visits the ranges of elements that are not visible. */
   #forEachHidden(first: number, size: number, visit: (element: number, count: number) => void): void {
-    const [actor, counter] = [dotActor(first), dotCounter(first)]
+    const actor = dotActor(first)
+    const counter = dotCounter(first)
     this[$.sequence].forEachRunOf(actor, counter, counter + size - 1, (_, from, count, deleted) => {
       if (!deleted) return
       const element = packDot(actor, from)

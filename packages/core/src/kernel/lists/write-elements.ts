@@ -28,8 +28,9 @@ export function writeElements(into: List, values: JsonArray, writer: ElementWrit
   const origins = matchElements(present, values)
   const removed = new Set(seen)
   for (const [to, origin] of origins.entries()) {
-    if (origin === undefined) continue
-    const [index, value] = [seen[origin.from] as number, values[to] as JsonValue]
+    if (!origin) continue
+    const index = seen[origin.from] as number
+    const value = values[to] as JsonValue
     removed.delete(index)
     if (origin.replaces) writer.assign(index, value)
     else if (!isSameJson(all[index], value)) writer.edit(index, value)
@@ -53,14 +54,15 @@ export function arrangeElements<Value>(
   for (let to = 0; to < values.length; ) {
     const origin = origins[to]
     let end = to + 1
-    if (origin === undefined) {
-      while (end < values.length && origins[end] === undefined) end += 1
+    if (!origin) {
+      while (end < values.length && !origins[end]) end += 1
       const index = behind(previous)
       writer.insert(index, values.slice(to, end))
       previous = into.idAt(index + end - to - 1)
     } else {
       if (!staying.has(to)) {
-        const [from, index] = [behind(idOf(origin)) - 1, behind(previous)]
+        const from = behind(idOf(origin)) - 1
+        const index = behind(previous)
         into.move(from, from < index ? index - 1 : index)
       }
       previous = idOf(origin)

@@ -201,10 +201,10 @@ export class KeyedWrites {
   join(input: Decoder, delta: WritesDelta, changes: Changes | undefined): void {
     const { site } = input
     const { single, block, removed } = delta
-    if (input.context !== undefined && this.#table.size > 0) this.#takeAway(input, delta, changes)
+    if (input.context && this.#table.size > 0) this.#takeAway(input, delta, changes)
     for (const removal of removed) this.#joinRemoval(site, removal, changes)
-    if (single !== undefined) this.#joinSingle(site, single, changes)
-    else if (block !== undefined) this.#joinBlock(input, block, changes)
+    if (single) this.#joinSingle(site, single, changes)
+    else if (block) this.#joinBlock(input, block, changes)
     this.#table.tidy()
   }
 
@@ -238,7 +238,7 @@ export class KeyedWrites {
     const { site } = input
     const table = this.#table
     const known = block.table.dots.map((dot) => knows(site, dot))
-    if (table.size === 0 && this.#early.size === 0 && changes === undefined && !known.includes(true)) {
+    if (table.size === 0 && this.#early.size === 0 && !changes && !known.includes(true)) {
       for (const time of block.table.times) site.clock.observe(time)
       this.#table = WriteTable.of(site, block, isCanonical(input))
       return
@@ -280,7 +280,7 @@ export class KeyedWrites {
   #removeEarly(site: Site, key: string, dot: number): void {
     site.mentioned.add(dotActor(dot))
     const early = this.#early.get(key)
-    if (early === undefined) this.#early.set(key, new Set([dot]))
+    if (!early) this.#early.set(key, new Set([dot]))
     else early.add(dot)
   }
 
@@ -320,8 +320,8 @@ export class KeyedWrites {
       const row = find(key, dot)
       if (row !== NONE) shown[row] = 1
     }
-    if (single !== undefined) mark(single.key, single.dot)
-    if (block === undefined) return shown
+    if (single) mark(single.key, single.dot)
+    if (!block) return shown
     const known = block.table.dots.map((dot) => knows(site, dot))
     for (let i = 0; i < block.keys.length; i += 1) {
       const stamp = block.stamps[i] as number

@@ -73,7 +73,7 @@ export class DotWrites implements RegisterState {
 
   live(): readonly Write[] {
     if (this.dot === 0) return []
-    return this.rest === undefined ? [this] : [this, ...this.rest]
+    return this.rest ? [this, ...this.rest] : [this]
   }
 
   set(site: Site, value: JsonValue, stamp: Stamp | undefined, keep: Keep): void {
@@ -166,8 +166,8 @@ export class DotWrites implements RegisterState {
 
   /** Queues the removal of a dot for the next delta. */
   #gone(dot: number): void {
-    if (this.gone === undefined) this.gone = [dot]
-    else this.gone.push(dot)
+    if (this.gone) this.gone.push(dot)
+    else this.gone = [dot]
   }
 
   #put(site: Site, writes: Write[]): void {
@@ -178,7 +178,7 @@ export class DotWrites implements RegisterState {
 
   /** Whether a new write replaces all existing ones. This common case needs no list of writes. */
   #isReplaced(site: Site, isLater: boolean, keep: Keep): boolean {
-    if (!FAST_PATHS || (keep !== 'winner' && this.rest !== undefined)) return false
+    if (!FAST_PATHS || (keep !== 'winner' && this.rest)) return false
     return this.dot === 0 || (isLater && (keep === 'winner' || sees(site, this.dot)))
   }
 
@@ -195,7 +195,7 @@ export class DotWrites implements RegisterState {
 
   isBottom(site: Site): boolean {
     this.#settleEarly(site)
-    return this.dot === 0 && this.early === undefined
+    return this.dot === 0 && !this.early
   }
 
   clear(): void {
@@ -212,7 +212,7 @@ export class DotWrites implements RegisterState {
     this.gone = undefined
     // A write's timestamp is omitted if it equals the change's. A standalone delta has no change timestamp.
     const time = this.dot === 0 || site.standalone ? undefined : site.time()
-    if (!FAST_PATHS || this.rest !== undefined) {
+    if (!FAST_PATHS || this.rest) {
       const writes = this.live().filter((write) => isPending(site, write.dot))
       writeRegister(out, writes, gone, time)
       return
@@ -236,7 +236,7 @@ export class DotWrites implements RegisterState {
 
   /** Stops tracking out-of-order removals whose writes have now arrived. */
   #settleEarly(site: Site): void {
-    if (this.early === undefined) return
+    if (!this.early) return
     for (const dot of this.early) if (knows(site, dot)) this.early.delete(dot)
     if (this.early.size === 0) this.early = undefined
   }
@@ -252,7 +252,7 @@ export class DotWrites implements RegisterState {
       return true
     }
     const [only] = delta.writes
-    if (only !== undefined && this.#isBeside(site, delta, keep, context)) {
+    if (only && this.#isBeside(site, delta, keep, context)) {
       this.#insert(site, only)
       return true
     }
@@ -260,9 +260,9 @@ export class DotWrites implements RegisterState {
     const fresh = delta.writes.filter(
       ({ dot }) => !knows(site, dot) && !removed.has(dot) && this.early?.has(dot) !== true,
     )
-    const shown = context === undefined ? undefined : new Set(delta.writes.map((write) => write.dot))
+    const shown = context ? new Set(delta.writes.map((write) => write.dot)) : undefined
     const kept = this.live().filter(({ dot }) => {
-      if (!removed.has(dot) && (shown === undefined || !context?.has(dot) || shown.has(dot))) return true
+      if (!removed.has(dot) && (!shown || !context?.has(dot) || shown.has(dot))) return true
       // Another replica saw this pending write in a full state and removed it, so the next delta must list the removal.
       if (isPending(site, dot)) this.#gone(dot)
       return false
@@ -285,7 +285,7 @@ export class DotWrites implements RegisterState {
     const { reader, site, time } = input
     const before = this.dot
     const head = reader.byte()
-    if (head >> 1 !== 1 || this.rest !== undefined || this.early !== undefined) return false
+    if (head >> 1 !== 1 || this.rest || this.early) return false
     const dot = readOwnDot(input)
     if (reader.byte() !== 0) return false
     const value = readJson(reader)
@@ -302,11 +302,11 @@ export class DotWrites implements RegisterState {
   /** Whether a delta is a single write that replaces the only existing write, which is the common case. */
   #isReplacedBy(site: Site, { writes, removed }: RegisterDelta, keep: Keep, context: Decoder['context']): boolean {
     const write = writes[0]
-    if (!FAST_PATHS || write === undefined || writes.length > 1) return false
-    if (this.rest !== undefined || this.early !== undefined) return false
+    if (!FAST_PATHS || !write || writes.length > 1) return false
+    if (this.rest || this.early) return false
     if (knows(site, write.dot)) return false
     // A full state may have removed the current write, so use the general path.
-    if (context !== undefined && this.dot !== 0) return false
+    if (context && this.dot !== 0) return false
     if (this.dot === 0 || keep === 'winner') {
       return removed.length === 0 && (this.dot === 0 || compareWrites(site, write, this) > 0)
     }
@@ -315,7 +315,7 @@ export class DotWrites implements RegisterState {
 
   /** Whether a delta only adds one write that is concurrent with the existing ones. */
   #isBeside(site: Site, { writes, removed }: RegisterDelta, keep: Keep, context: Decoder['context']): boolean {
-    if (writes.length > 1 || removed.length > 0 || context !== undefined || this.early !== undefined) return false
+    if (writes.length > 1 || removed.length > 0 || context || this.early) return false
     return this.dot !== 0 && keep !== 'winner' && !knows(site, (writes[0] as Write).dot)
   }
 

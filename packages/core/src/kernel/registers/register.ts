@@ -98,9 +98,9 @@ export abstract class Register extends CausalContainer {
     if (stamp !== undefined) checkStamp(stamp)
     this[$.touch]()
     const { site } = this[$.place]
-    if (site.inverses !== undefined) this[$.noteWrite](normal)
+    if (site.inverses) this[$.noteWrite](normal)
     this.#state.set(site, normal, stamp, this.#keep)
-    if (site.patches !== undefined) emitValue(this)
+    if (site.patches) emitValue(this)
   }
 
   /**
@@ -138,7 +138,7 @@ export abstract class Register extends CausalContainer {
     const live = withoutFallbacks(all)
     const equal = all.filter(({ value }) => valueKey(value) === valueKey(written))
     const own = equal.find(({ dot, by }) => isOwn(this, dot) || isRestored(by))
-    if (own === undefined) return
+    if (!own) return
     const undone = equal.filter((write) => write === own || [write, own].every(isShownOnce))
     const others = (former.length > 0 ? live : all).filter((write) => !undone.includes(write))
     if (!live.includes(own) || others.some(({ dot, by }) => !isOwn(this, dot) || by === FALLBACK)) {
@@ -211,8 +211,8 @@ export abstract class Register extends CausalContainer {
     if (this.#keep === 'winner') {
       noteInverse(this, 'rewrite', this[$.copy]())
       unrecorded(this, () => this[$.write](null, this.#stampBy(UNWRITTEN, this.#restoringTime())))
-    } else if (parent?.[$.removeChild] === undefined) this.observedReset()
-    else parent[$.removeChild](this)
+    } else if (parent?.[$.removeChild]) parent[$.removeChild](this)
+    else this.observedReset()
   }
 
   /**
@@ -224,7 +224,7 @@ export abstract class Register extends CausalContainer {
     if (winner === undefined) return
     this[$.touch]()
     const { site, parent } = this[$.place]
-    if (site.inverses !== undefined) this[$.noteWrite](winner, others.length)
+    if (site.inverses) this[$.noteWrite](winner, others.length)
     // Remove the current writes first, because a write with an earlier time would not replace them.
     if (time !== undefined && this.#keep === 'younger') this.#state.remove(site)
     // A flag has one value, which must be that of a concurrent write. An `mvRegister` can show both.
@@ -304,7 +304,7 @@ export abstract class Register extends CausalContainer {
   /** @internal */
   [$.reset](): void {
     if (this.#keep === 'winner') refuse('CORE_PRECONDITION_FAILED', 'cannot reset this type')
-    if (this[$.place].site.inverses !== undefined) noteInverse(this, 'rewrite', this[$.copy]())
+    if (this[$.place].site.inverses) noteInverse(this, 'rewrite', this[$.copy]())
     this.#state.remove(this[$.place].site)
     emitValue(this)
   }

@@ -206,7 +206,9 @@ function combine(
     table.add(dots[0] as number, times[0] as number, names[0] || undefined)
     return { stamps, table }
   }
-  const [ofDot, ofTime, ofName] = [new Stretches(dotCounts), new Stretches(timeCounts), new Stretches(nameCounts)]
+  const ofDot = new Stretches(dotCounts)
+  const ofTime = new Stretches(timeCounts)
+  const ofName = new Stretches(nameCounts)
   for (let from = 0; from < count; ) {
     const length = Math.min(ofDot.left, ofTime.left, ofName.left)
     const name = names[ofName.index] as string

@@ -67,12 +67,12 @@ export class WriteTable {
 
   /** Returns the next row with the same key, or `NONE` if there is none. */
   after(row: number): number {
-    return this.#next === undefined ? NONE : (this.#next[row] as number) - 1
+    return this.#next ? (this.#next[row] as number) - 1 : NONE
   }
 
   /** Returns the keys that have concurrent writes. */
   contested(): string[] {
-    if (this.#next === undefined) return []
+    if (!this.#next) return []
     return this.#rows.keys.filter((key, row) => key !== undefined && this.after(row) !== NONE) as string[]
   }
 
@@ -162,7 +162,7 @@ export class WriteTable {
     if (needed <= present) return
     const room = Math.max(needed, present + (present >> 1) + 8)
     this.#stampOf = grown(this.#stampOf, room)
-    if (this.#next !== undefined) this.#next = grown(this.#next, room)
+    if (this.#next) this.#next = grown(this.#next, room)
   }
 
   /** Preallocates all columns for `count` more rows, to avoid copying them repeatedly as they grow. */
@@ -182,15 +182,14 @@ export class WriteTable {
     let last = NONE
     for (let row = head; row !== NONE; ) {
       const next = this.after(row)
-      if (!keeps(row)) this.#release(row)
-      else {
+      if (keeps(row)) {
         if (last === NONE) first = row
-        else if (this.#next !== undefined) this.#next[last] = row + 1
+        else if (this.#next) this.#next[last] = row + 1
         last = row
-      }
+      } else this.#release(row)
       row = next
     }
-    if (this.#next !== undefined && last !== NONE) this.#next[last] = 0
+    if (this.#next && last !== NONE) this.#next[last] = 0
     if (first === head) return
     if (first === NONE) this.#rows.delete(head)
     else this.#rows.move(head, this.#crown(site, first))
@@ -205,7 +204,7 @@ export class WriteTable {
       winner = row
       before = last
     }
-    if (before !== NONE && this.#next !== undefined) {
+    if (before !== NONE && this.#next) {
       this.#next[before] = this.#next[winner] as number
       this.#next[winner] = first + 1
     }
@@ -213,7 +212,7 @@ export class WriteTable {
   }
 
   #release(row: number): void {
-    if (this.#next !== undefined) this.#next[row] = 0
+    if (this.#next) this.#next[row] = 0
     this.#stampOf[row] = NONE
     this.#values[row] = null
     this.#free.push(row)
@@ -242,7 +241,7 @@ export class WriteTable {
 
   #keysByRow(): string[] {
     const { keys } = this.#rows
-    if (this.#next === undefined) return keys as string[]
+    if (!this.#next) return keys as string[]
     const all = keys.slice()
     for (let head = 0; head < keys.length; head += 1) {
       if (keys[head] === undefined) continue
@@ -269,7 +268,10 @@ export class WriteTable {
     const stamps = new Int32Array(rows.length)
     const block: WriteBlock = { keys: [], stamps, table: this.stamps, values: [] }
     // Cache fields in local variables: this code often runs on a large document before the JIT has optimised it.
-    const [stampOf, values, keysMoved, valuesMoved] = [this.#stampOf, this.#values, block.keys, block.values]
+    const stampOf = this.#stampOf
+    const values = this.#values
+    const keysMoved = block.keys
+    const valuesMoved = block.values
     for (let i = 0; i < rows.length; i += 1) {
       const row = rows[i] as number
       stamps[i] = stampOf[row] as number

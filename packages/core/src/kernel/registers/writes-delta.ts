@@ -26,25 +26,26 @@ export function readWrites(input: Decoder): WritesDelta {
   const block = count > 1 ? readColumns(input, count) : undefined
   const removals = input.reader.count(4)
   if (removals === 0) return { single, block, removed: NOTHING }
-  const keys = block?.keys ?? (single === undefined ? NO_KEYS : [single.key])
+  const keys = block?.keys ?? (single ? [single.key] : NO_KEYS)
   return { single, block, removed: readRemovals(input, removals, keys) }
 }
 
 /** Whether any of the writes was restored by undo. */
 export function namesRestored({ single, block }: WritesDelta): boolean {
-  if (block === undefined) return single?.by === RESTORED
+  if (!block) return single?.by === RESTORED
   for (let i = 0; i < block.table.dots.length; i += 1) if (block.table.by(i) === RESTORED) return true
   return false
 }
 
 /** Returns the writes as a flat list. */
 export function writesOf({ single, block }: WritesDelta): { readonly key: string; readonly write: Write }[] {
-  if (single !== undefined) return [{ key: single.key, write: single }]
-  if (block === undefined) return []
+  if (single) return [{ key: single.key, write: single }]
+  if (!block) return []
   const { keys, stamps, table, values } = block
   return keys.map((key, i) => {
     const stamp = stamps[i] as number
-    const [dot, time] = [table.dots[stamp] as number, table.times[stamp] as number]
+    const dot = table.dots[stamp] as number
+    const time = table.times[stamp] as number
     return { key, write: { dot, time, by: table.by(stamp), value: values[i] as JsonValue } }
   })
 }

@@ -58,7 +58,8 @@ export function compareWrites(site: Site, a: Omit<Write, 'value'>, b: Omit<Write
   const actorA = dotActor(a.dot)
   const actorB = dotActor(b.dot)
   if (a.by !== undefined || b.by !== undefined) {
-    const [idA, idB] = [actors.id(actorA), actors.id(actorB)]
+    const idA = actors.id(actorA)
+    const idB = actors.id(actorB)
     const order = compareUtf8(a.by ?? replicaOf(idA), b.by ?? replicaOf(idB)) || compareUtf8(epochOf(idA), epochOf(idB))
     if (order !== 0) return order
   }

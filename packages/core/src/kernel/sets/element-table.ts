@@ -47,7 +47,7 @@ export class ElementTable<T extends JsonValue> {
   dotsOf(row: number): readonly number[] {
     const dot = this.#dots[row] as number
     const more = this.#more.get(row)
-    return more === undefined ? [dot] : [dot, ...more]
+    return more ? [dot, ...more] : [dot]
   }
 
   dots(): number[] {
@@ -75,7 +75,7 @@ export class ElementTable<T extends JsonValue> {
 
   /** Replaces an element's dots. Removes the element if `dots` is empty. */
   setDots(row: number, dots: readonly number[]): void {
-    if (this.#byDot !== undefined) {
+    if (this.#byDot) {
       for (const dot of this.dotsOf(row)) this.#byDot.delete(dot)
       for (const dot of dots) this.#byDot.set(dot, row)
     }

@@ -86,7 +86,8 @@ export function mergeContent(older: InlineContent, newer: InlineContent): Inline
   if (!Object.keys(older.seen).some((author) => author[0] === '#' && author in newer.seen)) return newer
   const inNewer = new Set(newer.tokens.map(idOf))
   const inOlder = new Map(older.tokens.map((token) => [idOf(token), token]))
-  const [fromOlder, fromNewer] = [insertions(older, newer, inNewer), insertions(newer, older, inOlder)]
+  const fromOlder = insertions(older, newer, inNewer)
+  const fromNewer = insertions(newer, older, inOlder)
   // Order concurrent insertions by author instead of by write time, without splitting a word that is being typed.
   const behind = (token?: Token): Token[] => {
     const rank = ([first]: Token[]): string => (!first || first.author === token?.author ? '' : first.author)

@@ -37,7 +37,8 @@ export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   }
   const keepsLines = isSameJson(former, lines)
   for (const cell of grid.cells) {
-    const [{ wrapper }, label] = [cell, labelIn(lines, cell)]
+    const { wrapper } = cell
+    const label = labelIn(lines, cell)
     if (keepsLines) chooseLabel(map, wrapper, label)
     const chosen = map.getLww(chosenKey(wrapper)) ?? label
     update(map, labelKey(wrapper), isSameJson(chosen, label) ? label : [...label, chosen])
@@ -98,7 +99,8 @@ function writeRanks(map: OrMap, grid: Grid, lines: Names): Set<number> {
   const ranks = interpolated(present.map((rank) => (rank !== undefined && staying.delete(rank) ? rank : undefined)))
   const changed = new Set([...lines.keys()].filter((i) => ranks[i] !== present[i]))
   for (const i of changed) {
-    const [key, rank] = [rankKey(grid, lines[i] as string), ranks[i] as number]
+    const key = rankKey(grid, lines[i] as string)
+    const rank = ranks[i] as number
     if (present[i] === undefined) update(map, key, rank)
     else map.setLww(key, rank)
   }

@@ -58,7 +58,8 @@ export function placeCells(claims: readonly Claim[]): Map<number, Cell> {
   for (const cell of cells) {
     const [top, left] = cell.start
     const isFree = (area: Area): boolean => placesIn(area).every((place) => (places.get(place) ?? cell) === cell)
-    let [height, width] = [1, 0]
+    let height = 1
+    let width = 0
     while (width < cell.span[COLUMNS] && isFree({ start: [top, left + width], span: [1, 1] })) width += 1
     while (height < cell.span[ROWS] && isFree({ start: [top + height, left], span: [1, width] })) height += 1
     const placed: Cell = { ...cell, span: [height, width] }

@@ -59,7 +59,8 @@ function withNewText(index: RichIndex, known: Cached): Cached | undefined {
   for (let i = 0; i < versions.length; i += 1) {
     if (versions[i] === known.versions[i]) continue
     const at = shownIndex(blocks, i)
-    const [former, { type, attrs, runs }] = [blocks[at], index.blocks(i, i + 1)[0] as StoredBlock]
+    const former = blocks[at]
+    const { type, attrs, runs } = index.blocks(i, i + 1)[0] as StoredBlock
     if (former?.type !== type || (former.runs.length === 0) !== (runs.length === 0)) return undefined
     blocks[at] = { ...former, attrs, runs }
   }
@@ -77,7 +78,8 @@ export function arrangementOf(text: StoredBlocks): Arrangement {
 function upToDate({ parts }: StoredBlocks): Cached | undefined {
   if (!parts.containers.has(LABELLED)) return undefined
   const index = RichIndex.of(parts)
-  const [known, state] = [cache.get(index), stateOf(index)]
+  const known = cache.get(index)
+  const state = stateOf(index)
   const isValid = known?.state.every((each, i) => each === state[i])
   const next = (known && isValid && withNewText(index, known)) || { state, ...arrangeAll(index, parts.containers) }
   cache.set(index, next)

@@ -20,7 +20,7 @@ export function lackingOf(replica: DocumentReplica, { entries, after, through }:
   if (young.size === 0) return changes
   return changes.filter((bytes) => {
     const { actor, first } = openChange(bytes).header
-    return first < (young.get(actor) ?? Number.POSITIVE_INFINITY)
+    return first < (young.get(actor) ?? Infinity)
   })
 }
 

@@ -163,7 +163,7 @@ export class Repair {
     policy.tellForks(from, replica, known, isOnPage)
     const young = replica.youngerThan(this.#context.nowMs - this.#context.limits.repairAgeMs)
     const lacks = replica.entries().some(({ actor, counter }) => {
-      const old = Math.min(counter, (young.get(actor) ?? Number.POSITIVE_INFINITY) - 1)
+      const old = Math.min(counter, (young.get(actor) ?? Infinity) - 1)
       return isOnPage(actor) && old > (known.get(actor)?.counter ?? 0)
     })
     if (lacks && this.#context.distribution.isStoredBy(from, replica.key)) {

@@ -61,9 +61,9 @@ export class Rounds {
   readonly #index: DocumentIndex
   readonly #repair: Repair
   readonly #choice: PeerChoice
-  #newsMs = Number.NEGATIVE_INFINITY
+  #newsMs = -Infinity
   #passedOver = 0
-  #reachedMs = Number.NEGATIVE_INFINITY
+  #reachedMs = -Infinity
   #pursuit: Pursuit | undefined
   readonly #readings = new Map<NodeId, Reading>()
   #sorted: { readonly root: Hash64; readonly items: readonly Hash64[] } | undefined
@@ -202,8 +202,8 @@ export class Rounds {
   }
 
   get dueMs(): number {
-    const [notifiedMs = Number.POSITIVE_INFINITY] = this.#notifications.values()
-    return Math.min(this.interval.dueMs, this.#pursuit?.dueMs ?? Number.POSITIVE_INFINITY, notifiedMs)
+    const [notifiedMs = Infinity] = this.#notifications.values()
+    return Math.min(this.interval.dueMs, this.#pursuit?.dueMs ?? Infinity, notifiedMs)
   }
 
   /** Requests more sketch cells. `read` is the number already received. */

@@ -29,7 +29,7 @@ export class Scrub {
   readonly #choice: PeerChoice
   readonly #inquiries = new Map<DocumentReplica, Inquiry>()
   readonly #ends = new Timers<Inquiry>()
-  #nextMs = Number.POSITIVE_INFINITY
+  #nextMs = Infinity
   #cursor: IterableIterator<DocumentReplica> | undefined
 
   constructor(context: Context, documents: Documents, choice: PeerChoice) {

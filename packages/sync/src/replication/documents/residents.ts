@@ -43,7 +43,7 @@ export class Residents {
   }
 
   get dueMs(): number {
-    const [dueMs = Number.POSITIVE_INFINITY] = this.#unreadable.values()
+    const [dueMs = Infinity] = this.#unreadable.values()
     return dueMs
   }
 

@@ -33,7 +33,7 @@ export class WriteQueue {
   }
 
   get dueMs(): number {
-    let due = Number.POSITIVE_INFINITY
+    let due = Infinity
     for (const replica of this.#failed) due = Math.min(due, replica.writeAgainAtMs ?? due)
     return due
   }
@@ -96,7 +96,7 @@ export class WriteQueue {
       this.#context.emit({ type: 'repaired', life: replica.key })
     }
     this.#onDurable(replica, parts)
-    while ((replica.onceDurable[0]?.count ?? Number.POSITIVE_INFINITY) <= replica.storedCount) {
+    while ((replica.onceDurable[0]?.count ?? Infinity) <= replica.storedCount) {
       replica.onceDurable.shift()?.task()
     }
     // Track a deleted document even if it is not loaded, so that it is eventually evicted to `DeletedIndex`.

@@ -28,7 +28,7 @@ export class EarlyPushes {
   }
 
   get dueMs(): number {
-    return this.#waiting[0]?.untilMs ?? Number.POSITIVE_INFINITY
+    return this.#waiting[0]?.untilMs ?? Infinity
   }
 
   add(from: NodeId, message: ShortChangesMessage): void {

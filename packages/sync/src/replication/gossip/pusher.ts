@@ -37,8 +37,8 @@ export class Pusher {
   readonly #context: Context
   readonly #choice: PeerChoice
   #news: News[] = []
-  #flushMs = Number.POSITIVE_INFINITY
-  #flushedMs = Number.NEGATIVE_INFINITY
+  #flushMs = Infinity
+  #flushedMs = -Infinity
   /** The last push id. Starts at a random value so that a late ack from before a restart matches no new push. */
   #lastPush: number
   readonly #pushes = new Map<number, Push>()
@@ -117,7 +117,7 @@ export class Pusher {
   #flush(): void {
     const news = this.#tellOwners(this.#news)
     this.#news = []
-    this.#flushMs = Number.POSITIVE_INFINITY
+    this.#flushMs = Infinity
     this.#flushedMs = this.#context.nowMs
     for (const foreign of [false, true]) {
       const some = news.filter(({ part: { via } }) => (via?.foreign ?? false) === foreign)

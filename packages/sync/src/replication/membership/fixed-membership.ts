@@ -7,7 +7,7 @@ export function fixedMembership(roster: Roster): Membership {
   const nothing = (): void => {}
   return {
     roster,
-    dueMs: Number.POSITIVE_INFINITY,
+    dueMs: Infinity,
     members: [],
     knows: (node) => roster.has(node),
     start: nothing,

@@ -274,7 +274,7 @@ export class Swim implements Membership {
   #set(news: MemberNews): void {
     const { nowMs } = this.#context
     const before = this.#members.get(news.node)
-    this.#members.set(news.node, { news, sinceMs: nowMs, toldMs: Number.NEGATIVE_INFINITY })
+    this.#members.set(news.node, { news, sinceMs: nowMs, toldMs: -Infinity })
     if (isGone(news)) this.links.forget(news.node)
     if (news.state === 'suspect') this.#awaitRefutation(news)
     this.#news.add(news)

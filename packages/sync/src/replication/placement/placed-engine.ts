@@ -61,7 +61,7 @@ export class PlacedEngine {
     serveOffers(site, this.#digests)
     serveBorrowers(site, finder)
     site.parts.context.distribution = site
-    site.parts.timed.unshift({ dueMs: Number.POSITIVE_INFINITY, wake: () => this.#followPlacement() }, site.delays)
+    site.parts.timed.unshift({ dueMs: Infinity, wake: () => this.#followPlacement() }, site.delays)
   }
 
   get hasRules(): boolean {

@@ -31,8 +31,8 @@ export class Presence {
   readonly #members: () => number
   readonly #present = new Map<NodeId, Present>()
   readonly #queue = new NewsQueue<PresenceNews>({ perMessage: STATES_PER_MESSAGE, times: TIMES })
-  #tellMs = Number.POSITIVE_INFINITY
-  #sweepMs = Number.POSITIVE_INFINITY
+  #tellMs = Infinity
+  #sweepMs = Infinity
 
   constructor(context: Context, choice: PeerChoice, members: () => number) {
     this.#context = context
@@ -91,7 +91,7 @@ export class Presence {
 
   #tell(news: PresenceNews): void {
     this.#queue.add(news)
-    if (this.#tellMs === Number.POSITIVE_INFINITY) {
+    if (this.#tellMs === Infinity) {
       this.#tellMs = this.#context.nowMs + this.#context.jitter(this.#context.limits.presenceMs)
     }
   }
@@ -100,7 +100,7 @@ export class Presence {
     const { nowMs, limits } = this.#context
     if (this.#tellMs <= nowMs) {
       this.#tellAll()
-      this.#tellMs = this.#queue.isEmpty ? Number.POSITIVE_INFINITY : nowMs + this.#context.jitter(limits.presenceMs)
+      this.#tellMs = this.#queue.isEmpty ? Infinity : nowMs + this.#context.jitter(limits.presenceMs)
     }
     if (this.#sweepMs <= nowMs) this.#forgetOld()
   }
@@ -115,7 +115,7 @@ export class Presence {
 
   #forgetOld(): void {
     const { nowMs, limits } = this.#context
-    this.#sweepMs = Number.POSITIVE_INFINITY
+    this.#sweepMs = Infinity
     for (const [node, present] of this.#present) {
       const ageMs = nowMs - present.heardMs
       if (ageMs >= 2 * limits.presenceMsMax) {

@@ -40,7 +40,7 @@ export class Copies {
     const wake = (): void => {
       for (const task of this.#tasks.splice(0)) task()
     }
-    this.#parts.timed.push({ dueMs: Number.POSITIVE_INFINITY, wake })
+    this.#parts.timed.push({ dueMs: Infinity, wake })
   }
 
   /** Runs a task once the present state of a document is durable. Owners lend only durable states. */

@@ -55,7 +55,7 @@ export class SendWindow {
   #number = 0
   #restart = false
   /** The shortest time that an acknowledgement took over this connection. */
-  #bestMs = Number.POSITIVE_INFINITY
+  #bestMs = Infinity
   #isLate = false
   #recovery: Recovery | undefined
 
@@ -120,7 +120,7 @@ export class SendWindow {
 
   /** Handles a cumulative acknowledgement up to a batch. Returns the changes that it covers. */
   acknowledged(number: number, nowMs: number): readonly PendingChange[] {
-    const sentMs = this.#batches.find((batch) => batch.number === number)?.sentMs ?? Number.POSITIVE_INFINITY
+    const sentMs = this.#batches.find((batch) => batch.number === number)?.sentMs ?? Infinity
     // Skip the latency sample if the clock was set back.
     if (sentMs <= nowMs) {
       this.#bestMs = Math.min(this.#bestMs, nowMs - sentMs)

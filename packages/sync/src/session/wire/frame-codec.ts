@@ -90,7 +90,7 @@ function record<T extends object>(layout: Layout<T>): Field<T> {
 }
 
 /** @param bytesEach minimum encoded size of an item. */
-function list<T>(item: Field<T>, bytesEach: number, countMax = Number.POSITIVE_INFINITY): Field<readonly T[]> {
+function list<T>(item: Field<T>, bytesEach: number, countMax = Infinity): Field<readonly T[]> {
   return {
     read(reader) {
       const length = reader.count(bytesEach)

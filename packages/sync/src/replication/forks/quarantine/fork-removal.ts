@@ -32,7 +32,7 @@ export class ForkRemoval {
   }
 
   get dueMs(): number {
-    let due = Number.POSITIVE_INFINITY
+    let due = Infinity
     for (const replica of this.#waiting) due = Math.min(due, this.#dueMs(replica))
     return due
   }

@@ -43,7 +43,7 @@ export class ChainExchange {
   /** Throttles `send` per replica, because every incoming message could otherwise trigger a reply. */
   rarely(replica: DocumentReplica, send: () => void): void {
     const { nowMs, limits } = this.#context
-    if ((this.#toldMs.get(replica) ?? Number.NEGATIVE_INFINITY) + limits.askAgainMs > nowMs) return
+    if ((this.#toldMs.get(replica) ?? -Infinity) + limits.askAgainMs > nowMs) return
     this.#toldMs.set(replica, nowMs)
     send()
   }

@@ -27,7 +27,7 @@ export interface RenamePolicyParts {
 
 export class RenamePolicy implements ForkPolicy {
   readonly takesChained = true
-  readonly dueMs: number = Number.POSITIVE_INFINITY
+  readonly dueMs: number = Infinity
   readonly #context: Context
   readonly #parts: RenamePolicyParts
   readonly #renaming: BranchRenaming
