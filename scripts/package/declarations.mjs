@@ -1,4 +1,4 @@
-/** Finds the declarations that applications can reach. npm spends most of its time per file, so no others are packed. */
+/** Finds the declarations that applications can reach. No others are packed, since each file costs npm time. */
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { root } from './packages.mjs'

@@ -9,7 +9,7 @@ export function lackingIn<S extends FieldSpecs>(
   left: readonly Uint8Array[],
 ): LocalChange[] {
   const changes = left.map((bytes) => localChange(bytes, 0, 'made'))
-  return changes.filter(({ actor, last }) => doc === undefined || doc.known(actor) < last)
+  return changes.filter(({ actor, last }) => !doc || doc.known(actor) < last)
 }
 
 /**
@@ -23,7 +23,7 @@ export function withLeft<S extends FieldSpecs>(
 ): { readonly doc: SchemaDoc<S>; readonly changes: readonly LocalChange[] } | undefined {
   if (left.length === 0) return undefined
   // Also try the stored incarnation, since another tab may have created the same document independently.
-  const attempts = [() => left, ...(there === undefined ? [] : [() => forIncarnation(left, there.incarnation)])]
+  const attempts = [() => left, ...(!there ? [] : [() => forIncarnation(left, there.incarnation)])]
   for (const attempt of attempts) {
     try {
       const changes = attempt()

@@ -101,7 +101,7 @@ export class WriteBehind<S extends FieldSpecs> {
     this.#cancelPeriod?.()
     this.#cancelPeriod = undefined
     this.#entries = 0
-    if (this.#burst === undefined) return
+    if (!this.#burst) return
     this.#burst = undefined
     void this.#options.log.write()
     this.#reinstate()
@@ -144,9 +144,9 @@ export class WriteBehind<S extends FieldSpecs> {
     const { copy, log } = this.#options
     // Never defer while offline: the storage then holds the only durable copy of an edit.
     if (!copy.state.synced || copy.state.remote?.state !== 'live' || !log.isSteady) return false
-    if (this.#cancelPeriod === undefined) this.#beginPeriod()
+    if (!this.#cancelPeriod) this.#beginPeriod()
     this.#entries += 1
-    if (this.#entries >= BURST_COMMITS_MIN && this.#burst === undefined) void this.#beginBurst()
+    if (this.#entries >= BURST_COMMITS_MIN && !this.#burst) void this.#beginBurst()
     return this.#burst?.isRecorded === true
   }
 
@@ -167,6 +167,6 @@ export class WriteBehind<S extends FieldSpecs> {
   }
 
   #reinstate(): void {
-    if (this.#burst === undefined && this.ahead.size === 0) void this.#options.log.setAhead(false)
+    if (!this.#burst && this.ahead.size === 0) void this.#options.log.setAhead(false)
   }
 }

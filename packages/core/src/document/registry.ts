@@ -38,7 +38,7 @@ export function allTypes(tag: number, place: Place): Container | undefined {
   hideRetiredFields(place.site)
   if (isRegister(tag)) return openRegister(tag, place)
   const Type = constructors.get(tag)
-  return !Type ? undefined : new (classFor(Type))(place)
+  return !Type ? undefined : new (classFor(tag, Type))(place)
 }
 
 /** Returns the spec for a type name, for tools without a schema. */

@@ -81,7 +81,7 @@ function specBy<C extends Container>(tag: number, Type: new (place: Place) => C)
   return {
     tag,
     resettable: tags.isResettable(tag),
-    create: (place) => new (classFor(Type))(place),
+    create: (place) => new (classFor(tag, Type))(place),
     handle: (container) => container as C,
   }
 }
@@ -178,7 +178,7 @@ export function orMap<H = unknown>(values?: Spec<H> & Removable<H>): Spec<OrMap<
     tag: tags.ormap,
     resettable: true,
     inner: values === undefined ? [] : [values],
-    create: (place) => new (classFor(OrMap))<H>(place),
+    create: (place) => new (classFor(tags.ormap, OrMap))<H>(place),
     handle: (container) => (container as OrMap<H>)[$.bind](values),
     json: (container) => (container as OrMap<H>)[$.bind](values).toJSON(),
   }
@@ -192,7 +192,7 @@ export function list<E>(elements?: Spec<E>): Spec<Rga<E>> {
     tag: tags.rga,
     resettable: true,
     inner: elements ? [elements] : [],
-    create: (place) => new (classFor(Rga))<E>(place),
+    create: (place) => new (classFor(tags.rga, Rga))<E>(place),
     handle: (container) => (container as Rga<E>)[$.bind](elements, fill),
     json: (container) => (container as Rga<E>)[$.bind](elements).toJSON(),
   }

@@ -1,12 +1,13 @@
 /**
  * Selective undo and redo of the local actor's changes (Sun et al.). An undo is an ordinary change: it reverts only
  * effects that are still visible, and keeps later remote edits. Deleted content is saved in the undo step, and undo
- * reinserts it at the same position as a copy with new ids.
+ * shows it again: in format 2 under the same ids, in format 1 as a copy.
  *
  * Cost: none without a manager; otherwise one entry per mutation, plus the content of each deletion.
  */
 import type { JsonValue } from '../codec/json.ts'
 import type { Container, Effect } from '../kernel/container.ts'
+import { laterFormat } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import { type Address, SharedEdits } from '../kernel/shared-edits.ts'
 import { SELF, type Site } from '../kernel/site.ts'
@@ -205,6 +206,7 @@ export class UndoManager {
     this.#closed = true
     try {
       return this.#change(() => {
+        laterFormat?.undo(this.#root, step.effects)
         // If an element is kept because others have edited it, do not revert anything inside it.
         const spared = step.effects.flatMap((effect) => sparedBy(this.#root, effect, this.#schema))
         for (const effect of step.effects.toReversed()) {

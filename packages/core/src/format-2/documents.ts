@@ -5,9 +5,8 @@ import { Container, type ContainerSite } from '../kernel/container.ts'
 import { addFormat, type IsNew, laterFormat } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
-import { OrMap } from '../types/or-map.ts'
-import { Rga } from '../types/rga.ts'
-import { Text } from '../types/text.ts'
+import * as tags from '../types/tag-numbers.ts'
+import { unlockHidden } from './hidden-undo.ts'
 import { revocableMap } from './maps.ts'
 import { revocableList, revocableText } from './sequences.ts'
 
@@ -27,15 +26,17 @@ export interface AnyDocument<R = unknown> {
  * calls it for you; a bundle contains the code only if it has the call.
  */
 export function enableFormat2(): void {
-  if (laterFormat !== undefined) return
-  const types = new Map<{ readonly name: string }, unknown>([
-    [Text, revocableText()],
-    [Rga, revocableList()],
-    [OrMap, revocableMap()],
-  ])
+  addFormat({ number: 2, extend, undo: unlockHidden, choice: { suffix: '.f-2', begin } })
+}
+
+const subclasses: unknown[] = []
+
+function extend(tag: number, Type: { readonly name: string }): unknown {
+  const derive =
+    tag === tags.text ? revocableText : tag === tags.rga ? revocableList : tag === tags.ormap && revocableMap
   // Consoles show the name of a value's class.
-  for (const [{ name }, Type] of types) Object.defineProperty(Type, 'name', { value: name })
-  addFormat({ number: 2, types, choice: { suffix: '.f-2', begin } })
+  if (derive) subclasses[tag] ??= Object.defineProperty(derive(Type as never), 'name', { value: Type.name })
+  return subclasses[tag]
 }
 
 function begin(site: ContainerSite, isNew: IsNew | undefined): void {

@@ -9,14 +9,15 @@ import { type Container, type Decoder, type Encoder, type Inverse, isOwn, unreco
 import type { Apply } from '../kernel/contract.ts'
 import * as $ from '../kernel/members.ts'
 import { emptyPart } from '../kernel/parts.ts'
-import { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
-import { readWrites, type WritesDelta } from '../kernel/registers/writes-delta.ts'
+import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
+import type { WritesDelta } from '../kernel/registers/writes-delta.ts'
 import { type ContainerCopy, hasContent, markSharedEdit } from '../kernel/shared-edit-marks.ts'
-import { OrMap } from '../types/or-map.ts'
+import type { OrMap } from '../types/or-map.ts'
 import { isRegister } from '../types/registers.ts'
 import type { Slot } from '../types/slots.ts'
 import { hasExtension, skipExtension } from './extension.ts'
 import { encodedSize, type Hidden, type Hiding, hidden } from './hidden.ts'
+import { hiddenChild, ifUnlocked, lock } from './hidden-undo.ts'
 import { secondsOf } from './marks.ts'
 
 /** The undo record of a removal: the generation of each hidden type, then the record that format 1 has. */
@@ -24,8 +25,8 @@ type Showing = readonly [does: 'show', generations: readonly (readonly [tag: num
 
 const isPresent = (slot: Slot | undefined): boolean => slot !== undefined && slot.state.dot !== 0
 
-export function revocableMap(): unknown {
-  return class RevocableMap extends OrMap implements Hiding {
+export function revocableMap(Base: typeof OrMap): unknown {
+  return class RevocableMap extends Base implements Hiding {
     /** The generations, by the type of the value. */
     #tables: Map<number, KeyedWrites> | undefined
     /** The types whose table belongs in the next delta. */
@@ -33,9 +34,14 @@ export function revocableMap(): unknown {
     /** The generations that the running undo expects. */
     #expected: Map<number, number> | undefined
 
+    /** Importing this class would add it to pages that have no map. */
+    #Table(): typeof KeyedWrites {
+      return this.plain.constructor as typeof KeyedWrites
+    }
+
     #table(tag: number): KeyedWrites {
       this.#tables ??= new Map()
-      if (!this.#tables.has(tag)) this.#tables.set(tag, new KeyedWrites())
+      if (!this.#tables.has(tag)) this.#tables.set(tag, new (this.#Table())())
       return this.#tables.get(tag) as KeyedWrites
     }
 
@@ -92,6 +98,21 @@ export function revocableMap(): unknown {
       } else super[$.revert](inverse)
     }
 
+    [hiddenChild](key: string, tag: number): Container | undefined {
+      const slot = this.slots.get(key, tag)
+      return slot && !isPresent(slot) && this[$.keepsContent](slot) ? slot.child : undefined
+    }
+
+    override [$.childAt](key: string, tag: number): Container | undefined {
+      return this[$.find](key, tag) ?? ifUnlocked(this[hiddenChild](key, tag))
+    }
+
+    override [$.childTouched](child: Container): void {
+      if (this.#tables && ifUnlocked(child))
+        this.slots.enqueue(this.slots.get(child[$.place].step as string, child[$.tag]) as Slot)
+      else super[$.childTouched](child)
+    }
+
     /** Redo hides exactly what undo has shown. Edits by others stay in the hidden value. */
     #hidesAgain([does, key]: Inverse): boolean {
       const { format, joint } = this[$.place].site
@@ -105,6 +126,7 @@ export function revocableMap(): unknown {
     protected override [$.pasteKey](key: string, copy: ContainerCopy): void {
       const [tag, , isShared] = copy
       const slot = this.slots.get(key, tag)
+      if (slot?.child) lock(slot.child)
       if (slot?.child && this[$.keepsContent](slot) && hasContent(slot.child)) {
         if (this.#expected?.get(tag) === this.#generation(slot)) {
           slot.child[$.touch]()
@@ -189,10 +211,10 @@ export function revocableMap(): unknown {
       while (hasExtension(input)) {
         const tag = input.reader.byte()
         if (deltas.has(tag) || isRegister(tag)) input.reader.invalid('unexpected type')
-        deltas.set(tag, readWrites(input))
+        deltas.set(tag, this.#Table().read(input))
       }
       for (const tag of (input.context && this.#tables?.keys()) ?? []) {
-        if (!deltas.has(tag)) deltas.set(tag, readWrites(emptyPart(input)))
+        if (!deltas.has(tag)) deltas.set(tag, this.#Table().read(emptyPart(input)))
       }
       return () => {
         const rescues = [...deltas].flatMap(([tag, delta]) => this.#joinTable(input, tag, delta))

@@ -1,9 +1,11 @@
 /**
  * Encodes marked runs as rows, which follow the format 1 body of a list or text up to the end of its part:
  *
- *     2 * mark number + has dot   dot | gap   count   [mark, on its first use]   [content]
+ *     4 * mark number + 2 * has dot   dot | gap   count   [mark, on its first use]   [content]
+ *     2 * count + 1
  *
- * Mark 1 is predefined: one deletion by the block's first actor, who in a change is the author.
+ * Mark 1 is predefined: one deletion by the block's first actor, who in a change is the author. The short form has no
+ * gap and the mark of the last row but one, since an author's corrections often alternate with another's deletion.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { writeWtf8 } from '../codec/wtf8.ts'
@@ -12,42 +14,58 @@ import { checkMentioned, readDot, writeDot } from '../kernel/dots.ts'
 import { writeItem } from '../kernel/lists/items.ts'
 import * as limits from '../limits.ts'
 import { hasExtension } from './extension.ts'
-import { type Content, deletedOnce, endOf, hides, type Mark, type MarkedRun, secondsOf } from './marks.ts'
+import { type Content, deletedOnce, endOf, hides, isSameMark, type Mark, type MarkedRun, secondsOf } from './marks.ts'
 
-const HAS_DOT = 1
+const SHORT = 1
+const HAS_DOT = 2
 
 /** A state omits the content of shown ids, which is in its body. */
 const carriesContent = (mark: Mark, isState: boolean): boolean => mark.seconds > 0 && (!isState || hides(mark))
 
 export function writeRows(out: Encoder, rows: readonly MarkedRun[], isState: boolean): void {
-  const { writer } = out
   let numbers: Map<string, number> | undefined
-  let end = Number.POSITIVE_INFINITY
-  for (const row of rows) {
-    const { mark } = row
-    if (mark.seconds === 0 && mark.counts.size === 1 && mark.counts.has(out.table[0] as number))
-      writeIds(out, row, 1, end)
+  for (let i = 0; i < rows.length; i += 1) {
+    const row = rows[i] as MarkedRun
+    const former = i > 0 ? rows[i - 1] : undefined
+    const { counts, seconds } = row.mark
+    if (seconds === 0 && gapBefore(row, former) === 0 && i > 1 && isSameMark(row.mark, (rows[i - 2] as MarkedRun).mark))
+      out.writer.varint(2 * row.count + SHORT)
+    else if (seconds === 0 && counts.size === 1 && counts.has(out.table[0] as number)) writeIds(out, row, 1, former)
     else {
       numbers ??= new Map()
-      const encoded = encodeMark(out, mark, isState)
-      const known = numbers.get(`${encoded}`)
-      writeIds(out, row, known ?? numbers.size + 2, end)
-      if (known === undefined) {
-        numbers.set(`${encoded}`, numbers.size + 2)
-        for (const value of encoded) writer.varint(value)
-      }
-      if (carriesContent(mark, isState)) writeContent(out, row.content as Content)
+      writeRow(out, row, former, numbers, isState)
     }
-    end = endOf(row)
   }
 }
 
-function writeIds(out: Encoder, { first, count }: MarkedRun, mark: number, formerEnd: number): void {
-  const follows = first >= formerEnd && dotActor(first) === dotActor(formerEnd - 1)
-  out.writer.varint(2 * mark + (follows ? 0 : HAS_DOT))
-  if (follows) out.writer.varint(first - formerEnd)
-  else writeDot(out, first)
-  out.writer.varint(count)
+/** @param numbers the marks that earlier rows have defined. */
+function writeRow(
+  out: Encoder,
+  row: MarkedRun,
+  former: MarkedRun | undefined,
+  numbers: Map<string, number>,
+  isState: boolean,
+): void {
+  const encoded = encodeMark(out, row.mark, isState)
+  const known = numbers.get(`${encoded}`)
+  writeIds(out, row, known ?? numbers.size + 2, former)
+  if (known === undefined) {
+    numbers.set(`${encoded}`, numbers.size + 2)
+    for (const value of encoded) out.writer.varint(value)
+  }
+  if (carriesContent(row.mark, isState)) writeContent(out, row.content as Content)
+}
+
+/** Negative unless the row has later ids of the same actor. */
+const gapBefore = ({ first }: MarkedRun, former: MarkedRun | undefined): number =>
+  former && dotActor(first) === dotActor(former.first) ? first - endOf(former) : -1
+
+function writeIds(out: Encoder, row: MarkedRun, mark: number, former: MarkedRun | undefined): void {
+  const gap = gapBefore(row, former)
+  out.writer.varint(4 * mark + (gap < 0 ? HAS_DOT : 0))
+  if (gap < 0) writeDot(out, row.first)
+  else out.writer.varint(gap)
+  out.writer.varint(row.count)
 }
 
 /** A change has only a flag for the time, so that correcting the time in its header corrects its marks too. */
@@ -65,17 +83,12 @@ function writeContent({ writer }: Encoder, content: Content): void {
 export function readRows(input: Decoder, readContent: (count: number) => Content): MarkedRun[] {
   const { reader } = input
   const rows: MarkedRun[] = []
-  const marks = [undefined, deletedOnce(input.actors[0] as number)]
+  const marks = [deletedOnce(input.actors[0] as number)]
   while (hasExtension(input)) {
-    const head = reader.varint(2 * marks.length + HAS_DOT)
-    const first = head & HAS_DOT ? readDot(input) : readGap(input, rows.at(-1))
-    const count = reader.varint(limits.dotCounterMax - dotCounter(first) + 1) || reader.invalid('value out of range')
-    checkMentioned(input, dotActor(first), dotCounter(first) + count - 1)
-    if (head >> 1 === marks.length) marks.push(readMark(input))
-    const mark = marks[head >> 1] ?? reader.invalid('value out of range')
-    if (head >> 1 === 1) checkDeleter(input, input.actors[0] as number)
-    const content = carriesContent(mark, input.context !== undefined) ? readContent(count) : undefined
-    rows.push({ first, count, mark, content })
+    const head = reader.varint()
+    const row = head % 2 === SHORT ? shortRow(input, head, rows) : readRow(input, head, rows.at(-1), marks)
+    const hasContent = carriesContent(row.mark, input.context !== undefined)
+    rows.push(hasContent ? { ...row, content: readContent(row.count) } : row)
   }
   if (input.context && overlap(rows)) reader.invalid('duplicate id')
   return rows
@@ -86,9 +99,31 @@ function overlap(rows: readonly MarkedRun[]): boolean {
   return sorted.some((row, i) => i > 0 && row.first < endOf(sorted[i - 1] as MarkedRun))
 }
 
-function readGap({ reader }: Decoder, former: MarkedRun | undefined): number {
-  if (former === undefined) return reader.invalid('invalid encoding')
-  return endOf(former) + reader.varint(limits.dotCounterMax - dotCounter(former.first) - former.count)
+function shortRow(input: Decoder, head: number, rows: readonly MarkedRun[]): MarkedRun {
+  const { mark } = rows.at(-2) ?? input.reader.invalid('invalid encoding')
+  return checked(input, idAfter(input, rows.at(-1), 0), (head - SHORT) / 2, mark)
+}
+
+function readRow(input: Decoder, head: number, former: MarkedRun | undefined, marks: Mark[]): MarkedRun {
+  const { reader } = input
+  const first = head & HAS_DOT ? readDot(input) : idAfter(input, former, reader.varint())
+  const count = reader.varint()
+  const index = Math.floor(head / 4) - 1
+  if (index === marks.length) marks.push(readMark(input))
+  if (index === 0) checkDeleter(input, input.actors[0] as number)
+  return checked(input, first, count, marks[index] ?? reader.invalid('value out of range'))
+}
+
+function idAfter({ reader }: Decoder, former: MarkedRun | undefined, gap: number): number {
+  const isValid = former && dotCounter(former.first) + former.count + gap <= limits.dotCounterMax
+  return isValid ? endOf(former) + gap : reader.invalid('value out of range')
+}
+
+function checked(input: Decoder, first: number, count: number, mark: Mark): MarkedRun {
+  const last = dotCounter(first) + count - 1
+  if (count === 0 || last > limits.dotCounterMax) input.reader.invalid('value out of range')
+  checkMentioned(input, dotActor(first), last)
+  return { first, count, mark, content: undefined }
 }
 
 function readMark(input: Decoder): Mark {

@@ -3,7 +3,7 @@ import { firstWhere } from '../lists.ts'
 import { clip, endOf, isSameMark, type MarkedRun, type Range } from './marks.ts'
 
 /** Runs are stored in chunks, so that an insertion shifts at most this many. */
-const CHUNK_RUNS_MAX = 256
+const CHUNK_RUNS_MAX = 64
 
 /** A marked run, or a range without a mark. */
 export type Piece = MarkedRun | (Range & { readonly mark?: undefined; readonly content?: undefined })
@@ -56,7 +56,10 @@ export class MarkTable {
 
   all(): MarkedRun[] {
     this.#sort()
-    return this.#chunks.flat()
+    // `flat` is several times slower.
+    const runs: MarkedRun[] = []
+    for (const chunk of this.#chunks) runs.push(...chunk)
+    return runs
   }
 
   #sort(): void {

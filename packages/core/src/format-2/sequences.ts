@@ -16,12 +16,13 @@ import { markSharedEdit } from '../kernel/shared-edit-marks.ts'
 import { SELF } from '../kernel/site.ts'
 import { isReproducible } from '../rich/units.ts'
 import type { Sequence } from '../sequence/sequence.ts'
-import { Rga } from '../types/rga.ts'
-import { Text } from '../types/text.ts'
+import type { Rga } from '../types/rga.ts'
+import type { Text } from '../types/text.ts'
 import { Deletions, type Host } from './deletions.ts'
 import { type Order, receivedOrder } from './elements.ts'
 import { hasExtension, skipExtension } from './extension.ts'
 import { encodedSize, type Hidden, type Hiding, hidden } from './hidden.ts'
+import { hiddenChild, ifUnlocked } from './hidden-undo.ts'
 import { readRows } from './mark-codec.ts'
 import { type Content, clip, endOf, type MarkedRun, type Range } from './marks.ts'
 import { fromRows } from './state-rows.ts'
@@ -217,8 +218,8 @@ function withDeletions(Base: SequenceClass): SequenceClass {
   return Revocable
 }
 
-export function revocableText(): unknown {
-  return class RevocableText extends (withDeletions(Text as SequenceClass) as typeof Text) {
+export function revocableText(Base: SequenceClass): unknown {
+  return class RevocableText extends (withDeletions(Base) as typeof Text) {
     /** The base class refuses a malformed text, and writes the fixed bytes of a migration. */
     override set(text: string): void {
       if (this[$.place].site.format !== 2 || isReproducible(this) || !isWellFormed(text)) super.set(text)
@@ -227,10 +228,25 @@ export function revocableText(): unknown {
   }
 }
 
-export function revocableList(): unknown {
-  return class RevocableList extends (withDeletions(Rga as SequenceClass) as typeof Rga) {
+export function revocableList(Base: SequenceClass): unknown {
+  return class RevocableList extends (withDeletions(Base) as typeof Rga) {
     [record](element: number): Container | undefined {
       return this.children.get(element)
+    }
+
+    [hiddenChild](id: string, tag: number): Container | undefined {
+      const element = this[$.named](lookUpElementId(this[$.place].site, id) ?? 0)
+      const child = this[$.keepsContent]?.(element) ? this[record](element) : undefined
+      return child?.[$.tag] === tag && !this[$.showsChild](child) ? child : undefined
+    }
+
+    override [$.childAt](id: string, tag: number): Container | undefined {
+      return super[$.childAt](id, tag) ?? ifUnlocked(this[hiddenChild](id, tag))
+    }
+
+    override [$.childTouched](child: Container): void {
+      if (ifUnlocked(child)) this.children.touch(child)
+      else super[$.childTouched](child)
     }
 
     /** Restores the note that others have edited a record, which a restart forgets while the record is hidden. */

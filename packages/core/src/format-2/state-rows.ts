@@ -8,27 +8,33 @@ import { dotOrder } from '../kernel/dots.ts'
 import { elementsIn, indexOf, type Order } from './elements.ts'
 import { type Content, clip, endOf, hides, isSameMark, type MarkedRun } from './marks.ts'
 
-/** Returns the canonical rows: sorted, and each as long as possible. */
+/** Returns the canonical rows: sorted, and each as long as possible. `runs` must ascend. */
 export function toRows(out: Encoder, order: Order, runs: readonly MarkedRun[]): MarkedRun[] {
-  const compare = dotOrder(out)
+  const { idCount, length } = order.sequence
+  // Usually every hidden id has a mark, and the gaps between runs need no inspection.
+  const hasPurged =
+    runs.reduce((sum, run) => sum + (run.mark.seconds === 0 || hides(run.mark) ? run.count : 0), length) < idCount
+  const continues = (former: MarkedRun, run: MarkedRun): boolean => {
+    if (dotActor(former.first) !== dotActor(run.first) || !isSameMark(former.mark, run.mark)) return false
+    const gap = { first: endOf(former), count: run.first - endOf(former) }
+    if (gap.count === 0 || run.mark.seconds > 0) return gap.count === 0
+    return !hasPurged || elementsIn(order, gap).every(({ isShown }) => isShown)
+  }
   const groups: MarkedRun[][] = []
-  for (const run of runs.toSorted((a, b) => compare(a.first, b.first))) {
+  for (const run of runs) {
     const group = groups.at(-1)
-    if (group && continues(order, group.at(-1) as MarkedRun, run)) group.push(run)
+    if (group && continues(group.at(-1) as MarkedRun, run)) group.push(run)
     else groups.push([run])
   }
-  return groups.map((group) => {
-    const { first, mark, content } = group[0] as MarkedRun
-    const parts = content && group.flatMap((run) => run.content as Content)
-    const count = endOf(group.at(-1) as MarkedRun) - first
-    return { first, count, mark, content: typeof content === 'string' ? (parts as string[]).join('') : parts }
-  })
+  const compare = dotOrder(out)
+  return groups.map(rowOf).sort((a, b) => compare(a.first, b.first))
 }
 
-function continues(order: Order, former: MarkedRun, run: MarkedRun): boolean {
-  if (dotActor(former.first) !== dotActor(run.first) || !isSameMark(former.mark, run.mark)) return false
-  const gap = { first: endOf(former), count: run.first - endOf(former) }
-  return gap.count === 0 || (run.mark.seconds === 0 && elementsIn(order, gap).every(({ isShown }) => isShown))
+function rowOf(group: readonly MarkedRun[]): MarkedRun {
+  const { first, mark, content } = group[0] as MarkedRun
+  const parts = content && group.flatMap((run) => run.content as Content)
+  const count = endOf(group.at(-1) as MarkedRun) - first
+  return { first, count, mark, content: typeof content === 'string' ? (parts as string[]).join('') : parts }
 }
 
 /** Returns the ids that rows mark. */

@@ -1,5 +1,6 @@
 /** Where format 2 attaches to the engine, which does not import it (see `format-2/DESIGN.md`). */
-import type { ContainerSite } from './container.ts'
+import type { Container, ContainerSite, Inverse } from './container.ts'
+import type { Address } from './shared-edits.ts'
 
 /** Tells whether a document counts as new, for hosts that may edit a document before they have loaded it. */
 export type IsNew = () => boolean
@@ -15,8 +16,10 @@ export interface FormatChoice {
 interface LaterFormat {
   readonly number: number
   readonly choice: FormatChoice
-  /** The types that differ in this format, and their replacements, which support both formats. */
-  readonly types: ReadonlyMap<unknown, unknown>
+  /** Returns a subclass that supports both formats, if the type differs between them. */
+  extend(tag: number, Type: unknown): unknown
+  /** Called in the change that undoes or redoes these effects, before any of them is reverted. */
+  undo(root: Container, effects: readonly { address: Address; inverse: Inverse }[]): void
 }
 
 export let laterFormat: LaterFormat | undefined
@@ -26,4 +29,4 @@ export function addFormat(format: LaterFormat): void {
 }
 
 /** Returns the class with which documents create containers of a type. */
-export const classFor = <T>(Type: T): T => (laterFormat?.types.get(Type) as T | undefined) ?? Type
+export const classFor = <T>(tag: number, Type: T): T => (laterFormat?.extend(tag, Type) as T | undefined) ?? Type

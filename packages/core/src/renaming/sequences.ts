@@ -61,7 +61,15 @@ export function copyMarks({ input, out, rename }: Copying, tag: number, renamed:
       .filter((part) => part.count > 0)
       .map((part) => ({ ...clip(row, part), first: rename(part.first), mark: { ...mark, counts } }))
   })
-  writeRows(out, toRows(out, renamed, markedRuns(renamed, rows)), true)
+  writeRows(
+    out,
+    toRows(
+      out,
+      renamed,
+      markedRuns(renamed, rows).sort((a, b) => a.first - b.first),
+    ),
+    true,
+  )
 }
 
 function readText({ reader }: Pick<Decoder, 'reader'>): Content {

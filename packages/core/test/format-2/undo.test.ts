@@ -37,6 +37,20 @@ describe.each(transfers)('exchanging %s', (by) => {
       expect(get(ann.doc.root)?.toJSON()).toEqual({ ...roof, votes: 8 })
     })
 
+    // Undo does not reach into a deleted tree node.
+    if (name !== 'tree')
+      test('gets back the text that one user restores while another has deleted it', () => {
+        const { ann, ben, sync } = team(schema, add, by)
+        ann.edit((root) => get(root)?.notes.clear())
+        sync()
+        ben.edit(remove)
+        const deleted = sync()
+        ann.undo()
+        expect(sync()).toEqual(deleted)
+        ben.undo()
+        expect(get(ben.doc.root)?.toJSON()).toEqual(roof)
+      })
+
     test('is deleted again by redo', () => {
       const { ann, sync } = team(schema, add, by)
       ann.edit(remove)

@@ -1,0 +1,42 @@
+/**
+ * Lets undo restore content inside a record that another user has deleted. Otherwise that content would stay deleted
+ * when the other user undoes too. A step that restores nothing leaves hidden records alone: its author could not see
+ * what it removes.
+ */
+import type { Container, Inverse } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+import type { Address } from '../kernel/shared-edits.ts'
+
+export const hiddenChild: unique symbol = Symbol.for('joinery.hiddenChild')
+
+interface Holder extends Container {
+  [hiddenChild]?(step: string, tag: number): Container | undefined
+}
+
+/** Hidden containers, and the change that may edit them. */
+const unlocked = new WeakMap<Container, number>()
+
+const RESTORING = ['insert', 'show', 'restore']
+
+/** Called before a step is undone. */
+export function unlockHidden(root: Container, effects: readonly { address: Address; inverse: Inverse }[]): void {
+  const { format, stamp } = root[$.place].site
+  for (const { address, inverse } of format === 2 ? effects : []) {
+    let at: Holder | undefined = RESTORING.includes(inverse[0]) ? root : undefined
+    for (let i = 0; i < address.length && at; i += 2) {
+      const [step, tag] = [`${address[i]}`, Number(address[i + 1])]
+      const hidden = at[hiddenChild]?.(step, tag)
+      if (hidden) unlocked.set(hidden, stamp)
+      at = at[$.childAt]?.(step, tag)
+    }
+  }
+}
+
+export function ifUnlocked(container: Container | undefined): Container | undefined {
+  return container && unlocked.get(container) === container[$.place].site.stamp ? container : undefined
+}
+
+/** Called when the step shows the container itself. */
+export function lock(container: Container): void {
+  unlocked.delete(container)
+}

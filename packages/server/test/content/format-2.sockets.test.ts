@@ -1,0 +1,88 @@
+import { Doc, defineSchema, list, lww, orMap, pnCounter, struct, text } from '@joinery/core'
+import { formatOf, upgradeFormat } from '@joinery/core/format-2'
+import { newActor } from '@joinery/core/system'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { type PeopleServer, startPeople } from '../live/people.ts'
+
+const card = struct({ title: lww<string>(), notes: text(), votes: pnCounter() })
+const fields = { cards: list(card), people: orMap(card), notes: text() }
+const schema = defineSchema(fields, { format: 2 })
+const roof = { title: 'Roof', notes: 'Leaks.', votes: 7 }
+const notes = (value: string) => ({ type: 'doc', value: { notes: { type: 'text', value } } })
+
+async function stored(at: PeopleServer) {
+  const { json } = await at.call('backend', 'GET', 'docs/board?bytes=true')
+  const bytes = Buffer.from(json.bytes, 'base64')
+  const doc = Doc.load(bytes, { schema, actor: newActor('reader') })
+  return { bytes, doc, format: formatOf(doc), version: json.version as number }
+}
+
+async function filled() {
+  const at = await startPeople()
+  const doc = at.client('backend', { nodeId: 'phone' }).open('board', schema)
+  await doc.loaded
+  doc.change((root) => [root.cards.push(roof), root.people.set('r', roof), root.notes.set('one two')])
+  await doc.saved()
+  const before = await stored(at)
+  doc.change((root) => [root.cards.clear(), root.people.clear(), root.notes.clear()])
+  await doc.saved()
+  return { at, doc, before }
+}
+
+test('PUT keeps the format of a document unless it asks for format 2', async () => {
+  const at = await startPeople()
+  const formats = []
+  for (const format of [undefined, 2, undefined]) {
+    await at.call('backend', 'PUT', 'docs/board', { ...notes(`${formats.length}`), format })
+    formats.push((await stored(at)).format)
+  }
+  expect(formats).toEqual([1, 2, 2])
+  expect((await stored(at)).doc.toJSON()).toEqual({ notes: '2' })
+  expect((await at.call('backend', 'PUT', 'docs/board', { ...notes(''), format: 3 })).json.code).toBe('BODY_INVALID')
+})
+
+test.each([1, 2])('edits made before loading leave a document in format %i', async (format) => {
+  const at = await startPeople()
+  // Only a document that does not exist yet takes the format of the schema.
+  if (format === 1) await at.call('backend', 'PUT', 'docs/board', notes('there'))
+  const doc = at.client('backend', { nodeId: 'phone' }).open('board', schema)
+  await doc.ready
+  for (const _ of ['before', 'after']) {
+    doc.change(({ cards }) => cards.push(roof, roof))
+    doc.change(({ cards }) => cards.delete(0))
+    await doc.saved()
+  }
+  expect((await stored(at)).format).toBe(format)
+  upgradeFormat(doc)
+  await doc.saved()
+  expect((await stored(at)).format).toBe(2)
+  expect((await stored(at)).doc.toJSON().cards).toEqual([roof, roof])
+})
+
+test('restoring a version shows the same ids, so an edit of that version still reaches them', async () => {
+  const { at, before } = await filled()
+  expect((await at.call('backend', 'POST', 'docs/board/restore', { version: before.version })).status).toBe(200)
+  const { doc } = await stored(at)
+  const late = before.doc.change((root) => {
+    for (const each of [root.cards.get(0), root.people.get('r'), root]) each?.notes.delete(0, 4)
+  })
+  doc.apply(late as Uint8Array)
+  expect(doc.toJSON()).toEqual(before.doc.toJSON())
+})
+
+test('the server purges what was deleted 30 days ago, and tells its subscribers', async () => {
+  let aheadMs = 0
+  const { now } = Date
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + aheadMs)
+  onTestFinished(() => clock.mockRestore())
+  const { at, doc } = await filled()
+  const type = async (): Promise<boolean> => {
+    for (let key = 0; key < 100; key += 1) doc.change((root) => root.notes.append('x'))
+    await doc.saved()
+    return (await stored(at)).bytes.includes('Leaks')
+  }
+  expect(await type()).toBe(true)
+  aheadMs = 30 * 86_400_000
+  expect(await type()).toBe(false)
+  await expect.poll(() => Buffer.from(doc.snapshot()).includes('Leaks')).toBe(false)
+})
