@@ -81,6 +81,7 @@ describe('programs', () => {
     'docs/guides/library.md',
     'docs/guides/linked-data.md',
     'docs/guides/maps.md',
+    'docs/guides/format-2.md',
     'docs/guides/modelling.md',
     'docs/guides/rich-text.md',
   ])('those of %s print what it says', async (page) => {

@@ -3,34 +3,25 @@ import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { isWellFormed } from '../codec/utf8.ts'
 import { rewriteText } from '../diff/text.ts'
-import type { Container, Decoder, Encoder, Inverse, Place } from '../kernel/container.ts'
-import type { Apply } from '../kernel/contract.ts'
+import type { Container, Decoder, Inverse } from '../kernel/container.ts'
 import { lookUpElementId } from '../kernel/lists/element-id.ts'
 import { Nested } from '../kernel/lists/items.ts'
 import type { Content as SavedContent } from '../kernel/lists/local-edits.ts'
-import { readMoves } from '../kernel/lists/move-codec.ts'
-import type { Ordered } from '../kernel/lists/ordered.ts'
 import * as $ from '../kernel/members.ts'
 import { isPending } from '../kernel/seen.ts'
 import { markSharedEdit } from '../kernel/shared-edit-marks.ts'
 import { SELF } from '../kernel/site.ts'
 import { isReproducible } from '../rich/units.ts'
-import type { Sequence } from '../sequence/sequence.ts'
 import type { Rga } from '../types/rga.ts'
 import type { Text } from '../types/text.ts'
-import { Deletions, type Host } from './deletions.ts'
-import { type Order, receivedOrder } from './elements.ts'
-import { hasExtension, skipExtension } from './extension.ts'
+import type { Host } from './deletions.ts'
+import { skipExtension } from './extension.ts'
 import { encodedSize, type Hidden, type Hiding, hidden } from './hidden.ts'
 import { hiddenChild, ifUnlocked } from './hidden-undo.ts'
-import { readRows } from './mark-codec.ts'
+import { deletions, known, record, type SequenceClass, withMarks } from './marked-sequence.ts'
 import { type Content, clip, endOf, type MarkedRun, type Range } from './marks.ts'
-import { fromRows } from './state-rows.ts'
-
-type SequenceClass = abstract new (place: Place) => Ordered<Content>
 
 const cancel: unique symbol = Symbol.for('joinery.cancel')
-const record: unique symbol = Symbol.for('joinery.record')
 
 /** Converts content that undo has saved. A record needs only its type, because its container was kept. */
 function contentOf(saved: SavedContent): Content {
@@ -41,28 +32,14 @@ function contentOf(saved: SavedContent): Content {
 }
 
 function withDeletions(Base: SequenceClass): SequenceClass {
-  abstract class Revocable extends Base implements Hiding {
-    #known: Deletions | undefined
-    /** The body of the state that is being read. */
-    #body: { readonly order: Order; readonly content: Content } | undefined
-    /** The delta that is being merged. */
-    #delta: Decoder | undefined;
-
-    /** Returns the container of an element, even if it is hidden. */
-    [record]?(element: number): Container | undefined
-
-    #deletions(): Deletions {
-      this.#known ??= new Deletions(this)
-      return this.#known
-    }
-
+  abstract class Revocable extends withMarks(Base) implements Hiding {
     /** Ids that the same change has inserted are deleted permanently, since nobody can have edited around them. */
     protected override [$.forget](actor: number, counter: number, count: number): void {
       const { format, first } = this[$.place].site
       if (format !== 2) super[$.forget](actor, counter, count)
       else if (this[record]) for (let i = 0; i < count; i += 1) this.#deleteElement(packDot(actor, counter + i))
-      else if (actor !== SELF) this.#deletions().delete(packDot(actor, counter), count)
-      else if (counter < first) this.#deletions().delete(counter, Math.min(count, first - counter))
+      else if (actor !== SELF) this[deletions]().delete(packDot(actor, counter), count)
+      else if (counter < first) this[deletions]().delete(counter, Math.min(count, first - counter))
     }
 
     #deleteElement(slot: number): void {
@@ -73,19 +50,19 @@ function withDeletions(Base: SequenceClass): SequenceClass {
       }
       const [moves, container] = [(this as Host)[$.moves], this[record]?.(element)]
       if (moves?.isMoved(element)) moves.markDeleted(element)
-      this.#deletions().delete(element, 1, container && [new Nested(container[$.tag])])
+      this[deletions]().delete(element, 1, container && [new Nested(container[$.tag])])
     }
 
     /** Only purged ids are left to the base class, which inserts their content again. */
     protected override [$.bringBack](first: number, size: number, saved: SavedContent): void {
-      if (this.#known === undefined) {
+      if (this[known] === undefined) {
         super[$.bringBack](first, size, saved)
         return
       }
       const purged: Range[] = []
       this[$.restored].trace(first, size, (at, offset, count) => {
         const content = contentOf(saved.slice(offset, offset + count))
-        for (const rest of this.#deletions().cancel({ first: at, count }, content, 'own')) {
+        for (const rest of this[deletions]().cancel({ first: at, count }, content, 'own')) {
           purged.push({ first: offset + rest.first - at, count: rest.count })
         }
       })
@@ -94,19 +71,19 @@ function withDeletions(Base: SequenceClass): SequenceClass {
     }
 
     [cancel](range: Range, saved: SavedContent): Range[] | undefined {
-      return this.#known?.cancel(range, contentOf(saved), 'all')
+      return this[known]?.cancel(range, contentOf(saved), 'all')
     }
 
     [$.keepsContent](element: number): boolean {
-      return this.#known?.has(element) === true
+      return this[known]?.has(element) === true
     }
 
     [$.purge](element: number): void {
-      if (this.#known?.has(element)) this.#known.purge({ first: element, count: 1 })
+      if (this[known]?.has(element)) this[known].purge({ first: element, count: 1 })
     }
 
     [hidden](only?: string): Hidden[] {
-      let runs = this[$.sequence].idCount > this.length ? (this.#known?.hidden() ?? []) : []
+      let runs = this[$.sequence].idCount > this.length ? (this[known]?.hidden() ?? []) : []
       if (only !== undefined) {
         const first = this[$.standIn](lookUpElementId(this[$.place].site, only) ?? 0)
         runs = runs
@@ -116,7 +93,7 @@ function withDeletions(Base: SequenceClass): SequenceClass {
       return runs.map((run) => ({
         seconds: run.mark.seconds,
         bytes: () => this.#bytesOf(run),
-        purge: () => this.#deletions().purge(run),
+        purge: () => this[deletions]().purge(run),
       }))
     }
 
@@ -130,89 +107,6 @@ function withDeletions(Base: SequenceClass): SequenceClass {
     override [$.reset](): void {
       super[$.reset]()
       if (this[$.place].site.format === 2 && !this[$.shows]()) for (const each of this[hidden]()) each.purge()
-    }
-
-    override [$.clear](): void {
-      super[$.clear]()
-      this.#known = undefined
-    }
-
-    override [$.writePending](out: Encoder): void {
-      super[$.writePending](out)
-      this.#known?.writePending(out)
-    }
-
-    override [$.writeState](out: Encoder): void {
-      super[$.writeState](out)
-      this.#known?.writeState(out)
-    }
-
-    protected override [$.bury](actor: number, counter: number, count: number): void {
-      this.#known?.drop({ first: packDot(actor, counter), count }, this.#delta)
-      super[$.bury](actor, counter, count)
-    }
-
-    override [$.joinPlain](input: Decoder): boolean {
-      const { reader } = input
-      const { bytes, at } = reader
-      // The body of a text's delta is three zeros if it has only rows.
-      if (bytes[at] === 0 && bytes[at + 1] === 0 && bytes[at + 2] === 0 && !this[record]) return this.#joinRow(input)
-      this.#delta = input
-      const isJoined = super[$.joinPlain](input)
-      this.#delta = undefined
-      return isJoined
-    }
-
-    #joinRow(input: Decoder): boolean {
-      input.reader.skip(3)
-      const [row, other] = readRows(input, (count) => this[$.readContent](input, count))
-      return row !== undefined && !other && input.reader.remaining === 0 && this.#deletions().joinPlain(row)
-    }
-
-    protected override [$.readMoves](
-      input: Decoder,
-      loaded: Sequence | undefined,
-      content?: Content,
-    ): Apply | undefined {
-      if (loaded !== undefined && (input.format === 2 || this.#known)) {
-        const { at } = input.reader
-        const order = receivedOrder(loaded, this[record] ? readMoves(input).moves : [])
-        input.reader.at = at
-        this.#body = { order, content: content as Content }
-      }
-      return super[$.readMoves]?.(input, loaded)
-    }
-
-    override [$.read](input: Decoder, isOpening?: boolean): Apply {
-      this.#body = undefined
-      const apply = super[$.read](input, isOpening)
-      const rows = hasExtension(input) ? readRows(input, (count) => this[$.readContent](input, count)) : []
-      return input.context ? this.#joinState(input, rows, apply, isOpening) : this.#joinDelta(input, rows, apply)
-    }
-
-    #joinDelta(input: Decoder, rows: readonly MarkedRun[], apply: Apply): Apply {
-      if (input.format !== 2) return apply
-      return () => {
-        for (const row of rows) this.#deletions().joinRow(row, input)
-        this.#delta = input
-        apply()
-        this.#delta = undefined
-        for (const row of rows) this.#deletions().show(row)
-      }
-    }
-
-    #joinState(input: Decoder, rows: readonly MarkedRun[], apply: Apply, isOpening = false): Apply {
-      const body = this.#body
-      this.#body = undefined
-      if (body === undefined || (rows.length === 0 && this.#known === undefined)) return apply
-      const { order, content } = body
-      return () => {
-        let restored: Range[] = []
-        if (isOpening || this.isBottom()) this.#deletions().load(order, rows, content)
-        else restored = this.#deletions().joinState(order, fromRows(order, rows, content), input)
-        apply()
-        for (const range of restored) this.#deletions().show(range)
-      }
     }
   }
   return Revocable

@@ -28,7 +28,7 @@ interface Tokenized {
 const TOKEN = /(?:(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]){1,200}|./gsu
 
 /** Aligns two texts. `keepsSpace` selects spaces of `before` to keep even if both adjacent words changed. */
-export function align(before: FlatText, after: FlatText, keepsSpace: (unit: number) => boolean): Alignment {
+function align(before: FlatText, after: FlatText, keepsSpace: (unit: number) => boolean): Alignment {
   const aligner = new Aligner(before, after, keepsSpace)
   const [keysA, keysB] = [before, after].map((flat) => flat.lines.map((line) => keyOf(flat, line))) as [
     string[],

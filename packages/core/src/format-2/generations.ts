@@ -1,0 +1,101 @@
+import type { Decoder, Encoder } from '../kernel/container.ts'
+import { emptyPart } from '../kernel/parts.ts'
+import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
+import type { WritesDelta } from '../kernel/registers/writes-delta.ts'
+import type { Site } from '../kernel/site.ts'
+import { isRegister } from '../types/registers.ts'
+import type { Slot } from '../types/slots.ts'
+import { hasExtension } from './extension.ts'
+import { secondsOf } from './marks.ts'
+
+type SlotName = Pick<Slot, 'key' | 'tag'>
+
+export class Generations {
+  readonly #site: Site
+  readonly #Table: typeof KeyedWrites
+  /** By the type of the value. */
+  readonly #tables = new Map<number, KeyedWrites>()
+  /** The types whose table belongs in the next delta. */
+  readonly #edited = new Set<number>()
+
+  /** @param Table is passed in, because importing it would add it to pages that have no map. */
+  constructor(site: Site, Table: typeof KeyedWrites) {
+    this.#site = site
+    this.#Table = Table
+  }
+
+  #table(tag: number): KeyedWrites {
+    if (!this.#tables.has(tag)) this.#tables.set(tag, new this.#Table())
+    return this.#tables.get(tag) as KeyedWrites
+  }
+
+  get({ key, tag }: SlotName): number {
+    const writes = this.#tables.get(tag)?.live(key) ?? []
+    return writes.reduce((most, { value }) => Math.max(most, typeof value === 'number' ? value | 0 : 0), 0)
+  }
+
+  set({ key, tag }: SlotName, generation: number): void {
+    const table = this.#table(tag)
+    table.set(this.#site, key, table.head(key), generation, undefined)
+    this.#edited.add(tag)
+  }
+
+  delete({ key, tag }: SlotName): void {
+    this.#table(tag).remove(this.#site, key)
+    this.#edited.add(tag)
+  }
+
+  /** Lists the values that have a generation, with the time at which it was written. */
+  list(onlyKey?: string): (SlotName & { readonly seconds: number })[] {
+    return [...this.#tables].flatMap(([tag, table]) =>
+      (onlyKey === undefined ? table.keys() : [onlyKey]).flatMap((key) => {
+        const write = table.winner(key)
+        return write ? { key, tag, seconds: secondsOf(write.time) } : []
+      }),
+    )
+  }
+
+  isBottom(): boolean {
+    return [...this.#tables.values()].every((table) => table.isBottom(this.#site))
+  }
+
+  mentions(actor: number): boolean {
+    return [...this.#tables.values()].some((table) => table.mentions(this.#site, actor))
+  }
+
+  writePending(out: Encoder): void {
+    for (const tag of this.#edited) {
+      out.writer.byte(tag)
+      this.#table(tag).writePending(out)
+      this.#edited.delete(tag)
+    }
+  }
+
+  writeState(out: Encoder): void {
+    for (const [tag, table] of [...this.#tables].sort(([a], [b]) => a - b)) {
+      if (table.isBottom(this.#site)) continue
+      out.writer.byte(tag)
+      table.writeState(out)
+    }
+  }
+
+  /** Validates a map's extension. The returned function merges it, and returns the values that it purges. */
+  read(input: Decoder): () => SlotName[] {
+    const deltas = new Map<number, WritesDelta>()
+    while (hasExtension(input)) {
+      const tag = input.reader.byte()
+      if (deltas.has(tag) || isRegister(tag)) input.reader.invalid('unexpected type')
+      deltas.set(tag, this.#Table.read(input))
+    }
+    for (const tag of input.context ? this.#tables.keys() : []) {
+      if (!deltas.has(tag)) deltas.set(tag, this.#Table.read(emptyPart(input)))
+    }
+    return () =>
+      [...deltas].flatMap(([tag, delta]) => {
+        const table = this.#table(tag)
+        const changed = new Set<string>()
+        table.join(input, delta, (key) => changed.add(key))
+        return [...changed].flatMap((key) => (table.has(key) ? [] : { key, tag }))
+      })
+  }
+}
