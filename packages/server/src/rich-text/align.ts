@@ -1,6 +1,6 @@
 /** Matches the characters of two rich texts, by comparing whole blocks first, then words, then letters. */
 import { type Block, textDifference } from '@joinery/core'
-import { commonPairs, type Pair, uniqueKeys } from '@joinery/core/internal'
+import { commonPairs, type Pair } from '@joinery/core/internal'
 import { addressOf, isBlank, isLeaf } from './block-kinds.ts'
 import { contentOf, type FlatText, type Line, NONE, range } from './flat-text.ts'
 import { gapsOf } from './gaps.ts'
@@ -26,30 +26,6 @@ interface Tokenized {
 
 /** A word, or any other character. Scripts without spaces are compared by character. */
 const TOKEN = /(?:(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]){1,200}|./gsu
-
-/** Aligns two texts. `keepsSpace` selects spaces of `before` to keep even if both adjacent words changed. */
-function align(before: FlatText, after: FlatText, keepsSpace: (unit: number) => boolean): Alignment {
-  const aligner = new Aligner(before, after, keepsSpace)
-  const [keysA, keysB] = [before, after].map((flat) => flat.lines.map((line) => keyOf(flat, line))) as [
-    string[],
-    string[],
-  ]
-  const pairs = commonPairs(keysA, keysB)
-  for (const [i, k] of pairs) aligner.pairEqual(before.lines[i] as Line, after.lines[k] as Line)
-  const gaps = [...gapsOf(before.lines, after.lines, pairs)]
-  const [oldLines, newLines] = [gaps.flatMap(({ a }) => a), gaps.flatMap(({ b }) => b)]
-  const left = uniqueKeys(oldLines.map(({ index }) => keysA[index] as string))
-  const moved = new Set<Line>()
-  for (const [key, k] of uniqueKeys(newLines.map(({ index }) => keysB[index] as string))) {
-    const [from, to] = [oldLines[left.get(key) ?? NONE], newLines[k] as Line]
-    if (from === undefined || (to.block.runs.length === 0 && addressOf(to.block) === undefined)) continue
-    aligner.pairEqual(from, to)
-    moved.add(from).add(to)
-  }
-  const stays = (line: Line): boolean => !moved.has(line)
-  for (const { a, b } of gaps) aligner.pairEdited(a.filter(stays), b.filter(stays))
-  return { origins: aligner.origins, moved }
-}
 
 function tokensOf(flat: FlatText, line: Line): Token[] {
   const { start: marker, end } = line
