@@ -25,7 +25,6 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   'whole-text-doubles': { features: ['wholeValues'] },
   'replaced-words-run-together': { features: ['replacements'] },
   'queued-request-overwrites': { features: ['http'] },
-  'changed-seed-doubles': { features: ['changedSeed', 'seed', 'turnover'] },
   'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },
   'edits-behind-a-relay-change-places': { features: ['relay', 'serverCrashes'], tolerates: 'reordered' },
 }

@@ -9,7 +9,7 @@ import {
 } from '@joinery/sync'
 import type { ReplicaOptions, Session } from '../client/context.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { beginsWithSeed, nameOf } from '../local/pending-changes.ts'
+import { beginsWithSeed, type LocalChange, nameOf } from '../local/pending-changes.ts'
 import type { RebuiltState, ReplicaState } from '../local/replica-state.ts'
 import { ownOnTop } from '../recovery/own-on-top.ts'
 import { refusedError } from '../recovery/refused-error.ts'
@@ -19,6 +19,8 @@ export interface SubscriptionEvents {
   /** Called when the subscription's state changes or the server refuses something. */
   readonly onStatus: () => void
   readonly onStored: () => void
+  /** Called before pending edits are dropped because they are invalid in the server's document. */
+  readonly onInvalid: (edits: readonly LocalChange[]) => void
   /** Called when the server temporarily declines changes. */
   readonly onHeld: (refusal: SessionRefusal) => void
   /** Called when the server reports this device's permissions. */
@@ -159,7 +161,14 @@ export class Subscription<S extends FieldSpecs> {
     if (base.length === 0) return blank
     const there = this.#copy.load(base, actor)
     // Rebase the local changes, as if they had been made concurrently with the server's content.
-    const own = ownOnTop(this.#copy, there, base)
+    const { pending: own, doc: repeated, failed = [] } = ownOnTop(this.#copy, there, base)
+    if (repeated) {
+      if (failed.length > 0) this.#events.onInvalid(failed)
+      this.#copy.waiters.settle(own[0]?.order)
+      // The new actor needs a new subscription.
+      void this.replace({ doc: repeated, actor: repeated.actor, base, pending: own, position: remote?.position })
+      return there
+    }
     if (own.length === 0) {
       this.#copy.enter(Object.assign(this.#copy.begin(there, actor, []), { remote, synced: true }))
       return there

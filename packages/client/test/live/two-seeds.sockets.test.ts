@@ -12,6 +12,7 @@ import {
   struct,
   text,
   tree,
+  twoPhaseSet,
 } from '@joinery/core'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { startServer, type TestServer } from '../../../server/test/live/harness.ts'
@@ -108,4 +109,30 @@ it.each(['map', 'tree'] as const)('an edited record that the %s lacks arrives wh
   line.restore()
   await expect.poll(() => ben.root[field].get('hint')?.y.value).toBe(2)
   expect(ben.root[field].get('hint')?.label.toString()).toContain('Hello')
+})
+
+it('edits that change nothing in the stored document count as saved', async () => {
+  const ben = await begin(1)
+  const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(9) })
+  await ann.ready
+  ann.change((root) => root.map.delete('hint'))
+  line.restore()
+  await ann.saved()
+  expect(ann.toJSON()).toEqual(ben.toJSON())
+})
+
+it('an edit that is invalid in the stored document is refused, and the others arrive', async () => {
+  const guests = defineSchema({ names: twoPhaseSet<string>(), notes: text() })
+  const open = (url: string, node: string) =>
+    client(url, node).open('party', guests, { seed: defineSeed(guests, ({ notes }) => notes.set(`${node} invites`)) })
+  const [ben, ann] = [open(at.server.url, 'ben'), open(line.url, 'ann')]
+  await Promise.all([ben.loaded, ann.ready])
+  for (const doc of [ben, ann]) doc.change(({ names }) => names.add('Cem'))
+  ben.change(({ names }) => names.remove('Cem'))
+  ann.change(({ notes }) => notes.append('!'))
+  await ben.saved()
+  line.restore()
+  await expect(ann.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+  expect(ann.refused.list).toMatchObject([{ message: 'depends on another seed', patches: [{ path: ['names'] }] }])
+  await expect.poll(() => ben.toJSON().notes).toBe('ben invites!')
 })

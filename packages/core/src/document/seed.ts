@@ -6,12 +6,12 @@ import { type ActorId, replicaOf } from '../causality/actor.ts'
 import { SEED_REPLICA } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
+import { reseed } from '../reseed/reseed.ts'
 import { type Change, openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent, NOWHERE, unnamedActor } from './content-actor.ts'
 import { SchemaDoc } from './doc.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
 import type { FieldSpecs, Fields, Schema } from './schema.ts'
-import { separateSeed } from './separate-seed.ts'
 
 /** Initial content of documents. */
 export interface Seed<S extends FieldSpecs = FieldSpecs> {
@@ -23,11 +23,11 @@ export interface Seed<S extends FieldSpecs = FieldSpecs> {
   change(incarnation: string): Uint8Array
 }
 
-const SEPARATE: unique symbol = Symbol.for('joinery.separate')
+const RESEED: unique symbol = Symbol.for('joinery.reseed')
 
-/** Returns `separateSeed`. It is attached to seeds so that bundlers can drop it when no seed is used. */
-export function separatorOf(seed: Seed | undefined): typeof separateSeed | undefined {
-  return (seed as { readonly [SEPARATE]?: typeof separateSeed } | undefined)?.[SEPARATE]
+/** Returns `reseed`. It is attached to seeds so that bundlers can drop it when no seed is used. */
+export function reseederOf(seed: Seed | undefined): typeof reseed | undefined {
+  return (seed as { readonly [RESEED]?: typeof reseed } | undefined)?.[RESEED]
 }
 
 /**
@@ -45,7 +45,7 @@ export function defineSeed<S extends FieldSpecs, R>(
     refuse('CORE_PRECONDITION_FAILED', 'a seed must be deterministic: avoid random ids and the clock')
   }
   const seed = { schema, actor, change: (incarnation: string) => changeBy(actor, change, incarnation) }
-  return Object.assign(seed, { [SEPARATE]: separateSeed })
+  return Object.assign(seed, { [RESEED]: reseed })
 }
 
 function makeUnnamed<S extends FieldSpecs, R>(

@@ -47,6 +47,8 @@ export interface RepeatOptions {
   readonly merging?: Merging
   /** Selects further parts of edits to skip. */
   readonly guard?: Guard
+  /** Translates the generated ids in a string, if the target has the same content under other ids. @internal */
+  readonly rename?: Repetition['rename']
 }
 
 export class RepeatedEdits {
@@ -62,6 +64,7 @@ export class RepeatedEdits {
     steps: undefined as Repetition['steps'],
     isDiscarding: false,
     merging: undefined as Repetition['merging'],
+    rename: undefined as Repetition['rename'],
     repeat: this.repeatIn.bind(this),
     skip: (): void => {
       this.isComplete = false
@@ -71,10 +74,12 @@ export class RepeatedEdits {
       this.isDependent = true
     },
   }
-  readonly #elements = new RepeatedElements(this.#edit)
+  /** Relates the ids of elements to those of their copies. @internal */
+  readonly ids: RepeatedElements = new RepeatedElements(this.#edit)
   readonly #nodes = new RepeatedNodes(this.#edit)
 
-  constructor({ isDiscarding = false, anchoring, merging, guard }: RepeatOptions = {}) {
+  constructor({ isDiscarding = false, anchoring, merging, guard, rename }: RepeatOptions = {}) {
+    this.#edit.rename = rename
     this.#guard = guard
     this.#edit.merging = merging
     this.#edit.isDiscarding = isDiscarding
@@ -99,7 +104,7 @@ export class RepeatedEdits {
 
   /** Whether `value` equals `original` after mapping list element ids to their new ids. */
   corresponds(value: unknown, original: unknown): boolean {
-    return isSame(value, this.#elements.renamed(original))
+    return isSame(value, this.ids.renamed(original))
   }
 
   #field(was: Target | undefined, is: Target, to: Target, name: string): void {
@@ -112,13 +117,13 @@ export class RepeatedEdits {
   /** Applies the difference between `was` and `is` to `to`. Must run inside a change of `to`'s document. */
   repeatIn(was: Target | undefined, is: Target, to: Target | undefined): void {
     const tag = is[$.tag]
-    if (tag === tags.text && was && to && this.#typing?.repeat(was, is, to, this.#elements)) return
+    if (tag === tags.text && was && to && this.#typing?.repeat(was, is, to, this.ids)) return
     if (to === undefined) {
       if (!isSame(was, is)) this.#edit.skip()
-    } else if (was && this.#guard?.refuses(was, is, to, this.#elements, this.#typing)) this.#edit.skip()
+    } else if (was && this.#guard?.refuses(was, is, to, this.ids, this.#typing)) this.#edit.skip()
     else if (tag === tags.tree) this.#nodes.repeat(...([was, is, to] as unknown as [Tree | undefined, Tree, Tree]))
     else if (tag === tags.ormap) this.#keys(was, is, to)
-    else if (tag === tags.rga || tag === tags.text) this.#elements.repeat(was, is, to)
+    else if (tag === tags.rga || tag === tags.text) this.ids.repeat(was, is, to)
     else if (tag === tags.struct) this.#fields(was, is, to)
     else if (this.#isEdited(was, is) && !this.#reverts(is, to)) this.#write(was, is, to)
   }
@@ -140,13 +145,13 @@ export class RepeatedEdits {
     const repeat = (): void => {
       for (const name of names.sort().reverse()) this.#field(was, is, to, name)
     }
-    if (was && this.#guard) this.#guard.aroundFields({ was, is, to, ids: this.#elements, typing: this.#typing }, repeat)
+    if (was && this.#guard) this.#guard.aroundFields({ was, is, to, ids: this.ids, typing: this.#typing }, repeat)
     else repeat()
   }
 
   #write(was: Target | undefined, is: Target, to: Target): void {
     const before = was?.toJSON()
-    const now = this.#elements.renamed(is.toJSON())
+    const now = this.ids.renamed(is.toJSON())
     switch (is[$.tag]) {
       case tags.ewflag:
       case tags.dwflag:
@@ -167,8 +172,8 @@ export class RepeatedEdits {
         break
       default:
         if (is[$.tag] <= tags.bcounter) this.#count(to, Number(now), Number(before ?? 0))
-        else this.#members(this.#elements.renamed(before ?? []) as JsonValue[], now as JsonValue[], to)
-        for (const elem of this.#writes?.added(is) ?? []) to.add(this.#elements.renamed(elem))
+        else this.#members(this.ids.renamed(before ?? []) as JsonValue[], now as JsonValue[], to)
+        for (const elem of this.#writes?.added(is) ?? []) to.add(this.ids.renamed(elem))
     }
   }
 
@@ -198,19 +203,19 @@ export class RepeatedEdits {
   }
 
   #remove(was: Target, to: Target, key: string): void {
-    const name = this.#elements.renamed(key)
+    const name = this.ids.renamed(key)
     if (!this.#edit.merging?.isEdited(was[$.find](key), to[$.find](name))) to.remove(name)
   }
 
   #key(was: Target | undefined, is: Target, to: Target, key: string): void {
     const value = is[$.find](key) as Target
     const tag = value[$.tag]
-    const name = this.#elements.renamed(key)
+    const name = this.ids.renamed(key)
     const [former, present] = [was?.[$.find](key, tag), to[$.find](name)]
     // A key may hold values of several types. The most recently written one is visible.
     const hasShown = former !== undefined && was?.[$.find](key)?.[$.tag] === tag
     if (hasShown && !this.#isEdited(former, value)) return
-    if (this.#guard?.refusesKey(was, is, to, key, this.#elements)) {
+    if (this.#guard?.refusesKey(was, is, to, key, this.ids)) {
       this.#edit.skip()
       return
     }
@@ -218,7 +223,7 @@ export class RepeatedEdits {
     if (isReplaced) this.#remove(was as Target, to, key)
     if (tag === tags.lww) {
       const stamp = this.#edit.merging?.stamp(former, value, present) ?? this.#writes?.stamp(value)
-      if (stamp !== false) to.setLww(name, this.#anchored(is, to, key, this.#elements.renamed(value.toJSON())), stamp)
+      if (stamp !== false) to.setLww(name, this.#anchored(is, to, key, this.ids.renamed(value.toJSON())), stamp)
     } else if (hasShown ? tag === tags.struct && present === undefined : this.#reverts(value, present))
       this.#edit.skip()
     else {
@@ -231,7 +236,7 @@ export class RepeatedEdits {
 
   /** If a map value is a rich text format, re-anchors it to the recreated characters. Other values are unchanged. */
   #anchored(is: Target, to: Target, key: string, value: JsonValue): JsonValue {
-    const locate = (text: object, id: string) => this.#elements.indexIn(text as Target, id)
+    const locate = (text: object, id: string) => this.ids.indexIn(text as Target, id)
     const moved = this.#anchoring?.transfer({ from: is, to, key, locate }, value) ?? value
     if (moved !== value) this.#edit.adapt()
     return moved

@@ -29,7 +29,7 @@ export class RepeatedElements {
   renamed<T>(value: T): T {
     const rename = (quoted: string, id: string): string =>
       this.#written.has(id) ? `"${this.#written.get(id)}"` : quoted
-    return JSON.parse(JSON.stringify(value).replace(/"(\d+@[^"\\]+)"/g, rename)) as T
+    return JSON.parse((this.#edit.rename ?? String)(JSON.stringify(value)).replace(/"(\d+@[^"\\]+)"/g, rename)) as T
   }
 
   repeat(was: Target | undefined, is: Target, to: Target): void {

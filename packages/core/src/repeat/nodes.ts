@@ -17,6 +17,11 @@ export class RepeatedNodes {
     this.#edit = edit
   }
 
+  /** Returns a node's id in the target. */
+  #name(id: string): string {
+    return this.#edit.rename?.(id) ?? id
+  }
+
   repeat(...trees: Trees): void {
     const [was, is, to] = trees
     const { steps } = this.#edit
@@ -31,30 +36,31 @@ export class RepeatedNodes {
       this.#children(trees, parent)
       for (const child of parent.children) parents.push(child)
     }
-    if (was) removeNodes(was, is, to, shown)
+    if (was) removeNodes(was, is, to, (id) => this.#name(id), shown)
   }
 
-  #children(trees: Trees, { id: parent, parent: above, children }: TreeNode): void {
+  #children(trees: Trees, { id: own, parent: above, children }: TreeNode): void {
     const [was, is, to] = trees
+    const parent = this.#name(own)
     /** The last sibling that is in the same place in both trees. */
     let after: string | undefined
     for (const node of children) {
-      const { id, slot } = node
-      const [former, isKnown] = [was?.[$.shape].get(id), to[$.shape].get(id) !== undefined]
+      const [id, slot] = [this.#name(node.id), node.slot]
+      const [former, isKnown] = [was?.[$.shape].get(node.id), to[$.shape].get(id) !== undefined]
       if (!former?.shows && !to.restore(id) && isKnown) this.#edit.skip()
       // A restored copy of the tree may be missing a deleted node, or have different siblings around it.
       const isPlaced = former?.slot !== slot || (this.#edit.merging && !former.shows)
       if (!isKnown && !former?.shows && isPlaced) this.#orphans.add(id)
       if (isKnown ? isPlaced : this.#orphans.has(id)) this.#place(to, node, above && parent, after)
-      this.#content(isKnown || !to.has(id) ? trees : [undefined, is, to], id)
+      this.#content(isKnown || !to.has(id) ? trees : [undefined, is, to], node.id)
       const present = to[$.shape].get(id)
-      const isInPlace = present?.slot === slot || this.#placed.has(id) || this.#edit.merging
+      const isInPlace = present?.slot === slot || this.#placed.has(id) || this.#edit.merging || this.#edit.rename
       if (to.has(id) && present?.parent?.id === parent && isInPlace) after = id
     }
   }
 
   #place(to: Tree, node: TreeNode, parent: string | undefined, after: string | undefined): void {
-    const { id } = node
+    const id = this.#name(node.id)
     const shape = to[$.shape]
     const [present, above] = [shape.get(id), parent === undefined ? shape.root : shape.get(parent)]
     if (
@@ -73,9 +79,9 @@ export class RepeatedNodes {
   }
 
   #content([was, is, to]: Trees, id: string): void {
-    const [before, now, present] = [was, is, to.has(id) ? to : undefined].map(
-      (tree) => tree?.[$.childAt](id) as Target | undefined,
-    )
+    const name = this.#name(id)
+    const [before, now] = [was, is].map((tree) => tree?.[$.childAt](id) as Target | undefined)
+    const present = to.has(name) ? (to[$.childAt](name) as Target) : undefined
     if (now !== undefined) this.#edit.repeat(before, now, present)
   }
 }
@@ -92,12 +98,13 @@ function differ(one: Tree, other: Tree): boolean {
  * Reapplies deletions and purges. A node is kept if one of its descendants in `to` still exists in `is`.
  * @param shown the visible nodes of `to` before the edit. One edit can both restore a subtree and delete part of it.
  */
-function removeNodes(was: Tree, is: Tree, to: Tree, shown?: ReadonlySet<string>): void {
+function removeNodes(was: Tree, is: Tree, to: Tree, nameOf: (id: string) => string, shown?: ReadonlySet<string>): void {
+  const [before, now] = [was, is].map((tree) => new Set(Array.from(tree, ({ id }) => nameOf(id))))
   const nodes = [...to[$.shape].root.children]
   for (const node of nodes) for (const child of node.children) nodes.push(child)
   const kept = new Set<TreeNode | undefined>()
-  for (const node of nodes.toReversed()) if (is.has(node.id) || kept.has(node)) kept.add(node).add(node.parent)
+  for (const node of nodes.toReversed()) if (now?.has(node.id) || kept.has(node)) kept.add(node).add(node.parent)
   for (const node of nodes)
-    if (!kept.has(node) && (was.has(node.id) || shown?.has(node.id) === false)) to.delete(node.id)
-  for (const { id } of was[$.shape].all()) if (is[$.shape].get(id) === undefined) to.purge(id)
+    if (!kept.has(node) && (before?.has(node.id) || shown?.has(node.id) === false)) to.delete(node.id)
+  for (const { id } of was[$.shape].all()) if (is[$.shape].get(id) === undefined) to.purge(nameOf(id))
 }

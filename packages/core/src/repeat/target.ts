@@ -106,6 +106,7 @@ export interface Repetition {
   /** Whether the earlier edits that the target lacks are permanently discarded. */
   readonly isDiscarding: boolean
   readonly merging?: Merging | undefined
+  readonly rename?: ((text: string) => string) | undefined
   /** Reapplies the edit to a nested value. */
   repeat(was: Target | undefined, is: Target, to: Target | undefined): void
   /** Records that part of the edit was skipped because it depends on edits that the target lacks. */

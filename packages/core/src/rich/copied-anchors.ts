@@ -5,6 +5,7 @@
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Anchoring, Container, Transfer } from '../kernel/container.ts'
+import { formatElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import { type CopiedWrites, withTime } from '../kernel/registers/register.ts'
 import type { OrMap } from '../types/or-map.ts'
@@ -90,7 +91,11 @@ function transferred({ from, to, key, locate }: Transfer, written: JsonValue): s
   if (!source || !target?.length) return undefined
   const [anchor, known] = [source, target].map((text) => anchorsOf(text).read(written, key))
   const position = anchor && sideOf(source, anchor.unit, anchor.isEnd)
-  if (!anchor || position === undefined || (known && sideOf(target, known.unit, false) !== undefined)) return undefined
+  if (!anchor || position === undefined) return undefined
+  // Different seeds have the same short name.
+  const isSame =
+    known && formatElementId(to[$.place].site, known.unit) === formatElementId(from[$.place].site, anchor.unit)
+  if (isSame && sideOf(target, known.unit, false) !== undefined) return undefined
   const { isEnd } = anchor
   for (let at = isEnd ? position - 1 : position; at >= 0 && at < source.length; at += isEnd ? -1 : 1) {
     const index = locate(target, source.idAt(at))

@@ -37,7 +37,7 @@ export interface Format {
 }
 
 /** The anchor for the start or end of the whole text. */
-const OUTSIDE = ''
+export const OUTSIDE = ''
 
 export type Value = Pick<Format, 'name' | 'value' | 'history'>
 

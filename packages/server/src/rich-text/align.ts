@@ -1,9 +1,8 @@
 /** Matches the characters of two rich texts, by comparing whole blocks first, then words, then letters. */
 import { type Block, textDifference } from '@joinery/core'
-import { commonPairs, type Pair } from '@joinery/core/internal'
+import { commonPairs, gapsOf, type Pair } from '@joinery/core/internal'
 import { addressOf, isBlank, isLeaf } from './block-kinds.ts'
 import { contentOf, type FlatText, type Line, NONE, range } from './flat-text.ts'
-import { gapsOf } from './gaps.ts'
 
 export interface Alignment {
   /** Maps each index in the second text to one in the first, or `NONE`. Ascending, except in moved lines. */

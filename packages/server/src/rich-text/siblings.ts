@@ -1,6 +1,5 @@
 /** Matches the children of two versions of a container, such as table rows or list items. */
-import { commonPairs, type Pair, uniqueKeys, unmoved } from '@joinery/core/internal'
-import { gapsOf } from './gaps.ts'
+import { commonPairs, gapsOf, type Pair, uniqueKeys, unmoved } from '@joinery/core/internal'
 
 export interface Sibling {
   readonly kind: string

@@ -1,4 +1,4 @@
-import type { Pair } from '@joinery/core/internal'
+import type { Pair } from './sequence.ts'
 
 /** Yields the unmatched ranges before, between and after `pairs`, each with the pair that follows it. */
 export function* gapsOf<A, B>(

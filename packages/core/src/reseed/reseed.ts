@@ -1,0 +1,104 @@
+/** Repeats edits that were made on one seed in a document that began otherwise. See DESIGN.md. */
+import { isSeedActor } from '../causality/reserved-actors.ts'
+import { offsetsOf } from '../codec/replace-bytes.ts'
+import { openChange } from '../document/change.ts'
+import type { SchemaDoc } from '../document/doc.ts'
+import type { FieldSpecs, Schema } from '../document/schema.ts'
+import { anchoringIn } from '../kernel/spec.ts'
+import { RepeatedEdits } from '../repeat/edits.ts'
+import * as $ from '../repeat/keys.ts'
+import { type Edit, RepeatedSeries } from '../repeat/series.ts'
+import type { Target } from '../repeat/target.ts'
+import * as tags from '../types/tag-numbers.ts'
+import type { Tree } from '../types/tree.ts'
+import { Grafting, isEdited, type Versions } from './grafting.ts'
+import { ID_MARKS, SeedNames } from './names.ts'
+import { compareLists, compareMaps, compareTrees, isComposite } from './records.ts'
+import { compareRichTexts, isRichText } from './rich-text.ts'
+import { TextComparison } from './text.ts'
+
+export interface Reseeding<S extends FieldSpecs, E extends Edit> {
+  /** A seed, followed by the edits that were made on it. */
+  readonly history: readonly E[]
+  readonly schema: Schema<S>
+  readonly load: (parts: readonly Uint8Array[]) => SchemaDoc<S>
+  /** The stored document under a new actor, which makes the new changes. */
+  readonly target: SchemaDoc<S>
+}
+
+export interface Reseeded<E> {
+  /** The new changes, each with the first part of the history that it stands for. */
+  readonly changes: readonly { readonly bytes: Uint8Array; readonly edit: E }[]
+  /** The edits that are invalid in the stored document. */
+  readonly failed: readonly E[]
+  /** Whether the edits store ids of the seed, or need content that only it has. */
+  readonly usesSeed: boolean
+}
+
+export function reseed<S extends FieldSpecs, E extends Edit>({
+  history,
+  schema,
+  load,
+  target,
+}: Reseeding<S, E>): Reseeded<E> {
+  const [seed, ...edits] = history as [E, ...E[]]
+  const opened = edits.map(({ bytes }) => openChange(bytes))
+  const names = new SeedNames(openChange(seed.bytes).header.actor, target.actor.id)
+  const again = new RepeatedEdits({ anchoring: anchoringIn(schema), rename: (text) => names.rename(text) })
+  const docs = [load([seed.bytes]), load(history.map(({ bytes }) => bytes)), target]
+  const [own, edited, stored] = docs.map((doc) => doc.find([])) as [Target, Target, Target]
+  const root = { own, edited, stored }
+  // The edits keep their times, and must win over the seeded values that come with them.
+  const timeMicros = Math.max(1, (opened[0]?.header.timeMicros ?? 0) - 1)
+  const grafted = target.change(() => graft(root, new Grafting(names, again, root)), { timeMicros })
+
+  const series = new RepeatedSeries<S, E>({ load: () => load([seed.bytes]), again, target, isSeen: isSeedActor })
+  for (const edit of edits) series.repeat(edit)
+  series.flush()
+  const storesIds = opened.some(({ bytes, payloadAt }) =>
+    ID_MARKS.some((mark) => !offsetsOf(bytes, mark, payloadAt).next().done),
+  )
+  return {
+    changes: [...(grafted ? [{ bytes: grafted, edit: seed }] : []), ...series.changes],
+    // Partial edits lose nothing: they concern records that their author deleted later, or moves that make a cycle.
+    failed: series.incomplete.filter(({ outcome }) => outcome === 'failed').map(({ edit }) => edit),
+    usesSeed: storesIds || !!grafted,
+  }
+}
+
+/** Pairs the seed's content with the stored content, and adds the missing parts that the edits need. */
+function graft(root: Versions, grafting: Grafting): void {
+  const { queue } = grafting
+  compareFields(root, grafting)
+  while (queue.length > 0) {
+    // Maps come last, because their keys may be ids of records.
+    const isMap = ({ own }: Versions): number => Number(own[$.tag] === tags.ormap)
+    for (const versions of queue.splice(0).sort((a, b) => isMap(a) - isMap(b))) compare(versions, grafting)
+    if (queue.length === 0) grafting.writeNeeded()
+  }
+}
+
+function compare(versions: Versions, grafting: Grafting): void {
+  const { own, edited, stored } = versions
+  const tag = own[$.tag]
+  if (!isComposite(own)) return
+  if (tag === tags.ormap) compareMaps(versions, grafting)
+  else if (tag === tags.struct && !isRichText(own)) compareFields(versions, grafting)
+  else if (stored.isBottom() && isEdited(own, edited)) {
+    grafting.offer({ isEdited: true, content: own, write: () => grafting.again.repeatIn(undefined, own, stored) })
+  } else if (tag === tags.struct) compareRichTexts(versions, grafting)
+  else if (tag === tags.rga) compareLists(versions, grafting)
+  else if (tag === tags.tree) compareTrees(versions as unknown as Versions<Tree>, grafting)
+  else new TextComparison(versions, grafting)
+}
+
+function compareFields({ own, edited, stored }: Versions, { queue }: Grafting): void {
+  // In a graph, `nodes` must be paired before `edges`, whose keys name them.
+  for (const name of Object.keys(own.toJSON() as object)
+    .sort()
+    .reverse()) {
+    const field = own[$.find](name)
+    const other = field && stored[$.childAt](name, field[$.tag])
+    if (other) queue.push({ own: field, edited: edited?.[$.childAt](name, field[$.tag]), stored: other })
+  }
+}

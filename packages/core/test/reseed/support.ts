@@ -1,0 +1,25 @@
+import { expect } from 'vitest'
+import { Doc, defineSeed, type FieldSpecs, type Fields, type Schema } from '../../src/index.ts'
+import { reseed } from '../../src/reseed/reseed.ts'
+import { testActor } from '../fuzz/actors.ts'
+
+type Step<S extends FieldSpecs> = (root: Fields<S>) => void
+
+/** A seed, and the edits that were made on it. */
+export type Beginning<S extends FieldSpecs> = readonly [seed: Step<S>, ...edits: Step<S>[]]
+
+/** Repeats the `own` edits in the `stored` document. Returns the documents before, and a reader of the result. */
+export function reseeded<S extends FieldSpecs>(schema: Schema<S>, stored: Beginning<S>, own: Beginning<S>) {
+  const load = (parts: readonly Uint8Array[], name = 'reader') => Doc.load(parts, { schema, actor: testActor(name) })
+  const historyOf = ([fill, ...edits]: Beginning<S>, name: string): Uint8Array[] => {
+    const seed = defineSeed(schema, fill).change('here')
+    const doc = load([seed], name)
+    return [seed, ...edits.flatMap((edit) => doc.change(edit) ?? [])]
+  }
+  const [base, history] = [load(historyOf(stored, 'ben')).snapshot(), historyOf(own, 'ann')]
+  const target = load([base], 'again')
+  const { changes, failed } = reseed({ history: history.map((bytes) => ({ bytes })), schema, load, target })
+  const merged = load([base, ...changes.map(({ bytes }) => bytes)])
+  expect(merged.toJSON()).toEqual(target.toJSON())
+  return { merged, failed, own: load(history), stored: load([base]) }
+}
