@@ -9,6 +9,8 @@ export const incompatible: readonly (readonly Feature[])[] = [
   ['format1', 'undo'],
   ['format1', 'map', 'removal'],
   ['format1', 'graph', 'removal'],
+  // The released client adds its seed to the stored one.
+  ['format1', 'released', 'changedSeed', 'seed', 'turnover'],
 ]
 
 interface Exclusion {
@@ -25,6 +27,7 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   'whole-text-doubles': { features: ['wholeValues'] },
   'replaced-words-run-together': { features: ['replacements'] },
   'queued-request-overwrites': { features: ['http'] },
+  'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
   'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },
   'edits-behind-a-relay-change-places': { features: ['relay', 'serverCrashes'], tolerates: 'reordered' },
 }

@@ -1,5 +1,6 @@
 /** The pages that a space begins with. Everybody may edit them. They are documents from their first edit on. */
-import { defineSeed, type Seed } from '@joinery/core'
+import type { Seed } from '@joinery/core'
+import { defineSeed } from '@joinery/core/seeds'
 import { pageSchema } from './model.ts'
 import type { ListedPage } from './tree/outline.ts'
 

@@ -1,8 +1,9 @@
 /** The simulated application's document. */
 import type { DocOf } from '@joinery/client'
 import type { FileValue } from '@joinery/client/files'
+import { defineSeed } from '@joinery/core/seeds'
 import { type Features, FIELDS, type Field } from '../history.ts'
-import type { Sdk } from './sdk.ts'
+import { type Sdk, sdk } from './sdk.ts'
 
 export const [ORIGIN, TENANT, DOCUMENT] = ['http://localhost', 'acme', 'board']
 export const MIGRATED = 'migrated once'
@@ -65,7 +66,8 @@ export function fill(root: Root, features: Features): void {
 
 /** The seed of a `later` version of the application writes one more value. */
 export function seedOf({ core }: Sdk, schema: Schema, features: Features, version: 'first' | 'later') {
-  return core.defineSeed(schema, (root) => {
+  // The released SDK has no `joinery/seeds`.
+  return (core === sdk.core ? defineSeed : core.defineSeed)(schema, (root) => {
     fill(root, features)
     if (version === 'later') root.json.set(['theme'], 'dark')
   })

@@ -1,5 +1,5 @@
 /** Rebases local changes onto a document that turned out to exist on the server already. */
-import { type FieldSpecs, isSeedActor, type SchemaDoc } from '@joinery/core'
+import type { FieldSpecs, SchemaDoc } from '@joinery/core'
 import { reseederOf } from '@joinery/core/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { beginsWithSeed, type LocalChange, localChange } from '../local/pending-changes.ts'
@@ -16,7 +16,7 @@ export interface Rebased<S extends FieldSpecs> {
 
 /**
  * Returns the pending changes missing from `there`, rewritten for its incarnation. A local seed that `there` does not
- * have is dropped. If any edit depends on it, the edits are repeated on the server's content.
+ * have is dropped. If any edit depends on it, its reseeder decides what is sent.
  * @param there the server's document, loaded from `base`.
  */
 export function ownOnTop<S extends FieldSpecs>(
@@ -26,19 +26,17 @@ export function ownOnTop<S extends FieldSpecs>(
 ): Rebased<S> {
   const isLacking = ({ actor, last }: LocalChange): boolean => there.known(actor) < last
   const own = forIncarnation(copy.state.pending, there.incarnation).filter(isLacking)
-  // Tabs of two releases may have put two seeds into the local document already.
-  const hasOneSeed = copy.state.pending.findLastIndex(({ actor }) => isSeedActor(actor)) === 0
-  if (!beginsWithSeed(own) || !hasOneSeed) return { pending: own }
+  if (!beginsWithSeed(own)) return { pending: own }
   const load = (parts: readonly Uint8Array[]): SchemaDoc<S> => copy.load(parts, copy.drawActor())
-  const doc = load(base)
-  const repeated = reseederOf(copy.seed)?.({ history: own, schema: copy.schema, load, target: doc })
+  const reseeded = reseederOf(copy.seed)?.({ history: own, schema: copy.schema, load, base })
   const unchanged = leaveOut(own, new Set([0]))
   const { apply } = replayOn(load(base))
   // Prefer the original changes, in which new list elements have the ids that the application has seen.
-  if (!repeated?.usesSeed && unchanged.every(apply)) {
+  if (!reseeded?.usesSeed && unchanged.every(apply)) {
     return { pending: unchanged.map((bytes, i) => localChange(bytes, (own[i + 1] as LocalChange).order, 'made')) }
   }
-  if (!repeated) return { pending: own }
-  const pending = repeated.changes.map(({ bytes, edit }) => localChange(bytes, edit.order, 'made'))
-  return { pending, doc, failed: repeated.failed }
+  if (!reseeded) return { pending: own }
+  const pending = reseeded.changes.map(({ bytes, edit }) => localChange(bytes, edit.order, 'made'))
+  // Skip changes that the server has: another device may have added the same seed already.
+  return { ...reseeded, pending: pending.filter(isLacking) }
 }

@@ -62,7 +62,7 @@ it('the id of a list element that a seed has stored finds the element on every d
 })
 
 it.each([
-  ['the edited nodes of another seed are there once', newSeed, ['Done,Salad,Soup', 'Ideas', 'Next,Bread', 'To do!']],
+  ['another seed keeps its own nodes', newSeed, ['Done,Salad,Soup', 'Ideas', 'Next,Bread', 'To do!']],
   ['the same seed is there once', oldSeed, ['Done,Bread,Salad,Soup', 'To do!']],
 ])('two devices begin a board offline that exists: %s', async (_, seed, columns) => {
   line.cut()
@@ -82,10 +82,9 @@ it.each([
   addCard(first, 'Bread')
   await first.saved()
   // The application has been updated meanwhile.
-  const updated = client(at.server.url, 'a', { storage: memoryStore({ medium }) }).open('board', schema, { seed })
-  await updated.saved()
+  const updated = client(line.url, 'a', { storage: memoryStore({ medium }) }).open('board', schema, { seed })
   line.restore()
-  await b.saved()
+  await Promise.all([updated.saved(), b.saved()])
   for (const doc of [first, updated, b, await load('d', seed)]) {
     await expect.poll(() => columnsOf(doc)).toEqual(columns)
     for (const { body } of doc.root.cards.children()) expect(JSON.stringify(body)).toContain('bold')

@@ -164,7 +164,7 @@ describe('a seed', () => {
     expect([names(old), names(first)]).toEqual([names(first), ['To do', 'Doing', 'Done']])
   })
 
-  it('of another release adds only the records that were edited', async () => {
+  it('of another release stays beside the first, where an edit builds on it', async () => {
     line.cut()
     const old = await opened('phone', { seed: later })
     add(old, 'fly')
@@ -174,7 +174,7 @@ describe('a seed', () => {
     line.restore()
     await old.saved()
     await until(() => cards(first).length === 2, 'both cards')
-    expect(names(first).toSorted()).toEqual(['Doing', 'Done', 'Ideas', 'To do'])
+    expect(names(first).toSorted()).toEqual(['Doing', 'Done', 'Ideas', 'Plans', 'To do'])
     await until(() => cards(old).length === 2, 'both cards')
     expect(old.snapshot()).toEqual(first.snapshot())
   })

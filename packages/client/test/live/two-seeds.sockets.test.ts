@@ -1,8 +1,8 @@
 /** A device begins a document offline that the server has with the seed of another release. */
 import {
   defineMigration,
+  defineSeed as definePlainSeed,
   defineSchema,
-  defineSeed,
   json,
   list,
   lww,
@@ -14,7 +14,9 @@ import {
   tree,
   twoPhaseSet,
 } from '@joinery/core'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { defineSeed } from '@joinery/core/seeds'
+import { memoryMedium, memoryStore } from '@joinery/storage/memory'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startServer, type TestServer } from '../../../server/test/live/harness.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { client } from './support.ts'
@@ -22,8 +24,8 @@ import { client } from './support.ts'
 const shape = struct({ x: lww<number>(), y: lww<number>(), likes: pnCounter(), label: text(), props: json() })
 const schema = defineSchema({ map: orMap(shape), list: list(shape), tree: tree(shape), page: json() })
 
-const seedOf = (x: number): Seed<typeof schema.fields> =>
-  defineSeed(schema, (root) => {
+const seedOf = (x: number, define = defineSeed): Seed<typeof schema.fields> =>
+  define(schema, (root) => {
     const values = { x, likes: 3, label: 'Hello', props: { pos: [10, 20] } }
     root.list.create(values)
     for (const id of ['title', 'hint']) {
@@ -63,52 +65,59 @@ async function begin(x: number) {
   return doc
 }
 
-it.each([1, 2, 3])('edits of seeded values add nothing else of their seed (%d)', async (x) => {
-  const ben = await begin(x)
-  const devices = ['ann', 'cem'].map((node) => client(line.url, node).open('canvas', schema, { seed: seedOf(9) }))
-  for (const doc of devices) {
-    await doc.ready
-    doc.change((root) => root.map.get('title')?.x.set(5))
-    doc.change((root) => root.map.get('title')?.likes.increment())
-    doc.change((root) => root.tree.get('title')?.x.set(6))
-    doc.change((root) => root.map.get('title')?.props.set(['colour'], 'red'))
-  }
-  line.restore()
-  await Promise.all(devices.map((doc) => doc.saved()))
-  const values = { x, likes: 3, label: 'Hello', props: { pos: [10, 20] } }
-  for (const doc of [ben, ...devices]) {
+describe.each([
+  ['joinery', definePlainSeed],
+  ['joinery/seeds', defineSeed],
+])('with a seed of %s', (_, define) => {
+  it.each([1, 2, 3])('edits of seeded values add nothing else of their seed (%d)', async (x) => {
+    const ben = await begin(x)
+    const devices = ['ann', 'cem'].map((node) =>
+      client(line.url, node).open('canvas', schema, { seed: seedOf(9, define) }),
+    )
+    for (const doc of devices) {
+      await doc.ready
+      doc.change((root) => root.map.get('title')?.x.set(5))
+      doc.change((root) => root.map.get('title')?.likes.increment())
+      doc.change((root) => root.tree.get('title')?.x.set(6))
+      doc.change((root) => root.map.get('title')?.props.set(['colour'], 'red'))
+    }
+    line.restore()
+    await Promise.all(devices.map((doc) => doc.saved()))
+    const values = { x, likes: 3, label: 'Hello', props: { pos: [10, 20] } }
+    for (const doc of [ben, ...devices]) {
+      await expect
+        .poll(() => doc.toJSON())
+        .toEqual({
+          map: { title: { ...values, x: 5, likes: 5, props: { pos: [10, 20], colour: 'red' } } },
+          list: [values],
+          tree: [{ ...values, x: 6, id: 'title', children: [] }],
+          page: { zoom: x },
+        })
+    }
+  })
+
+  it.each([1, 2, 3, 4])('a converted seed is not migrated again (%d)', async (x) => {
+    await begin(x)
+    const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(x * 10, define), migrations: [tenfold] })
+    await ann.ready
+    ann.change((root) => root.map.get('title')?.y.set(2))
+    line.restore()
+    await ann.loaded
+    const shapes = [{ x: x * 10 }]
     await expect
-      .poll(() => doc.toJSON())
-      .toEqual({
-        map: { title: { ...values, x: 5, likes: 5, props: { pos: [10, 20], colour: 'red' } } },
-        list: [values],
-        tree: [{ ...values, x: 6, id: 'title', children: [] }],
-        page: { zoom: x },
-      })
-  }
-})
+      .poll(() => ann.toJSON())
+      .toMatchObject({ map: { title: { x: x * 10, y: 2 } }, list: shapes, tree: shapes })
+  })
 
-it.each([1, 2, 3, 4])('a converted seed is not migrated again (%d)', async (x) => {
-  await begin(x)
-  const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(x * 10), migrations: [tenfold] })
-  await ann.ready
-  ann.change((root) => root.map.get('title')?.y.set(2))
-  line.restore()
-  await ann.loaded
-  const shapes = [{ x: x * 10 }]
-  await expect
-    .poll(() => ann.toJSON())
-    .toMatchObject({ map: { title: { x: x * 10, y: 2 } }, list: shapes, tree: shapes })
-})
-
-it.each(['map', 'tree'] as const)('an edited record that the %s lacks arrives whole', async (field) => {
-  const ben = await begin(1)
-  const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(9) })
-  await ann.ready
-  ann.change((root) => root[field].get('hint')?.y.set(2))
-  line.restore()
-  await expect.poll(() => ben.root[field].get('hint')?.y.value).toBe(2)
-  expect(ben.root[field].get('hint')?.label.toString()).toContain('Hello')
+  it.each(['map', 'tree'] as const)('an edited record that the %s lacks arrives whole', async (field) => {
+    const ben = await begin(1)
+    const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(9, define) })
+    await ann.ready
+    ann.change((root) => root[field].get('hint')?.y.set(2))
+    line.restore()
+    await expect.poll(() => ben.root[field].get('hint')?.y.value).toBe(2)
+    expect(ben.root[field].get('hint')?.label.toString()).toContain('Hello')
+  })
 })
 
 it('edits that change nothing in the stored document count as saved', async () => {
@@ -135,4 +144,21 @@ it('an edit that is invalid in the stored document is refused, and the others ar
   await expect(ann.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
   expect(ann.refused.list).toMatchObject([{ message: 'depends on another seed', patches: [{ path: ['names'] }] }])
   await expect.poll(() => ben.toJSON().notes).toBe('ben invites!')
+})
+
+it('a record of a list is there once, also after a restart, and later edits follow', async () => {
+  const ben = await begin(1)
+  const medium = memoryMedium()
+  const start = () => client(line.url, 'ann', { storage: memoryStore({ medium }) })
+  const before = start()
+  const early = before.open('canvas', schema, { seed: seedOf(9) })
+  await early.ready
+  early.change((root) => root.list.get(0)?.label.append(' there'))
+  await before.close()
+  const ann = start().open('canvas', schema, { seed: seedOf(9) })
+  line.restore()
+  await ann.loaded
+  ann.change((root) => root.list.get(0)?.label.append('!'))
+  await ann.saved()
+  await expect.poll(() => ben.toJSON().list).toMatchObject([{ x: 1, label: 'Hello there!' }])
 })

@@ -263,9 +263,9 @@ export interface SchemaOptions {
 /** Declares the root fields of a document. */
 export function defineSchema<S extends FieldSpecs>(fields: S, options: SchemaOptions): Schema<S>
 export function defineSchema<S extends FieldSpecs>(fields: S): Schema<S>
-export function defineSchema<S extends FieldSpecs>(fields: S, options?: SchemaOptions): Schema<S> {
+export function defineSchema<S extends FieldSpecs>(fields: S, options: SchemaOptions = {}): Schema<S> {
   const choice =
-    options?.format === 2 && (laterFormat?.choice ?? refuse('CORE_FORMAT_UNSUPPORTED', 'call enableFormat2()'))
+    options.format === 2 && (laterFormat?.choice ?? refuse('CORE_FORMAT_UNSUPPORTED', 'call enableFormat2()'))
   return Object.assign(struct(fields), choice)
 }
 

@@ -6,12 +6,13 @@ import { type ActorId, replicaOf } from '../causality/actor.ts'
 import { SEED_REPLICA } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
-import { reseed } from '../reseed/reseed.ts'
 import { type Change, openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent, NOWHERE, unnamedActor } from './content-actor.ts'
 import { SchemaDoc } from './doc.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
+import type { Reseeder } from './reseeder.ts'
 import type { FieldSpecs, Fields, Schema } from './schema.ts'
+import { addSeed } from './separate-seed.ts'
 
 /** Initial content of documents. */
 export interface Seed<S extends FieldSpecs = FieldSpecs> {
@@ -25,9 +26,9 @@ export interface Seed<S extends FieldSpecs = FieldSpecs> {
 
 const RESEED: unique symbol = Symbol.for('joinery.reseed')
 
-/** Returns `reseed`. It is attached to seeds so that bundlers can drop it when no seed is used. */
-export function reseederOf(seed: Seed | undefined): typeof reseed | undefined {
-  return (seed as { readonly [RESEED]?: typeof reseed } | undefined)?.[RESEED]
+/** Returns a seed's reseeder. It is attached to the seed so that bundlers can drop it when no seed is used. */
+export function reseederOf(seed: Seed | undefined): Reseeder | undefined {
+  return (seed as { readonly [RESEED]?: Reseeder } | undefined)?.[RESEED]
 }
 
 /**
@@ -35,6 +36,14 @@ export function reseederOf(seed: Seed | undefined): typeof reseed | undefined {
  * `CORE_PRECONDITION_FAILED` if two runs differ or write nothing, and `CORE_LIMIT_EXCEEDED` for an oversized seed.
  */
 export function defineSeed<S extends FieldSpecs, R>(
+  schema: Schema<S>,
+  fill: (root: Fields<S>) => R & NoPromise<R>,
+): Seed<S> {
+  return seedWith(addSeed, schema, fill)
+}
+
+export function seedWith<S extends FieldSpecs, R>(
+  reseed: Reseeder,
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {

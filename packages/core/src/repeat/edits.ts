@@ -47,7 +47,7 @@ export interface RepeatOptions {
   readonly merging?: Merging
   /** Selects further parts of edits to skip. */
   readonly guard?: Guard
-  /** Translates the generated ids in a string, if the target has the same content under other ids. @internal */
+  /** Translates the generated ids in a string, if the target has the same content under other ids. */
   readonly rename?: Repetition['rename']
 }
 

@@ -26,10 +26,6 @@ export interface SeriesOptions<S extends FieldSpecs> {
   readonly isSeen?: (actor: ActorId) => boolean
 }
 
-export interface Edit {
-  readonly bytes: Uint8Array
-}
-
 type Outcome = 'complete' | 'partial' | 'failed'
 
 interface Made<E> {
@@ -56,7 +52,7 @@ function continues(last: Made<unknown>, next: Made<unknown>): boolean {
   return isAdjacent(last.patches, next.patches) && message === undefined && `${fieldsOf(next)}` === `${fieldsOf(last)}`
 }
 
-export class RepeatedSeries<S extends FieldSpecs, E extends Edit> {
+export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Uint8Array }> {
   /** The new changes, each with the first of the edits that it repeats. */
   readonly changes: { readonly bytes: Uint8Array; readonly edit: E }[] = []
   readonly incomplete: (Made<E> & { readonly outcome: Outcome })[] = []

@@ -2,12 +2,13 @@
 import { isSeedActor } from '../causality/reserved-actors.ts'
 import { offsetsOf } from '../codec/replace-bytes.ts'
 import { openChange } from '../document/change.ts'
-import type { SchemaDoc } from '../document/doc.ts'
-import type { FieldSpecs, Schema } from '../document/schema.ts'
+import type { Edit, Reseeded, Reseeding } from '../document/reseeder.ts'
+import type { FieldSpecs } from '../document/schema.ts'
+import { addSeed } from '../document/separate-seed.ts'
 import { anchoringIn } from '../kernel/spec.ts'
 import { RepeatedEdits } from '../repeat/edits.ts'
 import * as $ from '../repeat/keys.ts'
-import { type Edit, RepeatedSeries } from '../repeat/series.ts'
+import { RepeatedSeries } from '../repeat/series.ts'
 import type { Target } from '../repeat/target.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Tree } from '../types/tree.ts'
@@ -17,33 +18,15 @@ import { compareLists, compareMaps, compareTrees, isComposite } from './records.
 import { compareRichTexts, isRichText } from './rich-text.ts'
 import { TextComparison } from './text.ts'
 
-export interface Reseeding<S extends FieldSpecs, E extends Edit> {
-  /** A seed, followed by the edits that were made on it. */
-  readonly history: readonly E[]
-  readonly schema: Schema<S>
-  readonly load: (parts: readonly Uint8Array[]) => SchemaDoc<S>
-  /** The stored document under a new actor, which makes the new changes. */
-  readonly target: SchemaDoc<S>
-}
-
-export interface Reseeded<E> {
-  /** The new changes, each with the first part of the history that it stands for. */
-  readonly changes: readonly { readonly bytes: Uint8Array; readonly edit: E }[]
-  /** The edits that are invalid in the stored document. */
-  readonly failed: readonly E[]
-  /** Whether the edits store ids of the seed, or need content that only it has. */
-  readonly usesSeed: boolean
-}
-
-export function reseed<S extends FieldSpecs, E extends Edit>({
-  history,
-  schema,
-  load,
-  target,
-}: Reseeding<S, E>): Reseeded<E> {
+export function reseed<S extends FieldSpecs, E extends Edit>(reseeding: Reseeding<S, E>): Reseeded<S, E> {
+  const { history, schema, load, base } = reseeding
+  const target = load(base)
   const [seed, ...edits] = history as [E, ...E[]]
   const opened = edits.map(({ bytes }) => openChange(bytes))
-  const names = new SeedNames(openChange(seed.bytes).header.actor, target.actor.id)
+  const { actor } = openChange(seed.bytes).header
+  // Tabs of two releases may have put two seeds into the local document already.
+  if (opened.some(({ actors }) => actors.some((each) => isSeedActor(each) && each !== actor))) return addSeed(reseeding)
+  const names = new SeedNames(actor, target.actor.id)
   const again = new RepeatedEdits({ anchoring: anchoringIn(schema), rename: (text) => names.rename(text) })
   const docs = [load([seed.bytes]), load(history.map(({ bytes }) => bytes)), target]
   const [own, edited, stored] = docs.map((doc) => doc.find([])) as [Target, Target, Target]
@@ -62,6 +45,7 @@ export function reseed<S extends FieldSpecs, E extends Edit>({
     changes: [...(grafted ? [{ bytes: grafted, edit: seed }] : []), ...series.changes],
     // Partial edits lose nothing: they concern records that their author deleted later, or moves that make a cycle.
     failed: series.incomplete.filter(({ outcome }) => outcome === 'failed').map(({ edit }) => edit),
+    doc: target,
     usesSeed: storesIds || !!grafted,
   }
 }

@@ -1,8 +1,12 @@
 /** Pairs the characters of a seeded text with stored ones, by lines and then by words. */
+
+import { isSeedActor } from '../causality/reserved-actors.ts'
 import { gapsOf } from '../diff/gaps.ts'
 import { commonPairs, type Pair } from '../diff/sequence.ts'
 import { wordChanges } from '../diff/words.ts'
+import * as $ from '../repeat/keys.ts'
 import type { Target } from '../repeat/target.ts'
+import type { Text } from '../types/text.ts'
 import type { Grafting, Versions } from './grafting.ts'
 import { isSeeded } from './names.ts'
 
@@ -62,6 +66,18 @@ function pairLines(own: readonly Line[], stored: readonly Line[]): Pair[] {
   return pairs[0]?.includes(0) ? pairs : [[0, 0], ...pairs]
 }
 
+/** Returns the position of each character that a seed wrote, in order; -1 for those that have been deleted. */
+function seededPositions(text: Target): number[] {
+  const positions: number[] = []
+  let at = 0
+  ;(text as unknown as Text).units.sequence.forEachRun((actor, _, count, isDeleted) => {
+    const isOfSeed = isSeedActor(text[$.place].site.actors.id(actor))
+    for (let i = 0; isOfSeed && i < count; i += 1) positions.push(isDeleted ? -1 : at + i)
+    if (!isDeleted) at += count
+  })
+  return positions
+}
+
 export class TextComparison {
   /** The positions of the paired characters, in ascending order. */
   readonly characters: Pair[] = []
@@ -87,10 +103,27 @@ export class TextComparison {
     this.#kept = new Set(edited.ids())
     this.#findTyping(`${edited.toJSON()}`)
     const [lines, others] = [linesOf(own), linesOf(stored)]
+    if (this.#pairInOrder(own, lines)) return
     for (const { a, start, next } of gapsOf(lines, others, pairLines(lines, others))) {
       if (a[0]) this.#offerLines([a[0].marker, (a.at(-1) as Line).end], others[start[1] - 1])
       if (next) this.#compareLine(lines[next[0]] as Line, others[next[1]] as Line)
     }
+  }
+
+  /** Pairs the characters exactly if both seeds wrote this text alike, and the edited lines still exist. */
+  #pairInOrder(own: Target, lines: readonly Line[]): boolean {
+    const [positions, others, content] = [
+      seededPositions(own),
+      seededPositions(this.#stored),
+      `${this.#stored.toJSON()}`,
+    ]
+    const pairs = others.map((at, i): Pair => [positions[i] ?? -1, at]).filter(([, at]) => at >= 0)
+    if (positions.length !== others.length || pairs.some(([a, b]) => this.#text[a] !== content[b])) return false
+    const markers = new Map([[-1, -1], ...pairs.filter(([, at]) => content[at] === '\n')])
+    if (lines.some(({ marker, end }) => !markers.has(marker) && this.#isTypedIn([marker + 1, end]))) return false
+    for (const pair of markers) this.lines.push(pair)
+    for (const pair of pairs) this.#pair(...pair)
+    return true
   }
 
   #findTyping(edited: string): void {
@@ -110,9 +143,11 @@ export class TextComparison {
   }
 
   #pair(own: number, stored: number): void {
-    if (own < 0 || stored < 0) return
+    const [id, other] = [this.#ownIds[own], this.#storedIds[stored]]
+    // A deletion must not reach what a person has typed.
+    if (!id || !other || !(this.#kept.has(id) || isSeeded(other))) return
     this.characters.push([own, stored])
-    this.#grafting.again.ids.pair([this.#ownIds[own] as string], [this.#storedIds[stored] as string])
+    this.#grafting.again.ids.pair([id], [other])
   }
 
   #compareLine(own: Line, stored: Line): void {

@@ -17,9 +17,8 @@ export function reseeded<S extends FieldSpecs>(schema: Schema<S>, stored: Beginn
     return [seed, ...edits.flatMap((edit) => doc.change(edit) ?? [])]
   }
   const [base, history] = [load(historyOf(stored, 'ben')).snapshot(), historyOf(own, 'ann')]
-  const target = load([base], 'again')
-  const { changes, failed } = reseed({ history: history.map((bytes) => ({ bytes })), schema, load, target })
-  const merged = load([base, ...changes.map(({ bytes }) => bytes)])
-  expect(merged.toJSON()).toEqual(target.toJSON())
+  const { changes, failed, doc } = reseed({ history: history.map((bytes) => ({ bytes })), schema, load, base: [base] })
+  const merged = load([base, ...changes.map(({ bytes }) => bytes)], 'another')
+  expect(merged.toJSON()).toEqual(doc?.toJSON())
   return { merged, failed, own: load(history), stored: load([base]) }
 }

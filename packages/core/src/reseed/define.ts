@@ -1,0 +1,15 @@
+import type { NoPromise } from '../document/no-promise.ts'
+import type { FieldSpecs, Fields, Schema } from '../document/schema.ts'
+import { type Seed, seedWith } from '../document/seed.ts'
+import { reseed } from './reseed.ts'
+
+/**
+ * Defines the initial content of documents, like `defineSeed` of `joinery` and with the same bytes. If a device edits a
+ * document that the server turns out to have with another seed, its edits are repeated on the stored content.
+ */
+export function defineSeed<S extends FieldSpecs, R>(
+  schema: Schema<S>,
+  fill: (root: Fields<S>) => R & NoPromise<R>,
+): Seed<S> {
+  return seedWith(reseed, schema, fill)
+}

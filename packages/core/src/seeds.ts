@@ -1,0 +1,5 @@
+/**
+ * Seeds that may change between releases of an application.
+ * @module
+ */
+export { defineSeed } from './reseed/define.ts'
