@@ -7,7 +7,8 @@ import { type Difference, RepeatedEdits, stepsIn } from '@joinery/core/repeat'
 import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import type { RebuiltState } from '../local/replica-state.ts'
-import type { Replay } from './building-on.ts'
+import { buildingOn, countedIn, placeOf } from './building-on.ts'
+import type { Replay } from './replay.ts'
 import type { SettleTools } from './settle-tools.ts'
 
 /**
@@ -20,14 +21,17 @@ export function withoutEdit<S extends FieldSpecs>(
   tools: SettleTools,
 ): RebuiltState<S> | undefined {
   const trial = new Rebuilding(copy, tools, true)
-  const { stored, isPossible, base, edits } = trial
+  const { stored, isPossible, edits } = trial
   if (!isPossible) return undefined
   if (edits.length === 1) return stored
   if (trial.provisional.size > 0) {
     trial.replay((i) => i === index || trial.provisional.has(i))
     return trial.state
   }
-  const building = new Set([...tools.buildingOn(copy, base, edits, new Set([index])), ...trial.dependentOn(index)])
+  const building = new Set([
+    ...buildingOn(() => trial.load(), edits, new Set([index]), tools.leaveOut),
+    ...trial.dependentOn(index),
+  ])
   for (;;) {
     const rebuilding = new Rebuilding(copy, tools, true)
     const changed = rebuilding.replay((i) => i === index, building)
@@ -63,7 +67,7 @@ class Rebuilding<S extends FieldSpecs> {
   /** The state without its pending changes. */
   readonly stored: RebuiltState<S>
   /** The content of `stored` plus the seed, as loadable parts. */
-  readonly base: readonly Uint8Array[]
+  readonly #base: readonly Uint8Array[]
   /** Whether the history goes back far enough to remove the pending changes. */
   readonly isPossible: boolean
   readonly #copy: LocalCopy<S>
@@ -86,14 +90,14 @@ class Rebuilding<S extends FieldSpecs> {
     const node = replicaOf(copy.state.actor.id)
     this.provisional = new Set(edits.flatMap(({ actor }, i) => (replicaOf(actor) === node ? [] : i)))
     this.stored = storedState(copy)
-    this.base = [...this.stored.base, ...seed.map(({ bytes }) => bytes)]
+    this.#base = [...this.stored.base, ...seed.map(({ bytes }) => bytes)]
     this.isPossible = this.stored.base.length > 0 || storedVersion(copy.state).size === 0
-    this.#now = this.#load(this.stored.actor)
+    this.#now = this.load(this.stored.actor)
   }
 
-  #load(actor = this.#copy.drawActor()): Replay<S> {
+  load(actor = this.#copy.drawActor()): Replay<S> {
     const { incarnation } = this.#copy.state.doc
-    const doc = this.base.length > 0 ? this.#copy.load(this.base, actor) : this.#copy.blank(actor, incarnation)
+    const doc = this.#base.length > 0 ? this.#copy.load(this.#base, actor) : this.#copy.blank(actor, incarnation)
     return this.#tools.replayOn(doc)
   }
 
@@ -132,14 +136,14 @@ class Rebuilding<S extends FieldSpecs> {
    */
   replay(isLeftOut: (index: number) => boolean, building?: ReadonlySet<number>): readonly number[] {
     const tools = this.#tools
-    const [before, after, scratch] = [this.#load(), this.#load(), this.#load()]
+    const [before, after, scratch] = [this.load(), this.load(), this.load()]
     const effects = this.edits.map(({ bytes }) => {
       const patches = scratch.apply(bytes) ?? []
       const { doc } = scratch
       return {
         patches,
-        text: textOf(patches, tools),
-        counted: tools.countedIn(doc, patches),
+        text: textOf(patches),
+        counted: countedIn(doc, patches),
         steps: stepsIn(doc, patches),
       }
     })
@@ -171,7 +175,7 @@ class Rebuilding<S extends FieldSpecs> {
         this.#pending.push(tools.localChange(bytes, edit.order, 'made'))
         // A counter change carries a total that includes earlier increments.
         const isCounted = counted.some((place) => counters.has(place))
-        const isSame = shown !== undefined && effectOf(shown, tools) === effectOf(patches, tools)
+        const isSame = shown !== undefined && effectOf(shown) === effectOf(patches)
         const hasValidIds = this.#again.corresponds(patches, patches)
         if (isSame && !isCounted && hasValidIds) continue
         changed.push(i)
@@ -208,7 +212,7 @@ function fieldsOf({ bytes }: LocalChange, { writtenFields, openChange }: SettleT
 }
 
 /** Returns the path key of the text that an edit types in, or undefined for other edits. */
-function textOf(patches: readonly Patch[], { placeOf }: SettleTools): string | undefined {
+function textOf(patches: readonly Patch[]): string | undefined {
   const isTyping = (patch: Patch): boolean =>
     patch.type === 'delete' || (patch.type === 'insert' && typeof patch.value === 'string')
   const places = new Set(patches.map(({ path }) => placeOf(path)))
@@ -216,6 +220,6 @@ function textOf(patches: readonly Patch[], { placeOf }: SettleTools): string | u
 }
 
 /** Summarizes an edit's patches, ignoring values and indices. */
-function effectOf(patches: readonly Patch[], { placeOf }: SettleTools): string {
+function effectOf(patches: readonly Patch[]): string {
   return patches.map(({ type, path }) => type + placeOf(path)).join()
 }

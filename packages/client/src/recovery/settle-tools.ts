@@ -6,19 +6,16 @@ import { CoreError, openChange, replicaOf } from '@joinery/core'
 import { anchoringIn, writtenFields } from '@joinery/core/internal'
 import { editIdOf, localChange, splitSeed } from '../local/pending-changes.ts'
 import { storedVersion } from '../local/replica-state.ts'
-import { buildingOn, countedIn, leaveOut, placeOf, replayOn } from './building-on.ts'
 import { storedState } from './rebuild.ts'
+import { leaveOut, replayOn } from './replay.ts'
 
 export interface SettleTools {
   readonly CoreError: typeof CoreError
   readonly anchoringIn: typeof anchoringIn
-  readonly buildingOn: typeof buildingOn
-  readonly countedIn: typeof countedIn
   readonly editIdOf: typeof editIdOf
   readonly leaveOut: typeof leaveOut
   readonly localChange: typeof localChange
   readonly openChange: typeof openChange
-  readonly placeOf: typeof placeOf
   readonly replayOn: typeof replayOn
   readonly replicaOf: typeof replicaOf
   readonly splitSeed: typeof splitSeed
@@ -30,13 +27,10 @@ export interface SettleTools {
 export const settleTools: SettleTools = {
   CoreError,
   anchoringIn,
-  buildingOn,
-  countedIn,
   editIdOf,
   leaveOut,
   localChange,
   openChange,
-  placeOf,
   replayOn,
   replicaOf,
   splitSeed,

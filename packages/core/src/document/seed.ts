@@ -26,9 +26,13 @@ export interface Seed<S extends FieldSpecs = FieldSpecs> {
 
 const RESEED: unique symbol = Symbol.for('joinery.reseed')
 
+interface Attached {
+  readonly [RESEED]?: Reseeder
+}
+
 /** Returns a seed's reseeder. It is attached to the seed so that bundlers can drop it when no seed is used. */
 export function reseederOf(seed: Seed | undefined): Reseeder | undefined {
-  return (seed as { readonly [RESEED]?: Reseeder } | undefined)?.[RESEED]
+  return (seed as Attached | undefined)?.[RESEED]
 }
 
 /**
@@ -46,15 +50,14 @@ export function seedWith<S extends FieldSpecs, R>(
   reseed: Reseeder,
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
-): Seed<S> {
+): Seed<S> & Attached {
   const change = openChange(makeUnnamed(schema, fill))
   if (isTooLong(change)) refuse('CORE_LIMIT_EXCEEDED', 'limits.seedBytesMax exceeded')
   const actor = contentActor(change)
   if (contentActor(openChange(makeUnnamed(schema, fill))) !== actor) {
     refuse('CORE_PRECONDITION_FAILED', 'a seed must be deterministic: avoid random ids and the clock')
   }
-  const seed = { schema, actor, change: (incarnation: string) => changeBy(actor, change, incarnation) }
-  return Object.assign(seed, { [RESEED]: reseed })
+  return { schema, actor, change: (incarnation) => changeBy(actor, change, incarnation), [RESEED]: reseed }
 }
 
 function makeUnnamed<S extends FieldSpecs, R>(

@@ -7,7 +7,7 @@
  * A seed can also be emptied. Its dots remain, so that edits that overwrote its values stay valid.
  */
 import type { ActorId } from '../causality/actor.ts'
-import { isSeedActor, SEED_REPLICA, unnamed } from '../causality/reserved-actors.ts'
+import { SEED_REPLICA, unnamed } from '../causality/reserved-actors.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { offsetsOf, overwritten } from '../codec/replace-bytes.ts'
@@ -15,6 +15,7 @@ import { KIND_CHANGE } from '../kernel/block-layout.ts'
 import { shortName } from '../types/new-ids.ts'
 import { type Change, openChange } from './change.ts'
 import { contentActor } from './content-actor.ts'
+import { hasAuthor } from './migration-marks.ts'
 import type { Edit, Reseeded, Reseeding } from './reseeder.ts'
 import { rewriteChange } from './restamp.ts'
 import type { FieldSpecs } from './schema.ts'
@@ -28,8 +29,7 @@ export function addSeed<S extends FieldSpecs, E extends Edit>({
   load,
 }: Reseeding<S, E>): Reseeded<S, E> {
   const own = history.map(({ bytes }) => bytes)
-  const meetsSeed = [...load(base).version().entries()].some(([actor]) => isSeedActor(actor))
-  const whole = meetsSeed ? separateSeed(own, load(own.slice(0, 1)).toJSON()) : own
+  const whole = hasAuthor(load(base), SEED_REPLICA) ? separateSeed(own, load(own.slice(0, 1)).toJSON()) : own
   const emptied = separateSeed(own)
   const effectsOf = ([seed, ...edits]: readonly Uint8Array[]): string => {
     const doc = load([...base, seed as Uint8Array])
@@ -54,7 +54,7 @@ function separateSeed(changes: readonly Uint8Array[], content?: JsonValue): read
   const before = seed.header.actor
   const shared = `.${shortName(unnamed(SEED_REPLICA))}`
   const own = `.${shortName(before)}`.padEnd(shared.length, '0').slice(0, shared.length)
-  if (content === undefined) {
+  if (!content) {
     // The payload of an empty change is a field count of zero.
     opened[0] = seed = { ...seed, bytes: Uint8Array.of(KIND_CHANGE, 0), payloadAt: 1 }
     for (const { bytes, payloadAt } of opened) {
@@ -86,7 +86,7 @@ function separateSeed(changes: readonly Uint8Array[], content?: JsonValue): read
 
 /** Yields the ids of tree nodes and the keys of graphs. Skips rich text ids, which look alike but must not change. */
 function* nodeIdsIn(value?: JsonValue): Generator<string> {
-  if (typeof value !== 'object' || value === null) return
+  if (!value || typeof value !== 'object') return
   const { id, children } = value as Readonly<Record<string, JsonValue>>
   if (typeof id === 'string' && children !== undefined) yield id
   for (const [key, inner] of Object.entries(value)) {

@@ -94,6 +94,8 @@ export interface Transfer {
   readonly from: Container
   readonly to: Container
   readonly key: string
+  /** Whether equal anchors may name different characters, as those of two seeds do. */
+  readonly isRenamed?: boolean
   /** Maps a character id in the source document to an index in a text of the target document. */
   locate(text: Container, id: string): number | undefined
 }

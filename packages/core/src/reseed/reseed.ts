@@ -5,6 +5,7 @@ import { openChange } from '../document/change.ts'
 import type { Edit, Reseeded, Reseeding } from '../document/reseeder.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import { addSeed } from '../document/separate-seed.ts'
+import type { Anchoring } from '../kernel/container.ts'
 import { anchoringIn } from '../kernel/spec.ts'
 import { RepeatedEdits } from '../repeat/edits.ts'
 import * as $ from '../repeat/keys.ts'
@@ -27,7 +28,10 @@ export function reseed<S extends FieldSpecs, E extends Edit>(reseeding: Reseedin
   // Tabs of two releases may have put two seeds into the local document already.
   if (opened.some(({ actors }) => actors.some((each) => isSeedActor(each) && each !== actor))) return addSeed(reseeding)
   const names = new SeedNames(actor, target.actor.id)
-  const again = new RepeatedEdits({ anchoring: anchoringIn(schema), rename: (text) => names.rename(text) })
+  const again = new RepeatedEdits({
+    anchoring: renamingAnchors(anchoringIn(schema)),
+    rename: (text) => names.rename(text),
+  })
   const docs = [load([seed.bytes]), load(history.map(({ bytes }) => bytes)), target]
   const [own, edited, stored] = docs.map((doc) => doc.find([])) as [Target, Target, Target]
   const root = { own, edited, stored }
@@ -49,6 +53,9 @@ export function reseed<S extends FieldSpecs, E extends Edit>(reseeding: Reseedin
     usesSeed: storesIds || !!grafted,
   }
 }
+
+const renamingAnchors = (hooks: Anchoring | undefined): Anchoring | undefined =>
+  hooks && { ...hooks, transfer: (entry, value) => hooks.transfer({ ...entry, isRenamed: true }, value) }
 
 /** Pairs the seed's content with the stored content, and adds the missing parts that the edits need. */
 function graft(root: Versions, grafting: Grafting): void {

@@ -5,7 +5,6 @@
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Anchoring, Container, Transfer } from '../kernel/container.ts'
-import { formatElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import { type CopiedWrites, withTime } from '../kernel/registers/register.ts'
 import type { OrMap } from '../types/or-map.ts'
@@ -85,17 +84,14 @@ function anchorOfCopy(text: Text, key: string, written: JsonValue): string | und
 }
 
 /** Maps an anchor to the same or the nearest character of the target text. Returns undefined if unchanged. */
-function transferred({ from, to, key, locate }: Transfer, written: JsonValue): string | undefined {
+function transferred({ from, to, key, locate, isRenamed }: Transfer, written: JsonValue): string | undefined {
   const source = textOf(from)
   const target = textOf(to)
   if (!source || !target?.length) return undefined
   const [anchor, known] = [source, target].map((text) => anchorsOf(text).read(written, key))
   const position = anchor && sideOf(source, anchor.unit, anchor.isEnd)
-  if (!anchor || position === undefined) return undefined
-  // Different seeds have the same short name.
-  const isSame =
-    known && formatElementId(to[$.place].site, known.unit) === formatElementId(from[$.place].site, anchor.unit)
-  if (isSame && sideOf(target, known.unit, false) !== undefined) return undefined
+  if (!anchor || position === undefined || (known && !isRenamed && sideOf(target, known.unit, false) !== undefined))
+    return undefined
   const { isEnd } = anchor
   for (let at = isEnd ? position - 1 : position; at >= 0 && at < source.length; at += isEnd ? -1 : 1) {
     const index = locate(target, source.idAt(at))

@@ -1,0 +1,39 @@
+/** Applies pending changes to another state of the document. */
+import { CoreError, type FieldSpecs, leaveOutChanges, type Patch, type SchemaDoc } from '@joinery/core'
+import type { LocalChange } from '../local/pending-changes.ts'
+
+export function leaveOut(changes: readonly LocalChange[], leftOut: ReadonlySet<number>): Uint8Array[] {
+  return leaveOutChanges(
+    changes.map(({ bytes }) => bytes),
+    (i) => leftOut.has(i),
+  )
+}
+
+export interface Replay<S extends FieldSpecs> {
+  readonly doc: SchemaDoc<S>
+  /** Applies a change and returns its patches, or undefined if it refers to an actor whose changes are missing. */
+  apply(bytes: Uint8Array): readonly Patch[] | undefined
+  /** Stops recording patches. */
+  end(): void
+}
+
+export function replayOn<S extends FieldSpecs>(doc: SchemaDoc<S>): Replay<S> {
+  let patches: readonly Patch[] = []
+  const end = doc.subscribe((event) => {
+    patches = event.patches
+  })
+  return {
+    doc,
+    end,
+    apply(bytes) {
+      patches = []
+      try {
+        doc.apply(bytes)
+        return patches
+      } catch (error) {
+        if (error instanceof CoreError) return undefined
+        throw error
+      }
+    },
+  }
+}
