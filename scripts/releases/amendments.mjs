@@ -38,11 +38,16 @@ const inOwnFolders = {
   edits: [['packages/test-servers/src/programs.ts', "'conda/bin'", "program + '/bin'"]],
 }
 
-const rewordedTour = reworded(
-  'README.md',
-  ['The document has another type', 'The document has a different type'],
-  ['the type the document has, or delete it first', 'the existing type of the document, or delete the document first'],
-)
+/** @param {string} file */
+const rewordedTour = (file) =>
+  reworded(
+    file,
+    ['The document has another type', 'The document has a different type'],
+    [
+      'the type the document has, or delete it first',
+      'the existing type of the document, or delete the document first',
+    ],
+  )
 
 /** @param {string} file @returns {Amendment} */
 const withTokenErrors = (file) => ({
@@ -53,7 +58,7 @@ const withTokenErrors = (file) => ({
 /** @type {Record<string, Amendment[]>} */
 const amendments = {
   ab281bc: [
-    rewordedTour,
+    rewordedTour('README.md'),
     withTokenErrors('packages/cluster/test/http.test.ts'),
     withoutBundlerCondition,
     awaitingCompaction('packages/cli/test/compact.test.ts'),
@@ -228,7 +233,7 @@ const amendments = {
       "name === 'bytes'",
       "name === 'detail' || name === 'advice' || $&",
     ]),
-    rewordedTour,
+    rewordedTour('docs/guides/getting-started.md'),
     ...['sync-server.sockets', 'browser.browser'].map((name) =>
       reworded(`packages/server/test/embedded/${name}.test.ts`, [
         /allowOrigins of createSyncServer/g,

@@ -75,7 +75,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
         this.#attempts = 0
         this.#held = undefined
       },
-      onInvalid: (edits) => void this.#parked.parkInvalid(edits),
+      onInvalid: (indices) => void this.#parked.parkInvalid(indices),
       onHeld: (refusal) => {
         // Report only quota errors, since other delays are brief.
         this.#held = refusal.code === quotaExceeded ? refusal.message : undefined

@@ -9,7 +9,7 @@ import {
 } from '@joinery/sync'
 import type { ReplicaOptions, Session } from '../client/context.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { beginsWithSeed, type LocalChange, nameOf } from '../local/pending-changes.ts'
+import { beginsWithSeed, nameOf } from '../local/pending-changes.ts'
 import type { RebuiltState, ReplicaState } from '../local/replica-state.ts'
 import { ownOnTop } from '../recovery/own-on-top.ts'
 import { refusedError } from '../recovery/refused-error.ts'
@@ -20,7 +20,7 @@ export interface SubscriptionEvents {
   readonly onStatus: () => void
   readonly onStored: () => void
   /** Called before pending edits are dropped because they are invalid in the server's document. */
-  readonly onInvalid: (edits: readonly LocalChange[]) => void
+  readonly onInvalid: (indices: readonly number[]) => void
   /** Called when the server temporarily declines changes. */
   readonly onHeld: (refusal: SessionRefusal) => void
   /** Called when the server reports this device's permissions. */

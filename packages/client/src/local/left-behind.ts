@@ -23,10 +23,9 @@ export function withLeft<S extends FieldSpecs>(
 ): { readonly doc: SchemaDoc<S>; readonly changes: readonly LocalChange[] } | undefined {
   if (left.length === 0) return undefined
   // Also try the stored incarnation, since another tab may have created the same document independently.
-  const attempts = [() => left, ...(!there ? [] : [() => forIncarnation(left, there.incarnation)])]
-  for (const attempt of attempts) {
+  for (const stored of there ? [undefined, there] : [undefined]) {
     try {
-      const changes = attempt()
+      const changes = stored ? forIncarnation(left, stored.incarnation) : left
       const doc = load(changes.map(({ bytes }) => bytes))
       if (changes.every(({ actor, last }) => doc.known(actor) >= last)) return { doc, changes }
     } catch (error) {

@@ -207,7 +207,7 @@ export class LocalCopy<S extends FieldSpecs> {
       throw error
     }
     const known = version ?? (parts.length === 0 ? new VersionVector() : this.load(parts, this.drawActor()).version())
-    const updates = !state.seed ? unstoredUpdates(state, known) : []
+    const updates = state.seed ? [] : unstoredUpdates(state, known)
     if (updates.length > 0 || isSynced(loaded)) state.synced = true
     this.hasSeenServer ||= state.synced
     const made = unwritten(state.pending)
@@ -284,8 +284,7 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Returns the seed change if the document contains nothing else. */
   #seedOf(doc: SchemaDoc<S>): Uint8Array | undefined {
     const seed = this.#seed
-    const isShown = seed !== undefined && doc.known(seed.actor) > 0 && showsOnlySeed(doc)
-    return isShown ? seed.change(doc.incarnation) : undefined
+    return seed && doc.known(seed.actor) > 0 && showsOnlySeed(doc) ? seed.change(doc.incarnation) : undefined
   }
 
   /** Shows a seed in a document that was opened without one, provided that it is empty. */

@@ -10,8 +10,8 @@ export interface Rebased<S extends FieldSpecs> {
   readonly pending: LocalChange[]
   /** Set if the edits had to be made again: the resulting document, which has a new actor. */
   readonly doc?: SchemaDoc<S>
-  /** The edits that could not be made again. */
-  readonly failed?: readonly LocalChange[]
+  /** The indices of the pending changes that could not be made again. */
+  readonly failed?: readonly number[]
 }
 
 /**
@@ -28,15 +28,13 @@ export function ownOnTop<S extends FieldSpecs>(
   const own = forIncarnation(copy.state.pending, there.incarnation).filter(isLacking)
   if (!beginsWithSeed(own)) return { pending: own }
   const load = (parts: readonly Uint8Array[]): SchemaDoc<S> => copy.load(parts, copy.drawActor())
-  const reseeded = reseederOf(copy.seed)?.({ history: own, schema: copy.schema, load, base })
+  const reseeded = reseederOf(copy.seed)?.({ history: own.map(({ bytes }) => bytes), schema: copy.schema, load, base })
   const unchanged = leaveOut(own, new Set([0]))
   const { apply } = replayOn(load(base))
+  const made = (bytes: Uint8Array, source: number) => localChange(bytes, (own[source] as LocalChange).order, 'made')
   // Prefer the original changes, in which new list elements have the ids that the application has seen.
-  if (!reseeded?.usesSeed && unchanged.every(apply)) {
-    return { pending: unchanged.map((bytes, i) => localChange(bytes, (own[i + 1] as LocalChange).order, 'made')) }
-  }
-  if (!reseeded) return { pending: own }
-  const pending = reseeded.changes.map(({ bytes, edit }) => localChange(bytes, edit.order, 'made'))
+  if (!reseeded?.usesSeed && unchanged.every(apply)) return { pending: unchanged.map((bytes, i) => made(bytes, i + 1)) }
+  const pending = reseeded?.changes.map((bytes, i) => made(bytes, reseeded.sources?.[i] ?? i)) ?? own
   // Skip changes that the server has: another device may have added the same seed already.
   return { ...reseeded, pending: pending.filter(isLacking) }
 }

@@ -2,7 +2,7 @@
 import type { FieldSpecs, JsonValue } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { countEdits, editIdOf, type LocalChange, splitSeed } from '../local/pending-changes.ts'
+import { countEdits, type LocalChange, splitSeed } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
 import { describeEdits, type Reason } from './describe-edits.ts'
 import { earliestBaseOf } from './earliest-base.ts'
@@ -105,11 +105,12 @@ export class ParkedEdits<S extends FieldSpecs> {
     await this.#copy.log?.park(this.#copy.drawName(), edits)
   }
 
-  /** Parks pending edits that could not be repeated on the server's initial content. */
-  parkInvalid(edits: readonly LocalChange[]): Promise<void> {
-    const ids = edits.map(editIdOf)
+  /** Parks pending edits that could not be repeated on the server's content. The seed has index 0. */
+  parkInvalid(indices: readonly number[]): Promise<void> {
     const reason = { code: 'missing_dependencies', message: 'depends on another seed' } as const
-    return this.park(this.describe(reason).filter(({ id }) => ids.includes(id)))
+    return this.park(
+      this.describe(reason).flatMap((edit, i) => (indices.includes(i + 1) ? { ...edit, ...reason } : [])),
+    )
   }
 
   /** Removes one or all parked edits from memory. Returns whether any were removed. */

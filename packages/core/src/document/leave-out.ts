@@ -8,7 +8,7 @@ import { rewriteChange } from './restamp.ts'
 interface ChainEnd {
   readonly last: number
   /** The checksum of the last remaining change; undefined if nothing has been removed or rewritten yet. */
-  readonly check: number | undefined
+  readonly check?: number
 }
 
 /**
@@ -24,7 +24,7 @@ export function leaveOutChanges(changes: readonly Uint8Array[], isLeftOut: (inde
   return changes.flatMap((bytes, i) => {
     const change = openChange(bytes)
     const { actor, first, length, deps } = change.header
-    const { last, check } = ends.get(actor) ?? { last: first - 1, check: undefined }
+    const { last, check } = ends.get(actor) ?? { last: first - 1 }
     if (isLeftOut(i)) {
       ends.set(actor, { last, check: check ?? change.header.previous })
       return []

@@ -2,13 +2,9 @@
 import type { SchemaDoc } from './doc.ts'
 import type { FieldSpecs, Schema } from './schema.ts'
 
-export interface Edit {
-  readonly bytes: Uint8Array
-}
-
-export interface Reseeding<S extends FieldSpecs, E extends Edit> {
+export interface Reseeding<S extends FieldSpecs> {
   /** A seed, followed by the edits that were made on it. */
-  readonly history: readonly E[]
+  readonly history: readonly Uint8Array[]
   /** The stored document. */
   readonly base: readonly Uint8Array[]
   readonly schema: Schema<S>
@@ -16,15 +12,16 @@ export interface Reseeding<S extends FieldSpecs, E extends Edit> {
   readonly load: (parts: readonly Uint8Array[]) => SchemaDoc<S>
 }
 
-export interface Reseeded<S extends FieldSpecs, E> {
-  /** The changes to send, each with the first part of the history that it stands for. */
-  readonly changes: readonly { readonly bytes: Uint8Array; readonly edit: E }[]
+export interface Reseeded<S extends FieldSpecs> {
+  readonly changes: readonly Uint8Array[]
+  /** For each change, the index of the first part of the history that it stands for. By default, its own index. */
+  readonly sources?: readonly number[]
   /** Whether the edits store ids of the seed, or need content that only it has. */
   readonly usesSeed: boolean
   /** Set if the edits were made again: the resulting document, which has a new actor. */
   readonly doc?: SchemaDoc<S>
-  /** The edits that are invalid in the stored document. */
-  readonly failed?: readonly E[]
+  /** The indices in the history of the edits that are invalid in the stored document. */
+  readonly failed?: readonly number[]
 }
 
-export type Reseeder = <S extends FieldSpecs, E extends Edit>(reseeding: Reseeding<S, E>) => Reseeded<S, E>
+export type Reseeder = <S extends FieldSpecs>(reseeding: Reseeding<S>) => Reseeded<S>

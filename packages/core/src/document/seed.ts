@@ -24,7 +24,7 @@ export interface Seed<S extends FieldSpecs = FieldSpecs> {
   change(incarnation: string): Uint8Array
 }
 
-const RESEED: unique symbol = Symbol.for('joinery.reseed')
+export const RESEED: unique symbol = Symbol.for('joinery.reseed')
 
 interface Attached {
   readonly [RESEED]?: Reseeder
@@ -43,21 +43,13 @@ export function defineSeed<S extends FieldSpecs, R>(
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
-  return seedWith(addSeed, schema, fill)
-}
-
-export function seedWith<S extends FieldSpecs, R>(
-  reseed: Reseeder,
-  schema: Schema<S>,
-  fill: (root: Fields<S>) => R & NoPromise<R>,
-): Seed<S> & Attached {
   const change = openChange(makeUnnamed(schema, fill))
   if (isTooLong(change)) refuse('CORE_LIMIT_EXCEEDED', 'limits.seedBytesMax exceeded')
   const actor = contentActor(change)
   if (contentActor(openChange(makeUnnamed(schema, fill))) !== actor) {
     refuse('CORE_PRECONDITION_FAILED', 'a seed must be deterministic: avoid random ids and the clock')
   }
-  return { schema, actor, change: (incarnation) => changeBy(actor, change, incarnation), [RESEED]: reseed }
+  return { schema, actor, change: (incarnation) => changeBy(actor, change, incarnation), [RESEED]: addSeed } as Seed<S>
 }
 
 function makeUnnamed<S extends FieldSpecs, R>(

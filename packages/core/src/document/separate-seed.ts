@@ -16,31 +16,28 @@ import { shortName } from '../types/new-ids.ts'
 import { type Change, openChange } from './change.ts'
 import { contentActor } from './content-actor.ts'
 import { hasAuthor } from './migration-marks.ts'
-import type { Edit, Reseeded, Reseeding } from './reseeder.ts'
+import type { Reseeded, Reseeding } from './reseeder.ts'
 import { rewriteChange } from './restamp.ts'
 import type { FieldSpecs } from './schema.ts'
 
 const SLASH = 0x2f
 
 /** Adds the seed to the stored document: emptied if the edits then have the same effects, and otherwise whole. */
-export function addSeed<S extends FieldSpecs, E extends Edit>({
-  history,
-  base,
-  load,
-}: Reseeding<S, E>): Reseeded<S, E> {
-  const own = history.map(({ bytes }) => bytes)
-  const whole = hasAuthor(load(base), SEED_REPLICA) ? separateSeed(own, load(own.slice(0, 1)).toJSON()) : own
-  const emptied = separateSeed(own)
-  const effectsOf = ([seed, ...edits]: readonly Uint8Array[]): string => {
-    const doc = load([...base, seed as Uint8Array])
+export function addSeed<S extends FieldSpecs>({ history, base, load }: Reseeding<S>): Reseeded<S> {
+  const whole = hasAuthor(load(base), SEED_REPLICA)
+    ? separateSeed(history, load(history.slice(0, 1)).toJSON())
+    : history
+  const emptied = separateSeed(history)
+  const effectsOf = (changes: readonly Uint8Array[]): string => {
+    const doc = load([...base, changes[0] as Uint8Array])
     const effects: unknown[] = []
     doc.subscribe(({ patches }) => effects.push(patches))
-    for (const bytes of edits) doc.apply(bytes)
+    for (const bytes of changes) doc.apply(bytes)
     // Omit list indices and counter totals, which the seed affects.
     return JSON.stringify(effects, (_, value) => (typeof value === 'number' ? 0 : value))
   }
-  const usesSeed = emptied === own || effectsOf(emptied) !== effectsOf(whole)
-  return { changes: (usesSeed ? whole : emptied).map((bytes, i) => ({ bytes, edit: history[i] as E })), usesSeed }
+  const usesSeed = emptied === history || effectsOf(emptied) !== effectsOf(whole)
+  return { changes: usesSeed ? whole : emptied, usesSeed }
 }
 
 /**
@@ -58,7 +55,7 @@ function separateSeed(changes: readonly Uint8Array[], content?: JsonValue): read
     // The payload of an empty change is a field count of zero.
     opened[0] = seed = { ...seed, bytes: Uint8Array.of(KIND_CHANGE, 0), payloadAt: 1 }
     for (const { bytes, payloadAt } of opened) {
-      for (const id of [shared, before]) if ([...offsetsOf(bytes, id, payloadAt)].length > 0) return changes
+      for (const id of [shared, before]) if (!offsetsOf(bytes, id, payloadAt).next().done) return changes
     }
   }
   const ids = new Set(nodeIdsIn(content))
@@ -77,8 +74,11 @@ function separateSeed(changes: readonly Uint8Array[], content?: JsonValue): read
     const deps = header.deps.map((dep) => ({ ...dep, actor: name(dep.actor) }))
     // Edits may have stored ids of the seed's list elements, and those ids contain the seed's actor id.
     const edited = overwritten(bytes, offsetsOf(bytes, before, change.payloadAt), after)
-    const next = { ...change, bytes: edited, header: { ...header, deps }, actors: actors.map(name) }
-    const written = rewriteChange(next, {}, checks.get(header.actor))
+    const written = rewriteChange(
+      { ...change, bytes: edited, header: { ...header, deps }, actors: actors.map(name) },
+      {},
+      checks.get(header.actor),
+    )
     checks.set(header.actor, checksum32(written))
     return written
   })
@@ -86,9 +86,9 @@ function separateSeed(changes: readonly Uint8Array[], content?: JsonValue): read
 
 /** Yields the ids of tree nodes and the keys of graphs. Skips rich text ids, which look alike but must not change. */
 function* nodeIdsIn(value?: JsonValue): Generator<string> {
-  if (!value || typeof value !== 'object') return
+  if (typeof value !== 'object' || value === null) return
   const { id, children } = value as Readonly<Record<string, JsonValue>>
-  if (typeof id === 'string' && children !== undefined) yield id
+  if (typeof id === 'string' && children) yield id
   for (const [key, inner] of Object.entries(value)) {
     if (key === 'nodes' || key === 'edges') yield* Object.keys(inner ?? {})
     yield* nodeIdsIn(inner)

@@ -29,7 +29,7 @@ export class RepeatedNodes {
       for (const id of steps) if (is.has(id)) this.#content(trees, id)
       return
     }
-    if (was && differ(was, is) && differ(was, to)) this.#edit.adapt()
+    if (was && outlineOf(was) !== outlineOf(is) && outlineOf(was) !== outlineOf(to)) this.#edit.adapt()
     const shown = this.#edit.merging && new Set(Array.from(to, ({ id }) => id))
     const parents = [is[$.shape].root]
     for (const parent of parents) {
@@ -45,16 +45,17 @@ export class RepeatedNodes {
     /** The last sibling that is in the same place in both trees. */
     let after: string | undefined
     for (const node of children) {
-      const [id, slot] = [this.#name(node.id), node.slot]
-      const [former, isKnown] = [was?.[$.shape].get(node.id), to[$.shape].get(id) !== undefined]
+      const id = this.#name(node.id)
+      const former = was?.[$.shape].get(node.id)
+      const isKnown = to[$.shape].get(id) !== undefined
       if (!former?.shows && !to.restore(id) && isKnown) this.#edit.skip()
       // A restored copy of the tree may be missing a deleted node, or have different siblings around it.
-      const isPlaced = former?.slot !== slot || (this.#edit.merging && !former.shows)
+      const isPlaced = former?.slot !== node.slot || (this.#edit.merging && !former.shows)
       if (!isKnown && !former?.shows && isPlaced) this.#orphans.add(id)
       if (isKnown ? isPlaced : this.#orphans.has(id)) this.#place(to, node, above && parent, after)
       this.#content(isKnown || !to.has(id) ? trees : [undefined, is, to], node.id)
       const present = to[$.shape].get(id)
-      const isInPlace = present?.slot === slot || this.#placed.has(id) || this.#edit.merging || this.#edit.rename
+      const isInPlace = present?.slot === node.slot || this.#placed.has(id) || this.#edit.merging || this.#edit.rename
       if (to.has(id) && present?.parent?.id === parent && isInPlace) after = id
     }
   }
@@ -62,7 +63,8 @@ export class RepeatedNodes {
   #place(to: Tree, node: TreeNode, parent: string | undefined, after: string | undefined): void {
     const id = this.#name(node.id)
     const shape = to[$.shape]
-    const [present, above] = [shape.get(id), parent === undefined ? shape.root : shape.get(parent)]
+    const present = shape.get(id)
+    const above = parent === undefined ? shape.root : shape.get(parent)
     if (
       !above ||
       (parent !== undefined && !above.shows) ||
@@ -80,19 +82,17 @@ export class RepeatedNodes {
 
   #content([was, is, to]: Trees, id: string): void {
     const name = this.#name(id)
-    const [before, now] = [was, is].map((tree) => tree?.[$.childAt](id) as Target | undefined)
+    const now = is[$.childAt](id) as Target | undefined
     const present = to.has(name) ? (to[$.childAt](name) as Target) : undefined
-    if (now !== undefined) this.#edit.repeat(before, now, present)
+    if (now) this.#edit.repeat(was?.[$.childAt](id) as Target | undefined, now, present)
   }
 }
 
-/** Whether two trees differ in structure. */
-function differ(one: Tree, other: Tree): boolean {
-  const [a, b] = [one, other].map((tree) =>
-    Array.from(tree[$.shape].all(), ({ id, slot, shows }) => `${id}/${slot}/${shows}`).sort(),
-  )
-  return `${a}` !== `${b}`
-}
+/** Returns a string that is equal for trees with the same structure. */
+const outlineOf = (tree: Tree): string =>
+  Array.from(tree[$.shape].all(), ({ id, slot, shows }) => `${id}/${slot}/${shows}`)
+    .sort()
+    .join()
 
 /**
  * Reapplies deletions and purges. A node is kept if one of its descendants in `to` still exists in `is`.
@@ -106,5 +106,5 @@ function removeNodes(was: Tree, is: Tree, to: Tree, nameOf: (id: string) => stri
   for (const node of nodes.toReversed()) if (now?.has(node.id) || kept.has(node)) kept.add(node).add(node.parent)
   for (const node of nodes)
     if (!kept.has(node) && (before?.has(node.id) || shown?.has(node.id) === false)) to.delete(node.id)
-  for (const { id } of was[$.shape].all()) if (is[$.shape].get(id) === undefined) to.purge(nameOf(id))
+  for (const { id } of was[$.shape].all()) if (!is[$.shape].get(id)) to.purge(nameOf(id))
 }

@@ -1,6 +1,6 @@
 import type { NoPromise } from '../document/no-promise.ts'
 import type { FieldSpecs, Fields, Schema } from '../document/schema.ts'
-import { type Seed, seedWith } from '../document/seed.ts'
+import { defineSeed as definePlainSeed, RESEED, type Seed } from '../document/seed.ts'
 import { reseed } from './reseed.ts'
 
 /**
@@ -11,5 +11,5 @@ export function defineSeed<S extends FieldSpecs, R>(
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
-  return seedWith(reseed, schema, fill)
+  return Object.assign(definePlainSeed<S, R>(schema, fill), { [RESEED]: reseed })
 }

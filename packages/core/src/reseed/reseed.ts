@@ -2,7 +2,7 @@
 import { isSeedActor } from '../causality/reserved-actors.ts'
 import { offsetsOf } from '../codec/replace-bytes.ts'
 import { openChange } from '../document/change.ts'
-import type { Edit, Reseeded, Reseeding } from '../document/reseeder.ts'
+import type { Reseeded, Reseeding } from '../document/reseeder.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import { addSeed } from '../document/separate-seed.ts'
 import type { Anchoring } from '../kernel/container.ts'
@@ -19,12 +19,12 @@ import { compareLists, compareMaps, compareTrees, isComposite } from './records.
 import { compareRichTexts, isRichText } from './rich-text.ts'
 import { TextComparison } from './text.ts'
 
-export function reseed<S extends FieldSpecs, E extends Edit>(reseeding: Reseeding<S, E>): Reseeded<S, E> {
+export function reseed<S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded<S> {
   const { history, schema, load, base } = reseeding
   const target = load(base)
-  const [seed, ...edits] = history as [E, ...E[]]
-  const opened = edits.map(({ bytes }) => openChange(bytes))
-  const { actor } = openChange(seed.bytes).header
+  const [seed, ...edits] = history as [Uint8Array, ...Uint8Array[]]
+  const opened = edits.map((bytes) => openChange(bytes))
+  const { actor } = openChange(seed).header
   // Tabs of two releases may have put two seeds into the local document already.
   if (opened.some(({ actors }) => actors.some((each) => isSeedActor(each) && each !== actor))) return addSeed(reseeding)
   const names = new SeedNames(actor, target.actor.id)
@@ -32,23 +32,30 @@ export function reseed<S extends FieldSpecs, E extends Edit>(reseeding: Reseedin
     anchoring: renamingAnchors(anchoringIn(schema)),
     rename: (text) => names.rename(text),
   })
-  const docs = [load([seed.bytes]), load(history.map(({ bytes }) => bytes)), target]
+  const docs = [load([seed]), load(history), target]
   const [own, edited, stored] = docs.map((doc) => doc.find([])) as [Target, Target, Target]
   const root = { own, edited, stored }
   // The edits keep their times, and must win over the seeded values that come with them.
   const timeMicros = Math.max(1, (opened[0]?.header.timeMicros ?? 0) - 1)
   const grafted = target.change(() => graft(root, new Grafting(names, again, root)), { timeMicros })
 
-  const series = new RepeatedSeries<S, E>({ load: () => load([seed.bytes]), again, target, isSeen: isSeedActor })
-  for (const edit of edits) series.repeat(edit)
+  const series = new RepeatedSeries<S, { bytes: Uint8Array; index: number }>({
+    load: () => load([seed]),
+    again,
+    target,
+    isSeen: isSeedActor,
+  })
+  for (const [i, bytes] of edits.entries()) series.repeat({ bytes, index: i + 1 })
   series.flush()
   const storesIds = opened.some(({ bytes, payloadAt }) =>
     ID_MARKS.some((mark) => !offsetsOf(bytes, mark, payloadAt).next().done),
   )
+  const made = [...(grafted ? [{ bytes: grafted, edit: { index: 0 } }] : []), ...series.changes]
   return {
-    changes: [...(grafted ? [{ bytes: grafted, edit: seed }] : []), ...series.changes],
+    changes: made.map(({ bytes }) => bytes),
+    sources: made.map(({ edit }) => edit.index),
     // Partial edits lose nothing: they concern records that their author deleted later, or moves that make a cycle.
-    failed: series.incomplete.filter(({ outcome }) => outcome === 'failed').map(({ edit }) => edit),
+    failed: series.incomplete.filter(({ outcome }) => outcome === 'failed').map(({ edit }) => edit.index),
     doc: target,
     usesSeed: storesIds || !!grafted,
   }

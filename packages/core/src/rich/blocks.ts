@@ -1,6 +1,7 @@
 /** The plain data model of rich text: a sequence of blocks, each with formatted text and enclosing containers. */
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { isObject } from '../codec/json-shapes.ts'
 
 /** The named properties of a rich text node or mark, such as a heading's `level`. */
 export type Attributes = Readonly<Record<string, JsonValue>>
@@ -75,8 +76,7 @@ export interface PlacedBlock extends Block {
 export function readHead(value: JsonValue | undefined): Required<NodeHead> | undefined {
   const { type, attrs } = (value ?? {}) as { readonly type?: unknown; readonly attrs?: unknown }
   if (typeof type !== 'string') return undefined
-  const isObject = typeof attrs === 'object' && attrs !== null && !Array.isArray(attrs)
-  return { type, attrs: isObject ? (attrs as Attributes) : {} }
+  return { type, attrs: isObject(attrs) ? attrs : {} }
 }
 
 /** Like `readHead`, but also reads the content of an inline node, such as a footnote. */

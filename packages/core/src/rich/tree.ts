@@ -1,5 +1,6 @@
 /** Converts rich text to and from ProseMirror's JSON node tree, which many editors and renderers can read. */
 import { definedEntries, type JsonValue } from '../codec/json.ts'
+import { isObject } from '../codec/json-shapes.ts'
 import {
   type Attributes,
   type Block,
@@ -86,9 +87,7 @@ export function inlineNodeOf({ text, marks, embed }: Run): RichNode {
 function markOf(name: string, value: JsonValue): RichMark {
   // Strip the unique suffix from the name of a mark that may overlap (`type/id`).
   const [type] = name.split('/') as [string]
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? { type, attrs: value as Attributes }
-    : { type }
+  return isObject(value) ? { type, attrs: value } : { type }
 }
 
 /** Whether a node type is inline. This cannot be inferred from the JSON of an empty node. */

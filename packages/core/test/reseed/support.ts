@@ -17,8 +17,8 @@ export function reseeded<S extends FieldSpecs>(schema: Schema<S>, stored: Beginn
     return [seed, ...edits.flatMap((edit) => doc.change(edit) ?? [])]
   }
   const [base, history] = [load(historyOf(stored, 'ben')).snapshot(), historyOf(own, 'ann')]
-  const { changes, failed, doc } = reseed({ history: history.map((bytes) => ({ bytes })), schema, load, base: [base] })
-  const merged = load([base, ...changes.map(({ bytes }) => bytes)], 'another')
+  const { changes, failed, doc } = reseed({ history, schema, load, base: [base] })
+  const merged = load([base, ...changes], 'another')
   expect(merged.toJSON()).toEqual(doc?.toJSON())
   return { merged, failed, own: load(history), stored: load([base]) }
 }
