@@ -38,6 +38,7 @@ const suites = {
   prefetch: './prefetch/suite.mjs',
   semantics: './semantics/suite.mjs',
   richtext: './richtext/suite.mjs',
+  queue: './queue/suite.mjs',
   records: './records/suite.mjs',
   server: './server/suite.mjs',
   'several-servers': './several-servers/suite.mjs',

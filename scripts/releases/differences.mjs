@@ -185,4 +185,10 @@ export const differences = {
       tests: { 'cli/test/export.processes': /reports the number of a damaged line/ },
     },
   ],
+  e16ee86a: [
+    {
+      reason: 'A queue is a branch: these edits are no longer refused, and the view waits until they are sent.',
+      tests: { 'server/test/content/queued-positions.sockets': /^a (split range$|replaced record|read keeps)/ },
+    },
+  ],
 }

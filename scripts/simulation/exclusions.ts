@@ -26,7 +26,6 @@ interface Exclusion {
 export const exclusions: Readonly<Record<string, Exclusion>> = {
   'whole-text-doubles': { features: ['wholeValues'] },
   'replaced-words-run-together': { features: ['replacements'] },
-  'queued-request-overwrites': { features: ['http'] },
   'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
   'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },
   'edits-behind-a-relay-change-places': { features: ['relay', 'serverCrashes'], tolerates: 'reordered' },

@@ -64,4 +64,9 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: "error.code === 'STORE_UNKNOWN'",
     replace: 'false',
   },
+  'queued-request-misses-its-target': {
+    file: 'packages/server/src/since/branches.ts',
+    find: ' || branchOf(entry) === id',
+    replace: '',
+  },
 }

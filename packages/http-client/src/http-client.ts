@@ -230,7 +230,7 @@ class QueueingClient implements HttpClient, ContentRequests {
   view(id: string): View | undefined {
     const view = this.#outbox.view(id)
     if (view === undefined) return undefined
-    const pending = this.#outbox.entriesOf(id).reduce((sum, entry) => sum + lengthOf(entry), 0)
+    const pending = this.#outbox.queueOf(id).ops
     return { id, type: view.type, value: viewJson(view), version: this.#outbox.record(id)?.base.version ?? 0, pending }
   }
 

@@ -6,7 +6,7 @@ import { retryWaitMs } from './http/retry-after.ts'
 import type { JsonObject, Transport, WireRequest } from './http/transport.ts'
 import { learn, learnDeleted } from './outbox/learn.ts'
 import type { Outbox } from './outbox/outbox.ts'
-import { RESETS, rebase } from './outbox/settle.ts'
+import { continueFrom, RESETS } from './outbox/settle.ts'
 import type { DocumentValue, HttpClient, LoggedOperation, LogPage } from './types.ts'
 import { viewJson } from './view/document-view.ts'
 
@@ -56,7 +56,7 @@ async function keep(outbox: Outbox, now: DocumentValue): Promise<void> {
   if (outbox.seal?.id === now.id) return
   const record = outbox.record(now.id)
   learn(outbox, { state: now, value: now.value, ids: now.ids, own: record?.own, tells: true })
-  rebase(outbox, now.id, { record, settled: [] })
+  if (record === undefined) continueFrom(outbox, now)
   await outbox.commit()
 }
 

@@ -10,12 +10,14 @@ import { Refusal, Unavailable } from './http/failure.ts'
 import { idProblem } from './http/id-problem.ts'
 import { retryWaitMs } from './http/retry-after.ts'
 import type { Transport } from './http/transport.ts'
+import { leaveBranch } from './outbox/branch.ts'
 import type { Outbox } from './outbox/outbox.ts'
 import type { Seal } from './outbox/records.ts'
 import { nextSeal } from './outbox/seal.ts'
 import {
   type Accepted,
   accept,
+  moveQueue,
   RESETS,
   refuseSealed,
   refuseUncertain,
@@ -23,7 +25,6 @@ import {
   restamp,
   sealedEntries,
   setAside,
-  startOver,
 } from './outbox/settle.ts'
 import type { DocumentValue } from './types.ts'
 import { changed } from './view/changed.ts'
@@ -120,9 +121,9 @@ async function step(options: SenderOptions, sent: { seal: Seal | undefined }): P
 }
 
 async function makeSeal(outbox: Outbox): Promise<Seal | undefined> {
+  if (outbox.entries.length === 0) return undefined
   const next = nextSeal(outbox)
-  if (next === undefined) return undefined
-  if ('problem' in next) setAside(outbox, next.entry, next.problem)
+  if (next !== undefined && 'problem' in next) setAside(outbox, next.entry, next.problem)
   else outbox.seal = next
   await outbox.commit()
   return outbox.seal
@@ -175,17 +176,22 @@ interface Refused {
 }
 
 async function refused({ outbox, transport }: SenderOptions, { seal, problem, isFirst }: Refused): Promise<void> {
+  if (leaveBranch(outbox, seal, problem, isFirst)) return
   if (RESETS.has(problem.code)) {
     const [entry] = sealedEntries(outbox, seal)
     const reset = entry?.kind === 'ops' ? readReset({ ...problem }, entry.type) : undefined
     const now = reset ?? (await fetchValue(transport, seal.id))
     if (now === undefined) refuseSealed(outbox, seal, problem)
-    else startOver(outbox, seal, problem, await withIds(transport, now))
+    else moveQueue(outbox, await withIds(transport, now), problem)
     return
   }
   if (problem.code === 'CLOCK_SKEW') {
     const serverMs = readServerTime({ ...problem })
     if (serverMs !== undefined && restamp(outbox, seal, serverMs)) return
+  }
+  if (problem.code.startsWith('IDEMPOTENCY_') && seal.upTo <= (outbox.meta.uncertainUpTo ?? 0)) {
+    refuseUncertain(outbox, seal, problem)
+    return
   }
   // A different body under our key, or a stale key on the first attempt, means that another client is using this node's
   // sequence numbers. This request was never applied, so it is safe to renumber.

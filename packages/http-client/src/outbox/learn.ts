@@ -1,8 +1,10 @@
 /** Updates the local cache with document state received from the server. */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentState } from '../types.ts'
+import { buildView } from '../view/document-view.ts'
 import { packIds, unpackIds } from '../view/packed-ids.ts'
 import { isRef, isSequenceType } from '../view/sequence.ts'
+import { isSameAt } from '../view/unchanged.ts'
 import type { Outbox } from './outbox.ts'
 import type { Base, DocumentRecord, OpsEntry } from './records.ts'
 
@@ -15,6 +17,10 @@ export interface Learned {
   readonly tells?: boolean
   /** Store the value even if it looks older, because the server has invalidated the cached version. */
   readonly force?: boolean
+  /** This client's operations that the value contains and the cached one does not. */
+  readonly accepted?: readonly OpsEntry[]
+  /** Whether the queued operations apply to this value as they are, because nobody else has written. */
+  readonly isExpected?: boolean
 }
 
 export function baseOf({ version, storeId, incarnation }: DocumentState): Base {
@@ -25,9 +31,14 @@ export function baseOf({ version, storeId, incarnation }: DocumentState): Base {
  * Caches a server value, unless a newer version from the same store is already cached (responses can arrive out of
  * order). The caller must commit the outbox.
  */
-export function learn(outbox: Outbox, { state, value, ids, own, tells, force }: Learned): void {
+export function learn(outbox: Outbox, learned: Learned): void {
+  const { state, value, ids, own, tells, force } = learned
   const before = outbox.record(state.id)
-  if (force !== true && before?.base.storeId === state.storeId && before.base.version > state.version) {
+  if (
+    force !== true &&
+    before?.base.storeId === state.storeId &&
+    (before.newer ?? before).base.version > state.version
+  ) {
     if (own !== before.own) outbox.saveRecord(withOwn(before, own))
     return
   }
@@ -35,6 +46,7 @@ export function learn(outbox: Outbox, { state, value, ids, own, tells, force }: 
   const anchors = ids === undefined ? {} : anchorsOf(outbox, before, state.id, ids)
   const isAnchored = Object.keys(anchors).length > 0
   const told = tells === true ? baseOf(state) : before?.told
+  const held = before && heldValue(outbox, before, learned)
   outbox.saveRecord({
     id: state.id,
     type: state.type,
@@ -44,7 +56,26 @@ export function learn(outbox: Outbox, { state, value, ids, own, tells, force }: 
     ...(isAnchored ? { anchors } : {}),
     ...(told === undefined ? {} : { told }),
     ...(own === undefined ? {} : { own }),
+    ...(before && held && { base: before.base, value: held, newer: { base: baseOf(state), value } }),
   })
+}
+
+/** Returns the value that the view has to keep, if others have changed a premise of the queued operations. */
+function heldValue(
+  outbox: Outbox,
+  before: DocumentRecord,
+  { value, force, isExpected, accepted = [] }: Learned,
+): JsonValue | undefined {
+  const premises = force || isExpected ? [] : outbox.queueOf(before.id).premises
+  const view = premises.length > 0 ? buildView(before, accepted) : undefined
+  if (view?.kind !== 'tree') return undefined
+  return premises.every((path) => isSameAt(path, view.tree, value)) ? undefined : view.tree
+}
+
+/** Shows the value that was held back, once the document's queue is empty. */
+export function learnNewer(outbox: Outbox, id: string): void {
+  const record = outbox.record(id)
+  if (record?.newer && outbox.queueOf(id).ops === 0) outbox.saveRecord({ ...record, ...record.newer, newer: undefined })
 }
 
 function withOwn({ own: _, ...record }: DocumentRecord, own: DocumentRecord['own']): DocumentRecord {

@@ -11,6 +11,7 @@ import type { ClientLimits } from '../limits.ts'
 import type { QueueChange } from '../queue/port.ts'
 import type { DocumentState } from '../types.ts'
 import { buildView, type DocumentView } from '../view/document-view.ts'
+import { DocumentQueue } from './document-queue.ts'
 import {
   type Contents,
   type DocumentRecord,
@@ -55,6 +56,7 @@ export class Outbox {
   /** Cached documents, least recently updated first. */
   readonly #documents: Map<string, { record: DocumentRecord; bytes: number }>
   readonly #views = new Map<string, DocumentView | undefined>()
+  readonly #queues = new Map<string, DocumentQueue>()
   readonly #writer: Writer
   readonly #changed: () => void
   #seal: Seal | undefined
@@ -64,6 +66,10 @@ export class Outbox {
   #documentBytes = 0
   queuedOps = 0
   queuedBytes = 0
+  /** Number of queued operations, without the refused ones. */
+  pendingOps = 0
+  /** Until then, new requests name no branch, because the server has refused one. */
+  unbranchedUntilMs = 0
 
   constructor({ contents, writer, host, limits, changed }: OutboxOptions) {
     this.meta = contents.meta
@@ -76,7 +82,10 @@ export class Outbox {
     this.#documents = new Map()
     this.#seal = contents.seal
     for (const record of contents.documents) this.#keep(record, JSON.stringify(record).length)
-    for (const entry of this.entries) this.#count(entry, JSON.stringify(entry).length)
+    for (const entry of this.entries) {
+      this.#count(entry, JSON.stringify(entry).length)
+      this.#inQueue(entry, 'save')
+    }
     for (const { entry } of this.refused.values()) this.#count(entry, JSON.stringify(entry).length)
   }
 
@@ -87,11 +96,6 @@ export class Outbox {
   set seal(seal: Seal | undefined) {
     this.#seal = seal
     this.#changes.push([SEAL_KEY, seal === undefined ? undefined : JSON.stringify(seal)])
-  }
-
-  /** Number of queued operations. */
-  get pendingOps(): number {
-    return this.entries.reduce((sum, entry) => sum + lengthOf(entry), 0)
   }
 
   /** Queues a new entry. */
@@ -106,6 +110,7 @@ export class Outbox {
     const json = JSON.stringify(entry)
     this.#forget(handleOf(entry))
     this.#count(entry, json.length)
+    this.#inQueue(entry, 'save')
     this.#changes.push([entryKey(entry.uid), json])
   }
 
@@ -113,6 +118,7 @@ export class Outbox {
   dropEntry(entry: Entry): void {
     const at = this.entries.indexOf(entry)
     if (at >= 0) this.entries.splice(at, 1)
+    this.#inQueue(entry, 'delete')
     this.#forget(handleOf(entry))
     this.#changes.push([entryKey(entry.uid), undefined])
   }
@@ -144,6 +150,15 @@ export class Outbox {
     this.#changes.push([META_KEY, JSON.stringify(this.meta)])
   }
 
+  #inQueue(entry: Entry, change: 'save' | 'delete'): void {
+    const queue = this.queueOf(entry.id)
+    this.pendingOps -= queue.ops
+    queue[change](entry)
+    this.pendingOps += queue.ops
+    if (queue.entries.size > 0) this.#queues.set(entry.id, queue)
+    else this.#queues.delete(entry.id)
+  }
+
   #count(entry: Entry, bytes: number): void {
     const ops = lengthOf(entry)
     this.#sizes.set(handleOf(entry), { ops, bytes })
@@ -166,7 +181,11 @@ export class Outbox {
 
   /** Returns the queued requests for a document, oldest first. */
   entriesOf(id: string): Entry[] {
-    return this.entries.filter((entry) => entry.id === id)
+    return [...this.queueOf(id).entries]
+  }
+
+  queueOf(id: string): DocumentQueue {
+    return this.#queues.get(id) ?? new DocumentQueue()
   }
 
   saveRecord(record: DocumentRecord): void {
@@ -189,11 +208,10 @@ export class Outbox {
   #evict(): void {
     const { documentsMax, documentsBytesMax } = this.limits
     if (this.#documents.size <= documentsMax && this.#documentBytes <= documentsBytesMax) return
-    const queued = new Set(this.entries.map(({ id }) => id))
     const newest = [...this.#documents.keys()].at(-1)
     for (const [id, { bytes }] of this.#documents) {
       if (this.#documents.size <= documentsMax && this.#documentBytes <= documentsBytesMax) return
-      if (queued.has(id) || id === newest) continue
+      if (this.#queues.has(id) || id === newest) continue
       this.#documents.delete(id)
       this.#views.delete(id)
       this.#documentBytes -= bytes

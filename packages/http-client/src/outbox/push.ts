@@ -2,10 +2,11 @@
 import { CoreError, type JsonValue, normalizeJson } from '@joinery/core'
 import { type DocumentType, documentTypes, type Operation, OperationError } from '@joinery/sync'
 import { ClientError, refuse } from '../errors.ts'
-import { hasIndex } from '../rebase/operation.ts'
 import { applyToView, viewOf, viewOfPut } from '../view/document-view.ts'
+import { hasIndex } from '../view/positions.ts'
 import { translate } from '../view/sequence.ts'
 import { stamped } from '../view/stamp.ts'
+import { branchFor } from './branch.ts'
 import type { Outbox } from './outbox.ts'
 import { type Base, type Entry, handleOf, NOTHING_SEEN, type OpsEntry } from './records.ts'
 
@@ -28,6 +29,7 @@ export function pushOps(outbox: Outbox, id: string, type: DocumentType, given: r
     ops: [],
     micros: nextMicros(outbox),
     since: sinceOf(outbox, id),
+    branch: outbox.queueOf(id).unbranched > 0 ? undefined : branchFor(outbox, type),
   }
   // The operations modify the view before they are queued, so discard the view if one of them is invalid.
   try {

@@ -45,9 +45,11 @@ export interface OpsEntry extends EntryBase {
   /** Whether the timestamp has already been corrected to the server's clock. */
   restamped?: boolean
   since: Base
+  /** The branch that the request names. Entries of earlier releases have none. */
+  branch?: string | undefined
   /** Whether the entry has positions that could not be translated to ids and so are valid only at `since`. */
   positional?: boolean
-  /** `ops` with positions in the known value, if that is newer than `since`. Empty if they were not found there. */
+  /** Written only by earlier releases: `ops` with positions in the known value, if that is newer than `since`. */
   shown?: readonly Operation[] | undefined
 }
 
@@ -107,7 +109,10 @@ export interface DocumentRecord {
   readonly id: string
   readonly type: DocumentType
   readonly base: Base
+  /** The value at `base`. While there is a `newer` one, it also contains this client's accepted operations. */
   readonly value: JsonValue
+  /** A later state that the view does not show yet, because queued operations depend on parts that differ in it. */
+  readonly newer?: { readonly base: Base; readonly value: JsonValue } | undefined
   /** Element ids, packed; absent when they are not known. */
   readonly ids?: readonly PackedIds[]
   /** Whether this incarnation of the document was deleted. */
@@ -139,6 +144,10 @@ export interface Meta {
   offsetMs: number
   /** The last timestamp assigned to a write. */
   lastMicros: number
+  /** The name of this queue's branch. */
+  branch?: string
+  /** Operations up to this sequence number may have been stored with another body. */
+  uncertainUpTo?: number
 }
 
 export const META_KEY = 'meta'

@@ -9,8 +9,8 @@ import { type Batch, takeOperations, type WireOps } from './batch.ts'
 import type { Outbox } from './outbox.ts'
 import { type DocumentRecord, type Entry, lengthOf, type OpsEntry, type Seal, sameBase } from './records.ts'
 import { sequenceRequest } from './seal-sequence.ts'
-import { unresolvedProblem } from './settle.ts'
-import { effectiveSince, touchedBy } from './since.ts'
+import { movedProblem, moveQueue, unresolvedProblem } from './settle.ts'
+import { buildsOnAccepted, effectiveSince, touchedBy } from './since.ts'
 import { orderWrites } from './write-order.ts'
 
 /** An entry that cannot be sent: its document id is invalid in a URL, or it refers to a never-inserted element. */
@@ -37,10 +37,16 @@ export function nextSeal(outbox: Outbox): Seal | Unsendable | undefined {
   return { ...whole, request, created }
 }
 
-function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendable {
+function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendable | undefined {
   const record = outbox.record(first.id)
   const batch = batchOf(outbox, first, record)
-  orderWrites(outbox, batch.entries)
+  const { own, newer } = record ?? {}
+  // Without a branch, no version contains this client's accepted requests but not the edits of others.
+  if (own && newer && !first.branch && batch.entries.some((entry) => buildsOnAccepted(entry, own.touched))) {
+    moveQueue(outbox, { id: first.id, type: first.type, ...newer.base, value: newer.value }, movedProblem())
+    return nextSeal(outbox)
+  }
+  orderWrites(outbox, first.id)
   const wire = isSequenceType(first.type)
     ? sequenceRequest(first.type, batch, record, outbox.limits)
     : plainRequest(batch, outbox)
@@ -48,6 +54,7 @@ function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendab
   const { since } = batch
   const body = JSON.stringify({
     ...(since.version > 0 ? { since: since.version, storeId: since.storeId, incarnation: since.incarnation } : {}),
+    ...(since.version > 0 && { branch: first.branch }),
     type: first.type,
     ops: wire.ops,
   })
@@ -74,7 +81,9 @@ function batchOf(outbox: Outbox, first: OpsEntry, record: DocumentRecord | undef
   let count = lengthOf(first)
   for (const entry of outbox.entries.slice(1, outbox.limits.requestOpsMax)) {
     if (first.alone === true || entry.kind !== 'ops' || entry.alone === true) break
-    if (entry.id !== first.id || entry.type !== first.type) break
+    if (entry.id !== first.id || entry.type !== first.type || entry.branch !== first.branch) break
+    // These operations must not travel under a new key.
+    if (entry.uid - 1 === outbox.meta.uncertainUpTo) break
     if (!sameBase(effectiveSince(entry, record), since)) break
     count += lengthOf(entry)
     if (count > outbox.limits.requestOpsMax) break

@@ -1,14 +1,16 @@
 /** Updates the outbox with the server's response to the in-flight request. The caller must commit the changes. */
 import type { JsonValue } from '@joinery/core'
+import { isSameJson } from '@joinery/core/internal'
 import type { Problem } from '../errors.ts'
 import { refusedError } from '../http/failure.ts'
-import { type FormerView, followPut, rebaseQueue } from '../rebase/queue.ts'
-import { needsItsVersion } from '../rebase/reissue.ts'
+import { rebaseEntries } from '../rebase/entries.ts'
 import type { DocumentState, DocumentValue } from '../types.ts'
 import { unpackIds } from '../view/packed-ids.ts'
 import { resolveCreated } from '../view/resolve.ts'
 import { isRef, isSequenceType, unitsOf } from '../view/sequence.ts'
-import { baseOf, learn, learnDeleted } from './learn.ts'
+import { countsBelowId, overwritesEdit } from '../view/unchanged.ts'
+import { branchFor, serverHasBranches } from './branch.ts'
+import { baseOf, learn, learnDeleted, learnNewer } from './learn.ts'
 import type { Outbox } from './outbox.ts'
 import { type DocumentRecord, type Entry, handleOf, type OpsEntry, type Seal } from './records.ts'
 import { aloneSince } from './since.ts'
@@ -32,8 +34,8 @@ export interface Accepted {
 export function accept(outbox: Outbox, seal: Seal, { state, value, ids, later, isMerged }: Accepted): void {
   const before = outbox.record(seal.id)
   outbox.seal = undefined
-  orderWrites(outbox, outbox.entriesOf(seal.id), seal.upTo)
-  const settled = sealedOperations(outbox, seal)
+  orderWrites(outbox, seal.id)
+  const accepted = sealedOperations(outbox, seal)
   dequeue(outbox, seal, state)
   nameCreated(outbox, seal, before, ids === undefined && later !== undefined ? later : { value, ids })
   if (value === undefined) learnDeleted(outbox, state)
@@ -44,12 +46,13 @@ export function accept(outbox: Outbox, seal: Seal, { state, value, ids, later, i
       touched: touched.length > TOUCHED_MAX ? ['*'] : touched,
       aloneSince: before && isMerged === false ? aloneSince(before, state) : undefined,
     }
-    const isAwaited = outbox.entries.some(({ id, kind }) => id === seal.id && kind === 'ops')
-    learn(outbox, { state, value, ids, own: isAwaited ? own : undefined })
-    if (later !== undefined)
-      learn(outbox, { state: later, value: later.value, ids: later.ids, own: isAwaited ? own : undefined })
-    if (seal.request.method === 'PUT') followPut(outbox, outbox.record(seal.id) as DocumentRecord)
-    else rebase(outbox, seal.id, { record: before, settled, isUnchanged: !isMerged })
+    const kept = outbox.queueOf(seal.id).ops > 0 ? own : undefined
+    // A request without `since` has seen the whole document, and so have those that build on it.
+    const isBlind = accepted.every(({ since }) => since.version === 0)
+    const isExpected = isBlind || (isMerged === false && !before?.newer)
+    learn(outbox, { state, value, ids, own: kept, accepted, isExpected })
+    if (later !== undefined) learn(outbox, { state: later, value: later.value, ids: later.ids, own: kept })
+    if (isBlind) continueFrom(outbox, state)
   }
   outbox.invalidate(seal.id)
 }
@@ -62,15 +65,17 @@ function sealedOperations(outbox: Outbox, seal: Seal): OpsEntry[] {
   })
 }
 
-/** Translates the queued positions to the known value, and sets aside the entries for which that is impossible. */
-export function rebase(outbox: Outbox, id: string, former: FormerView): void {
-  const detail = 'the elements at these positions have changed; discard the request and edit again'
-  for (const entry of rebaseQueue(outbox, id, former)) setAside(outbox, entry, { ...unresolvedProblem(), detail })
+/** Gives a base version to the entries that were queued without one, or behind a PUT. */
+export function continueFrom(outbox: Outbox, state: DocumentState): void {
+  for (const entry of outbox.queueOf(state.id).leading()) {
+    if (!entry.branch && entry.type !== 'doc' && entry.type !== 'ormap') return
+    entry.since = baseOf(state)
+    outbox.saveEntry(entry)
+  }
 }
 
 function dequeue(outbox: Outbox, seal: Seal, state: DocumentState): void {
-  for (const entry of [...outbox.entries]) {
-    if (entry.uid > seal.upTo) return
+  for (const entry of sealedEntries(outbox, seal)) {
     const handle = handleOf(entry)
     if (handle <= seal.upTo) {
       outbox.dropEntry(entry)
@@ -107,8 +112,9 @@ function nameCreated(
 }
 
 /** Returns the queue entries that the in-flight request contains. */
-export function sealedEntries(outbox: Outbox, { id, upTo }: Seal): Entry[] {
-  return outbox.entries.filter((entry) => entry.id === id && entry.uid <= upTo)
+export function sealedEntries(outbox: Outbox, { upTo }: Seal): Entry[] {
+  const end = outbox.entries.findIndex(({ uid }) => uid > upTo)
+  return outbox.entries.slice(0, end < 0 ? undefined : end)
 }
 
 /**
@@ -122,12 +128,25 @@ export function refuseSealed(outbox: Outbox, seal: Seal, problem: Problem): void
   if (first === undefined) return
   if (second === undefined) {
     setAside(outbox, first, problem)
-    if (first.kind === 'ops') rebase(outbox, seal.id, { record: outbox.record(seal.id), settled: [first] })
+    if (first.kind === 'ops') correctPositions(outbox, first)
     return
   }
   for (const entry of entries) {
     entry.alone = true
     outbox.saveEntry(entry)
+  }
+}
+
+/** Corrects the entries whose positions count the effects of a refused one, or else sets them aside. */
+function correctPositions(outbox: Outbox, refused: OpsEntry): void {
+  const [record, queue] = [outbox.record(refused.id), outbox.queueOf(refused.id)]
+  if (record === undefined || queue.premises.length === 0) return
+  const entries = [...queue.leading()]
+  const rebased = rebaseEntries(entries, [record, [refused]], record)
+  for (const entry of entries) {
+    const ops = rebased.get(entry)
+    if (!ops) setAside(outbox, entry, movedProblem())
+    else outbox.saveEntry(Object.assign(entry, { ops }, entry.shown && { shown: undefined, since: record.base }))
   }
 }
 
@@ -143,12 +162,20 @@ export function setAside(outbox: Outbox, entry: Entry, problem: Problem): void {
   outbox.dropEntry(entry)
   outbox.addRefused({ entry, problem, atMs: outbox.host.nowMs() })
   outbox.takeWaiter(handle)?.reject(refusedError(problem))
+  learnNewer(outbox, entry.id)
   outbox.invalidate(entry.id)
 }
 
 /** Returns the error details for an entry that refers to an element that was never inserted. */
 export function unresolvedProblem(): Problem {
   return { code: 'CLIENT_UNRESOLVED', status: 0, detail: 'the request refers to an element that was never inserted' }
+}
+
+export function movedProblem(): Problem {
+  return {
+    ...unresolvedProblem(),
+    detail: 'the elements at these positions have changed; discard the request and edit again',
+  }
 }
 
 /** Error codes meaning that the client's base version is no longer valid on the server. */
@@ -160,32 +187,38 @@ export const RESETS: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Rebases queued entries onto the server's current state after a reset. Operations that refer to elements, keys or ids
- * are resent against the new version. Positional operations have lost their meaning and move to the refused list, as do
- * edits to an incarnation that has since been deleted.
+ * Bases a document's queue on the current version, because the server cannot reproduce what its author saw. Entries
+ * that would mean something else there are set aside, as are edits of an incarnation that has since been deleted.
  */
-export function startOver(outbox: Outbox, seal: Seal, problem: Problem, now: DocumentValue): void {
+export function moveQueue(outbox: Outbox, now: DocumentValue, problem: Problem): void {
   outbox.seal = undefined
-  const old = outbox.record(seal.id)
+  const old = outbox.record(now.id)
   learn(outbox, { state: now, value: now.value, ids: now.ids, force: true })
-  const base = baseOf(now)
-  for (const entry of outbox.entriesOf(seal.id)) {
-    // Entries after a queued PUT or DELETE do not depend on the old base version.
-    if (entry.kind !== 'ops') break
-    const reissued = (entry.reissued ?? 0) + 1
-    const isOver = problem.code === 'INCARNATION_MISMATCH' && entry.since.incarnation !== base.incarnation
-    const isLost = entry.since.version > 0 && needsItsVersion(entry, old, now.value)
-    if (isOver || isLost || reissued > outbox.limits.reissuesMax) {
+  const record = outbox.record(now.id) as DocumentRecord
+  const entries = [...outbox.queueOf(now.id).leading()]
+  const isReset = RESETS.has(problem.code)
+  // An earlier server could never merge successive whole values, and programs rely on their being stored.
+  const isStrict = isReset || serverHasBranches(outbox)
+  const rebased = rebaseEntries(entries, [old, []], record, (op, moved, ...values) => {
+    if (isStrict && overwritesEdit(op, ...values)) return false
+    return !isReset || (isSameJson({ count: 1, ...op }, { count: 1, ...moved }) && !countsBelowId(op, ...values))
+  })
+  const keepsLog = !isReset || problem.code === 'SINCE_COMPACTED'
+  for (const [index, entry] of entries.entries()) {
+    const reissued = (entry.reissued ?? 0) + Number(isReset && index === 0)
+    const isOver = problem.code === 'INCARNATION_MISMATCH' && entry.since.incarnation !== now.incarnation
+    const isLost = !rebased.has(entry) || (entry.positional && (!keepsLog || isSequenceType(entry.type)))
+    if (isOver || (isLost && entry.since.version > 0) || reissued > outbox.limits.reissuesMax)
       setAside(outbox, entry, problem)
-      continue
+    else if (entry.since.version > 0 || old !== undefined) {
+      entry.branch = branchFor(outbox, entry.type)
+      outbox.saveEntry(
+        Object.assign(entry, { ops: rebased.get(entry), shown: undefined, since: record.base, reissued }),
+      )
     }
-    if (entry.since.version === 0 && old === undefined) continue
-    entry.since = base
-    entry.shown = undefined
-    entry.reissued = reissued
-    outbox.saveEntry(entry)
   }
-  outbox.invalidate(seal.id)
+  outbox.saveMeta()
+  outbox.invalidate(now.id)
 }
 
 /** Shifts all queued timestamps to correct clock skew. Returns false if this request was already corrected. */

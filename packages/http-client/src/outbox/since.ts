@@ -1,22 +1,32 @@
 /** Chooses the `since` of a queued entry. */
+import { premisesOf } from '../view/positions.ts'
 import { EVERYTHING, overlaps, touchesOf } from '../view/touches.ts'
 import { type Base, type DocumentRecord, NOTHING_SEEN, type OpsEntry, sameBase } from './records.ts'
 
 /**
- * Returns an entry's base version, advanced past this client's accepted writes if the entry depends on them. The server
- * infers causality only from `since` and from the order within a request.
+ * Returns an entry's base version. Without a branch, the server infers causality only from `since` and from the order
+ * within a request, so the version advances past this client's accepted writes if the entry depends on them.
  */
 export function effectiveSince(entry: OpsEntry, record: DocumentRecord | undefined): Base {
   const own = record?.own
-  if (own === undefined || entry.shown) return entry.since
+  if (own === undefined || entry.branch || entry.shown) return entry.since
   const { version } = entry.since
   // Advancing past own writes alone hides nothing, and positions count those writes.
   if (own.aloneSince !== undefined && version >= own.aloneSince && version < own.base.version) return own.base
-  if (!overlaps(own.touched, touchedBy(entry))) return entry.since
+  if (!overlaps(own.touched, touchedBy(entry)) && !buildsOnAccepted(entry, own.touched)) return entry.since
   const isLater = own.base.version > entry.since.version || own.base.incarnation !== entry.since.incarnation
   // Without a base version the server uses the current document, which already includes this client's write.
   if (sameBase(entry.since, NOTHING_SEEN) && !own.touched.includes(EVERYTHING)) return entry.since
   return isLater ? own.base : entry.since
+}
+
+/** Whether an entry has a premise in a root field or key that one of the `touched` paths may have changed. */
+export function buildsOnAccepted({ type, ops }: OpsEntry, touched: readonly string[]): boolean {
+  if (type !== 'doc' && type !== 'ormap') return false
+  const roots = ops
+    .flatMap(premisesOf)
+    .map((path) => JSON.stringify([...(type === 'ormap' ? ['key'] : []), ...path.slice(0, 1)]))
+  return roots.some((root) => touched.some((path) => !path.startsWith('[') || path.startsWith(root.slice(0, -1))))
 }
 
 export function touchedBy({ type, ops }: OpsEntry): string[] {

@@ -11,25 +11,26 @@ import { WrittenPaths } from './written-paths.ts'
 /** The timestamp that the server replaces with its own time. */
 export const ON_ARRIVAL = 0
 
-/** Call this with a batch before it is sealed, and with its document's entries before those `upTo` are dequeued. */
-export function orderWrites(outbox: Outbox, entries: readonly Entry[], upTo: number = Number.POSITIVE_INFINITY): void {
+/** Call this before a request for the document is sealed, and before it is dequeued. */
+export function orderWrites(outbox: Outbox, id: string): void {
+  const queue = outbox.queueOf(id)
+  if (queue.isOrdered) return
+  queue.isOrdered = true
   const hasRegisterWrite = (entry: Entry) =>
     entry.kind === 'ops' && entry.ops.some((op) => isRegisterWrite(targetOf(op).op))
-  if (!entries.some(hasRegisterWrite)) return
-  const written = new WrittenPaths(entries[0] && outbox.record(entries[0].id)?.value)
-  for (const entry of entries) {
-    const isSent = entry.uid <= upTo
-    if (!isSent && written.isEmpty) return
-    if (entry.kind === 'put' && isSent) written.add([])
-    if (entry.kind === 'ops') orderEntry(outbox, entry, written, isSent)
+  if (![...queue.entries].some(hasRegisterWrite)) return
+  const written = new WrittenPaths(outbox.record(id)?.value)
+  for (const entry of queue.entries) {
+    if (entry.kind === 'put') written.add([])
+    if (entry.kind === 'ops') orderEntry(outbox, entry, written)
   }
 }
 
-function orderEntry(outbox: Outbox, entry: OpsEntry, written: WrittenPaths, isSent: boolean): void {
+function orderEntry(outbox: Outbox, entry: OpsEntry, written: WrittenPaths): void {
   const registers: Path[] = []
   for (const outer of entry.shown?.length ? entry.shown : entry.ops) {
     const { op, path } = targetOf(outer)
-    if (!isRegisterWrite(op)) written.follow(outer, isSent)
+    if (!isRegisterWrite(op)) written.follow(outer)
     else if (!written.covers(path)) registers.push(path)
     else if (entry.micros !== ON_ARRIVAL) {
       entry.micros = ON_ARRIVAL
@@ -37,7 +38,7 @@ function orderEntry(outbox: Outbox, entry: OpsEntry, written: WrittenPaths, isSe
     }
   }
   // All writes of an entry share its timestamp.
-  if (isSent && entry.micros === ON_ARRIVAL) for (const path of registers) written.add(path)
+  if (entry.micros === ON_ARRIVAL) for (const path of registers) written.add(path)
 }
 
 const isRegisterWrite = (op: Operation): boolean => 'set' in op || (op.type === 'set' && op.key !== undefined)

@@ -2,13 +2,13 @@
 import type { JsonValue } from '@joinery/core'
 import { isArray } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
-import { scopesOf } from '../rebase/builds-on.ts'
-import { childOf } from '../rebase/operation.ts'
+import { childOf, LIST_OPERATIONS, scopesOf } from '../view/positions.ts'
 import { type Path, targetOf } from '../view/touches.ts'
 
 /** Stands for every index, where an operation by id has left the real one unknown. */
 const ANY_INDEX = Number.NaN
-const LIST_OPERATIONS: readonly unknown[] = ['insert', 'create', 'delete', 'move']
+/** Beyond this, everything counts as written, so that the time for a queue stays linear. */
+const PATHS_MAX = 1_000
 
 export class WrittenPaths {
   readonly #value: JsonValue | undefined
@@ -21,30 +21,25 @@ export class WrittenPaths {
     this.#value = value
   }
 
-  get isEmpty(): boolean {
-    return this.#paths.length === 0
-  }
-
   add(path: Path): void {
-    this.#paths.push([...path])
+    if (!this.covers(path) && this.#paths.push([...path]) > PATHS_MAX) this.#paths = [[]]
   }
 
   covers(path: Path): boolean {
     return this.#paths.some((written) => startsWith(path, written))
   }
 
-  /** Adjusts the indices to an operation, and with `adds`, records the whole values that it writes. */
-  follow(outer: Operation, adds: boolean): void {
+  /** Adjusts the indices to an operation, and records the whole values that it writes. */
+  follow(outer: Operation): void {
     const { op, path } = targetOf(outer)
     if (!LIST_OPERATIONS.includes(op.type)) {
-      if (adds && (op.values ?? op.value ?? op.patch) !== undefined)
-        for (const scope of scopesOf(outer)) this.add(scope)
+      if ((op.values ?? op.value ?? op.patch) !== undefined) for (const scope of scopesOf(outer)) this.add(scope)
       return
     }
     const index = this.#indexOf(op, path)
     const growth = growthOf(op)
     this.#shift(path, index, growth)
-    for (let i = 0; adds && i < growth; i += 1) this.add([...path, op.id ?? index + i])
+    for (let i = 0; i < growth; i += 1) this.add([...path, op.id ?? index + i])
   }
 
   #indexOf(op: Operation, path: Path): number {

@@ -2,6 +2,7 @@
 import type { JsonValue } from '@joinery/core'
 import { isArray, isObject, isSameJson } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
+import { childOf, isIndex, pointersOf } from '../view/positions.ts'
 import { type Alignment, alignLists, alignTexts } from './align.ts'
 
 type Value = JsonValue | undefined
@@ -11,17 +12,6 @@ interface Place {
   readonly path: readonly JsonValue[]
   readonly before: Value
   readonly after: Value
-}
-
-export function hasIndex(op: Operation): boolean {
-  if (op.index !== undefined || (isObject(op.op) && hasIndex(op.op))) return true
-  return isArray(op.path) && op.path.some((step) => typeof step === 'number')
-}
-
-/** Also counts the numbers in the pointers of a JSON Patch, although they may be keys. */
-export function hasPosition(op: Operation): boolean {
-  if (hasIndex(op) || (isObject(op.op) && hasPosition(op.op))) return true
-  return pointersOf(op).some((steps) => steps.some(isIndex))
 }
 
 /** Returns undefined if the operation's target cannot be identified in `after`. */
@@ -89,17 +79,5 @@ function follow(steps: readonly JsonValue[], before: Value, after: Value): Place
   return place && { ...place, path: [next, ...place.path] }
 }
 
-export function childOf(parent: Value, step: Value): Value {
-  if (isArray(parent)) return parent[Number(step)]
-  return isObject(parent) && Object.hasOwn(parent, String(step)) ? parent[String(step)] : undefined
-}
-
-export function pointersOf({ patch }: Operation): string[][] {
-  const pointers = isArray(patch) ? patch.flatMap((step) => (isObject(step) ? [step.path, step.from] : [])) : []
-  const decode = (token: string): string => token.replaceAll('~1', '/').replaceAll('~0', '~')
-  return pointers.flatMap((pointer) => (typeof pointer === 'string' ? [pointer.split('/').slice(1).map(decode)] : []))
-}
-
-export const isIndex = (step: JsonValue): boolean => /^\d+$/.test(String(step))
 const isFound = (index: number | undefined): index is number => index !== undefined
 const hasElements = (value: Value): value is Elements => typeof value === 'string' || isArray(value)

@@ -4,14 +4,11 @@ import { createHttpClient } from '@joinery/client/http'
 import type { JsonValue } from '@joinery/core'
 import type { Operation } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
-import { seeded } from '../../../http-client/test/support/random.ts'
 import { startPeople } from '../live/people.ts'
-
-const SEEDS = process.env.JOINERY_SOAK ? 200 : 8
 
 async function start(field: JsonValue) {
   const { url, call } = await startPeople()
-  const line = { requestsLeft: 0 }
+  const line = { requestsLeft: 0, hasBranches: true, losesResponses: false }
   const client = await createHttpClient({
     url,
     tenant: 'acme',
@@ -21,7 +18,10 @@ async function start(field: JsonValue) {
     host: { nowMs: Date.now, random: () => 0, setTimer: () => () => {} },
     async fetch(to, init) {
       if (init.method !== 'GET' && line.requestsLeft-- <= 0) throw new Error('offline')
-      return fetch(to, init as RequestInit)
+      const body = line.hasBranches ? init.body : init.body?.replace('"branch"', '"unknown-branch"')
+      const response = await fetch(to, { ...init, body } as RequestInit)
+      if (line.losesResponses) throw new Error('offline')
+      return response
     },
   })
   onTestFinished(() => client.close())
@@ -34,6 +34,7 @@ async function start(field: JsonValue) {
   await send(1)
   return {
     client,
+    line,
     send,
     /** Erasing a person with a role compacts the whole history. */
     async compact() {
@@ -56,7 +57,6 @@ const type = (index: number, text: string) => ({ path: ['f'], of: 'text', type: 
 const remove = (index: number, count = 1, of = 'rga') => ({ path: ['f'], of, type: 'delete', index, count })
 const finish = (index: number) => ({ path: ['f', index, 'done'], of: 'lww', set: true })
 const count = { path: ['g'], of: 'pncounter', type: 'increment' }
-const LOST = ['CLIENT_UNRESOLVED']
 
 type Case = [name: string, field: JsonValue, own: [Operation, Operation], others: Operation[], JsonValue, string[]]
 
@@ -65,15 +65,19 @@ test.each<Case>([
   ['a shifted element', list('a', 'b'), [insert(2, 'c'), remove(1)], [insert(0, 'x')], ['x', 'a', 'c'], []],
   ['numbers', list(1, 2), [insert(2, 3), remove(1)], [remove(0), insert(1, 9)], expect.not.arrayContaining([2]), []],
   ['an element that is gone', list('a', 'b'), [insert(2, 'c'), remove(0)], [remove(0)], ['b', 'c'], []],
-  ['a split range', list('a', 'b'), [insert(2, 'c'), remove(0, 2)], [insert(1, 'x')], ['a', 'x', 'b', 'c'], LOST],
+  ['a split range', list('a', 'b'), [insert(2, 'c'), remove(0, 2)], [insert(1, 'x')], ['x', 'c'], []],
   ['a split range in another field', list('a', 'b'), [count, remove(0, 2)], [insert(1, 'x')], ['x'], []],
   ['text', { type: 'text', value: '😀hi' }, [type(4, 'AC'), type(5, 'B')], [type(0, '😁')], '😁😀hiABC', []],
   ['a record behind an own one', cards('a'), [insert(0, card('b')), finish(0)], [], [card('b', true), card('a')], []],
   ['a shifted record', cards('a', 'b'), [finish(0), finish(1)], [insert(0, card('x'))],
     [card('x'), card('a', true), card('b', true)], []],
   ['a replaced record', cards('a', 'b'), [finish(0), remove(1)], [remove(1), insert(1, card('x'))],
-    [card('a', true), card('x')], LOST],
+    [card('a', true), card('x')], []],
   ['a refused predecessor', list('a', 'b'), [{ ...insert(0, 'c'), odd: 1 }, remove(1)], [], ['b'], ['OP_INVALID']],
+  ['a refused deletion', cards('a', 'b'), [{ ...remove(0), odd: 1 }, finish(0)], [], [card('a'), card('b', true)], ['OP_INVALID']],
+  ['an edit of a refused record', cards('a'), [{ ...insert(0, card('b')), odd: 1 }, finish(0)], [], [card('a')],
+    ['OP_INVALID', 'CLIENT_UNRESOLVED']],
+  ['equal elements', list('a', 'a'), [insert(2, 'c'), remove(1)], [remove(0)], ['c'], []],
 ])('%s', async (_, field, [first, second], others, expected, codes) => {
   const { push, send, other, stored, refused } = await start(field)
   await push(first)
@@ -82,34 +86,6 @@ test.each<Case>([
   if (others.length > 0) await other(...others)
   await send(2)
   expect([await stored(), refused()]).toEqual([expected, codes])
-})
-
-const runs = Array.from({ length: SEEDS }, (_, seed) => [seed, seed % 2 ? 'text' : 'rga'] as const)
-
-test.each(runs)('seed %i: only the chosen elements of a %s are deleted', async (seed, of) => {
-  const { below } = seeded(seed)
-  const { client, push, send, other, stored } = await start({ type: of, value: of === 'text' ? '' : [] })
-  const alive = new Set<string>()
-  const deletions: { element: string; handle: number }[] = []
-  for (let step = 0; step < 60; step += 1) {
-    const isOwn = below(3) > 0
-    const shown: ArrayLike<string> = isOwn ? ((client.view('d')!.value as { f?: string }).f ?? '') : await stored()
-    const isDeletion = shown.length > 0 && below(3) === 0
-    const index = below(shown.length + (isDeletion ? 0 : 1))
-    const element = isDeletion ? shown[index]! : String.fromCharCode(0x410 + step)
-    const op = isDeletion ? remove(index, 1, of) : (of === 'text' ? type : insert)(index, element)
-    const handle = isOwn ? (await push(op)).handle : await other(op).then(() => 0)
-    if (isDeletion) deletions.push({ element, handle })
-    else alive.add(element)
-    if (below(8) === 0) await (below(2) ? push(count) : client.put('between', 'lww', step))
-    if (below(8) === 0) await client.get('d')
-    if (below(4) === 0) await send(below(3))
-  }
-  await send(200)
-  const refused = client.refused.list().map(({ handle }) => handle)
-  for (const { element, handle } of deletions) if (!refused.includes(handle)) alive.delete(element)
-  expect([...(await stored())].sort()).toEqual([...alive])
-  expect(refused.length).toBeLessThan(deletions.length / 2)
 })
 
 test.each([0, 1])('writes win against the own PUT before them, with %i requests sent in between', async (sent) => {
@@ -123,12 +99,45 @@ test.each([0, 1])('writes win against the own PUT before them, with %i requests 
   expect(await stored()).toBe(3)
 })
 
-test('a read keeps the queued edits at their place in the view', async () => {
-  const { client, push, other } = await start({ type: 'text', value: 'hello world' })
+test('the view shows the edits of others, unless queued positions depend on what they have changed', async () => {
+  const { client, push, send, other } = await start({ type: 'text', value: 'hello world' })
   await push(remove(0, 6, 'text'))
+  await other(count)
+  await client.get('d')
+  expect(client.view('d')?.value).toEqual({ f: 'world', g: 1 })
   await other(type(0, 'Urgent: '))
   await client.get('d')
-  expect(client.view('d')?.value).toMatchObject({ f: 'Urgent: world' })
+  expect(client.view('d')?.value).toEqual({ f: 'world', g: 1 })
+  await push(type(5, '!'))
+  await send(2)
+  expect(client.view('d')?.value).toEqual({ f: 'Urgent: world!', g: 1 })
+})
+
+// biome-ignore format: a table
+test.each<[string, Operation, Operation, JsonValue, string[]]>([
+  ['counts own insertions', insert(0, 'c'), count, ['c', 'b'], []],
+  ['resolves independent positions', count, insert(0, 'x'), ['x', 'a'], []],
+  ['gets positions that follow their elements', insert(2, 'c'), insert(0, 'x'), ['x', 'a', 'c'], []],
+])('a server without branches %s', async (_, first, theirs, expected, codes) => {
+  const { line, push, send, other, stored, refused } = await start(list('a', 'b'))
+  line.hasBranches = false
+  await push(first)
+  await send(0)
+  await push(remove(1))
+  await other(theirs)
+  await send(3)
+  expect([await stored(), refused()]).toEqual([expected, codes])
+})
+
+test('a request is not applied twice if its repetition meets a server without branches', async () => {
+  const { line, push, send, stored, refused } = await start(list())
+  line.losesResponses = true
+  await push(insert(0, 'a'))
+  await send(1)
+  Object.assign(line, { losesResponses: false, hasBranches: false })
+  await push(count)
+  await send(5)
+  expect([await stored(), refused()]).toEqual([['a'], ['IDEMPOTENCY_MISMATCH']])
 })
 
 const setCard = (step: JsonValue, values: JsonValue) => ({ path: ['f', step], of: 'record', type: 'set', values })
@@ -176,6 +185,16 @@ test.each<[string, JsonValue, Operation, Operation, JsonValue, string[]]>([
   await compact()
   await send(3)
   expect([await stored(), refused()]).toEqual([expected, codes])
+})
+
+test('after a compaction, a removal beside a whole value spares what others have added', async () => {
+  const { push, send, other, compact, stored } = await start({ type: 'orset', value: ['a'] })
+  await push({ path: ['h'], of: 'ormap', type: 'set', key: 'k', value: { n: 1 } })
+  await push({ path: ['f'], of: 'orset', type: 'remove', elem: 'a' })
+  await other({ path: ['f'], of: 'orset', type: 'add', elem: 'a' })
+  await compact()
+  expect((await send(3)).pending).toBe(0)
+  expect(await stored()).toEqual(['a'])
 })
 
 test('a patch behind a write of another key is merged', async () => {
