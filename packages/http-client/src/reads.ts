@@ -46,7 +46,7 @@ export function createReads(options: ReadsOptions): Reads {
       const news = await newsSince(options, now, outbox.record(id)?.told)
       await keep(outbox, now)
       const view = outbox.view(id)
-      return { ...now, ...news, view: view === undefined ? null : viewJson(view) }
+      return { ...now, ...news, view: !view ? null : viewJson(view) }
     },
   }
 }
@@ -56,14 +56,14 @@ async function keep(outbox: Outbox, now: DocumentValue): Promise<void> {
   if (outbox.seal?.id === now.id) return
   const record = outbox.record(now.id)
   learn(outbox, { state: now, value: now.value, ids: now.ids, own: record?.own, tells: true })
-  if (record === undefined) continueFrom(outbox, now)
+  if (!record) continueFrom(outbox, now)
   await outbox.commit()
 }
 
 /** Marks the cached document as deleted after a `GONE` error, so that it is no longer shown. */
 async function noteGone(outbox: Outbox, id: string, error: unknown): Promise<void> {
   const known = outbox.record(id)
-  if (!(error instanceof Refusal) || error.problem.code !== 'GONE' || known === undefined) return
+  if (!(error instanceof Refusal) || error.problem.code !== 'GONE' || !known) return
   learnDeleted(outbox, { id, type: known.type, ...known.base })
   await outbox.commit()
 }
@@ -81,7 +81,7 @@ async function newsSince(
   base: { readonly version: number; readonly storeId: string; readonly incarnation: string } | undefined,
 ): Promise<News> {
   const { limits, meta } = options.outbox
-  const scope = base === undefined || base.version === 0 ? {} : { storeId: base.storeId, incarnation: base.incarnation }
+  const scope = !base || base.version === 0 ? {} : { storeId: base.storeId, incarnation: base.incarnation }
   const ops: LoggedOperation[] = []
   let since: number | undefined = base?.version ?? 0
   try {
@@ -96,7 +96,7 @@ async function newsSince(
   } catch (error) {
     if (error instanceof Refusal && RESETS.has(error.problem.code)) {
       // Omit `reset` on a first pull, which has no base version. The start of the log has merely been compacted.
-      return { ops, truncated: true, ...(base === undefined ? {} : { reset: error.problem.code }) }
+      return { ops, truncated: true, ...(!base ? {} : { reset: error.problem.code }) }
     }
     throw toClientError(error)
   }

@@ -85,12 +85,12 @@ export function createSender(options: SenderOptions): Sender {
 
   return {
     wake() {
-      if (!closed && cancelWait === undefined) void begin()
+      if (!closed && !cancelWait) void begin()
     },
     async flush() {
       // The current send loop may miss the latest push. Wait for the loop to end, then start another if needed.
       await running
-      const isIdle = cancelWait === undefined && outbox.entries.length === 0 && outbox.seal === undefined
+      const isIdle = !cancelWait && outbox.entries.length === 0 && !outbox.seal
       if (!closed && !isIdle) await begin()
     },
     async close() {
@@ -106,7 +106,7 @@ export function createSender(options: SenderOptions): Sender {
 async function step(options: SenderOptions, sent: { seal: Seal | undefined }): Promise<boolean> {
   const { outbox } = options
   const seal = outbox.seal ?? (await makeSeal(outbox))
-  if (seal === undefined) return outbox.entries.length > 0
+  if (!seal) return outbox.entries.length > 0
   const isFirst = sent.seal !== seal
   sent.seal = seal
   try {
@@ -123,7 +123,7 @@ async function step(options: SenderOptions, sent: { seal: Seal | undefined }): P
 async function makeSeal(outbox: Outbox): Promise<Seal | undefined> {
   if (outbox.entries.length === 0) return undefined
   const next = nextSeal(outbox)
-  if (next !== undefined && 'problem' in next) setAside(outbox, next.entry, next.problem)
+  if (next && 'problem' in next) setAside(outbox, next.entry, next.problem)
   else outbox.seal = next
   await outbox.commit()
   return outbox.seal
@@ -132,9 +132,9 @@ async function makeSeal(outbox: Outbox): Promise<Seal | undefined> {
 async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promise<Accepted> {
   // A queue written by an earlier release may contain a prepared request with an invalid document id.
   const problem = idProblem(seal.id)
-  if (problem !== undefined) throw new Refusal(problem)
+  if (problem) throw new Refusal(problem)
   const record = outbox.record(seal.id)
-  const isKnown = record !== undefined && record.deleted !== true && (!isSequenceType(record.type) || record.ids)
+  const isKnown = record !== undefined && !record.deleted && (!isSequenceType(record.type) || record.ids)
   const json = await transport.send({ ...seal.request, changesFrom: isKnown ? record.base.version : undefined })
   switch (seal.request.method) {
     case 'DELETE':
@@ -149,9 +149,9 @@ async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promi
     default: {
       const { snapshot, changes, ids, ops, ...state } = readOpsAnswer(json)
       const isMerged = ops.length > 0 || json.truncated === true
-      if (changes === undefined) return { state, value: snapshot, ids, isMerged }
+      if (!changes) return { state, value: snapshot, ids, isMerged }
       const known = changed(record, changes, state)
-      if (known !== undefined) return { state, ...known, isMerged }
+      if (known) return { state, ...known, isMerged }
       const now = await fetchValue(transport, seal.id)
       return { state: now ?? state, value: now?.value, ids: now?.ids, isMerged: true }
     }
@@ -181,7 +181,7 @@ async function refused({ outbox, transport }: SenderOptions, { seal, problem, is
     const [entry] = sealedEntries(outbox, seal)
     const reset = entry?.kind === 'ops' ? readReset({ ...problem }, entry.type) : undefined
     const now = reset ?? (await fetchValue(transport, seal.id))
-    if (now === undefined) refuseSealed(outbox, seal, problem)
+    if (!now) refuseSealed(outbox, seal, problem)
     else moveQueue(outbox, await withIds(transport, now), problem)
     return
   }
@@ -205,7 +205,7 @@ async function refused({ outbox, transport }: SenderOptions, { seal, problem, is
 }
 
 async function withIds(transport: Transport, now: DocumentValue): Promise<DocumentValue> {
-  if (!isSequenceType(now.type) || now.ids !== undefined) return now
+  if (!isSequenceType(now.type) || now.ids) return now
   return (await fetchValue(transport, now.id)) ?? now
 }
 

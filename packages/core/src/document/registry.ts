@@ -34,15 +34,25 @@ const constructors = new Map<number, new (place: Place) => Container>([
 
 /** A `TypeTable` of all supported types. Returns undefined for an unknown tag. */
 export function allTypes(tag: number, place: Place): Container | undefined {
-  if (place.removable) requireResettable({ resettable: numbers.isResettable(tag) })
   hideRetiredFields(place.site)
+  return createContainer(tag, place)
+}
+
+/** Like `allTypes`, without the code for migrated documents, which stand-alone values do not need. */
+export function createContainer(tag: number, place: Place): Container | undefined {
+  if (place.removable) requireResettable({ resettable: numbers.isResettable(tag) })
   if (isRegister(tag)) return openRegister(tag, place)
   const Type = constructors.get(tag)
-  return !Type ? undefined : new (classFor(tag, Type))(place)
+  return Type && new (classFor(tag, Type))(place)
 }
 
 /** Returns the spec for a type name, for tools without a schema. */
 export function specOf<C extends Container>(name: TypeName): Spec<C> {
   const tag = tags[name]
   return { ...(specIn(allTypes, tag) as Spec<C>), resettable: numbers.isResettable(tag) }
+}
+
+/** Like `specOf`, for stand-alone values and for documents that use `allTypes` already. */
+export function containerSpec<C extends Container>(name: TypeName): Spec<C> {
+  return { ...(specIn(createContainer, tags[name]) as Spec<C>), resettable: numbers.isResettable(tags[name]) }
 }

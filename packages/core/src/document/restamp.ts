@@ -26,7 +26,7 @@ export interface Restamp {
  */
 export function restampChanges(changes: readonly Uint8Array[], restamp: Restamp): Uint8Array[] {
   if (restamp.incarnation !== undefined) checkIncarnation(restamp.incarnation)
-  let previous = restamp.after ? checksum32(restamp.after) : undefined
+  let previous = restamp.after && checksum32(restamp.after)
   return changes.map((bytes) => {
     const written = rewriteChange(openChange(bytes), restamp, previous)
     previous = checksum32(written)

@@ -33,10 +33,9 @@ export function retirementAuthors(from: Spec, to: Spec, position: number): Repli
 
 function* retypedFields(from: Spec, to: Spec, path: readonly string[]): Generator<readonly (number | string)[]> {
   if (!from.fields || !to.fields) {
-    const before = from.inner?.[0]
-    const after = to.inner?.[0]
-    const isUniform = from.inner?.length === 1 && to.inner?.length === 1
-    if (isUniform && before && after && before.tag === after.tag) yield* retypedFields(before, after, path)
+    const before = from.inner?.length === 1 && from.inner[0]
+    const after = to.inner?.length === 1 && to.inner[0]
+    if (before && after && before.tag === after.tag) yield* retypedFields(before, after, path)
     return
   }
   for (const [name, before] of Object.entries(from.fields)) {
@@ -70,12 +69,12 @@ function retiredIn(site: ContainerSite): (field: Container) => boolean {
   let count = 0
   let last: ActorId | undefined
   return (field) => {
-    if (ids.length !== count || ids[count - 1] !== last) {
+    if (ids.length !== count || ids.at(-1) !== last) {
       count = ids.length
-      last = ids[count - 1]
+      last = ids.at(-1)
       marks = ids.flatMap((id, author) => {
         const retirement = retirementBy(id)
-        return retirement ? [{ ...retirement, author }] : []
+        return retirement ? { ...retirement, author } : []
       })
       marks.sort((a, b) => a.position - b.position || site.actors.compare(a.author, b.author))
     }

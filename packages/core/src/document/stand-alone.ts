@@ -3,11 +3,11 @@ import type { Actor } from '../causality/actor.ts'
 import { type Container, ContainerSite, rootPlace } from '../kernel/container.ts'
 import { Struct } from '../types/struct.ts'
 import type { TypeName } from '../types/tags.ts'
-import { allTypes, specOf } from './registry.ts'
+import { containerSpec, createContainer } from './registry.ts'
 
 /** Creates an empty value that behaves like a document's root field but is edited without `doc.change()`. */
 export function standAloneField(type: TypeName, actor: Actor): Container {
   const site = new ContainerSite(actor, true)
-  site.types = allTypes
-  return new Struct(rootPlace(site)).field('value', specOf(type))
+  site.types = createContainer
+  return new Struct(rootPlace(site)).field('value', containerSpec(type))
 }

@@ -34,18 +34,14 @@ export function baseOf({ version, storeId, incarnation }: DocumentState): Base {
 export function learn(outbox: Outbox, learned: Learned): void {
   const { state, value, ids, own, tells, force } = learned
   const before = outbox.record(state.id)
-  if (
-    force !== true &&
-    before?.base.storeId === state.storeId &&
-    (before.newer ?? before).base.version > state.version
-  ) {
+  if (!force && before?.base.storeId === state.storeId && (before.newer ?? before).base.version > state.version) {
     if (own !== before.own) outbox.saveRecord(withOwn(before, own))
     return
   }
-  const known = isSequenceType(state.type) && ids !== undefined ? { ids: packIds(ids) } : {}
-  const anchors = ids === undefined ? {} : anchorsOf(outbox, before, state.id, ids)
+  const known = isSequenceType(state.type) && ids ? { ids: packIds(ids) } : {}
+  const anchors = !ids ? {} : anchorsOf(outbox, before, state.id, ids)
   const isAnchored = Object.keys(anchors).length > 0
-  const told = tells === true ? baseOf(state) : before?.told
+  const told = tells ? baseOf(state) : before?.told
   const held = before && heldValue(outbox, before, learned)
   outbox.saveRecord({
     id: state.id,
@@ -53,9 +49,9 @@ export function learn(outbox: Outbox, learned: Learned): void {
     base: baseOf(state),
     value,
     ...known,
-    ...(isAnchored ? { anchors } : {}),
-    ...(told === undefined ? {} : { told }),
-    ...(own === undefined ? {} : { own }),
+    ...(isAnchored && { anchors }),
+    ...(told && { told }),
+    ...(own && { own }),
     ...(before && held && { base: before.base, value: held, newer: { base: baseOf(state), value } }),
   })
 }
@@ -79,7 +75,7 @@ export function learnNewer(outbox: Outbox, id: string): void {
 }
 
 function withOwn({ own: _, ...record }: DocumentRecord, own: DocumentRecord['own']): DocumentRecord {
-  return own === undefined ? record : { ...record, own }
+  return !own ? record : { ...record, own }
 }
 
 /** Records that the document was deleted. Operations still queued for it will be refused when they are sent. */
@@ -106,7 +102,7 @@ function anchorsOf(
     .filter((after): after is string => typeof after === 'string' && !isRef(after))
   if (named.length === 0) return {}
   const here = new Set(ids)
-  const then = before?.ids === undefined ? [] : unpackIds(before.ids)
+  const then = !before?.ids ? [] : unpackIds(before.ids)
   const anchors: Record<string, string | null> = {}
   for (const name of named) {
     if (here.has(name)) continue

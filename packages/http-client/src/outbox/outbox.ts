@@ -95,7 +95,7 @@ export class Outbox {
 
   set seal(seal: Seal | undefined) {
     this.#seal = seal
-    this.#changes.push([SEAL_KEY, seal === undefined ? undefined : JSON.stringify(seal)])
+    this.#changes.push([SEAL_KEY, !seal ? undefined : JSON.stringify(seal)])
   }
 
   /** Queues a new entry. */
@@ -168,7 +168,7 @@ export class Outbox {
 
   #forget(handle: number): void {
     const size = this.#sizes.get(handle)
-    if (size === undefined) return
+    if (!size) return
     this.#sizes.delete(handle)
     this.queuedOps -= size.ops
     this.queuedBytes -= size.bytes
@@ -197,7 +197,7 @@ export class Outbox {
 
   #keep(record: DocumentRecord, bytes: number): void {
     const before = this.#documents.get(record.id)
-    if (before !== undefined) this.#documentBytes -= before.bytes
+    if (before) this.#documentBytes -= before.bytes
     this.#documents.delete(record.id)
     this.#documents.set(record.id, { record, bytes })
     this.#documentBytes += bytes

@@ -44,10 +44,10 @@ export function pushOps(outbox: Outbox, id: string, type: DocumentType, given: r
 function showOne(outbox: Outbox, entry: OpsEntry, op: Operation, index: number): Operation {
   const { id, type } = entry
   let view = outbox.view(id)
-  if (view !== undefined && view.type !== type) {
+  if (view && view.type !== type) {
     refuse('CLIENT_OP_INVALID', `the document has type "${view.type}", not "${type}"`)
   }
-  if (view === undefined) {
+  if (!view) {
     view = viewOf(type, undefined)
     outbox.show(id, view)
   }

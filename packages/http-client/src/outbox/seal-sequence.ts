@@ -28,9 +28,9 @@ export function sequenceRequest(
  * treated as empty, because all elements that this client inserts then go at the start of the document.
  */
 function idsAt({ since }: Batch, record: DocumentRecord | undefined): string[] | undefined {
-  if (since.version === 0) return record === undefined ? [] : undefined
+  if (since.version === 0) return !record ? [] : undefined
   const isSame = record?.base.version === since.version && record.base.storeId === since.storeId
-  return isSame && record.ids !== undefined ? unpackIds(record.ids) : undefined
+  return isSame && record.ids ? unpackIds(record.ids) : undefined
 }
 
 class Draft {
@@ -89,7 +89,7 @@ class Draft {
     const refs = units.map((_, index) => refOf(uid, index))
     for (const [index, ref] of refs.entries()) this.#created.set(ref, units[index] as JsonValue)
     if (refs.length > 0) this.#end = refs.at(-1)
-    if (this.#ids === undefined) return
+    if (!this.#ids) return
     const after = op.after as string | null | undefined
     const at = after === undefined ? (op.index as number) : after === null ? 0 : this.#ids.indexOf(after) + 1
     const isKnown = after === undefined ? at <= this.#ids.length : after === null || at > 0
@@ -102,7 +102,7 @@ class Draft {
     if (op.ids === undefined) {
       this.ops.push(op)
       const removed = this.#ids?.splice(op.index as number, (op.count as number | undefined) ?? 1)
-      if (removed === undefined) this.#isVague = true
+      if (!removed) this.#isVague = true
       for (const id of removed ?? []) this.#created.delete(id)
       return true
     }

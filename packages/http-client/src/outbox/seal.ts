@@ -22,9 +22,9 @@ export interface Unsendable {
 /** Builds the next request. Returns undefined if the queue is empty. */
 export function nextSeal(outbox: Outbox): Seal | Unsendable | undefined {
   const [first] = outbox.entries
-  if (first === undefined) return undefined
+  if (!first) return undefined
   const problem = idProblem(first.id)
-  if (problem !== undefined) return { entry: first, problem }
+  if (problem) return { entry: first, problem }
   const path = `/docs/${encodeURIComponent(first.id)}`
   if (first.kind === 'ops') return opsSeal(outbox, first, path)
   const idempotencyKey = keyOf(outbox, first.uid)
@@ -50,7 +50,7 @@ function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendab
   const wire = isSequenceType(first.type)
     ? sequenceRequest(first.type, batch, record, outbox.limits)
     : plainRequest(batch, outbox)
-  if (wire === undefined) return { entry: first, problem: unresolvedProblem() }
+  if (!wire) return { entry: first, problem: unresolvedProblem() }
   const { since } = batch
   const body = JSON.stringify({
     ...(since.version > 0 ? { since: since.version, storeId: since.storeId, incarnation: since.incarnation } : {}),
@@ -66,7 +66,7 @@ function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendab
     upTo: wire.upTo,
     touched,
     request: { method: 'POST', path: `${path}/ops${query}`, body, idempotencyKey },
-    ...(wire.created === undefined ? {} : { created: wire.created }),
+    ...(wire.created && { created: wire.created }),
   }
 }
 
@@ -80,7 +80,7 @@ function batchOf(outbox: Outbox, first: OpsEntry, record: DocumentRecord | undef
   const entries = [first]
   let count = lengthOf(first)
   for (const entry of outbox.entries.slice(1, outbox.limits.requestOpsMax)) {
-    if (first.alone === true || entry.kind !== 'ops' || entry.alone === true) break
+    if (first.alone || entry.kind !== 'ops' || entry.alone) break
     if (entry.id !== first.id || entry.type !== first.type || entry.branch !== first.branch) break
     // These operations must not travel under a new key.
     if (entry.uid - 1 === outbox.meta.uncertainUpTo) break

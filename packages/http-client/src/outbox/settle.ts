@@ -37,7 +37,7 @@ export function accept(outbox: Outbox, seal: Seal, { state, value, ids, later, i
   orderWrites(outbox, seal.id)
   const accepted = sealedOperations(outbox, seal)
   dequeue(outbox, seal, state)
-  nameCreated(outbox, seal, before, ids === undefined && later !== undefined ? later : { value, ids })
+  nameCreated(outbox, seal, before, !ids && later ? later : { value, ids })
   if (value === undefined) learnDeleted(outbox, state)
   else {
     const touched = [...new Set([...(before?.own?.touched ?? []), ...seal.touched])]
@@ -51,7 +51,7 @@ export function accept(outbox: Outbox, seal: Seal, { state, value, ids, later, i
     const isBlind = accepted.every(({ since }) => since.version === 0)
     const isExpected = isBlind || (isMerged === false && !before?.newer)
     learn(outbox, { state, value, ids, own: kept, accepted, isExpected })
-    if (later !== undefined) learn(outbox, { state: later, value: later.value, ids: later.ids, own: kept })
+    if (later) learn(outbox, { state: later, value: later.value, ids: later.ids, own: kept })
     if (isBlind) continueFrom(outbox, state)
   }
   outbox.invalidate(seal.id)
@@ -91,15 +91,15 @@ function nameCreated(
   before: DocumentRecord | undefined,
   { value, ids }: { readonly value?: JsonValue | undefined; readonly ids?: readonly string[] | undefined },
 ): void {
-  if (created === undefined || created.length === 0 || value === undefined || ids === undefined) return
+  if (!created || created.length === 0 || value === undefined || !ids) return
   const waiting = outbox
     .entriesOf(id)
     .filter((entry): entry is OpsEntry => entry.kind === 'ops' && isSequenceType(entry.type))
   if (waiting.length === 0) return
   const units = unitsOf((waiting[0] as OpsEntry).type as 'rga' | 'text', value)
-  const known = new Set(before?.ids === undefined ? [] : unpackIds(before.ids))
+  const known = new Set(!before?.ids ? [] : unpackIds(before.ids))
   const names = resolveCreated(created, { ids, units }, known)
-  if (names === undefined) return
+  if (!names) return
   const nameOf = (ref: JsonValue | undefined): JsonValue => names.get(ref as string) ?? (ref as JsonValue)
   for (const entry of waiting) {
     if (!JSON.stringify(entry.ops).includes('~')) continue
@@ -125,8 +125,8 @@ export function refuseSealed(outbox: Outbox, seal: Seal, problem: Problem): void
   const entries = sealedEntries(outbox, seal)
   outbox.seal = undefined
   const [first, second] = entries
-  if (first === undefined) return
-  if (second === undefined) {
+  if (!first) return
+  if (!second) {
     setAside(outbox, first, problem)
     if (first.kind === 'ops') correctPositions(outbox, first)
     return
@@ -139,8 +139,9 @@ export function refuseSealed(outbox: Outbox, seal: Seal, problem: Problem): void
 
 /** Corrects the entries whose positions count the effects of a refused one, or else sets them aside. */
 function correctPositions(outbox: Outbox, refused: OpsEntry): void {
-  const [record, queue] = [outbox.record(refused.id), outbox.queueOf(refused.id)]
-  if (record === undefined || queue.premises.length === 0) return
+  const record = outbox.record(refused.id)
+  const queue = outbox.queueOf(refused.id)
+  if (!record || queue.premises.length === 0) return
   const entries = [...queue.leading()]
   const rebased = rebaseEntries(entries, [record, [refused]], record)
   for (const entry of entries) {
@@ -210,7 +211,7 @@ export function moveQueue(outbox: Outbox, now: DocumentValue, problem: Problem):
     const isLost = !rebased.has(entry) || (entry.positional && (!keepsLog || isSequenceType(entry.type)))
     if (isOver || (isLost && entry.since.version > 0) || reissued > outbox.limits.reissuesMax)
       setAside(outbox, entry, problem)
-    else if (entry.since.version > 0 || old !== undefined) {
+    else if (entry.since.version > 0 || old) {
       entry.branch = branchFor(outbox, entry.type)
       outbox.saveEntry(
         Object.assign(entry, { ops: rebased.get(entry), shown: undefined, since: record.base, reissued }),
@@ -224,7 +225,7 @@ export function moveQueue(outbox: Outbox, now: DocumentValue, problem: Problem):
 /** Shifts all queued timestamps to correct clock skew. Returns false if this request was already corrected. */
 export function restamp(outbox: Outbox, seal: Seal, serverMs: number): boolean {
   const sealed = sealedEntries(outbox, seal).filter((entry): entry is OpsEntry => entry.kind === 'ops')
-  if (sealed.length === 0 || sealed.some(({ restamped }) => restamped === true)) return false
+  if (sealed.length === 0 || sealed.some(({ restamped }) => restamped)) return false
   const { meta, host } = outbox
   const offsetMs = serverMs - host.nowMs()
   const shiftMicros = Math.round((offsetMs - meta.offsetMs) * 1000)

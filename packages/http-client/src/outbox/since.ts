@@ -9,7 +9,7 @@ import { type Base, type DocumentRecord, NOTHING_SEEN, type OpsEntry, sameBase }
  */
 export function effectiveSince(entry: OpsEntry, record: DocumentRecord | undefined): Base {
   const own = record?.own
-  if (own === undefined || entry.branch || entry.shown) return entry.since
+  if (!own || entry.branch || entry.shown) return entry.since
   const { version } = entry.since
   // Advancing past own writes alone hides nothing, and positions count those writes.
   if (own.aloneSince !== undefined && version >= own.aloneSince && version < own.base.version) return own.base

@@ -27,7 +27,7 @@ export function createWriter(queue: Queue): Writer {
     waiting = []
     current = next ?? current
     next = undefined
-    if (broken !== undefined) throw broken
+    if (broken) throw broken
     try {
       await queue.write(changes)
     } catch (error) {
@@ -44,7 +44,7 @@ export function createWriter(queue: Queue): Writer {
       return next
     },
     async idle() {
-      while (next !== undefined) await settled(next)
+      while (next) await settled(next)
       await settled(current)
     },
   }

@@ -6,7 +6,7 @@ import { childOf, LIST_OPERATIONS, scopesOf } from '../view/positions.ts'
 import { type Path, targetOf } from '../view/touches.ts'
 
 /** Stands for every index, where an operation by id has left the real one unknown. */
-const ANY_INDEX = Number.NaN
+const ANY_INDEX = NaN
 /** Beyond this, everything counts as written, so that the time for a queue stays linear. */
 const PATHS_MAX = 1_000
 

@@ -33,8 +33,8 @@ export function changed(
   for (const step of steps) {
     value = patched(value, step.path.split('/').slice(1).map(unescaped), step)
     const { index = 0, count = 0, idRuns = [] } = step
-    if (ids !== undefined && step.op === 'splice') {
-      ids = [...slicePacked(ids, 0, index), ...idRuns, ...slicePacked(ids, index + count, Number.POSITIVE_INFINITY)]
+    if (ids && step.op === 'splice') {
+      ids = [...slicePacked(ids, 0, index), ...idRuns, ...slicePacked(ids, index + count, Infinity)]
     }
   }
   return { value, ids: ids && unpackIds(ids) }

@@ -66,9 +66,9 @@ export function viewJson(view: DocumentView): JsonValue {
 /** Builds a view from the cached value and the queued requests. Returns undefined if there is no document. */
 export function buildView(record: DocumentRecord | undefined, entries: readonly Entry[]): DocumentView | undefined {
   let view =
-    record === undefined || record.deleted === true
+    !record || record.deleted === true
       ? undefined
-      : viewOf(record.type, record.value, record.ids === undefined ? undefined : unpackIds(record.ids))
+      : viewOf(record.type, record.value, !record.ids ? undefined : unpackIds(record.ids))
   for (const entry of entries) {
     if (entry.kind === 'remove') view = undefined
     else if (entry.kind === 'put') view = viewOfPut(entry.type, entry.value, entry.uid)

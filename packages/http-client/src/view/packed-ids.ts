@@ -17,17 +17,17 @@ export function packIds(ids: readonly string[]): readonly PackedIds[] {
   const packed: PackedIds[] = []
   let run: { first: string; counter: number; actor: string; count: number } | undefined
   const flush = (): void => {
-    if (run !== undefined) packed.push(run.count === 1 ? run.first : [run.first, run.count])
+    if (run) packed.push(run.count === 1 ? run.first : [run.first, run.count])
     run = undefined
   }
   for (const id of ids) {
     const parsed = parseElementId(id)
-    if (parsed !== undefined && run?.actor === parsed.actor && run.counter + run.count === parsed.counter) {
+    if (parsed && run?.actor === parsed.actor && run.counter + run.count === parsed.counter) {
       run.count += 1
       continue
     }
     flush()
-    if (parsed === undefined) packed.push(id)
+    if (!parsed) packed.push(id)
     else run = { first: id, ...parsed, count: 1 }
   }
   flush()
@@ -40,7 +40,8 @@ export function slicePacked(packed: readonly PackedIds[], from: number, to: numb
   let at = 0
   for (const run of packed) {
     const [first, size] = typeof run === 'string' ? [run, 1] : run
-    const [start, end] = [Math.max(from, at), Math.min(to, at + size)]
+    const start = Math.max(from, at)
+    const end = Math.min(to, at + size)
     if (start === at && end === at + size) part.push(run)
     else if (end > start) {
       const { counter, actor } = parseElementId(first) as ElementId

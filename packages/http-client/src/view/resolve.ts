@@ -30,7 +30,7 @@ export function resolveCreated(
     .filter((list) => list.length === created.length && list.every((one, i) => same(one.value, created[i]?.value)))
   const fresh = fitting.length > 1 ? fitting.filter((list) => !list.some(({ id }) => known.has(id))) : fitting
   const [only] = fresh
-  if (fresh.length !== 1 || only === undefined) return undefined
+  if (fresh.length !== 1 || !only) return undefined
   return new Map(created.map(({ ref }, index) => [ref, (only[index] as Candidate).id]))
 }
 
@@ -38,7 +38,7 @@ function byActor(after: { readonly ids: readonly string[]; readonly units: reado
   const lists = new Map<string, Candidate[]>()
   for (const [index, id] of after.ids.entries()) {
     const parsed = parseElementId(id)
-    if (parsed === undefined) continue
+    if (!parsed) continue
     const list = lists.get(parsed.actor) ?? []
     lists.set(parsed.actor, list)
     list.push({ id, counter: parsed.counter, value: after.units[index] as JsonValue })

@@ -1,6 +1,6 @@
 /** Checks that what an operation refers to is the same in two values of a document. */
 import type { JsonValue } from '@joinery/core'
-import { canonicalJson, isArray, isObject, isSameJson } from '@joinery/core/internal'
+import { canonicalText, isArray, isObject, isSameJson } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
 import { childOf, isIndex } from './positions.ts'
 import { type Path, pathsOf, targetOf } from './touches.ts'
@@ -37,7 +37,7 @@ function differsAt([step, ...rest]: readonly JsonValue[], before: JsonValue = nu
 /** Checks a field in all records, since the value of a list has no ids. Tree nodes are compared whole. */
 function losesValue(before: readonly JsonValue[], after: readonly JsonValue[], field: JsonValue | undefined): boolean {
   const keyOf = (record: JsonValue): string =>
-    canonicalJson(childOf(record, 'children') === undefined ? (childOf(record, field) ?? null) : record)
+    canonicalText(childOf(record, 'children') === undefined ? (childOf(record, field) ?? null) : record)
   const missing = new Map<string, number>()
   for (const key of before.map(keyOf)) missing.set(key, (missing.get(key) ?? 0) + 1)
   for (const key of after.map(keyOf)) missing.set(key, (missing.get(key) ?? 0) - 1)

@@ -17,11 +17,11 @@ import {
   PnCounter,
   parseActorId,
   Rga,
-  specOf,
   Text,
   Tree,
   TwoPhaseSet,
 } from '@joinery/core'
+import { containerSpec } from '@joinery/core/internal'
 import { OperationError, type OperationErrorCode } from './errors.ts'
 import { applyJsonPatch, applyMergePatch } from './json-patches.ts'
 import {
@@ -151,7 +151,7 @@ function applyMapOperation(target: OrMap, op: Operation, context: OperationConte
   const kind = kindOf(op)
   if (kind === 'update') {
     onlyMembers(op, 'key', 'op')
-    const inner = target.open(text(op, 'key'), specOf(operationType(op.of)))
+    const inner = target.open(text(op, 'key'), containerSpec(operationType(op.of)))
     return { ...op, op: dispatch(inner, operation(op, 'op'), context) }
   }
   if (kind === 'set') {

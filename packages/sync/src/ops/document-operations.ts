@@ -14,13 +14,12 @@ import {
   PnCounter,
   Rga,
   Struct,
-  specOf,
   Tree,
   TwoPhaseSet,
   type TypeName,
   tags,
 } from '@joinery/core'
-import { childOf, tagOf } from '@joinery/core/internal'
+import { childOf, containerSpec, tagOf } from '@joinery/core/internal'
 import { applyOperation, mapErrors, type OperationContext } from './apply-operation.ts'
 import { type DocumentType, invalid, type Operation, type OperationType, operationType } from './operation.ts'
 import { writeValue } from './write-value.ts'
@@ -43,7 +42,7 @@ export function applyToDocument(doc: Doc, type: DocumentType, op: Operation, con
 
 /** Returns the root container of a single-container document. */
 export function rootOf(doc: Doc, type: OperationType): Container {
-  return doc.field(ROOT_FIELD, specOf(type))
+  return doc.field(ROOT_FIELD, containerSpec(type))
 }
 
 /** Returns the JSON value of a document. */
@@ -58,7 +57,7 @@ export function putDocument(doc: Doc, type: DocumentType, value: JsonValue, cont
     return
   }
   for (const [name, field] of putFields(doc, value, (omitted) => resetField(omitted, context))) {
-    const spec = specOf<Container>(operationType(field.type))
+    const spec = containerSpec<Container>(operationType(field.type))
     writeValue(
       mapErrors(() => doc.field(name, spec)),
       field.value as JsonValue,
@@ -133,7 +132,7 @@ function openStep(at: Container, step: JsonValue, named: TypeName | undefined, t
   }
   if (at instanceof Tree) return childOf(at, step) ?? invalid(`node ${JSON.stringify(step)} does not exist`)
   const present = named === undefined ? childOf(at, step) : undefined
-  const spec = specOf<Container>(named ?? (present && names.get(tagOf(present))) ?? types.absent(at, step))
+  const spec = containerSpec<Container>(named ?? (present && names.get(tagOf(present))) ?? types.absent(at, step))
   return at instanceof Struct ? at.field(step, spec) : at.open(step, spec)
 }
 

@@ -6,10 +6,9 @@ import {
   type NodePlace,
   normalizeJson,
   type Struct,
-  specOf,
   type Tree,
 } from '@joinery/core'
-import { childOf, keepParent, pinPlaces, unmoved } from '@joinery/core/internal'
+import { childOf, containerSpec, keepParent, pinPlaces, unmoved } from '@joinery/core/internal'
 import {
   invalid,
   kindOf,
@@ -39,7 +38,7 @@ export function applyTreeOperation(tree: Tree, op: Operation, stamp: StampContex
   const id = text(op, 'id')
   if (kind === 'update') {
     onlyMembers(op, 'id', 'key', 'op')
-    const field = nodeOf(tree, id).field(text(op, 'key'), specOf(operationType(op.of)))
+    const field = nodeOf(tree, id).field(text(op, 'key'), containerSpec(operationType(op.of)))
     return { ...op, op: apply(field, operation(op, 'op')) }
   }
   if (kind === 'move') {
@@ -70,7 +69,7 @@ function optional(op: Operation, name: string): string | undefined {
 function setFields(node: Struct, fields: Fields, { node: replica }: StampContext): void {
   for (const [name, value] of Object.entries(fields)) {
     if (name === 'id' || name === 'children') invalid(`field name "${name}" is reserved`)
-    const field = node.field(name, specOf<LwwRegister>('lww')) as LwwRegister
+    const field = node.field(name, containerSpec<LwwRegister>('lww')) as LwwRegister
     field.set(value, { replica })
   }
 }
