@@ -2,8 +2,8 @@
  * A seed is initial content that replicas can create independently without duplicating it on merge. It is a first
  * change that is byte-identical on every replica, with a [content-addressed actor](content-actor.ts).
  */
-import { type ActorId, replicaOf } from '../causality/actor.ts'
-import { SEED_REPLICA } from '../causality/reserved-actors.ts'
+import type { ActorId } from '../causality/actor.ts'
+import { isSeedActor, SEED_REPLICA } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import { type Change, openChange } from './change.ts'
@@ -43,22 +43,19 @@ export function defineSeed<S extends FieldSpecs, R>(
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
-  const change = openChange(makeUnnamed(schema, fill))
+  const change = makeUnnamed(schema, fill)
   if (isTooLong(change)) refuse('CORE_LIMIT_EXCEEDED', 'limits.seedBytesMax exceeded')
   const actor = contentActor(change)
-  if (contentActor(openChange(makeUnnamed(schema, fill))) !== actor) {
+  if (contentActor(makeUnnamed(schema, fill)) !== actor) {
     refuse('CORE_PRECONDITION_FAILED', 'a seed must be deterministic: avoid random ids and the clock')
   }
   return { schema, actor, change: (incarnation) => changeBy(actor, change, incarnation), [RESEED]: addSeed } as Seed<S>
 }
 
-function makeUnnamed<S extends FieldSpecs, R>(
-  schema: Schema<S>,
-  fill: (root: Fields<S>) => R & NoPromise<R>,
-): Uint8Array {
+function makeUnnamed<S extends FieldSpecs, R>(schema: Schema<S>, fill: (root: Fields<S>) => R & NoPromise<R>): Change {
   const doc = new SchemaDoc<S>({ schema, actor: unnamedActor(SEED_REPLICA), incarnation: NOWHERE })
   const change = doc.change((root) => refusePromise(fill(root)), { timeMicros: CONTENT_MICROS })
-  return change ?? refuse('CORE_PRECONDITION_FAILED', 'the seed is empty')
+  return openChange(change ?? refuse('CORE_PRECONDITION_FAILED', 'the seed is empty'))
 }
 
 function isTooLong({ bytes, payloadAt }: Change): boolean {
@@ -68,6 +65,6 @@ function isTooLong({ bytes, payloadAt }: Change): boolean {
 /** Whether a change is a genuine seed: its content must match the hash in its actor id. */
 export function isSeed(change: Change): boolean {
   const { actor, deps } = change.header
-  if (isTooLong(change) || replicaOf(actor) !== SEED_REPLICA) return false
+  if (isTooLong(change) || !isSeedActor(actor)) return false
   return deps.length === 0 && change.actors.length === 1 && isNamedByContent(change)
 }

@@ -55,7 +55,7 @@ function separateSeed(changes: readonly Uint8Array[], content?: JsonValue): read
     // The payload of an empty change is a field count of zero.
     opened[0] = seed = { ...seed, bytes: Uint8Array.of(KIND_CHANGE, 0), payloadAt: 1 }
     for (const { bytes, payloadAt } of opened) {
-      for (const id of [shared, before]) if (!offsetsOf(bytes, id, payloadAt).next().done) return changes
+      for (const id of [shared, before]) if ([...offsetsOf(bytes, id, payloadAt)].length > 0) return changes
     }
   }
   const ids = new Set(nodeIdsIn(content))
@@ -87,15 +87,13 @@ function separateSeed(changes: readonly Uint8Array[], content?: JsonValue): read
 /** Yields the ids of tree nodes and the keys of graphs. Skips rich text ids, which look alike but must not change. */
 function* nodeIdsIn(value?: JsonValue): Generator<string> {
   if (typeof value !== 'object' || value === null) return
-  const { id, children } = value as Readonly<Record<string, JsonValue>>
+  const { id, children, nodes, edges } = value as Readonly<Record<string, JsonValue>>
   if (typeof id === 'string' && children) yield id
-  for (const [key, inner] of Object.entries(value)) {
-    if (key === 'nodes' || key === 'edges') yield* Object.keys(inner ?? {})
-    yield* nodeIdsIn(inner)
-  }
+  yield* Object.keys({ ...(nodes as object), ...(edges as object) })
+  for (const inner of Object.values(value)) yield* nodeIdsIn(inner)
 }
 
 /** Returns the base-36 digits that end at an offset. */
 function counterBefore(bytes: Uint8Array, end: number): string {
-  return /[0-9a-z]*$/.exec(String.fromCharCode(...bytes.subarray(Math.max(0, end - 8), end)))?.[0] ?? ''
+  return `${/[0-9a-z]*$/.exec(String.fromCharCode(...bytes.subarray(0, end).subarray(-8)))}`
 }
