@@ -114,7 +114,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
         change: ({ incarnation }) => emptyMigration(author, incarnation),
       })),
   }
-  return Object.assign({ name, to, types, isDone, change }, { [PLAN]: plan })
+  return { name, to, types, isDone, change, [PLAN]: plan } as Migration<To>
 }
 
 /**

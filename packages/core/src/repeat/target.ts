@@ -102,9 +102,9 @@ export interface Writes {
 /** The edit being reapplied. Throughout, `was` and `is` are a value before and after it, and `to` is the target. */
 export interface Repetition {
   /** The field names, keys and ids on the changed paths; undefined if everything must be compared. */
-  readonly steps: ReadonlySet<string> | undefined
+  readonly steps?: ReadonlySet<string> | undefined
   /** Whether the earlier edits that the target lacks are permanently discarded. */
-  readonly isDiscarding: boolean
+  readonly isDiscarding?: boolean
   readonly merging?: Merging | undefined
   readonly rename?: ((text: string) => string) | undefined
   /** Reapplies the edit to a nested value. */

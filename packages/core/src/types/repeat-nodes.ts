@@ -18,6 +18,6 @@ export function repeatNodes(
   const skip = (): void => {
     isComplete = false
   }
-  new RepeatedNodes({ steps: undefined, isDiscarding: false, repeat: content, skip, adapt() {} }).repeat(was, is, to)
+  new RepeatedNodes({ repeat: content, skip, adapt() {} }).repeat(was, is, to)
   return isComplete
 }
