@@ -24,7 +24,7 @@ interface Exclusion {
  * so a test reports an exclusion that is no longer needed.
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
-  'whole-text-doubles': { features: ['wholeValues'] },
+  'whole-text-merges-badly': { features: ['wholeValues'] },
   'replaced-words-run-together': { features: ['replacements'] },
   'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
   'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },

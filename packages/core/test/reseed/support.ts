@@ -10,7 +10,8 @@ export type Beginning<S extends FieldSpecs> = readonly [seed: Step<S>, ...edits:
 
 /** Repeats the `own` edits in the `stored` document. Returns the documents before, and a reader of the result. */
 export function reseeded<S extends FieldSpecs>(schema: Schema<S>, stored: Beginning<S>, own: Beginning<S>) {
-  const load = (parts: readonly Uint8Array[], name = 'reader') => Doc.load(parts, { schema, actor: testActor(name) })
+  // The order of a set depends on its authors' names, so the new author sorts like the original one.
+  const load = (parts: readonly Uint8Array[], name = 'again') => Doc.load(parts, { schema, actor: testActor(name) })
   const historyOf = ([fill, ...edits]: Beginning<S>, name: string): Uint8Array[] => {
     const seed = defineSeed(schema, fill).change('here')
     const doc = load([seed], name)
