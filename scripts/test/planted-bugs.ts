@@ -50,7 +50,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '',
   },
   'edit-misses-a-restored-record': {
-    file: 'packages/server/src/late/forwarded-edits.ts',
+    file: 'packages/server/src/format-1/forwarded-edits.ts',
     find: 'loaded?.doc === undefined',
     replace: 'true',
   },

@@ -52,9 +52,10 @@ export {
   textPathOf,
   unwrite,
 } from './engine-access.ts'
-export { type Forwarded, forwardEdits } from './forward/forward.ts'
-export { inTurns } from './forward/in-turns.ts'
-export { listName, watchCopies } from './forward/watch.ts'
+export { type Forwarded, forwardEdits } from './format-1/forward/forward.ts'
+export { inTurns } from './format-1/forward/in-turns.ts'
+export { listName, watchCopies } from './format-1/forward/watch.ts'
+export { resolveRestored } from './format-1/restored-cursor.ts'
 export { siftDown, siftUp } from './heap.ts'
 export { unrecorded } from './kernel/container.ts'
 export { KIND_BUNDLE } from './kernel/frame.ts'
@@ -89,7 +90,6 @@ export {
   withMoves,
 } from './rich/gaps.ts'
 export { Joins, restoreMarker } from './rich/joins.ts'
-export { resolveRestored } from './rich/restored-cursor.ts'
 export { isInDeletedBlock, reviveBlock } from './rich/revive.ts'
 export { hasOnlySeed } from './rich/seeded.ts'
 export { type CopiedPart, copySuggestions, offsetsOf, pasteSuggestions } from './rich/suggest/copied.ts'

@@ -19,7 +19,7 @@ export function withRepairs<A>(outcome: Outcome<A>, repairs: readonly Uint8Array
   }
 }
 
-/** Whether an entry is a repair, or repeats a request's edits in a restored record (`since/undeleted.ts`). */
+/** Whether an entry is a repair, or repeats a request's edits in a restored record (`format-1/undeleted.ts`). */
 export function isRepair({ attributes }: Pick<NewEntry, 'attributes'>): boolean {
   const { op } = JSON.parse(attributes) as Parameters<typeof writeEntryAttributes>[0]
   return op.type === 'none'

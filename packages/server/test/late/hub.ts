@@ -7,7 +7,7 @@ import { expect } from 'vitest'
 import { testActor } from '../../../core/test/fuzz/actors.ts'
 import { Arrivals } from '../../src/documents/arrivals.ts'
 import { newHead } from '../../src/documents/outcome.ts'
-import { ForwardedEdits } from '../../src/late/forwarded-edits.ts'
+import { ForwardedEdits } from '../../src/format-1/forwarded-edits.ts'
 
 const incarnation = 'first'
 const attributes = JSON.stringify({ node: 'device', op: { type: 'change' } })

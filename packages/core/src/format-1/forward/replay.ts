@@ -1,12 +1,12 @@
 /** Replays a log. Lists keep the containers of deleted elements until a snapshot, so no edit to them is lost. */
-import type { Actor, ActorId } from '../causality/actor.ts'
-import { dotActor, dotCounter } from '../causality/dot.ts'
-import { type ChangeHeader, openChange } from '../document/change.ts'
-import { Doc } from '../document/full-doc.ts'
-import { refuse } from '../errors.ts'
-import type { Container } from '../kernel/container.ts'
-import * as $ from '../kernel/members.ts'
-import type { Rga } from '../types/rga.ts'
+import type { Actor, ActorId } from '../../causality/actor.ts'
+import { dotActor, dotCounter } from '../../causality/dot.ts'
+import { type ChangeHeader, openChange } from '../../document/change.ts'
+import { Doc } from '../../document/full-doc.ts'
+import { refuse } from '../../errors.ts'
+import type { Container } from '../../kernel/container.ts'
+import * as $ from '../../kernel/members.ts'
+import type { Rga } from '../../types/rga.ts'
 import { type ListListener, watchLists } from './watch.ts'
 
 /** The maximum number of concurrent versions. Each needs its own replay, which blocks writes to the document. */

@@ -10,8 +10,8 @@ import { contentOf, isContainer } from '../records/places.ts'
 import { childAt } from '../records/pointers.ts'
 import { restore } from '../records/restore.ts'
 import { mayBeRichText } from '../rich-text/stored.ts'
-import type { OfflineCopy } from './offline-copy.ts'
-import type { Scope } from './scopes.ts'
+import type { OfflineCopy } from '../since/offline-copy.ts'
+import type { Scope } from '../since/scopes.ts'
 
 function isUndeleted(found: Found, present: Doc): boolean {
   if (!(found instanceof Struct && placeOf(found).parent instanceof Rga)) return false

@@ -9,13 +9,13 @@
  * Library versions without aliases keep them as moves that have not taken effect. Aliases are only used to look up ids,
  * so those versions show the same content.
  */
-import { dotActor, dotCounter } from '../../causality/dot.ts'
-import type { JsonValue } from '../../codec/json.ts'
-import * as $ from '../members.ts'
-import { isPending, knows } from '../seen.ts'
-import { findElementId, formatElementId } from './element-id.ts'
-import { Movable } from './movable.ts'
-import { ALIAS_IDS_MAX } from './moves.ts'
+import { dotActor, dotCounter } from '../causality/dot.ts'
+import type { JsonValue } from '../codec/json.ts'
+import { findElementId, formatElementId } from '../kernel/lists/element-id.ts'
+import { Movable } from '../kernel/lists/movable.ts'
+import { ALIAS_IDS_MAX } from '../kernel/lists/moves.ts'
+import * as $ from '../kernel/members.ts'
+import { isPending, knows } from '../kernel/seen.ts'
 
 /** Extra data in a copied list, so that element ids from earlier copies still resolve. */
 type Aliases = { readonly aliases?: readonly (readonly [first: string, copy: string, count: number])[] }

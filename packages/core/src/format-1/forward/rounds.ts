@@ -2,10 +2,10 @@
  * Forwards edits where no server orders the log. Repairs form numbered rounds, each by an actor of its own. A round
  * covers its causal past, so the caller must ensure that only one round of each number takes effect.
  */
-import { type ActorId, actorId, type ReplicaId, replicaOf } from '../causality/actor.ts'
-import type { HybridClock } from '../causality/hybrid-clock.ts'
-import { openChange } from '../document/change.ts'
-import { Doc } from '../document/full-doc.ts'
+import { type ActorId, actorId, type ReplicaId, replicaOf } from '../../causality/actor.ts'
+import type { HybridClock } from '../../causality/hybrid-clock.ts'
+import { openChange } from '../../document/change.ts'
+import { Doc } from '../../document/full-doc.ts'
 import { type ForwardOptions, forwardEdits } from './forward.ts'
 import { pastIn, type Work } from './replay.ts'
 

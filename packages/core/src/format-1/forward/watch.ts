@@ -1,12 +1,12 @@
 /** Reports which list elements are copied or edited by incoming changes. */
-import { packDot } from '../causality/dot.ts'
-import type { SchemaDoc } from '../document/doc.ts'
-import type { Container } from '../kernel/container.ts'
-import { isMark } from '../kernel/lists/restored.ts'
-import { firstDot, type Ids, type Run } from '../kernel/lists/runs.ts'
-import * as $ from '../kernel/members.ts'
-import { addressOf } from '../kernel/shared-edit-marks.ts'
-import { Rga } from '../types/rga.ts'
+import { packDot } from '../../causality/dot.ts'
+import type { SchemaDoc } from '../../document/doc.ts'
+import type { Container } from '../../kernel/container.ts'
+import { isMark } from '../../kernel/lists/restored.ts'
+import { firstDot, type Ids, type Run } from '../../kernel/lists/runs.ts'
+import * as $ from '../../kernel/members.ts'
+import { addressOf } from '../../kernel/shared-edit-marks.ts'
+import { Rga } from '../../types/rga.ts'
 
 /** A run of `count` elements, starting at `first`, that replace earlier elements. */
 export interface CopiedRun {

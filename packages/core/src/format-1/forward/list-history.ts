@@ -1,7 +1,7 @@
 /** Tracks which changes copied and edited a list's elements, to find the edits that the copies are missing. */
-import * as $ from '../kernel/members.ts'
-import { pushTo } from '../lists.ts'
-import type { Rga } from '../types/rga.ts'
+import * as $ from '../../kernel/members.ts'
+import { pushTo } from '../../lists.ts'
+import type { Rga } from '../../types/rga.ts'
 import type { Version } from './replay.ts'
 import { type CopiedRun, isDropped, isReplaced } from './watch.ts'
 

@@ -8,8 +8,8 @@ import type { Repairs } from '../documents/inbox.ts'
 import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
 import type { Outcome } from '../documents/outcome.ts'
 import { yieldToEventLoop } from '../documents/yield-to-event-loop.ts'
+import { isRepair, withRepairs } from '../late/entries.ts'
 import { CopyWatch } from './copy-watch.ts'
-import { isRepair, withRepairs } from './entries.ts'
 
 /** The maximum number of attempts to read the log, since a compaction may replace the snapshot during a read. */
 const READS_MAX = 3
