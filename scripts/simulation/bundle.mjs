@@ -55,11 +55,30 @@ const substitutes = {
   },
 }
 
+/**
+ * All pages share the bundle's modules, and so would share the cache of imported keys. A hit saves simulated time, so a
+ * history would depend on the ones before it.
+ * @type {import('esbuild').Plugin}
+ */
+const separateKeyCaches = {
+  name: 'separate-key-caches',
+  setup({ onLoad }) {
+    onLoad({ filter: /encrypted\/crypto\/key-pair\.ts$/ }, ({ path }) => {
+      const header = `import { processMap } from ${JSON.stringify(join(here, 'runtime/process-map.ts'))}\n`
+      return { contents: header + replaceOnce(path, '= new Map<', '= processMap<'), loader: 'ts' }
+    })
+  },
+}
+
+function replaceOnce(path, find, replace) {
+  const parts = readFileSync(path, 'utf8').split(find)
+  if (parts.length !== 2) throw new Error(`expected one occurrence in ${path}, found ${parts.length - 1}: ${find}`)
+  return parts.join(replace)
+}
+
 /** Changes one place in one source. @param {Replacement} replacement @returns {import('esbuild').Plugin} */
 export function replacing({ file, find, replace }) {
-  const parts = readFileSync(join(root, file), 'utf8').split(find)
-  if (parts.length !== 2) throw new Error(`expected one occurrence in ${file}, found ${parts.length - 1}: ${find}`)
-  const result = { contents: parts.join(replace), loader: 'ts' }
+  const result = { contents: replaceOnce(join(root, file), find, replace), loader: 'ts' }
   return {
     name: 'replacement',
     setup: ({ onLoad }) =>
@@ -90,7 +109,7 @@ export async function withBundle(use, bug) {
       tsconfigRaw: {},
       ignoreAnnotations: true,
       external: Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }),
-      plugins: [substitutes, ...(bug ? [replacing(bug)] : [])],
+      plugins: [substitutes, separateKeyCaches, ...(bug ? [replacing(bug)] : [])],
     })
     return await use(outfile)
   } finally {

@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { setFlagsFromString } from 'node:v8'
 import { generate } from './generate.ts'
 import { type Feature, FIELDS, type History, SHARES } from './history.ts'
 import { play } from './play.ts'
@@ -17,6 +18,7 @@ const { values, positionals: files } = parseArgs({
     seeds: { type: 'string', default: '1' },
     only: { type: 'string' },
     out: { type: 'string', default: '.joinery/histories' },
+    twice: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
   },
 })
@@ -61,11 +63,14 @@ async function explain(history: History): Promise<void> {
   console.log(`  To repeat it: npm run sim -- --stack ${save(history)}`)
 }
 
+// Few functions are hot enough to repay their optimization. Later versions of V8 do not have this flag.
+if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=2000000')
 // Browsers have no such limit.
 setMaxListeners(0)
 for (const history of histories()) {
   const { seed, features } = history
   const { violation, trace } = await play(history)
+  if (values.twice && (await play(history)).trace !== trace) throw new Error(`seed ${seed} gave two different traces`)
   if (violation !== undefined) process.exitCode = 1
   if (values.json)
     console.log(JSON.stringify({ seed, trace, kind: violation?.kind, message: violation?.message, features }))

@@ -8,7 +8,7 @@ import { World } from './world/world.ts'
 
 export interface Outcome {
   readonly violation: Violation | undefined
-  /** A hash of all traffic to and from the server, with its times. */
+  /** A hash of the log, and of all traffic to and from the server, with its times and the number of tasks before it. */
   readonly trace: string
   readonly log: readonly string[]
 }
@@ -34,7 +34,8 @@ export async function play({ seed, features, steps, isStrict }: History): Promis
   } finally {
     process.off('uncaughtException', onError)
   }
-  return { violation: errors.map(asViolation)[0], trace: world.server.trace.digest('hex').slice(0, 16), log }
+  const trace = world.server.trace.update(log.join()).digest('hex').slice(0, 16)
+  return { violation: errors.map(asViolation)[0], trace, log }
 }
 
 function asViolation(error: unknown): Violation {

@@ -24,7 +24,7 @@ export const historyFile = (folder: 'fixed' | 'open', name: string) => join(corp
 /** Returns a report for each history, up to the first that fails. */
 export function simulateStack(args: readonly string[], bug?: PlantedBug): Promise<Report[]> {
   return withBundle(async (path: string) => {
-    const child = spawn(process.execPath, ['--no-warnings', path, '--json', ...args], {
+    const child = spawn(process.execPath, ['--no-warnings', '--min-semi-space-size=32', path, '--json', ...args], {
       stdio: ['ignore', 'pipe', 'inherit'],
     })
     const reports: Report[] = []

@@ -15,6 +15,10 @@ test.each(Object.entries(plantedBugs))('finds the planted bug %s', async (name, 
   expect(reports.at(-1)?.kind).toMatch(VIOLATION)
 })
 
+test('an encrypted history has the same trace when its process repeats it', async () => {
+  expect(await simulateStack(['--only', 'list,encryption', '--twice'])).toHaveLength(1)
+})
+
 test('each exclusion has a history', () => {
   expect(Object.keys(exclusions).sort()).toEqual(namesIn('open').sort())
 })

@@ -46,6 +46,8 @@ class Scheduler {
   current = environment
   /** Draws delays and the product's random numbers. The steps of a history do not depend on it. */
   random = seededRandom(0)
+  /** The number of tasks that have run. */
+  taskCount = 0
   /** The next task is the last. */
   #tasks: Task[] = []
   #tasksAtInstant = 0
@@ -55,7 +57,9 @@ class Scheduler {
     this.nowMs = START_MS
     this.current = environment
     this.random = seededRandom(seed)
+    this.taskCount = 0
     this.#tasks = []
+    this.#tasksAtInstant = 0
   }
 
   /** Returns a function that cancels the task. */
@@ -111,6 +115,7 @@ class Scheduler {
     this.#tasksAtInstant = task.dueMs === this.nowMs ? this.#tasksAtInstant + 1 : 0
     if (this.#tasksAtInstant > TASKS_PER_INSTANT_MAX) throw new Stuck('time stands still')
     this.nowMs = task.dueMs
+    this.taskCount += 1
     this.current = task.process
     try {
       task.run()

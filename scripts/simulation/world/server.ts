@@ -59,7 +59,7 @@ export class Server implements Destination {
   }
 
   overhear(bytes: Uint8Array): void {
-    this.trace.update(`${scheduler.nowMs}`).update(bytes)
+    this.trace.update(`${scheduler.nowMs} ${scheduler.taskCount}`).update(bytes)
     this.hasSeenMark ||= /first\d+ first|mark\d+ /.test(Buffer.from(bytes).toString('latin1'))
   }
 
