@@ -229,10 +229,11 @@ const amendments = {
       'differs from the reference model',
     ]),
     reworded('packages/cli/test/docs.processes.test.ts', ['volatile.has(name)', "name === 'detail' || $&"]),
-    reworded('packages/cli/test/catalog-docs.processes.test.ts', [
-      "name === 'bytes'",
-      "name === 'detail' || name === 'advice' || $&",
-    ]),
+    reworded(
+      'packages/cli/test/catalog-docs.processes.test.ts',
+      ["name === 'bytes'", "name === 'detail' || name === 'advice' || $&"],
+      ['JSON.parse(answer)', 'settled($&)'],
+    ),
     rewordedTour('docs/guides/getting-started.md'),
     ...['sync-server.sockets', 'browser.browser'].map((name) =>
       reworded(`packages/server/test/embedded/${name}.test.ts`, [

@@ -187,8 +187,12 @@ export const differences = {
   ],
   e16ee86a: [
     {
-      reason: 'A queue is a branch: these edits are no longer refused, and the view waits until they are sent.',
-      tests: { 'server/test/content/queued-positions.sockets': /^a (split range$|replaced record|read keeps)/ },
+      reason: 'A queue is a branch: these edits are merged instead of refused.',
+      tests: { 'server/test/content/queued-positions.sockets': /^a (split range$|replaced record)/ },
+    },
+    {
+      reason: 'Edits on another seed are repeated on the stored one, so the content appears once.',
+      tests: { 'client/test/live/seeds.sockets': /of another release stays beside the first/ },
     },
   ],
 }

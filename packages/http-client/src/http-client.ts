@@ -18,7 +18,7 @@ import { type ClientLimits, defaultClientLimits } from './limits.ts'
 import { checkNames } from './names.ts'
 import { Outbox } from './outbox/outbox.ts'
 import { type Pushed, pushOps, pushPut, pushRemove } from './outbox/push.ts'
-import { type Contents, lengthOf, type Meta, parseRecords } from './outbox/records.ts'
+import { type Contents, handleOf, type Meta, parseRecords } from './outbox/records.ts'
 import { createWriter, type Writer } from './outbox/writer.ts'
 import { memoryQueue } from './queue/memory.ts'
 import type { Queue } from './queue/port.ts'
@@ -237,7 +237,7 @@ class QueueingClient implements HttpClient, ContentRequests {
   async saved(id?: string): Promise<void> {
     this.#requireOpen()
     const entries = id === undefined ? this.#outbox.entries : this.#outbox.entriesOf(id)
-    await Promise.all(entries.map((entry) => this.#outbox.waiter(entry.uid + lengthOf(entry) - 1).promise))
+    await Promise.all(entries.map((entry) => this.#outbox.waiter(handleOf(entry)).promise))
   }
 
   async flush(): Promise<ClientStatus> {

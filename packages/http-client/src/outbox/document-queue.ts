@@ -7,7 +7,7 @@ export class DocumentQueue {
   /** Oldest first. */
   readonly entries: Set<Entry> = new Set()
   ops = 0
-  /** The number of entries with operations that are sent without a branch. */
+  /** The number of entries that a branch cannot build on: they have none, or the view only predicts their result. */
   unbranched = 0
   /** Whether `orderWrites` has seen all entries. */
   isOrdered = false
@@ -32,7 +32,7 @@ export class DocumentQueue {
     this.isOrdered &&= this.entries.has(entry)
     this.entries.add(entry)
     this.#uncount.get(entry)?.()
-    const [ops, unbranched] = [lengthOf(entry), Number(entry.kind === 'ops' && entry.branch === undefined)]
+    const [ops, unbranched] = [lengthOf(entry), Number(entry.kind === 'ops' && (!entry.branch || !!entry.shown))]
     const isNested = entry.kind === 'ops' && (entry.type === 'doc' || entry.type === 'ormap')
     const premises = isNested ? entry.ops.flatMap(premisesOf).map((path) => JSON.stringify(path)) : []
     const count = (sign: 1 | -1): void => {

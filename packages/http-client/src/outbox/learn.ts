@@ -1,10 +1,11 @@
 /** Updates the local cache with document state received from the server. */
 import type { JsonValue } from '@joinery/core'
+import { rebaseEntries } from '../rebase/entries.ts'
 import type { DocumentState } from '../types.ts'
 import { buildView } from '../view/document-view.ts'
 import { packIds, unpackIds } from '../view/packed-ids.ts'
 import { isRef, isSequenceType } from '../view/sequence.ts'
-import { isSameAt } from '../view/unchanged.ts'
+import { countsBelowId, isSameAt, overwritesEdit } from '../view/unchanged.ts'
 import type { Outbox } from './outbox.ts'
 import type { Base, DocumentRecord, OpsEntry } from './records.ts'
 
@@ -35,7 +36,7 @@ export function learn(outbox: Outbox, learned: Learned): void {
   const { state, value, ids, own, tells, force } = learned
   const before = outbox.record(state.id)
   if (!force && before?.base.storeId === state.storeId && (before.newer ?? before).base.version > state.version) {
-    if (own !== before.own) outbox.saveRecord(withOwn(before, own))
+    if (own !== before.own) outbox.saveRecord({ ...before, own })
     return
   }
   const known = isSequenceType(state.type) && ids ? { ids: packIds(ids) } : {}
@@ -50,8 +51,8 @@ export function learn(outbox: Outbox, learned: Learned): void {
     value,
     ...known,
     ...(isAnchored && { anchors }),
-    ...(told && { told }),
-    ...(own && { own }),
+    told,
+    own,
     ...(before && held && { base: before.base, value: held, newer: { base: baseOf(state), value } }),
   })
 }
@@ -60,22 +61,36 @@ export function learn(outbox: Outbox, learned: Learned): void {
 function heldValue(
   outbox: Outbox,
   before: DocumentRecord,
-  { value, force, isExpected, accepted = [] }: Learned,
+  { value, force, isExpected, tells, accepted = [] }: Learned,
 ): JsonValue | undefined {
   const premises = force || isExpected ? [] : outbox.queueOf(before.id).premises
   const view = premises.length > 0 ? buildView(before, accepted) : undefined
   if (view?.kind !== 'tree') return undefined
-  return premises.every((path) => isSameAt(path, view.tree, value)) ? undefined : view.tree
+  const isUnchanged = premises.every((path) => isSameAt(path, view.tree, value))
+  return isUnchanged || (tells && showQueueIn(outbox, before, value)) ? undefined : view.tree
+}
+
+/**
+ * Places the queued operations in a value that the application has read. Their requests stay as they are. Returns false
+ * if a target is not found, or the view would hide an edit of others, which the next write would then erase.
+ */
+function showQueueIn(outbox: Outbox, before: DocumentRecord, value: JsonValue): boolean {
+  const entries = [...outbox.queueOf(before.id).leading()]
+  const rebased = rebaseEntries(
+    entries,
+    [before, []],
+    { ...before, value },
+    (op, _, ...values) => !overwritesEdit(op, ...values) && !countsBelowId(op, ...values),
+  )
+  if (rebased.size < entries.length) return false
+  for (const [entry, shown] of rebased) outbox.saveEntry(Object.assign(entry, { shown }))
+  return true
 }
 
 /** Shows the value that was held back, once the document's queue is empty. */
 export function learnNewer(outbox: Outbox, id: string): void {
   const record = outbox.record(id)
   if (record?.newer && outbox.queueOf(id).ops === 0) outbox.saveRecord({ ...record, ...record.newer, newer: undefined })
-}
-
-function withOwn({ own: _, ...record }: DocumentRecord, own: DocumentRecord['own']): DocumentRecord {
-  return !own ? record : { ...record, own }
 }
 
 /** Records that the document was deleted. Operations still queued for it will be refused when they are sent. */
@@ -97,8 +112,7 @@ function anchorsOf(
 ): Record<string, string | null> {
   const named = outbox
     .entriesOf(id)
-    .filter((entry): entry is OpsEntry => entry.kind === 'ops')
-    .flatMap(({ ops }) => ops.map(({ after }) => after))
+    .flatMap((entry) => (entry.kind === 'ops' ? entry.ops.map(({ after }) => after) : []))
     .filter((after): after is string => typeof after === 'string' && !isRef(after))
   if (named.length === 0) return {}
   const here = new Set(ids)

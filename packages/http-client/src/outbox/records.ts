@@ -49,7 +49,7 @@ export interface OpsEntry extends EntryBase {
   branch?: string | undefined
   /** Whether the entry has positions that could not be translated to ids and so are valid only at `since`. */
   positional?: boolean
-  /** Written only by earlier releases: `ops` with positions in the known value, if that is newer than `since`. */
+  /** For the view: `ops` with positions in the known value, if that is newer than `since`. */
   shown?: readonly Operation[] | undefined
 }
 
@@ -120,14 +120,16 @@ export interface DocumentRecord {
   /** For queued insertions after a deleted element: maps that element's id to its nearest surviving predecessor. */
   readonly anchors?: Readonly<Record<string, string | null>>
   /** The last version returned by `get` or `pull`. Responses to writes advance `base` but not this. */
-  readonly told?: Base
+  readonly told?: Base | undefined
   /** Tracks local writes accepted while more were queued: the resulting version and the parts they modified. */
-  readonly own?: {
-    readonly base: Base
-    readonly touched: readonly string[]
-    /** In a `doc` or `ormap`, nobody else wrote between this version and `base`. */
-    readonly aloneSince?: number | undefined
-  }
+  readonly own?:
+    | {
+        readonly base: Base
+        readonly touched: readonly string[]
+        /** In a `doc` or `ormap`, nobody else wrote between this version and `base`. */
+        readonly aloneSince?: number | undefined
+      }
+    | undefined
 }
 
 /** A single `counter@actor` id, or a run of consecutive ids given as its first id and its length. */

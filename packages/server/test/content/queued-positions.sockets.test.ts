@@ -99,18 +99,38 @@ test.each([0, 1])('writes win against the own PUT before them, with %i requests 
   expect(await stored()).toBe(3)
 })
 
-test('the view shows the edits of others, unless queued positions depend on what they have changed', async () => {
-  const { client, push, send, other } = await start({ type: 'text', value: 'hello world' })
+test('a read shows the edits of others beside the queued ones, and later positions count both', async () => {
+  const { client, push, send, other, stored } = await start({ type: 'text', value: 'hello world' })
   await push(remove(0, 6, 'text'))
-  await other(count)
+  await other(count, type(0, 'Urgent: '))
   await client.get('d')
-  expect(client.view('d')?.value).toEqual({ f: 'world', g: 1 })
-  await other(type(0, 'Urgent: '))
-  await client.get('d')
-  expect(client.view('d')?.value).toEqual({ f: 'world', g: 1 })
-  await push(type(5, '!'))
+  expect(client.view('d')?.value).toEqual({ f: 'Urgent: world', g: 1 })
+  await push(type(13, '!'))
   await send(2)
-  expect(client.view('d')?.value).toEqual({ f: 'Urgent: world!', g: 1 })
+  expect(await stored()).toBe('Urgent: world!')
+})
+
+test.each([1, 2])('after a read, index %i names what the view showed, however the server orders it', async (index) => {
+  const { client, push, send, other, stored } = await start(list('a'))
+  await push(insert(1, 'own'))
+  await other(insert(1, 'theirs'))
+  await client.get('d')
+  const { f } = client.view('d')!.value as { f: string[] }
+  expect(f).toHaveLength(3)
+  await push(remove(index))
+  await send(2)
+  expect(await stored()).toEqual(f.toSpliced(index, 1))
+})
+
+test('a read between two saves of a record does not make the second one erase an edit', async () => {
+  const { client, push, send, other, stored } = await start({ ...cards('one'), ...texts })
+  await push(setCard(0, { title: 'zero one' }))
+  await other(setCard(0, { title: 'one two' }))
+  await client.get('d')
+  const { f } = client.view('d')!.value as { f: [{ title: string }] }
+  await push(setCard(0, { title: `Count ${f[0].title}` }))
+  await send(2)
+  expect(await stored()).toEqual([card('Count zero one two')])
 })
 
 // biome-ignore format: a table
