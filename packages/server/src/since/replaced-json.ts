@@ -10,24 +10,26 @@ import { pointersOf } from '../records/typed-values.ts'
 import { stepOf } from './edits.ts'
 import { innermost, isPatch, targetOf } from './whole-values.ts'
 
-/** Whether a patch step or merged key writes into a plain value or list element that others have replaced. */
+/** Whether a patch step or merged key uses a plain value or list element that others have replaced. */
 export function entersReplaced(present: Doc, seen: Doc, type: DocumentType, edit: Operation): boolean {
   if (!isPatch(edit)) return false
   const step = stepOf(edit)
-  const paths = step ? pointersOf(step).map(tokensOf) : leavesOf(innermost(edit).value)
-  const leadsToReplaced = (at: Found, [token, ...rest]: readonly string[]): boolean => {
+
+  const leadsToReplaced = (at: Found, [token, ...rest]: readonly string[], needsElement: boolean): boolean => {
     if (token === undefined || !(at instanceof Rga || at instanceof OrMap)) return false
     const [now, next] = [counterpart(at, present), below(at, at instanceof Rga ? Number(token) : token)]
     if (next === undefined) return false
     if (at instanceof Rga) {
-      if ((rest.length > 0 || step?.op === 'replace') && !hasElement(now, at.idAt(Number(token)))) return true
+      if ((rest.length > 0 || needsElement) && !hasElement(now, at.idAt(Number(token)))) return true
     } else if (rest.length > 0 && !(next instanceof Container)) {
       const value = below(now, token)
       return value instanceof Container || !isSameJson(value, next)
     }
-    return leadsToReplaced(next, rest)
+    return leadsToReplaced(next, rest, needsElement)
   }
-  return paths.some((path) => leadsToReplaced(targetOf(seen, type, edit), path))
+  const map = targetOf(seen, type, edit)
+  if (!step) return leavesOf(innermost(edit).value).some((path) => leadsToReplaced(map, path, false))
+  return pointersOf(step).some((at) => leadsToReplaced(map, tokensOf(at), step.op === 'replace' || at === step.from))
 }
 
 /** A lookup by id also finds the element that an assignment has put in its place. */

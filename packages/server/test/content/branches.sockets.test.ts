@@ -95,3 +95,14 @@ test('a branch outlasts the compaction of its version while it is cached', async
   await restart()
   expect((await queued(insert(1, 'c'))).code).toBe('SINCE_COMPACTED')
 })
+
+test.each(['move', 'copy'])('a %s does not bring back an element that others have removed', async (op) => {
+  const { post, other } = await start()
+  const patch = (...steps: Operation[]) => ({ path: ['data'], of: 'ormap', type: 'patch', patch: steps })
+  const { version } = await other(patch({ op: 'add', path: '/a', value: [1] }, { op: 'add', path: '/a/-', value: 2 }))
+  await other(patch({ op: 'remove', path: '/a/0' }))
+  const request = { since: version, ops: [patch({ op, from: '/a/0', path: '/b' })] }
+  const { code } = await post('backend', request)
+  expect(code).toBeDefined()
+  expect(await post('backend', { ...request, branch: 'queue' })).toMatchObject({ code })
+})
