@@ -39,19 +39,15 @@ export function learn(outbox: Outbox, learned: Learned): void {
     if (own !== before.own) outbox.saveRecord({ ...before, own })
     return
   }
-  const known = isSequenceType(state.type) && ids ? { ids: packIds(ids) } : {}
-  const anchors = !ids ? {} : anchorsOf(outbox, before, state.id, ids)
-  const isAnchored = Object.keys(anchors).length > 0
-  const told = tells ? baseOf(state) : before?.told
   const held = before && heldValue(outbox, before, learned)
   outbox.saveRecord({
     id: state.id,
     type: state.type,
     base: baseOf(state),
     value,
-    ...known,
-    ...(isAnchored && { anchors }),
-    told,
+    ids: ids && isSequenceType(state.type) ? packIds(ids) : undefined,
+    anchors: ids && anchorsOf(outbox, before, state.id, ids),
+    told: tells ? baseOf(state) : before?.told,
     own,
     ...(before && held && { base: before.base, value: held, newer: { base: baseOf(state), value } }),
   })
@@ -109,25 +105,20 @@ function anchorsOf(
   before: DocumentRecord | undefined,
   id: string,
   ids: readonly string[],
-): Record<string, string | null> {
+): DocumentRecord['anchors'] {
   const named = outbox
     .entriesOf(id)
     .flatMap((entry) => (entry.kind === 'ops' ? entry.ops.map(({ after }) => after) : []))
     .filter((after): after is string => typeof after === 'string' && !isRef(after))
-  if (named.length === 0) return {}
+  if (named.length === 0) return undefined
   const here = new Set(ids)
   const then = !before?.ids ? [] : unpackIds(before.ids)
   const anchors: Record<string, string | null> = {}
   for (const name of named) {
     if (here.has(name)) continue
-    const kept = before?.anchors?.[name]
-    let at = then.indexOf(name)
-    if (at < 0) {
-      if (kept !== undefined) anchors[name] = kept
-      continue
-    }
-    while (at >= 0 && !here.has(then[at] as string)) at -= 1
-    anchors[name] = at < 0 ? null : (then[at] as string)
+    const at = then.indexOf(name)
+    const anchor = at < 0 ? before?.anchors?.[name] : (then.slice(0, at).findLast((each) => here.has(each)) ?? null)
+    if (anchor !== undefined) anchors[name] = anchor
   }
   return anchors
 }

@@ -114,11 +114,11 @@ export interface DocumentRecord {
   /** A later state that the view does not show yet, because queued operations depend on parts that differ in it. */
   readonly newer?: { readonly base: Base; readonly value: JsonValue } | undefined
   /** Element ids, packed; absent when they are not known. */
-  readonly ids?: readonly PackedIds[]
+  readonly ids?: readonly PackedIds[] | undefined
   /** Whether this incarnation of the document was deleted. */
   readonly deleted?: boolean
   /** For queued insertions after a deleted element: maps that element's id to its nearest surviving predecessor. */
-  readonly anchors?: Readonly<Record<string, string | null>>
+  readonly anchors?: Readonly<Record<string, string | null>> | undefined
   /** The last version returned by `get` or `pull`. Responses to writes advance `base` but not this. */
   readonly told?: Base | undefined
   /** Tracks local writes accepted while more were queued: the resulting version and the parts they modified. */
