@@ -49,6 +49,7 @@ export {
   listVersions,
   nameVersion,
   readVersion,
+  restoreVersion,
   type VersionAuthor,
 } from './document/versions.ts'
 export { collection } from './lists/collection.ts'

@@ -86,20 +86,37 @@ export async function nameVersion(
   if (version !== undefined) checkVersion(version)
   else await savedWhileOnline(doc)
   const body = JSON.stringify({ name, version, replace })
-  return send<WireVersion>(doc, { method: 'POST', body }).then(fromWire, (error: ClientError) => {
-    // Report an exceeded quota as a refusal: unlike queued edits, this request is not retried.
-    const { message, problem } = error
-    throw problem?.code === 'QUOTA_EXCEEDED' ? new ClientError('CLIENT_REFUSED', message, { problem }) : error
-  })
+  return send<WireVersion>(doc, { method: 'POST', body }).then(fromWire, refuseQuota)
 }
 
-/** Like `doc.saved()`, but rejects when offline, since waiting could name a version that includes later edits. */
+/**
+ * Saves local edits, and has the server restore the whole document to an earlier version. The result arrives as a
+ * remote change. Rejects as `nameVersion` does, and for an encrypted document, which the server cannot read.
+ */
+export async function restoreVersion(
+  doc: Document,
+  version: number,
+  { message }: { readonly message?: string } = {},
+): Promise<void> {
+  checkVersion(version)
+  await savedWhileOnline(doc)
+  const path = `/docs/${encodeURIComponent(doc.id)}/restore`
+  await request(doc, { method: 'POST', path, body: JSON.stringify({ version, message }) }).catch(refuseQuota)
+}
+
+/** Reports an exceeded quota as a refusal: unlike queued edits, these requests are not retried. */
+function refuseQuota(error: ClientError): never {
+  const { message, problem } = error
+  throw problem?.code === 'QUOTA_EXCEEDED' ? new ClientError('CLIENT_REFUSED', message, { problem }) : error
+}
+
+/** Like `doc.saved()`, but rejects when offline, since the request would then apply to later edits too. */
 async function savedWhileOnline(doc: Document): Promise<void> {
   let stop: (() => void) | undefined
   await new Promise((resolve, reject) => {
     const check = (): void => {
       if (doc.status.connection !== 'offline') return
-      reject(new ClientError('CLIENT_OFFLINE', 'cannot name the latest version while offline'))
+      reject(new ClientError('CLIENT_OFFLINE', 'cannot name or restore a version while offline'))
     }
     check()
     stop = doc.onStatus(check)
