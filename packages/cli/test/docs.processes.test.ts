@@ -66,9 +66,10 @@ test('every command of docs/guides/http-api.md answers what the page says', asyn
 
 test('the Python program edits records and rich text', async () => {
   const { url } = await serveHere(['--store', 'memory:'])
-  const [program = ''] = codeBlocks('docs/guides/http-api/python.md', 'python')
+  const program = codeBlocks('docs/guides/http-api/python.md', 'python').join('\n').replace('queue.sqlite', ':memory:')
   const { stdout, stderr } = await command('python3', ['-c', program.replace(/http:\/\/[^/]+/, url)])
   expect(stdout, stderr).toMatch(/'Bread'.*'done': True, 'title': 'Soup'/)
+  expect(stdout, stderr).toContain('Hot Soup with leeks and cream')
   const text = await fetch(`${url}/v1/docs/plan-b/richtext?path=body`, {
     headers: { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone' },
   })

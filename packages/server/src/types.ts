@@ -126,6 +126,12 @@ export interface OpsRequest {
   readonly since: Since
   /** Names a sequence of the caller's requests. The operations have also seen the earlier requests of that name. */
   readonly branch?: string | undefined
+  /** Keeps `since` from being compacted for a week, in place of the version that the branch held before. */
+  readonly hold?: boolean | undefined
+  /** When the operations were made, in milliseconds since 1970. It decides conflicts. Default and maximum: now. */
+  readonly madeAtMs?: number | undefined
+  /** Creates the document in format 2, or upgrades it. */
+  readonly format?: 2 | undefined
   /** The operations to apply, in order. May be empty, to fetch only what is new. */
   readonly ops: readonly Operation[]
   /** A description of the change, shown in the document's history. */

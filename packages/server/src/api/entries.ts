@@ -1,6 +1,6 @@
 /** Applies a request's operations to a document, and creates a log entry for each resulting change. */
 
-import type { ChangeNote, Doc } from '@joinery/core'
+import type { ChangeOptions, Doc } from '@joinery/core'
 import { RESTORE_AUTHOR } from '@joinery/core/internal'
 import { IdList, type NewEntry, OperationError } from '@joinery/sync'
 import { mapErrors } from '@joinery/sync/internal'
@@ -25,6 +25,8 @@ import type { Prepared } from './prepare.ts'
 export interface Moment {
   /** A description of the change, shown in the document's history. */
   readonly message?: string | undefined
+  /** When the author made the change, if that was before it arrived. */
+  readonly madeAtMs?: number | undefined
   readonly nowMs: number
   readonly driftMsMax: number
 }
@@ -41,8 +43,11 @@ function contextOf(caller: Caller, doc: Doc, { nowMs, driftMsMax }: Moment, view
   return { ...context, past, converters, examples, ...(seenIds && { seenIds }) }
 }
 
-function noteOf({ message }: Moment): ChangeNote {
-  return message === undefined ? {} : { message }
+function optionsOf({ message, madeAtMs, nowMs }: Moment): ChangeOptions {
+  return {
+    ...(message !== undefined && { message }),
+    ...(madeAtMs !== undefined && madeAtMs < nowMs && { timeMicros: Math.floor(madeAtMs * 1000) }),
+  }
 }
 
 /** Creates a log entry even if nothing changes, because the response reports the entry's version. */
@@ -56,7 +61,7 @@ export function entryOf(
 ): NewEntry {
   const change = doc.change(() => mutate(contextOf(caller, doc, moment, prepared)), {
     evenIfEmpty: true,
-    ...noteOf(moment),
+    ...optionsOf(moment),
   })
   return { change: change as Uint8Array, attributes: entryAttributes(caller, op, moment) }
 }
@@ -143,7 +148,7 @@ function changeBoth(
   if (made === undefined) return undefined
   const change = doc.change(() => {
     for (const write of writes) mapErrors(write)
-  }, noteOf(moment))
+  }, optionsOf(moment))
   return [made, { change, effective: { type: 'none' } }]
 }
 
@@ -155,7 +160,7 @@ function changePresent(caller: Caller, doc: Doc, { type, op, view }: Task, momen
   const options = {
     ...(view.observed && { observed: view.observed }),
     ...(view.earlier && { author: RESTORE_AUTHOR }),
-    ...noteOf(moment),
+    ...optionsOf(moment),
   }
   const change = doc.change(() => {
     const context = contextOf(caller, doc, moment, view)
@@ -177,7 +182,7 @@ function changeCopy(caller: Caller, doc: Doc, copy: OfflineCopy, task: Task, mom
     onRights: refuseRights,
     present: doc,
   }
-  const made = copy.attempt((earlier) => applyTo(earlier, type, rest, context), noteOf(moment))
+  const made = copy.attempt((earlier) => applyTo(earlier, type, rest, context), optionsOf(moment))
   if ('result' in made)
     return { change: made.change, effective: tests === undefined ? made.result : op, isOnCopy: true }
   // Do not fall back to the current record: overwriting it would revert other users' edits.

@@ -1,13 +1,14 @@
 /** The writing half of the document service: whole values, operations, and deletion. */
 
 import { type Actor, Doc } from '@joinery/core'
-import { upgradeFormat } from '@joinery/core/format-2'
+import { formatOf, upgradeFormat } from '@joinery/core/format-2'
 import { type DocumentHead, documentValue, type NewEntry } from '@joinery/sync'
 import { Arrivals } from '../documents/arrivals.ts'
 import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../documents/attributes.ts'
 import type { Committer } from '../documents/commit.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { excessError } from '../documents/excess.ts'
+import { type Holds, withHold } from '../documents/holds.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
 import { type ExistingDocument, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
 import { newHead } from '../documents/outcome.ts'
@@ -93,10 +94,10 @@ export class Writer {
     const converters = await convertersFor(this.#options, value)
     const op: Operation = { type: 'put', value }
     const write = (context: WriteContext): void => {
-      if (format === 2) upgradeFormat({ root: doc.root, change: (inThisChange) => inThisChange() })
+      if (format === 2) upgradeInChange(doc)
       put(doc, type, value, context)
     }
-    return entryOf(caller, doc, op, this.#moment(message), write, { converters })
+    return entryOf(caller, doc, op, this.#moment({ message }), write, { converters })
   }
 
   async remove(
@@ -148,7 +149,7 @@ export class Writer {
     const write = { caller, id, idempotency, again, input: request.ops }
     return this.#options.committer.commitRequest(write, async (loaded) => {
       const rights = this.#rights(id, loaded)
-      requireNone(writeDenial(rights.of(caller), fieldsOf(type, request.ops)))
+      requireNone(writeDenial(rights.of(caller), fieldsOf(request)))
       rights.applied(caller)
       const existing = this.#forOps(loaded, id, request)
       request.precondition?.(loaded && this.#state(existing.head))
@@ -157,7 +158,7 @@ export class Writer {
       const others =
         loaded === undefined ? { ops: [], truncated: false } : await this.#others(caller, existing, since.version)
       const view = await prepare(this.#options, existing, request)
-      const moment = this.#moment(request.message)
+      const moment = this.#moment(request)
       const createdIds: string[] = []
       const apply = (): NewEntry[] =>
         request.ops.flatMap((op) => entriesOf(caller, doc, { type, op, view }, moment, (made) => createdIds.push(made)))
@@ -172,7 +173,10 @@ export class Writer {
       }
       // A request with a client-supplied idempotency key needs its own version. A new document needs a first change.
       const isRepeatable = request.idempotency !== undefined && request.idempotency.keptMs === undefined
-      if (entries.length === 0 && (isRepeatable || loaded === undefined)) {
+      const holds = holdsAfter(existing.head, caller, request, moment)
+      if (request.format === 2 && formatOf(doc) === 1) {
+        entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => upgradeInChange(doc)))
+      } else if (entries.length === 0 && (isRepeatable || holds || loaded === undefined)) {
         entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => {}))
       }
       this.#options.hooks.checkContent(doc)
@@ -184,7 +188,7 @@ export class Writer {
         ...(createdIds.length > 0 && { createdIds }),
         ...others,
       })
-      return { doc, type, entries, access: rights.created, answer }
+      return { doc, type, entries, holds, access: rights.created, answer }
     })
   }
 
@@ -192,7 +196,7 @@ export class Writer {
     const { type, ops } = request
     const write = async (copy: ExistingDocument): Promise<void> => {
       const view = await prepare(this.#options, copy, request)
-      for (const op of ops) entriesOf(caller, copy.doc, { type, op, view }, this.#moment())
+      for (const op of ops) entriesOf(caller, copy.doc, { type, op, view }, this.#moment(request))
     }
     return this.#options.previews.of({ tenant: caller.tenant, id }, { type, write })
   }
@@ -249,15 +253,26 @@ export class Writer {
     return stateOf(head, this.#storeId)
   }
 
-  #moment(message?: string): Moment {
+  #moment({ message, madeAtMs }: Pick<Moment, 'message' | 'madeAtMs'> = {}): Moment {
     const { nowMs, limits } = this.#options
-    return { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax, message }
+    return { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax, message, madeAtMs }
   }
 
   #newDocument(): Doc {
     const { actor, newIncarnation } = this.#options
     return new Doc({ actor, incarnation: newIncarnation(), ...RESIDENT })
   }
+}
+
+function upgradeInChange({ root }: Doc): void {
+  upgradeFormat({ root, change: (inThisChange) => inThisChange() })
+}
+
+/** Returns the document's new holds, if the request changes them. */
+function holdsAfter(head: DocumentHead, caller: Caller, request: OpsRequest, { nowMs }: Moment): Holds | undefined {
+  if (!request.hold) return undefined
+  const { since, branch = branchId(caller, '') } = request
+  return withHold({ branch, version: since.version || head.version, atMs: nowMs }, documentAttributes(head).holds)
 }
 
 /** Returns the snapshot and ids to include in the response to an operations request. */

@@ -4,6 +4,7 @@ import type { DocumentHead, LogEntry, PlainValue } from '@joinery/sync'
 import type { Invitation } from '../permissions/grant.ts'
 import type { Grants } from '../permissions/permissions.ts'
 import type { DocumentState, DocumentType, LoggedOperation, Operation } from '../types.ts'
+import type { Holds } from './holds.ts'
 
 /** The plain values of a document's root fields, keyed by field name. */
 export type ListedFields = Readonly<Record<string, PlainValue>>
@@ -33,6 +34,7 @@ export interface DocumentAttributes {
   readonly invitations?: readonly Invitation[] | undefined
   /** Grants awaiting an owner's confirmation, if the document was closed after a restore. */
   readonly suspended?: Grants | undefined
+  readonly holds?: Holds | undefined
 }
 
 /** Serializes document attributes. `listed` comes last, so that the others can be parsed without it. */

@@ -6,6 +6,7 @@ import { rememberedLog } from '../compaction/remembered-log.ts'
 import { inputBytes, type SnapshotBuilder, snapshotAt } from '../compaction/snapshot-at.ts'
 import { documentAttributes } from './attributes.ts'
 import { labelOf, nameOf } from './document-name.ts'
+import { oldestHeld } from './holds.ts'
 import type { Cut, KeptVersions } from './kept-versions.ts'
 import type { ServiceLimits } from './limits.ts'
 import type { MakeRoom } from './loaded-document.ts'
@@ -28,7 +29,7 @@ export interface CompactorOptions {
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
-/** A log that reaches this multiple of the retained length is compacted immediately. */
+/** A log that reaches this multiple of the retained length is compacted immediately. No hold reaches further back. */
 const LONG = 50
 
 /** After a compaction, wait this multiple of its duration before compacting the same document again. */
@@ -83,9 +84,13 @@ export class Compactor {
   }
 
   /** Returns how many versions to keep. Log consumers need at least one to notice that the document changed. */
-  #keptVersions({ tenant }: DocumentKey): number {
-    const { limits, hasLogReaders } = this.#options
-    return limits.historyVersionsMin === 0 && hasLogReaders?.(tenant) ? 1 : limits.historyVersionsMin
+  #keptVersions(head: DocumentHead): number {
+    const { limits, hasLogReaders, nowMs } = this.#options
+    const kept = limits.historyVersionsMin === 0 && hasLogReaders?.(head.key.tenant) ? 1 : limits.historyVersionsMin
+    const { holds } = documentAttributes(head)
+    if (holds === undefined) return kept
+    const versionMin = Math.max(beginOf(head), head.version - LONG * kept)
+    return Math.max(kept, head.version - oldestHeld(holds, versionMin, nowMs()))
   }
 
   /** Compacts a document in the background if its history is long enough. */
@@ -102,7 +107,7 @@ export class Compactor {
 
   /** Returns whether a log has reached a multiple of the retained length. */
   #hasReached(head: DocumentHead, multiple: number): boolean {
-    const kept = this.#keepsAll ? SNAPSHOT_BEHIND : this.#keptVersions(head.key)
+    const kept = this.#keepsAll ? SNAPSHOT_BEHIND : this.#keptVersions(head)
     const begin = this.#keepsAll ? Math.max(beginOf(head), head.snapshotVersion) : beginOf(head)
     return head.version - begin >= multiple * kept
   }
@@ -117,7 +122,7 @@ export class Compactor {
       if (begunMs > this.#deadlineMs) return
       const soonestMs = begunMs + limits.compactionMsMin
       this.#rest(name, soonestMs)
-      await this.#foldNow(key, this.#keepsAll ? 'all' : this.#keptVersions(key), { isBackground: true, allowOverlap })
+      await this.#foldNow(key, this.#keepsAll ? 'all' : 'routine', { isBackground: true, allowOverlap })
       const endedMs = nowMs()
       this.#rest(name, Math.max(soonestMs, endedMs + REST * (endedMs - begunMs)))
     }
@@ -149,14 +154,14 @@ export class Compactor {
     return this.#queue.run(nameOf(key), () => this.#foldNow(key, 0, { erased: subject }))
   }
 
-  async #foldNow(key: DocumentKey, kept: Kept, cause: Cause = {}): Promise<boolean> {
+  async #foldNow(key: DocumentKey, kept: Kept | 'routine', cause: Cause = {}): Promise<boolean> {
     for (let attempt = 1; ; attempt += 1) {
       const head = await this.#options.store.head(key)
       if (head === undefined || head.deleted) return false
       // Recheck the log length: this compaction may have been queued before the previous one truncated the log.
       if (cause.isBackground && !cause.isOversized && !this.#hasReached(head, 2)) return false
       try {
-        return await this.#fold(head, kept, cause)
+        return await this.#fold(head, kept === 'routine' ? this.#keptVersions(head) : kept, cause)
       } catch (error) {
         if (!isConflict(error) || attempt === FOLD_ATTEMPTS_MAX) throw error
       }

@@ -33,6 +33,8 @@ export interface Outcome<A> {
   readonly invitations?: DocumentAttributes['invitations']
   /** The document's new suspended grants. Absent if unchanged; null removes them. */
   readonly suspended?: Grants | null | undefined
+  /** The document's new holds. Absent if unchanged. */
+  readonly holds?: DocumentAttributes['holds']
   /** The time of recovery, if this write recovers a lost document. See `DocumentAttributes`. */
   readonly lossAt?: number | undefined
   /** The audit entry to record before the commit. */
@@ -80,7 +82,7 @@ export const nothingListed: Wanted = { fields: [], isShared: false }
 export function headAfter(
   loaded: LoadedDocument | undefined,
   key: DocumentKey,
-  { doc, type, entries, access, invitations, suspended, lossAt }: Omit<Outcome<unknown>, 'answer'>,
+  { doc, type, entries, access, invitations, suspended, holds, lossAt }: Omit<Outcome<unknown>, 'answer'>,
   wanted: Wanted = nothingListed,
 ): HeadAfter {
   const before = loaded?.head
@@ -94,6 +96,7 @@ export function headAfter(
     const changed = {
       ...(access && { access }),
       ...(invitations && { invitations }),
+      ...(holds && { holds }),
       ...(suspended !== undefined && { suspended: suspended ?? undefined }),
     }
     const head = describedHead({ ...before, version }, doc as Doc, { wanted, changed })
@@ -106,6 +109,7 @@ export function headAfter(
     predecessors,
     access,
     suspended: suspended ?? undefined,
+    holds,
     lossAt,
   })
   return { kind: 'begin', head: describedHead({ ...begun, version }, doc as Doc, { wanted }), isDescribedAnew: true }

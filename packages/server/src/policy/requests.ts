@@ -14,9 +14,9 @@ export function putting(principal: Caller, document: string, { type, value }: Pu
   return { action: 'write', principal, document, door: 'http', change: { by: 'value', type, value }, fields: 'all' }
 }
 
-export function operating(principal: Caller, document: string, { type, ops }: OpsRequest): PolicyRequest {
-  const change = { by: 'operations', type, operations: ops } as const
-  return { action: 'write', principal, document, door: 'http', change, fields: fieldsOf(type, ops) }
+export function operating(principal: Caller, document: string, request: OpsRequest): PolicyRequest {
+  const change = { by: 'operations', type: request.type, operations: request.ops } as const
+  return { action: 'write', principal, document, door: 'http', change, fields: fieldsOf(request) }
 }
 
 /** Builds the policy request for a grant change, which counts as a write to all fields. */
@@ -45,8 +45,9 @@ export function ruling(principal: Caller, { documents, who, role }: TenantRule):
   return { action: 'write', principal, document: documents, door: 'http', change, fields: 'all' }
 }
 
-/** Returns the root fields that operations change. An invalid path, which is rejected later, yields `all`. */
-export function fieldsOf(type: DocumentType, ops: OpsRequest['ops']): readonly string[] | 'all' {
+/** Returns the root fields that a request changes. An upgrade or an invalid path yields `all`. */
+export function fieldsOf({ type, ops, format }: OpsRequest): readonly string[] | 'all' {
+  if (format !== undefined) return 'all'
   if (type !== 'doc') return [ROOT_FIELD]
   const fields = new Set<string>()
   for (const { path } of ops) {

@@ -2,7 +2,7 @@
  * A copy of a document as it was at `since`. A request edits it like a device that went offline at that version, and
  * the document merges the changes. Concurrent edits therefore survive in every value that the request does not change.
  */
-import { type Actor, type ChangeNote, Doc } from '@joinery/core'
+import { type Actor, type ChangeOptions, Doc } from '@joinery/core'
 import { OperationError } from '@joinery/sync'
 import { partsOf } from '../documents/parts.ts'
 import { applyOwnChange } from '../documents/revision.ts'
@@ -50,7 +50,7 @@ export class OfflineCopy {
   }
 
   /** Edits the copy and merges the change into the document. A rejected edit leaves both unchanged. */
-  attempt<R>(edit: (doc: Doc) => R, note: ChangeNote): Attempt<R> {
+  attempt<R>(edit: (doc: Doc) => R, options: ChangeOptions): Attempt<R> {
     let outcome = {} as { result: R } | { refusal: OperationError }
     // Catch inside the callback: if it throws, `change` rebuilds the whole document even if nothing was written.
     const change = this.#doc.change(() => {
@@ -60,7 +60,7 @@ export class OfflineCopy {
         if (!(error instanceof OperationError)) throw error
         outcome = { refusal: error }
       }
-    }, note)
+    }, options)
     if ('refusal' in outcome) {
       if (change !== undefined) this.#doc = this.#load(this.#doc.actor)
       return outcome

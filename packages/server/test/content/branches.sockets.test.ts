@@ -2,7 +2,7 @@
 import { openChange } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { type Operation, StoreError } from '@joinery/sync'
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { SyncServerOptions } from '../../src/index.ts'
 import { startPeople } from '../live/people.ts'
 
@@ -105,4 +105,76 @@ test.each(['move', 'copy'])('a %s does not bring back an element that others hav
   const { code } = await post('backend', request)
   expect(code).toBeDefined()
   expect(await post('backend', { ...request, branch: 'queue' })).toMatchObject({ code })
+})
+
+/** A branch holds version 1 of a document whose log is otherwise cut at four versions. */
+async function holding() {
+  const server = await start({ serviceLimits: { historyVersionsMin: 4, compactionMsMin: 1 } })
+  const hold = async (since: number) => server.post('backend', { since, branch: 'queue', hold: true, ops: [] })
+  await hold(1)
+  /** Resolves to the compacted version. Closing the server finishes its compactions. */
+  const type = async (keys: number) => {
+    await server.other(...Array.from({ length: keys }, () => insert(0, 'x')))
+    await server.restart()
+    return (await server.store.head(KEY))!.compactedVersion
+  }
+  return { ...server, hold, type }
+}
+
+test('a held version outlasts typing and restarts, until the branch holds a later one', async () => {
+  const { queued, hold, type } = await holding()
+  await type(60)
+  await queued(insert(1, 'a'))
+  await type(60)
+  const { snapshot, version } = await queued(insert(2, 'b'))
+  expect(snapshot.line).toBe(`${'x'.repeat(120)}[ab]`)
+  await hold(version)
+  expect(await type(10)).toBeGreaterThan(100)
+})
+
+test('holding the same version again writes nothing', async () => {
+  const { hold } = await holding()
+  expect([(await hold(1)).version, (await hold(2)).version]).toEqual([2, 2])
+})
+
+test('a hold ends when the log is fifty times as long as usual', async () => {
+  const { type } = await holding()
+  expect([await type(190), await type(20)]).toEqual([0, 208])
+})
+
+test('a hold ends after a week', async () => {
+  vi.useFakeTimers({ toFake: ['Date'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const { type } = await holding()
+  const typeAfter = (days: number) => {
+    vi.setSystemTime(Date.now() + days * 86_400_000)
+    return type(20)
+  }
+  expect([await typeAfter(7), await typeAfter(1)]).toEqual([0, 38])
+})
+
+test.each([
+  ['earlier', -60_000, 'theirs'],
+  ['later', 60_000, 'own'],
+])('madeAtMs decides against a concurrent edit if it is %s', async (_, offsetMs, winner) => {
+  const { post, other } = await start()
+  const tree = { path: ['tree'], of: 'tree' }
+  const { version } = await other(...['own', 'theirs', 'card'].map((id) => ({ ...tree, type: 'create', id })))
+  const edits = (name: string) => [save({ state: name }), { ...tree, type: 'move', id: 'card', parent: name }]
+  await other(...edits('theirs'))
+  const request = { since: version, branch: 'queue', madeAtMs: Date.now() + offsetMs }
+  const { snapshot } = await post('backend', { ...request, ops: edits('own') })
+  expect(snapshot.cards[0].state).toBe(winner)
+  expect(snapshot.tree).toContainEqual(expect.objectContaining({ id: winner, children: [expect.anything()] }))
+})
+
+test('a write replaces what its author saw, however early its time', async () => {
+  const { post, other } = await start()
+  const body = (markdown: string) => ({ path: ['body'], of: 'richtext', type: 'set', markdown })
+  const { version } = await other(save({ state: 'seen' }), body('# **One** two'))
+  await other(insert(0, 'x'))
+  const ops = [save({ state: 'own' }), body('## One *two*')]
+  const answer = await post('backend', { since: version, branch: 'queue', madeAtMs: 1, ops })
+  expect(answer.snapshot.cards[0].state).toBe('own')
+  expect((await other(body('## One *two*'))).version).toBe(answer.version)
 })

@@ -1,3 +1,4 @@
+import { restoreVersion } from '@joinery/client'
 import { Doc, defineSchema, list, lww, orMap, pnCounter, struct, text } from '@joinery/core'
 import { formatOf, upgradeFormat } from '@joinery/core/format-2'
 import { newActor } from '@joinery/core/system'
@@ -85,4 +86,25 @@ test('the server purges what was deleted 30 days ago, and tells its subscribers'
   aheadMs = 30 * 86_400_000
   expect(await type()).toBe(false)
   await expect.poll(() => Buffer.from(doc.snapshot()).includes('Leaks')).toBe(false)
+})
+
+test('a writer can upgrade a document without rewriting it, and a commenter cannot', async () => {
+  const at = await startPeople()
+  await at.call('backend', 'PUT', 'docs/board', notes('kept'))
+  await at.call('backend', 'PUT', 'docs/board/access/user:ben', { role: 'commenter' })
+  const upgrade = (who: string) => at.call(who, 'POST', 'docs/board/ops', { type: 'doc', format: 2, ops: [] })
+  expect((await upgrade('ben')).status).toBe(403)
+  const { version, snapshot } = (await upgrade('backend')).json
+  expect(snapshot).toEqual({ notes: 'kept' })
+  await upgrade('backend')
+  expect(await stored(at)).toMatchObject({ format: 2, version })
+})
+
+test('restoreVersion brings back the same records and characters', async () => {
+  const { doc, before } = await filled()
+  doc.change((root) => root.notes.set('unsaved'))
+  await restoreVersion(doc, before.version)
+  await expect.poll(() => doc.toJSON()).toEqual(before.doc.toJSON())
+  expect(doc.root.cards.ids()).toEqual(before.doc.root.cards.ids())
+  expect(doc.root.notes.ids()).toEqual(before.doc.root.notes.ids())
 })

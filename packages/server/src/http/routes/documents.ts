@@ -6,11 +6,9 @@ import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { pageOf } from '../page-of.ts'
 import { documentList, documentState, documentValue } from '../schemas/answers.ts'
 import { documentType, jsonValue } from '../schemas/operations.ts'
-import { atVersion, bytes, ids, message, noQuery, pageLimit, recordIds } from '../schemas/requests.ts'
+import { atVersion, bytes, format, ids, message, noQuery, pageLimit, recordIds } from '../schemas/requests.ts'
 
 const DOCUMENT = '/v1/docs/{docID}'
-
-const format = z.literal(2).optional().meta({ description: 'Creates the document in format 2, or upgrades it.' })
 
 export function addDocumentRoutes(to: Endpoints): void {
   addPut(to)

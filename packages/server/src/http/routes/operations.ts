@@ -53,12 +53,9 @@ function addApply(to: Endpoints): void {
       'TOO_MANY_OPS',
     ],
     async handle({ caller, document, query, body, idempotency, conditions, accepted }) {
-      const { type, ops, since: version = 0, storeId, incarnation, branch, message } = body
+      const { since: version = 0, storeId, incarnation, ...request } = body
       const answer = await service.ops(caller, document, {
-        type,
-        ops,
-        message,
-        branch,
+        ...request,
         since: { version, storeId, incarnation },
         withoutSnapshot: query.snapshot === false,
         withIds: query.ids,

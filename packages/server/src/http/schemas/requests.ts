@@ -4,17 +4,14 @@ import { limits } from '@joinery/core'
 import { component, isUsableText } from '@joinery/http'
 import * as z from 'zod'
 import type { ServerLimits } from '../../limits.ts'
-import type { DocumentType, Operation } from '../../types.ts'
+import type { DocumentType, Operation, OpsRequest } from '../../types.ts'
 import { operations, pathOperation, type ValueType } from './operations.ts'
 
-export interface OpsBody {
-  readonly type: DocumentType
-  readonly message?: string | undefined
+export interface OpsBody
+  extends Pick<OpsRequest, 'type' | 'ops' | 'message' | 'branch' | 'hold' | 'madeAtMs' | 'format'> {
   readonly since?: number | undefined
-  readonly branch?: string | undefined
   readonly storeId?: string | undefined
   readonly incarnation?: string | undefined
-  readonly ops: readonly Operation[]
 }
 
 const BRANCH_LENGTH_MAX = 128
@@ -25,6 +22,11 @@ export const message: z.ZodType<string | undefined> = z
   .optional()
   .meta({ description: 'A description of the change, shown in the document history.' })
 
+export const format: z.ZodType<2 | undefined> = z
+  .literal(2)
+  .optional()
+  .meta({ description: 'Creates the document in format 2, or upgrades it.' })
+
 /** Returns the body schema for operation requests: a union discriminated by `type`. */
 export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<OpsBody> {
   const base = {
@@ -34,6 +36,14 @@ export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<O
     branch: z.string().min(1).max(BRANCH_LENGTH_MAX).optional().meta({
       description: "Names a sequence of this node's requests. Each builds on `since` and on the earlier ones.",
     }),
+    hold: z.boolean().optional().meta({
+      description:
+        'Keeps `since` from being compacted for a week, in place of the version that the branch held before.',
+    }),
+    madeAtMs: z.number().min(1).optional().meta({
+      description: 'When the operations were made, in milliseconds since 1970. Default and maximum: now.',
+    }),
+    format,
     storeId: z.string().optional().meta({ description: 'The `storeId` of the response that `since` comes from.' }),
     incarnation: z.string().optional().meta({ description: 'The `incarnation` of the version in `since`.' }),
     message,
