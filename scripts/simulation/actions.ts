@@ -1,7 +1,10 @@
 /** Everything that a step can do. */
 import { attach, editInPage, editOverHttp, revert, wishes } from './edits.ts'
 import { choose, type Feature, type Step } from './history.ts'
+import { scheduler } from './runtime/scheduler.ts'
+import { shareTicket, TICKETS, writeTicket } from './world/lists.ts'
 import type { Page } from './world/page.ts'
+import { TENANT } from './world/schema.ts'
 import type { World } from './world/world.ts'
 
 interface Action {
@@ -12,13 +15,9 @@ interface Action {
 }
 
 const PAGES_MAX = 6
+const PARTS = ['change', 'change', 'snapshot', 'head'] as const
+const CLOSE_MS = 50
 const action = (weight: number, needs: readonly Feature[], run: Action['run']): Action => ({ weight, needs, run })
-const pagesOf = ({ pages }: World, { device }: Page) => pages.filter((each) => each.device === device)
-
-async function reload(world: World, page: Page): Promise<void> {
-  await page.leave()
-  await world.reopen(page)
-}
 
 export const actions: Readonly<Record<string, Action>> = {
   insert: action(30, [], editInPage(wishes.insert)),
@@ -50,31 +49,48 @@ export const actions: Readonly<Record<string, Action>> = {
   httpCut: action(2, ['http', 'outages'], ({ backEnd }) => backEnd.line.cut()),
   httpStall: action(1, ['http', 'outages'], ({ backEnd }) => backEnd.line.down.close()),
 
-  reload: action(3, [], reload),
+  reload: action(3, [], (world, page) => world.reload(page)),
+  closeClient: action(2, [], async (world, page) => {
+    await page.start(() => page.client.close())
+    await scheduler.pass(CLOSE_MS)
+    await world.reload(page)
+  }),
+  /** The application is upgraded or rolled back. The device's other tabs keep their version. */
+  switchRelease: action(3, ['released'], (world, page) => {
+    page.device.isReleased = !page.device.isReleased
+    return world.reload(page)
+  }),
+  signIn: action(6, ['signIns'], async (world, _, { choices }) => {
+    const { shared } = world
+    await shared.signIn(shared.users.find((user) => user !== shared.user)!)
+    if (choices[1] % 4 > 0) shared.line.restore()
+    for (const page of world.pagesOf(shared)) await page.run(() => page.client.connectNow())
+    return shared.user
+  }),
   openTab: action(2, ['tabs'], async (world, { device }) => {
     if (world.pages.length < PAGES_MAX) world.pages.push(await world.open(device))
   }),
   closeTab: action(2, ['tabs'], async (world, page) => {
-    if (pagesOf(world, page).length === 1) return
+    if (world.pagesOf(page.device).length === 1) return
     await page.leave()
     world.pages = world.pages.filter((each) => each !== page)
   }),
   deploy: action(2, ['migration'], (world, page) => {
     world.hasMigration = true
-    return reload(world, page)
+    return world.reload(page)
   }),
   /** A new device, which starts offline. An encrypted document cannot be shared with it, since it has no keys yet. */
   join: action(2, ['turnover'], async (world, _, { id }) => {
     if (world.pages.length >= PAGES_MAX || world.features.has('encryption')) return
     const device = world.createDevice(`guest${id}`)
-    await world.server.admit(device.name)
+    await world.operator.enrol(device.name)
     device.line.cut()
     world.pages.push(await world.open(device))
   }),
   loseDevice: action(1, ['turnover'], (world, page) => {
     if (world.devices.length < 3) return
     page.device.line.cut()
-    for (const each of pagesOf(world, page)) each.crash()
+    for (const each of world.pagesOf(page.device)) each.crash()
     for (const edit of world.ledger.editsOf(page.device.name)) edit.loseLocalCopy()
     world.pages = world.pages.filter(({ device }) => device !== page.device)
   }),
@@ -83,11 +99,23 @@ export const actions: Readonly<Record<string, Action>> = {
     return world.reopen(page)
   }),
   cutPower: action(3, ['powerCuts'], async (world, page) => {
-    const pages = pagesOf(world, page)
+    const pages = world.pagesOf(page.device)
     for (const each of pages) each.crash()
     for (const edit of world.ledger.editsOf(page.device.name)) if (edit.local !== 'durable') edit.loseLocalCopy()
     page.device.localStorage.cutPower()
     for (const each of pages) await world.reopen(each)
+  }),
+  /** The application forgets a copy that does not load. */
+  damageDevice: action(2, ['deviceDamage'], async (world, { device }, { choices }) => {
+    if (device.users.length > 1) return undefined
+    const [pages, part, { contents }] = [world.pagesOf(device), choose(PARTS, choices[0])!, device.disk]
+    for (const page of pages) page.crash()
+    device.repairStorage()
+    for (const key of contents.keysOf(TENANT)) contents.damage(key, part, choices[1])
+    const hasForgotten = await (await world.open(device)).forgetIfDamaged()
+    if (hasForgotten) for (const edit of world.ledger.editsOf(device.name)) edit.loseLocalCopy()
+    for (const page of pages) await world.reopen(page)
+    return hasForgotten ? part : undefined
   }),
   breakDisk: action(2, ['failingDisks'], (_, { device }, { choices }) => {
     device.disk.condition = choose(['flaky', 'flaky', 'full'] as const, choices[0])!
@@ -119,17 +147,42 @@ export const actions: Readonly<Record<string, Action>> = {
     server.disk.condition = 'flaky'
   }),
   evict: action(4, ['parking'], ({ server }) => server.evict()),
-  backUp: action(1, ['restore'], (world) => world.backUp()),
-  restore: action(2, ['restore'], (world) => world.restore()),
+  backUp: action(1, ['restore'], ({ operator, backEnd }) => operator.backUp(backEnd.client.status.pending === 0)),
+  restore: action(2, ['restore'], ({ operator }, _, { choices }) =>
+    operator.restore(choose(['new id', 'same id'] as const, choices[1])!),
+  ),
+  readmit: action(3, ['restore'], async ({ operator, users }) => {
+    for (const user of users) await operator.admit(user)
+  }),
+  /** A server that keeps running can repair the damage from memory. */
+  damage: action(3, ['damage'], async ({ operator, server }, _, { choices }) => {
+    const part = operator.damage(choose(PARTS, choices[0])!, choices[1])
+    if (choices[2] % 3 === 0) return part
+    server.crash()
+    await server.resume()
+    return `${part ?? 'nothing'}, and restart`
+  }),
+  recreate: action(1, ['recreation'], ({ operator, users }) => operator.recreate(users)),
+  writeTicket: action(10, ['lists'], ({ server }, _, { choices }) =>
+    writeTicket(server, choose(TICKETS, choices[0])!, choices[1] % 5),
+  ),
+  shareTicket: action(8, ['lists'], ({ server }, { device }, { choices }) =>
+    shareTicket(
+      server,
+      choose(TICKETS, choices[0])!,
+      device.user,
+      choose(['reader', 'reader', undefined] as const, choices[1]),
+    ),
+  ),
   togglePolicy: action(4, ['guarded'], ({ server }) => {
     server.isGuarding = !server.isGuarding
   }),
-  revoke: action(2, ['revocation'], ({ server }, { device }, { choices }) =>
-    server.grant(device.name, choose(['reader', undefined], choices[0])),
+  revoke: action(2, ['revocation'], ({ operator }, { device }, { choices }) =>
+    operator.revoke(device.user, choose(['reader', undefined] as const, choices[0])),
   ),
-  grant: action(5, ['revocation'], ({ server }, { device }) => server.admit(device.name)),
+  grant: action(5, ['revocation'], ({ operator }, { device }) => operator.admit(device.user)),
   expire: action(2, ['expiry'], ({ server }, { device }) => {
-    server.expired.add(device.name)
+    server.expired.add(device.user)
     device.line.cut()
     device.line.restore()
   }),

@@ -2,60 +2,23 @@
 
 import type { Feature } from './history.ts'
 import { judge, Violation } from './oracle/judge.ts'
-import { format } from './oracle/place.ts'
 import { scheduler } from './runtime/scheduler.ts'
+import { difference, linesOf, ROUND_MS, settle } from './settle.ts'
+import { expectedLists } from './world/lists.ts'
 import type { Page } from './world/page.ts'
-import { MIGRATED } from './world/schema.ts'
-import type { World } from './world/world.ts'
-
-const ROUND_MS = 2_000
-const ROUNDS_MAX = 120
+import { DOCUMENT, MIGRATED } from './world/schema.ts'
+import { OUTSIDER, type World } from './world/world.ts'
 
 export async function check(world: World, tolerated: readonly string[]): Promise<void> {
-  await world.heal()
-  if (world.features.has('revocation') || world.features.has('restore')) {
-    for (const { name } of world.devices) await world.server.admit(name)
-  }
-  const witness = await world.open(world.owner)
-  world.pages.push(witness)
-  await settle(world, witness)
+  const witness = await settle(world)
+  world.server.auditor.check(world.ledger)
   checkRefusals(world)
   judge(world.ledger, world.placesOf(witness.doc.root), tolerated)
   checkMigration(world, witness)
   await checkFiles(world, witness)
+  if (world.features.has('lists')) await checkLists(world)
   await checkSecrecy(world)
   await checkStorage(world, linesOf(world, witness))
-}
-
-const linesOf = (world: World, { doc }: Page) => world.placesOf(doc.root).map(format)
-
-function difference(world: World, page: Page, expected: readonly string[]): string[] {
-  const lines = linesOf(world, page)
-  const index = expected.findIndex((line, i) => line !== lines[i])
-  return index < 0 ? [] : [`${page.device.name} has ${lines[index]}, expected ${expected[index]}`]
-}
-
-/** Discards refused edits until nothing is pending and all pages agree, twice in a row. */
-async function settle(world: World, witness: Page): Promise<void> {
-  const { pages, backEnd } = world
-  const isIdle = ({ doc: { status, isReady } }: Page) =>
-    isReady && status.connection === 'live' && status.pending + status.refused === 0 && !status.needsMigration
-  const obstacle = () => {
-    if (!pages.every(isIdle) || backEnd.client.status.pending > 0) return new Violation('pending', world.describe())
-    const expected = linesOf(world, witness)
-    const [first] = pages.flatMap((page) => difference(world, page, expected))
-    return first === undefined ? undefined : new Violation('diverged', first)
-  }
-  for (let round = 0, quiet = 0; quiet < 2; round += 1) {
-    await scheduler.pass(ROUND_MS)
-    const found = obstacle()
-    if (found !== undefined && round >= ROUNDS_MAX) throw found
-    quiet = found === undefined ? quiet + 1 : 0
-    await pages.find(({ doc }) => doc.status.refused > 0)?.discard()
-    // A server closes a document whose lost changes may have included a revocation.
-    const shutOut = world.features.has('restore') ? pages.filter(({ doc }) => !doc.access.mayWrite()) : []
-    for (const { device } of shutOut) await world.server.admit(device.name)
-  }
 }
 
 /** A refusal excuses an edit, so it needs a reason. */
@@ -64,8 +27,11 @@ function checkRefusals({ backEnd, features, ledger }: World): void {
     if (refusals.length > 0 && !reasons.some((each) => features.has(each)))
       throw new Violation('refused', `${refusals}`)
   }
-  requireReason(backEnd.refusals(), ['compaction', 'restore', 'migration'])
-  requireReason([...ledger.refusals], ['guarded', 'revocation', 'clocks', 'restore', 'webrtc', 'relay'])
+  requireReason(backEnd.refusals(), ['compaction', 'restore', 'damage', 'recreation', 'migration'])
+  requireReason(
+    [...ledger.refusals],
+    ['guarded', 'revocation', 'clocks', 'restore', 'damage', 'recreation', 'webrtc', 'relay'],
+  )
 }
 
 function checkMigration({ hasMigration }: World, { doc }: Page): void {
@@ -73,14 +39,28 @@ function checkMigration({ hasMigration }: World, { doc }: Page): void {
   if (text !== (hasMigration ? MIGRATED : '')) throw new Violation('migration', `it wrote "${text}"`)
 }
 
-async function checkFiles({ ledger, pages }: World, witness: Page): Promise<void> {
+async function checkFiles({ ledger, pages, server }: World, witness: Page): Promise<void> {
   for (const file of witness.doc.root.files) {
     const author = pages.find(({ device }) => device.name === ledger.intentions.get(file.name)?.edit.author)
     if (author === undefined) continue
-    await author.run(() => author.files().uploads.retry())
-    await author.run(() => author.files().saved())
-    const content = await witness.run(async (doc) => (await witness.files().read(doc, file)).text())
-    if (content !== `${file.name} `) throw new Violation('file', `${file.name} contains "${content}"`)
+    const content = await witness.run(async (doc) => {
+      const blob = await witness
+        .files()
+        .read(doc, file)
+        .catch((error: Error) => new Blob([error.message]))
+      return blob.text()
+    })
+    if (content !== `${file.name} `) throw new Violation('file', `reading ${file.name} gives "${content}"`)
+    const leaked = await server.call('GET', `docs/${DOCUMENT}/files/${file.hash}`, { user: OUTSIDER, tolerated: [403] })
+    if (leaked !== undefined) throw new Violation('leaked', `an outsider reads the file ${file.name}`)
+  }
+}
+
+async function checkLists({ pages, server }: World): Promise<void> {
+  for (const { device, lists } of pages) {
+    const expected = JSON.stringify(await expectedLists(server, device.user))
+    const shown = JSON.stringify(lists.map(({ items }) => items))
+    if (shown !== expected) throw new Violation('list', `${device.user} lists ${shown}, expected ${expected}`)
   }
 }
 
@@ -89,7 +69,7 @@ async function checkSecrecy(world: World): Promise<void> {
     if (world.server.hasSeenMark) throw new Violation('leaked', 'the server has seen plain text')
     return
   }
-  const outsider = await world.open(world.createDevice('outsider'))
+  const outsider = await world.open(world.createDevice(OUTSIDER))
   await scheduler.pass(ROUND_MS)
   if (/mark\d/.test(JSON.stringify(outsider.doc))) throw new Violation('leaked', 'an outsider reads the document')
   outsider.crash()

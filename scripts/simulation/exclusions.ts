@@ -5,12 +5,16 @@ export const incompatible: readonly (readonly Feature[])[] = [
   // A server neither edits nor inspects an encrypted document.
   ['encryption', 'http'],
   ['encryption', 'guarded'],
+  ['encryption', 'recreation'],
+  // Only a document that exists can be shared with keys.
+  ['encryption', 'jointCreation'],
   // Format 1 copies on undo, and can leave half of a removed record.
   ['format1', 'undo'],
   ['format1', 'map', 'removal'],
   ['format1', 'graph', 'removal'],
   // The released client adds its seed to the stored one.
   ['format1', 'released', 'changedSeed', 'seed', 'turnover'],
+  ['released', 'changedSeed', 'jointCreation'],
 ]
 
 interface Exclusion {
@@ -28,6 +32,8 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   'replaced-words-run-together': { features: ['replacements'] },
   'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
   'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },
+  'repeated-edit-escapes-its-removal': { features: ['webrtc', 'removal'], tolerates: 'revived' },
+  'unwritten-edits-have-two-incarnations': { features: ['jointCreation', 'failingDisks'] },
   'edits-behind-a-relay-change-places': { features: ['relay', 'serverCrashes'], tolerates: 'reordered' },
 }
 

@@ -1,12 +1,10 @@
 /** Turns a seed into a history. The seed also picks the features and the weight of each action. */
-import { type SeededRandom, seededRandom } from '../../packages/testing/src/random.ts'
+import { seededRandom } from '../../packages/testing/src/random.ts'
 import { actions, isAllowed } from './actions.ts'
-import { exclusions, incompatible } from './exclusions.ts'
-import { type Feature, FIELDS, type History, SHARES, type Step } from './history.ts'
+import type { Feature, History, Step } from './history.ts'
+import { pickFeatures } from './pick-features.ts'
 
 const STEPS = 50
-/** Few fields make conflicts likely. */
-const FIELDS_MAX = 3
 const WAITS_MS = [0, 0, 1, 3, 10, 10, 30, 30, 100, 100, 300, 1_500]
 /** Longer than any timeout of the client. */
 const LONG_WAIT_MS = 40_000
@@ -26,11 +24,17 @@ const PHRASES = [
   phrase.split(' ').map((word) => ({ action: word.replaceAll("'", ''), offset: word.split("'").length - 1 })),
 )
 
-/** @param only replaces the features that the seed would pick, and may be an excluded combination. */
-export function generate(seed: number, only?: readonly Feature[]): History {
+interface Selection {
+  /** Replaces the features that the seed would pick, and may be an excluded combination. */
+  readonly only?: readonly Feature[] | undefined
+  /** Precedes the features that the seed picks. */
+  readonly including?: readonly Feature[] | undefined
+}
+
+export function generate(seed: number, { only, including = [] }: Selection = {}): History {
   const random = seededRandom(seed)
   const pick = <Item>(items: readonly Item[]) => items[random.below(items.length)]!
-  const features = only ?? pickFeatures(random)
+  const features = only ?? pickFeatures(random, including)
   const urn = Object.entries(actions).flatMap(([action, { weight }]) =>
     Array.from({ length: weight * pick([1, 1, 2, 3]) }, () => [{ action, offset: 0 }]),
   )
@@ -47,20 +51,4 @@ export function generate(seed: number, only?: readonly Feature[]): History {
     }
   }
   return { seed, features, steps }
-}
-
-function pickFeatures(random: SeededRandom): Feature[] {
-  const fields = random.shuffle(FIELDS).slice(0, 1 + random.below(FIELDS_MAX))
-  const others = Object.entries(SHARES).flatMap(([name, share]) => (random.below(100) < share ? (name as Feature) : []))
-  const avoided = [
-    ...incompatible,
-    ...Object.values(exclusions).flatMap(({ features, tolerates }) => (tolerates ? [] : [features])),
-  ]
-  const features = new Set<Feature>()
-  for (const feature of [...fields, ...random.shuffle(others)]) {
-    const completes = (combination: readonly Feature[]) =>
-      combination.includes(feature) && combination.every((each) => each === feature || features.has(each))
-    if (!avoided.some(completes)) features.add(feature)
-  }
-  return [...features].sort()
 }

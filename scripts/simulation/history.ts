@@ -34,7 +34,6 @@ export const SHARES = {
   webrtc: 25,
   relay: 25,
   parking: 15,
-  /** Takes effect only with `format1`. */
   released: 50,
   compaction: 40,
   outages: 80,
@@ -47,12 +46,41 @@ export const SHARES = {
   expiry: 15,
   turnover: 25,
   restore: 15,
+  /** The first backup precedes the document. */
+  earlyBackup: 35,
+  damage: 15,
+  deviceDamage: 10,
+  /** The document is deleted and created again. */
+  recreation: 10,
+  /** Devices begin the document offline, each on its own. */
+  jointCreation: 70,
+  /** Roles come from the tenant's rules. */
+  rules: 35,
+  /** Two users take turns on one device. */
+  signIns: 20,
+  /** Each client is created for one user. */
+  namedUsers: 35,
+  lists: 12,
   format1: 30,
 } as const
 
 export type Field = (typeof FIELDS)[number]
 export type Feature = Field | keyof typeof SHARES
 export type Features = ReadonlySet<Feature>
+
+/** Features that are variants of others. */
+export const PREREQUISITES: Readonly<Partial<Record<Feature, readonly Feature[]>>> = {
+  changedSeed: ['seed'],
+  released: ['format1'],
+  earlyBackup: ['restore'],
+  jointCreation: ['seed', 'rules'],
+  namedUsers: ['signIns'],
+}
+
+/** Leaves out the features whose prerequisites are missing. */
+export function effective(features: readonly Feature[]): Feature[] {
+  return features.filter((feature) => (PREREQUISITES[feature] ?? []).every((each) => features.includes(each)))
+}
 
 /** Numbers select by remainder, so a step stays valid when others are removed. */
 export interface Step {

@@ -17,6 +17,7 @@ const { values, positionals: files } = parseArgs({
     seed: { type: 'string', default: '1' },
     seeds: { type: 'string', default: '1' },
     only: { type: 'string' },
+    with: { type: 'string' },
     out: { type: 'string', default: '.joinery/histories' },
     twice: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
@@ -42,8 +43,9 @@ function featureOf(name: string): Feature {
 
 function* histories(): Generator<History> {
   const saved = files.map((file): History => JSON.parse(readFileSync(file, 'utf8')))
+  const [only, including] = [values.only, values.with].map((names) => names?.split(',').map(featureOf))
   for (let i = 0; i < integer('seeds'); i += 1) {
-    if (saved.length === 0) yield generate(integer('seed') + i, values.only?.split(',').map(featureOf))
+    if (saved.length === 0) yield generate(integer('seed') + i, { only, including })
     for (const history of saved) yield { ...history, seed: history.seed + i }
   }
 }

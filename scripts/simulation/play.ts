@@ -4,6 +4,7 @@ import { toleratedWith } from './exclusions.ts'
 import { choose, type History } from './history.ts'
 import { Violation } from './oracle/judge.ts'
 import { Stuck, scheduler } from './runtime/scheduler.ts'
+import { start } from './start.ts'
 import { World } from './world/world.ts'
 
 export interface Outcome {
@@ -20,7 +21,7 @@ export async function play({ seed, features, steps, isStrict }: History): Promis
   const onError = (error: unknown) => errors.push(error)
   process.on('uncaughtException', onError)
   try {
-    await world.start()
+    await start(world)
     for (const step of steps.filter(({ action }) => isAllowed(action, features))) {
       const page = choose(world.pages, step.page)!
       const effect = await actions[step.action]!.run(world, page, step)

@@ -1,5 +1,5 @@
 import { isAllowed } from './actions.ts'
-import type { History } from './history.ts'
+import { effective, type History } from './history.ts'
 import { play } from './play.ts'
 
 /** Removes steps and features for as long as the history fails in the same way. */
@@ -11,7 +11,7 @@ export async function shrink(history: History, kind: string): Promise<History> {
   }
   const dropFeatures = async () => {
     for (const feature of best.features) {
-      const features = best.features.filter((each) => each !== feature)
+      const features = effective(best.features.filter((each) => each !== feature))
       await attempt({ features, steps: best.steps.filter(({ action }) => isAllowed(action, features)) })
     }
   }

@@ -69,4 +69,54 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: ' || branchOf(entry) === id',
     replace: '',
   },
+  'users-share-a-copy': {
+    file: `${client}/connection/device-user.ts`,
+    find: 'person === undefined || person === this.#first',
+    replace: 'true',
+  },
+  'former-user-stays-subscribed': {
+    file: `${client}/document/replica.ts`,
+    find: 'changeUser(): void {',
+    replace: 'changeUser(): void { return',
+  },
+  'two-devices-create-the-document': {
+    file: `${client}/recovery/refusal-policy.ts`,
+    find: '!state.synced && state.pending.length > 0',
+    replace: 'false',
+  },
+  'edit-outlives-its-document': {
+    file: `${client}/document/replica.ts`,
+    find: ', ...this.#parked.take(refusal)',
+    replace: '',
+  },
+  'restored-server-has-another-document': {
+    file: `${client}/document/replica.ts`,
+    find: '!this.#subscription.isSuperseded',
+    replace: 'false',
+  },
+  'restore-loses-a-revocation': {
+    file: 'packages/server/src/permissions/rights.ts',
+    find: 'mayLackGrants || lacksOwner',
+    replace: 'lacksOwner',
+  },
+  'writer-brings-back-a-missing-document': {
+    file: 'packages/server/src/documents/recovery.ts',
+    find: 'owns ?? isOnlyAuthor',
+    replace: 'true',
+  },
+  'restored-server-lacks-a-file': {
+    file: `${client}/files/send-again.ts`,
+    find: 'file.storeId !== storeId',
+    replace: 'false',
+  },
+  'document-leaves-a-full-list': {
+    file: 'packages/server/src/features/lists/live-list.ts',
+    find: ' && !this.#told.has(id)',
+    replace: '',
+  },
+  'sealed-edit-follows-a-lost-change': {
+    file: `${client}/encrypted/unconfirmed/reseal.ts`,
+    find: 'outbox.writeInto(loss.target, records)',
+    replace: '[]',
+  },
 }

@@ -1,8 +1,11 @@
 /** What each author meant, and which edits the faults were allowed to take. It uses no code of the product. */
-import { type Content, type Mark, nameOf } from './place.ts'
+import { type Content, type Mark, marksIn, nameOf } from './place.ts'
 
 export class Edit {
+  /** A device, or the back end. */
   readonly author: string
+  /** Undefined for an edit during a sign-in, which may belong to either user. */
+  user: string | undefined
   /** The author's own copy. An `unflushed` one survives its page, but not a power cut. */
   local: 'none' | 'memory' | 'unflushed' | 'durable'
   isSaved = false
@@ -95,6 +98,15 @@ export class Ledger {
     for (const edit of this.editsOf(author)) {
       edit.isExcused ||= !edit.isSaved && edit.words.every((word) => text.includes(word))
     }
+  }
+
+  /** Records the deletion of the whole document. It may take whatever the server has stored, and must take what it shows. */
+  deleted(shown: readonly Mark[], stored: readonly Mark[]): void {
+    for (const edit of this.edits)
+      edit.isExcused ||= edit.isSaved || marksIn(edit.words.join()).every((mark) => stored.includes(mark))
+    const deletion = this.begin('operator', 'none')
+    deletion.isSaved = true
+    for (const mark of shown) this.note(mark, 'remove', deletion)
   }
 
   #hasTouched(author: string, mark: Mark): boolean {

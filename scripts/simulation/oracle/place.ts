@@ -28,6 +28,8 @@ export interface Place extends Content {
 
 export const nameOf = ({ path }: Content): string => path.join('/')
 
+/** Finds the marks of steps in an encoded document or change. */
+export const marksIn = (text: string): Mark[] => text.match(/mark\d{4}/g) ?? []
 export const wordsOf = (text: string): Mark[] => text.split(/\s/).filter(Boolean)
 export const sentenceOf = (marks: readonly Mark[]): string => marks.map((mark) => `${mark} `).join('')
 

@@ -1,5 +1,5 @@
-import { memoryStore } from '@joinery/storage/memory'
-import { type Store, StoreError } from '@joinery/sync'
+import { type Commit, type Store, StoreError } from '@joinery/sync'
+import { DamageableStore } from './damageable-store.ts'
 import { Gate, Lane } from './lane.ts'
 import { scheduler } from './scheduler.ts'
 
@@ -11,9 +11,23 @@ export class Disk {
   /** A `flaky` disk fails some writes, of which some have taken effect. */
   condition: 'healthy' | 'flaky' | 'full' = 'healthy'
   readonly writes = new Gate()
-  readonly contents = memoryStore()
+  readonly contents: DamageableStore
+  #isContinuous = true
 
-  open(): Store {
+  constructor(storeId?: string) {
+    this.contents = new DamageableStore(storeId)
+  }
+
+  /** Returns an empty disk with the same store id. As with a copied file, its first user has to take a new actor. */
+  replacement(): Disk {
+    const disk = new Disk(this.contents.store.identity.storeId)
+    disk.#isContinuous = false
+    return disk
+  }
+
+  open(onCommit?: (commit: Commit) => void): Store {
+    const continuous = this.#isContinuous
+    this.#isContinuous = true
     const [reads, writes] = [new Lane(DELAY_MS_MAX), new Lane(DELAY_MS_MAX, this.writes)]
     const results = new Lane(DELAY_MS_MAX)
     const call = async (isWrite: boolean, run: () => unknown) => {
@@ -25,13 +39,18 @@ export class Disk {
       if (isWrite) this.#failAtRandom('STORE_UNKNOWN')
       return result
     }
-    return new Proxy(this.contents, {
+    return new Proxy(this.contents.store, {
       get(store, name) {
-        if (name === 'identity') return { ...store.identity, continuous: true }
+        if (name === 'identity') return { ...store.identity, continuous }
         if (name === 'close') return () => writes.turn()
         const member: unknown = Reflect.get(store, name)
         if (typeof member !== 'function') return member
-        return (...args: unknown[]) => call(WRITES.has(name), () => member.apply(store, args))
+        return (...args: unknown[]) =>
+          call(WRITES.has(name), async () => {
+            const result: unknown = await member.apply(store, args)
+            if (name === 'commit') onCommit?.(args[0] as Commit)
+            return result
+          })
       },
     })
   }

@@ -33,8 +33,8 @@ export class BackEnd {
 
   startReading(): Promise<void> {
     return this.run((client) => {
-      client.get(DOCUMENT).catch((error: { code?: string }) => {
-        if (error.code !== 'CLIENT_OFFLINE') throw error
+      client.get(DOCUMENT).catch((error: Error & { code?: string }) => {
+        if (error.code !== 'CLIENT_OFFLINE' && !/^(NOT_FOUND|STORE_DAMAGED)/.test(error.message)) throw error
       })
     })
   }

@@ -1,13 +1,23 @@
 import { memoryFileStorage } from '../../../packages/client/src/files/storage.ts'
 import { broadcastChannels } from '../runtime/broadcast-channel.ts'
 import { Disk } from '../runtime/disk.ts'
-import type { Line } from '../runtime/line.ts'
+import { Line } from '../runtime/line.ts'
+import { scheduler } from '../runtime/scheduler.ts'
 import { WebLocks } from '../runtime/web-locks.ts'
 import { WebStorage } from '../runtime/web-storage.ts'
+import type { Server } from './server.ts'
 
-/** One person's computer: what its pages share, and what outlives them. */
+/** Long enough for all tabs to notice that their connection has ended. */
+const SIGN_IN_MS = 50
+
+/** A computer: what its pages share, and what outlives them. */
 export class Device {
   readonly name: string
+  readonly users: readonly string[]
+  /** Each sign-in makes a new object. */
+  session: { readonly user: string }
+  /** Whether new pages load the released SDK. */
+  isReleased = false
   readonly line: Line
   readonly clock = { skewMs: 0 }
   readonly disk = new Disk()
@@ -20,10 +30,28 @@ export class Device {
     indexedDB: this.disk,
     localStorage: this.localStorage.global,
   }
+  readonly #server: Server
 
-  constructor(name: string, line: Line) {
+  /** @param others share the device with the user after whom it is named. */
+  constructor(name: string, server: Server, others: readonly string[] = []) {
     this.name = name
-    this.line = line
+    this.users = [name, ...others]
+    this.session = { user: name }
+    this.line = new Line(server)
+    this.#server = server
+  }
+
+  get user(): string {
+    return this.session.user
+  }
+
+  /** Signs the present user out, and another in. Leaves the line cut. */
+  async signIn(user: string): Promise<void> {
+    this.#server.signedOut.add(this.user)
+    this.line.cut()
+    await scheduler.pass(SIGN_IN_MS)
+    this.#server.signedOut.delete(user)
+    this.session = { user }
   }
 
   repairStorage(): void {

@@ -8,6 +8,7 @@ import { peerConnections } from '../runtime/peer-connections.ts'
 import { Process, scheduler } from '../runtime/scheduler.ts'
 import type { WebStorage } from '../runtime/web-storage.ts'
 import type { Device } from './device.ts'
+import { type Lists, openLists } from './lists.ts'
 import { type Board, DOCUMENT, ORIGIN, type Schema, TENANT } from './schema.ts'
 import type { Sdk } from './sdk.ts'
 
@@ -28,6 +29,9 @@ export class Page {
   readonly client: Client
   readonly doc: Board
   readonly edits: Edit[] = []
+  readonly lists: Lists
+  /** The session in which the page was last connected, or for whose user it was opened. */
+  #session: Device['session'] | undefined
   readonly #process = scheduler.current
   readonly #window = new EventTarget()
 
@@ -48,6 +52,8 @@ export class Page {
     }
     this.client = createClient(options)
     if (features.has('files')) this.files()
+    if (features.has('namedUsers')) this.#session = device.session
+    this.lists = features.has('lists') ? openLists(options.sdk, this.client) : []
     this.doc = this.client.open(DOCUMENT, schema, options.opening)
     this.doc.onStatus(() => this.#noteStatus())
   }
@@ -55,6 +61,13 @@ export class Page {
   get isEditable(): boolean {
     const { doc, options } = this
     return doc.isReady && doc.access.mayWrite() && (doc.status.known === true || options.opening.seed !== undefined)
+  }
+
+  /** Whose copy the page shows. After a sign-in, that is uncertain until the page has connected. */
+  get #user(): string | undefined {
+    const { device, features } = this.options
+    if (device.users.length === 1) return device.user
+    return features.has('namedUsers') || this.#session === device.session ? this.#session?.user : undefined
   }
 
   files(): Files {
@@ -77,6 +90,7 @@ export class Page {
   /** Records that the page has just made an edit. */
   edited(): Edit {
     const edit = this.options.ledger.begin(this.device.name, this.device.localStorage.isFull ? 'memory' : 'unflushed')
+    edit.user = this.#user
     this.edits.push(edit)
     return edit
   }
@@ -86,6 +100,23 @@ export class Page {
       this.#noteRefused()
       return refused.discard(which)
     })
+  }
+
+  /** Ends the page. Returns true if its document was damaged, and has been removed from the device. */
+  async forgetIfDamaged(): Promise<boolean> {
+    const isDamaged = await this.run(async (doc) => {
+      try {
+        await doc.ready
+        return false
+      } catch (error) {
+        if ((error as { code?: string }).code !== 'CLIENT_STORAGE_DAMAGED') throw error
+        await doc.close()
+        await this.client.forget(DOCUMENT, { unsent: 'drop' })
+        return true
+      }
+    })
+    await this.leave()
+    return isDamaged
   }
 
   /** The user navigates away. */
@@ -104,8 +135,10 @@ export class Page {
   #noteStatus(): void {
     const { durable, pending, refused, connection } = this.doc.status
     if (refused > 0) this.#noteRefused()
+    if (connection === 'live' && !this.options.features.has('namedUsers')) this.#session = this.device.session
     for (const edit of this.edits) {
       if (!this.client.status.storage.durable && edit.local === 'unflushed') edit.local = 'memory'
+      if (edit.user === undefined || edit.user !== this.#user) continue
       if (this.client.status.storage.durable && durable === 0) edit.local = 'durable'
       if (connection === 'live' && pending + refused === 0) edit.isSaved = true
     }
@@ -125,7 +158,8 @@ function createClient({ sdk, device, features }: PageOptions): Client {
     url: ORIGIN,
     tenant: TENANT,
     nodeId: name,
-    auth: () => name,
+    auth: () => device.user,
+    ...(features.has('namedUsers') && { user: device.user }),
     openSocket: line.openSocket,
     fetch: line.fetch,
     limits: { connectRetryMsMax: 2_000, storageRetryMsMax: 2_000, ...(isCompacting && { journalEntriesMax: 8 }) },

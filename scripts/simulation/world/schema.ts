@@ -6,6 +6,7 @@ import { type Features, FIELDS, type Field } from '../history.ts'
 import { type Sdk, sdk } from './sdk.ts'
 
 export const [ORIGIN, TENANT, DOCUMENT] = ['http://localhost', 'acme', 'board']
+export const KEY = { tenant: TENANT, id: DOCUMENT }
 export const MIGRATED = 'migrated once'
 
 export function schemaOf({ core }: Sdk, format: 1 | 2) {

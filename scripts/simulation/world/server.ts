@@ -1,16 +1,17 @@
-/** The real sync server, on a machine that can crash and be restored from a backup. */
+/** The real sync server, on a machine that can crash. */
 import { createHash } from 'node:crypto'
 import { createSyncServer, type SyncServer } from '@joinery/server'
-import { migrate } from '@joinery/storage/archive'
 import { pino } from 'pino'
+import { DAMAGE } from '../../../packages/server/src/damage/control.ts'
 import { memoryFiles } from '../../../packages/storage/src/files/memory.ts'
 import type { Features } from '../history.ts'
 import { Disk } from '../runtime/disk.ts'
 import { Gate } from '../runtime/lane.ts'
 import type { Destination, ServerSocket, SocketListener } from '../runtime/line.ts'
-import { environment, Process, scheduler } from '../runtime/scheduler.ts'
+import { Process, scheduler } from '../runtime/scheduler.ts'
 import { sessionsByService } from '../substitutes/sessions.ts'
-import { DOCUMENT, ORIGIN, TENANT } from './schema.ts'
+import { Auditor } from './auditor.ts'
+import { KEY, ORIGIN, TENANT } from './schema.ts'
 import { durableObjectSockets, nodeSockets, type Sockets } from './sockets.ts'
 
 export const BACK_END_KEY = 'back-end'
@@ -21,16 +22,26 @@ interface Running {
   readonly sockets: Sockets
 }
 
+interface CallOptions {
+  readonly body?: object | undefined
+  readonly user?: string
+  /** The statuses of errors that are expected. */
+  readonly tolerated?: readonly number[]
+}
+
 export class Server implements Destination {
   disk = new Disk()
+  files = memoryFiles()
   isGuarding = false
   /** The users whose credentials have expired. */
   readonly expired = new Set<string>()
+  readonly auditor = new Auditor()
+  /** The users who have left their device to someone else. */
+  readonly signedOut = new Set<string>()
   readonly connections = new Set<() => void>()
   readonly trace = createHash('sha256')
   hasSeenMark = false
   readonly #features: Features
-  readonly #files = memoryFiles()
   readonly #arrivals = new Gate()
   #running: Running | undefined
   #requests = 0
@@ -90,44 +101,44 @@ export class Server implements Destination {
     this.#arrivals.open()
   }
 
-  async restore(backup: Disk): Promise<void> {
-    this.crash()
-    this.disk = await copyOf(backup)
+  /** Sends a request from the server's own machine. Returns the response's text, or undefined for an expected error. */
+  async call(method: string, path: string, options: CallOptions = {}): Promise<string | undefined> {
+    const { body, user = BACK_END_KEY, tolerated = [] } = options
     await this.resume()
-  }
-
-  /** Lets a user write. After a restore, only owners may bring back the changes of others. */
-  admit(user: string): Promise<void> {
-    return this.grant(user, this.#features.has('restore') ? 'owner' : 'writer')
-  }
-
-  async grant(user: string, role: string | undefined): Promise<void> {
-    await this.resume()
-    const request = new Request(`${ORIGIN}/v1/docs/${DOCUMENT}/access/user:${user}`, {
-      method: role ? 'PUT' : 'DELETE',
+    const request = new Request(`${ORIGIN}/v1/${path}`, {
+      method,
       headers: {
         'X-Tenant-ID': TENANT,
         'X-Node-ID': 'operator',
-        'X-API-Key': BACK_END_KEY,
+        'X-API-Key': user,
         'Content-Type': 'application/json',
       },
-      body: role ? JSON.stringify({ role }) : null,
+      body: body ? JSON.stringify(body) : null,
     })
-    await scheduler.call(this.#running!.process, async () => {
+    return scheduler.call(this.#running!.process, async () => {
       const response = await this.respond(request)
-      if (!response.ok) throw new Error(await response.text())
+      const text = await response.text()
+      if (!response.ok && !tolerated.includes(response.status)) throw new Error(`${method} ${path}: ${text}`)
+      return response.ok ? text : undefined
     })
+  }
+
+  /** Does what `joinery verify --repair` does. */
+  async acceptLoss(): Promise<void> {
+    const { process, sync } = this.#running!
+    await scheduler.call(process, () => sync.service[DAMAGE]!.acceptLoss(KEY))
   }
 
   async #start(sockets: Sockets): Promise<Running> {
     const process = new Process()
     const sync = await scheduler.call(process, () =>
       createSyncServer({
-        store: this.disk.open(),
-        files: this.#files,
+        store: this.disk.open((commit) => this.auditor.committed(commit)),
+        files: this.files,
         logger: pino({ level: 'silent' }, { write() {} }),
         authenticate: (_, { key = '' }) =>
-          !this.expired.has(key) && { tenant: TENANT, ...(key !== BACK_END_KEY && { user: key }) },
+          !this.expired.has(key) &&
+          !this.signedOut.has(key) && { tenant: TENANT, ...(key !== BACK_END_KEY && { user: key }) },
         ...(this.#features.has('guarded') && {
           policy: (request) =>
             !(this.isGuarding && request.action === 'write' && request.fields.includes('guarded')) || 'guarded',
@@ -138,13 +149,4 @@ export class Server implements Destination {
     sockets.attach(sessionsByService.get(sync.service)!)
     return { process, sync, sockets }
   }
-}
-
-export async function copyOf({ contents: from }: Disk): Promise<Disk> {
-  const copy = new Disk()
-  await scheduler.call(environment, async () => {
-    await migrate({ from, to: copy.contents, nowMs: Date.now() })
-    for (const { name, value } of await from.values('identity/')) await copy.contents.setValue(name, value)
-  })
-  return copy
 }

@@ -1,0 +1,91 @@
+/** Ends all faults, and does what the manual asks of users and operators until the replicas agree. */
+import { Violation } from './oracle/judge.ts'
+import { format } from './oracle/place.ts'
+import { scheduler } from './runtime/scheduler.ts'
+import type { Page } from './world/page.ts'
+import type { World } from './world/world.ts'
+
+export const ROUND_MS = 2_000
+const ROUNDS_MAX = 120
+/** Until this round, only devices may repair damage. */
+const REPAIR_ROUND = 20
+
+export const linesOf = (world: World, { doc }: Page) => world.placesOf(doc.root).map(format)
+
+export function difference(world: World, page: Page, expected: readonly string[]): string[] {
+  const lines = linesOf(world, page)
+  const index = expected.findIndex((line, i) => line !== lines[i])
+  return index < 0 ? [] : [`${page.device.name} has ${lines[index]}, expected ${expected[index]}`]
+}
+
+/** Returns a page of the owner, who has been away. */
+export async function settle(world: World): Promise<Page> {
+  const { features, operator, shared } = world
+  await world.heal()
+  if (features.has('revocation')) for (const user of world.users) await operator.admit(user)
+  const witness = await world.open(world.owner)
+  world.pages.push(witness)
+  // Unsent edits wait for their user to return.
+  for (const user of features.has('signIns') && world.devices.includes(shared) ? shared.users : []) {
+    await shared.signIn(user)
+    for (const page of world.pagesOf(shared)) if (features.has('namedUsers')) await world.reload(page)
+    await world.heal()
+    await converge(world, witness)
+  }
+  await converge(world, witness)
+  return witness
+}
+
+const refusalOf = ({ doc }: Page) => (doc.status.lastError?.cause as { code?: string } | undefined)?.code
+
+function isIdle(page: Page): boolean {
+  const { status, isReady } = page.doc
+  const isBehind = refusalOf(page) === 'missing_dependencies'
+  const hasWork = status.pending + status.refused > 0 || status.needsMigration || isBehind
+  return isReady && status.connection === 'live' && !hasWork
+}
+
+function obstacleIn(world: World, witness: Page): Violation | undefined {
+  const { pages, backEnd } = world
+  if (!pages.every(isIdle) || backEnd.client.status.pending > 0) return new Violation('pending', world.describe())
+  const expected = linesOf(world, witness)
+  const [first] = pages.flatMap((page) => difference(world, page, expected))
+  return first === undefined ? undefined : new Violation('diverged', first)
+}
+
+/** Discards refused edits until nothing is pending and all pages agree, twice in a row. */
+async function converge(world: World, witness: Page): Promise<void> {
+  const { pages, operator, server } = world
+  for (let round = 0, quiet = 0; quiet < 2; round += 1) {
+    await scheduler.pass(ROUND_MS)
+    const found = obstacleIn(world, witness)
+    if (found !== undefined && round >= ROUNDS_MAX) throw found
+    quiet = found === undefined ? quiet + 1 : 0
+    await pages.find(({ doc }) => doc.status.refused > 0)?.discard()
+    if (round === REPAIR_ROUND && world.features.has('damage')) await server.acceptLoss()
+    for (const page of pages) if (refusalOf(page) === 'deleted') await world.reload(page)
+    checkOwners(world)
+    // A server closes a document whose lost changes may have included a revocation, and takes them only from owners.
+    const waiting = pages.filter((page) => operator.expectsLosses && page.doc.access.role !== 'owner' && !isIdle(page))
+    for (const { device } of waiting) await operator.grant(device.user, 'owner')
+  }
+  for (const page of world.features.has('files') ? pages : []) {
+    await page.run(() => page.files().uploads.retry())
+    await scheduler.pass(ROUND_MS)
+  }
+}
+
+/** Creating a document makes an owner, but bringing it back does not. */
+function checkOwners({ features, pages, operator }: World): void {
+  if (features.has('jointCreation')) return
+  for (const { doc, device } of pages) {
+    const { known, connection } = doc.status
+    if (
+      known &&
+      connection === 'live' &&
+      doc.access.role === 'owner' &&
+      !device.users.some((user) => operator.owners.has(user))
+    )
+      throw new Violation('unauthorized', `${device.user} has become an owner`)
+  }
+}

@@ -1,0 +1,35 @@
+/** Watches in whose name the server stores changes. */
+import { isSnapshot } from '@joinery/core'
+import type { Commit } from '@joinery/sync'
+import { Violation } from '../oracle/judge.ts'
+import type { Ledger } from '../oracle/ledger.ts'
+import { type Mark, marksIn } from '../oracle/place.ts'
+import { DOCUMENT } from './schema.ts'
+
+export class Auditor {
+  /** The users who may not write, according to an answer of the server. */
+  readonly barred = new Set<string>()
+  /** The user who first stored each mark. */
+  readonly senders = new Map<Mark, string | undefined>()
+  #intruder: string | undefined
+
+  committed({ key, entries }: Commit): void {
+    if (key.id !== DOCUMENT) return
+    for (const { change, attributes } of entries) {
+      const user = /"subject":"user:(\w+)"/.exec(attributes)?.[1]
+      if (user !== undefined && this.barred.has(user)) this.#intruder ??= user
+      for (const mark of marksIn(Buffer.from(change).toString('latin1'))) {
+        // A snapshot brings back the changes of all authors.
+        if (!this.senders.has(mark)) this.senders.set(mark, isSnapshot(change) ? undefined : user)
+      }
+    }
+  }
+
+  check({ intentions }: Ledger): void {
+    if (this.#intruder !== undefined) throw new Violation('unauthorized', `${this.#intruder} wrote without a role`)
+    for (const [mark, sender] of this.senders) {
+      const user = intentions.get(mark)?.edit.user
+      if (sender && user && sender !== user) throw new Violation('unauthorized', `${sender} sent ${mark} of ${user}`)
+    }
+  }
+}
