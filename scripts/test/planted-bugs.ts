@@ -77,7 +77,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   'former-user-stays-subscribed': {
     file: `${client}/document/replica.ts`,
     find: 'changeUser(): void {',
-    replace: 'changeUser(): void { return',
+    replace: 'changeUser(): void { return;',
   },
   'two-devices-create-the-document': {
     file: `${client}/recovery/refusal-policy.ts`,
@@ -118,5 +118,10 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     file: `${client}/encrypted/unconfirmed/reseal.ts`,
     find: 'outbox.writeInto(loss.target, records)',
     replace: '[]',
+  },
+  'device-has-more-than-the-repair': {
+    file: 'packages/server/src/damage/repair.ts',
+    find: '!isLossless && { lossAt',
+    replace: 'false && { lossAt',
   },
 }
