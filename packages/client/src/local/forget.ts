@@ -10,6 +10,7 @@ import { documentOf, recordPrefix, scopeOf, scopePrefix } from './record-listing
 import { documentKey, parkedPrefix, readRecord, recordName, undoName, writeRecord } from './records.ts'
 import { storeCode } from './storage-error.ts'
 import { endGeneration } from './stored-document.ts'
+import { freeGeneration } from './stored-log.ts'
 import { isMadeBy } from './unsent.ts'
 
 /** Removes one document. Throws `CLIENT_DOCUMENT_OPEN`, `CLIENT_UNSENT` or a store error. */
@@ -102,14 +103,17 @@ async function remove({ store, epoch }: OpenStorage, context: ClientContext, id:
   for (const edit of parked) await store.setValue(edit.name, undefined)
   await store.setValue(undoName(scope, id), undefined)
   try {
-    await endGeneration(store, documentKey(scope, id, generation))
+    const keyOf = (each: number) => documentKey(scope, id, each)
+    await endGeneration(store, keyOf(generation))
+    // Without a record, the next load reads the heads of all generations, and an earlier one may be damaged.
+    await freeGeneration(store, keyOf, 0)
   } catch (error) {
     if (storeCode(error) === 'STORE_FULL') {
       // The content still exists, so restore its record for the next attempt.
       await store.setValue(name, text)
       throw error
     }
-    // The stored generation is damaged, so start a new one.
+    // A stored generation is damaged, so start a new one.
     const record = { generation: generation + 1, actor: context.drawActorId(), epoch, stored: 0, former: [] }
     await store.setValue(name, writeRecord(record))
   }
