@@ -1,10 +1,11 @@
 /** Everything that a step can do. */
-import { attach, editInPage, editOverHttp, revert, wishes } from './edits.ts'
+import { damageDevice, damageServer, damageSyncedServer } from './damage.ts'
+import { editInPage, editOverHttp, revert, wishes } from './edits.ts'
+import { attach, damageFiles } from './files.ts'
 import { choose, type Feature, type Step } from './history.ts'
 import { scheduler } from './runtime/scheduler.ts'
 import { shareTicket, TICKETS, writeTicket } from './world/lists.ts'
 import type { Page } from './world/page.ts'
-import { TENANT } from './world/schema.ts'
 import type { World } from './world/world.ts'
 
 interface Action {
@@ -15,7 +16,6 @@ interface Action {
 }
 
 const PAGES_MAX = 6
-const PARTS = ['change', 'change', 'snapshot', 'head'] as const
 const CLOSE_MS = 50
 const action = (weight: number, needs: readonly Feature[], run: Action['run']): Action => ({ weight, needs, run })
 
@@ -105,18 +105,8 @@ export const actions: Readonly<Record<string, Action>> = {
     page.device.localStorage.cutPower()
     for (const each of pages) await world.reopen(each)
   }),
-  /** The application forgets a copy that does not load. */
-  damageDevice: action(2, ['deviceDamage'], async (world, { device }, { choices }) => {
-    if (device.users.length > 1) return undefined
-    const [pages, part, { contents }] = [world.pagesOf(device), choose(PARTS, choices[0])!, device.disk]
-    for (const page of pages) page.crash()
-    device.repairStorage()
-    for (const key of contents.keysOf(TENANT)) contents.damage(key, part, choices[1])
-    const hasForgotten = await (await world.open(device)).forgetIfDamaged()
-    if (hasForgotten) for (const edit of world.ledger.editsOf(device.name)) edit.loseLocalCopy()
-    for (const page of pages) await world.reopen(page)
-    return hasForgotten ? part : undefined
-  }),
+  damageDevice: action(2, ['deviceDamage'], damageDevice),
+  damageFiles: action(2, ['files', 'deviceDamage'], damageFiles),
   breakDisk: action(2, ['failingDisks'], (_, { device }, { choices }) => {
     device.disk.condition = choose(['flaky', 'flaky', 'full'] as const, choices[0])!
   }),
@@ -154,14 +144,8 @@ export const actions: Readonly<Record<string, Action>> = {
   readmit: action(3, ['restore'], async ({ operator, users }) => {
     for (const user of users) await operator.admit(user)
   }),
-  /** A server that keeps running can repair the damage from memory. */
-  damage: action(3, ['damage'], async ({ operator, server }, _, { choices }) => {
-    const part = operator.damage(choose(PARTS, choices[0])!, choices[1])
-    if (choices[2] % 3 === 0) return part
-    server.crash()
-    await server.resume()
-    return `${part ?? 'nothing'}, and restart`
-  }),
+  damageServer: action(3, ['damage'], damageServer),
+  damageSyncedServer: action(1, ['damage'], damageSyncedServer),
   recreate: action(1, ['recreation'], ({ operator, users }) => operator.recreate(users)),
   writeTicket: action(10, ['lists'], ({ server }, _, { choices }) =>
     writeTicket(server, choose(TICKETS, choices[0])!, choices[1] % 5),

@@ -1,12 +1,13 @@
 /** The end of a history: all faults stop, and the promises are checked. */
 
+import { checkFiles } from './files.ts'
 import type { Feature } from './history.ts'
 import { judge, Violation } from './oracle/judge.ts'
 import { scheduler } from './runtime/scheduler.ts'
 import { difference, linesOf, ROUND_MS, settle } from './settle.ts'
 import { expectedLists } from './world/lists.ts'
 import type { Page } from './world/page.ts'
-import { DOCUMENT, MIGRATED } from './world/schema.ts'
+import { MIGRATED } from './world/schema.ts'
 import { OUTSIDER, type World } from './world/world.ts'
 
 export async function check(world: World, tolerated: readonly string[]): Promise<void> {
@@ -15,9 +16,12 @@ export async function check(world: World, tolerated: readonly string[]): Promise
   checkRefusals(world)
   judge(world.ledger, world.placesOf(witness.doc.root), tolerated)
   checkMigration(world, witness)
-  await checkFiles(world, witness)
   if (world.features.has('lists')) await checkLists(world)
-  await checkSecrecy(world)
+  for (const checkAccess of [checkFiles, checkSecrecy]) {
+    await checkAccess(world, witness).catch((error: unknown) => {
+      if (!(error instanceof Violation && tolerated.includes(error.kind))) throw error
+    })
+  }
   await checkStorage(world, linesOf(world, witness))
 }
 
@@ -34,26 +38,11 @@ function checkRefusals({ backEnd, features, ledger }: World): void {
   )
 }
 
-function checkMigration({ hasMigration }: World, { doc }: Page): void {
+function checkMigration({ hasMigration, features }: World, { doc }: Page): void {
   const text = doc.root.migration.toString()
+  // A document that a page with the migration has created does not need it.
+  if (text === '' && features.has('jointCreation')) return
   if (text !== (hasMigration ? MIGRATED : '')) throw new Violation('migration', `it wrote "${text}"`)
-}
-
-async function checkFiles({ ledger, pages, server }: World, witness: Page): Promise<void> {
-  for (const file of witness.doc.root.files) {
-    const author = pages.find(({ device }) => device.name === ledger.intentions.get(file.name)?.edit.author)
-    if (author === undefined) continue
-    const content = await witness.run(async (doc) => {
-      const blob = await witness
-        .files()
-        .read(doc, file)
-        .catch((error: Error) => new Blob([error.message]))
-      return blob.text()
-    })
-    if (content !== `${file.name} `) throw new Violation('file', `reading ${file.name} gives "${content}"`)
-    const leaked = await server.call('GET', `docs/${DOCUMENT}/files/${file.hash}`, { user: OUTSIDER, tolerated: [403] })
-    if (leaked !== undefined) throw new Violation('leaked', `an outsider reads the file ${file.name}`)
-  }
 }
 
 async function checkLists({ pages, server }: World): Promise<void> {

@@ -18,7 +18,7 @@ interface Wish {
 /** Returns undefined if the place does not allow the edit. */
 type Wisher = (place: Place, step: Step) => Wish | undefined
 
-const markOf = ({ id }: Step, variant = 0): Mark => `mark${1000 + 10 * id + variant}`
+export const markOf = ({ id }: Step, variant = 0): Mark => `mark${1000 + 10 * id + variant}`
 
 export const wishes = {
   insert({ insert, kind, marks }, step) {
@@ -68,10 +68,12 @@ function record({ ledger }: World, edit: Edit, wish: Wish & { place: Place }, af
   return wanted
 }
 
+const mayRemove = ({ features }: World, { doc }: Page) => doc.status.known === true || features.has('earlyRemoval')
+
 export const editInPage = (wisher: Wisher) => (world: World, page: Page, step: Step) =>
   page.run((doc) => {
     const wish = page.isEditable && chooseWish(world, world.placesOf(doc.root), wisher, step)
-    if (!wish) return undefined
+    if (!wish || (wish.marks.length < wish.place.marks.length && !mayRemove(world, page))) return undefined
     if (world.features.has('undo')) doc.undo.stopGrouping()
     doc.change(() => void wish.write())
     return record(world, page.edited(), wish, world.placesOf(doc.root))
@@ -90,7 +92,7 @@ export const editOverHttp = (wisher: Wisher) => async (world: World, _: Page, st
 
 export const revert = (direction: 'undo' | 'redo') => (world: World, page: Page) =>
   page.run((doc) => {
-    const before = page.isEditable && world.placesOf(doc.root)
+    const before = page.isEditable && mayRemove(world, page) && world.placesOf(doc.root)
     if (!before || !doc.undo[direction]()) return undefined
     const after = world.placesOf(doc.root)
     const foreign = world.ledger.undone(page.edited(), before, after)
@@ -100,15 +102,4 @@ export const revert = (direction: 'undo' | 'redo') => (world: World, page: Page)
       .map(format)
       .filter((line) => !unchanged.includes(line))
       .join('; ')
-  })
-
-/** Attaches a file whose name and content are a mark. */
-export const attach = ({ ledger }: World, page: Page, step: Step) =>
-  page.start(async (doc) => {
-    if (!page.isEditable) return
-    const name = markOf(step)
-    const file = await page.files().add(doc, Buffer.from(`${name} `), { name })
-    if (!page.isEditable) return
-    doc.change(({ files }) => files.push(file), { undo: false })
-    ledger.intend(page.edited(), { path: ['files'], kind: 'collection', marks: [] }, [name])
   })

@@ -1,7 +1,7 @@
 import type { Feature } from './history.ts'
 
 /** Combinations for which the product does not promise what the oracle checks. */
-export const incompatible: readonly (readonly Feature[])[] = [
+const incompatible: readonly (readonly Feature[])[] = [
   // A server neither edits nor inspects an encrypted document.
   ['encryption', 'http'],
   ['encryption', 'guarded'],
@@ -19,6 +19,8 @@ export const incompatible: readonly (readonly Feature[])[] = [
 
 interface Exclusion {
   readonly features: readonly Feature[]
+  /** The fault also needs one of these. */
+  readonly withOneOf?: readonly Feature[]
   /** If set, seeds do pick the combination, and only this kind of violation is ignored. */
   readonly tolerates?: string
 }
@@ -31,13 +33,25 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   'whole-text-merges-badly': { features: ['wholeValues'] },
   'replaced-words-run-together': { features: ['replacements'] },
   'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
+  'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },
+  'early-removal-has-format-1': { features: ['earlyRemoval'], withOneOf: ['map', 'graph', 'undo'] },
   'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },
   'repeated-edit-escapes-its-removal': { features: ['webrtc', 'removal'], tolerates: 'revived' },
+  'repair-hides-a-restore': { features: ['restore', 'damage'], tolerates: 'leaked' },
   'unwritten-edits-have-two-incarnations': { features: ['jointCreation', 'failingDisks'] },
   'edits-behind-a-relay-change-places': { features: ['relay', 'serverCrashes'], tolerates: 'reordered' },
 }
 
-export function toleratedWith(present: readonly Feature[]): string[] {
-  const applying = Object.values(exclusions).filter(({ features }) => features.every((each) => present.includes(each)))
-  return applying.flatMap(({ tolerates }) => tolerates ?? [])
+function applyingTo(present: readonly Feature[]): Exclusion[] {
+  const isPresent = (feature: Feature) => present.includes(feature)
+  const all: Exclusion[] = [...incompatible.map((features) => ({ features })), ...Object.values(exclusions)]
+  return all.filter(({ features, withOneOf }) => features.every(isPresent) && (withOneOf?.some(isPresent) ?? true))
+}
+
+export function areCompatible(features: readonly Feature[]): boolean {
+  return applyingTo(features).every(({ tolerates }) => tolerates !== undefined)
+}
+
+export function toleratedWith(features: readonly Feature[]): string[] {
+  return applyingTo(features).flatMap(({ tolerates }) => tolerates ?? [])
 }

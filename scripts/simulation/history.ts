@@ -27,6 +27,8 @@ export const SHARES = {
   files: 12,
   seed: 25,
   changedSeed: 40,
+  /** Devices remove seeded content before they have reached the server. */
+  earlyRemoval: 70,
   migration: 15,
   tabs: 40,
   lazy: 20,
@@ -71,6 +73,7 @@ export type Features = ReadonlySet<Feature>
 /** Features that are variants of others. */
 export const PREREQUISITES: Readonly<Partial<Record<Feature, readonly Feature[]>>> = {
   changedSeed: ['seed'],
+  earlyRemoval: ['seed', 'removal'],
   released: ['format1'],
   earlyBackup: ['restore'],
   jointCreation: ['seed', 'rules'],

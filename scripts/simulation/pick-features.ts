@@ -1,18 +1,9 @@
 import type { SeededRandom } from '../../packages/testing/src/random.ts'
-import { exclusions, incompatible } from './exclusions.ts'
+import { areCompatible } from './exclusions.ts'
 import { effective, type Feature, FIELDS, SHARES } from './history.ts'
 
 /** Few fields make conflicts likely. */
 const FIELDS_MAX = 3
-
-const avoided = [
-  ...incompatible,
-  ...Object.values(exclusions).flatMap(({ features, tolerates }) => (tolerates ? [] : [features])),
-]
-
-export function areCompatible(features: readonly Feature[]): boolean {
-  return !avoided.some((combination) => combination.every((each) => features.includes(each)))
-}
 
 export function pickFeatures(random: SeededRandom, including: readonly Feature[] = []): Feature[] {
   const fields = random.shuffle(FIELDS).slice(0, 1 + random.below(FIELDS_MAX))

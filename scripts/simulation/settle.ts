@@ -38,7 +38,7 @@ export async function settle(world: World): Promise<Page> {
 
 const refusalOf = ({ doc }: Page) => (doc.status.lastError?.cause as { code?: string } | undefined)?.code
 
-function isIdle(page: Page): boolean {
+export function isIdle(page: Page): boolean {
   const { status, isReady } = page.doc
   const isBehind = refusalOf(page) === 'missing_dependencies'
   const hasWork = status.pending + status.refused > 0 || status.needsMigration || isBehind

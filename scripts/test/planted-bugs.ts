@@ -1,4 +1,4 @@
-/** Guards against lost edits, each removed in one place. The corpus has a history with the name of each. */
+/** Guards against lost edits and leaks, each removed in one place. The corpus has a history with the name of each. */
 export interface PlantedBug {
   readonly file: string
   /** Occurs exactly once. */
@@ -119,9 +119,9 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: 'outbox.writeInto(loss.target, records)',
     replace: '[]',
   },
-  'device-has-more-than-the-repair': {
-    file: 'packages/server/src/damage/repair.ts',
-    find: '!isLossless && { lossAt',
-    replace: 'false && { lossAt',
+  'device-repairs-a-damaged-document': {
+    file: 'packages/server/src/damage/damaged-documents.ts',
+    find: 'hasMore || found.isRefilled',
+    replace: 'found.isRefilled',
   },
 }

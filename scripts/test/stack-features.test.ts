@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { seededRandom } from '../../packages/testing/src/random.ts'
+import { areCompatible } from '../simulation/exclusions.ts'
 import { type Feature, FIELDS, PREREQUISITES, SHARES } from '../simulation/history.ts'
-import { areCompatible, pickFeatures } from '../simulation/pick-features.ts'
+import { pickFeatures } from '../simulation/pick-features.ts'
 
 const pairsOf = (features: readonly Feature[]) =>
   features.flatMap((one) => features.filter((other) => one < other).map((other) => [one, other]))

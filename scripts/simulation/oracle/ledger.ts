@@ -100,7 +100,7 @@ export class Ledger {
     }
   }
 
-  /** Records the deletion of the whole document. It may take whatever the server has stored, and must take what it shows. */
+  /** Records the deletion of the document. It may take whatever the server has stored, and must take what it shows. */
   deleted(shown: readonly Mark[], stored: readonly Mark[]): void {
     for (const edit of this.edits)
       edit.isExcused ||= edit.isSaved || marksIn(edit.words.join()).every((mark) => stored.includes(mark))

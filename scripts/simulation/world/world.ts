@@ -1,5 +1,6 @@
 /** The server, the devices with their pages, and the back end of one history. */
 import { sdk as releasedSdk } from 'released:sdk'
+import type { FileValue } from '@joinery/client/files'
 import { FakeNetwork } from '../../../packages/client/test/webrtc/fake-rtc.ts'
 import type { Features } from '../history.ts'
 import { Ledger } from '../oracle/ledger.ts'
@@ -19,6 +20,15 @@ import { Server } from './server.ts'
 /** Has no role once the steps begin, but may have one in a backup. */
 export const OUTSIDER = 'outsider'
 
+interface Attachment {
+  readonly file: FileValue
+  /** The incarnation of the document to which it was added, if that is certain. */
+  readonly origin: string | undefined
+  readonly device: Device
+  /** Whether that device still has the right content. */
+  isIntact: boolean
+}
+
 export class World {
   readonly features: Features
   readonly server: Server
@@ -26,6 +36,7 @@ export class World {
   readonly network = new FakeNetwork()
   readonly ledger = new Ledger()
   readonly tally = new Tally()
+  readonly attachments: Attachment[] = []
   readonly backEnd: BackEnd
   /** Creates the document, and returns only at the end. */
   readonly owner: Device
