@@ -1,4 +1,4 @@
-// Release test: random histories take long.
+// Release test: restarts a server many times.
 /** Whatever a document has been through, an owner's device that has all of it repairs any one damaged record. */
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
