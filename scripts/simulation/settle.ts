@@ -70,7 +70,8 @@ async function converge(world: World, witness: Page): Promise<void> {
     for (const { device } of waiting) await operator.grant(device.user, 'owner')
   }
   for (const page of world.features.has('files') ? pages : []) {
-    await page.run(() => page.files().uploads.retry())
+    // Retrying the others would move them to a document that has replaced theirs.
+    for (const { hash } of page.doc.root.files) await page.run(() => page.files().uploads.retry(hash))
     await scheduler.pass(ROUND_MS)
   }
 }

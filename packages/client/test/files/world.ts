@@ -31,7 +31,6 @@ async function copyOf(from: Backup): Promise<Backup> {
 }
 
 export type World = Awaited<ReturnType<typeof startWorld>>
-export type Device = Awaited<ReturnType<World['device']>>
 
 export async function startWorld() {
   let data: Backup = { store: memoryStore(), files: memoryFiles() }

@@ -15,13 +15,10 @@ import { sharedStorage } from '../../src/tabs/shared-storage.ts'
 import { LocalStorage } from '../support/local-storage.ts'
 import { webLocks } from '../support/locks.ts'
 
-export const today = { Bus, createClient, defineSchema, list, pageWriteAhead, sharedStorage }
-export type Sdk = typeof today
 export const schema = defineSchema({ items: list<string>() })
 export type ListDoc = OpenDoc<typeof schema.fields>
 
 export interface Page {
-  readonly sdk: Sdk
   readonly client: Client
   readonly doc: ListDoc
   /** From now on nothing that the page does has an effect. */
@@ -38,8 +35,6 @@ export class Computer {
   onWrite: () => unknown = () => {}
   commits = 0
   isLocalStorageFull = false
-  /** What `localStorage` has held since the power came on. Any of it may be what is on the disk. */
-  #versions: object[] = [{}]
   readonly #name = randomName()
   readonly #locks = webLocks()
   readonly #onHide = new Set<() => void>()
@@ -51,7 +46,7 @@ export class Computer {
     vi.stubGlobal('addEventListener', (type: string, run: () => void) => type === 'pagehide' && this.#onHide.add(run))
   }
 
-  async open(sdk: Sdk = today): Promise<Page> {
+  async open(): Promise<Page> {
     const { url, id, markDelayMs } = this.#options
     const life = new AbortController()
     const { locks, letGo } = pageLocks(this.#locks)
@@ -59,12 +54,11 @@ export class Computer {
       life.signal.aborted
         ? never
         : locks.request(...args).catch((error) => (life.signal.aborted ? never : Promise.reject(error)))
-    const bus = new sdk.Bus(this.#name, { locks: { request }, BroadcastChannel } as unknown as TabsPlatform)
+    const bus = new Bus(this.#name, { locks: { request }, BroadcastChannel } as unknown as TabsPlatform)
     vi.stubGlobal('localStorage', this.#localStorageOf(life.signal))
     const storage = {
-      ...sdk.sharedStorage(bus, async () => this.#storeOf(life.signal), 30_000),
-      // The bus of an earlier release has no `isFree`.
-      writeAhead: sdk.pageWriteAhead(this.#name, (actor) => Bus.prototype.isFree.call(bus, `actor/${actor}`)),
+      ...sharedStorage(bus, async () => this.#storeOf(life.signal), 30_000),
+      writeAhead: pageWriteAhead(this.#name, (actor) => bus.isFree(`actor/${actor}`)),
     }
     const limits = {
       markDelayMs,
@@ -73,7 +67,7 @@ export class Computer {
       storageRetryMsMin: 2,
       storageRetryMsMax: 9,
     }
-    const client = sdk.createClient({
+    const client = createClient({
       url,
       tenant: 'acme',
       nodeId: 'anna',
@@ -82,9 +76,8 @@ export class Computer {
       ...platformOf(life.signal),
     })
     const page: Page = {
-      sdk,
       client,
-      doc: client.open(id, sdk.defineSchema({ items: sdk.list<string>() })),
+      doc: client.open(id, schema),
       crash: () => {
         this.pages.delete(page)
         life.abort()
@@ -111,19 +104,15 @@ export class Computer {
     for (const page of this.pages) page.crash()
   }
 
-  /** @param choose the index of the version of `localStorage` that survives; by default the oldest. */
-  cutPower(choose: (count: number) => number = () => 0): void {
+  /** Loses all of `localStorage`, which browsers do not flush. */
+  cutPower(): void {
     this.crash()
-    const surviving = this.#versions[choose(this.#versions.length)] as object
     for (const key of Object.keys(this.localStorage)) this.localStorage.removeItem(key)
-    Object.assign(this.localStorage, surviving)
-    this.#versions = [surviving]
   }
 
   #localStorageOf(life: AbortSignal): LocalStorage {
     const change = (run: () => void): true => {
       if (!life.aborted) run()
-      this.#versions.push({ ...this.localStorage })
       return true
     }
     return new Proxy(this.localStorage, {

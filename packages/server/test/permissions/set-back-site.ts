@@ -48,8 +48,7 @@ export async function startSite(options: SyncServerOptions = {}) {
   const db = database()
   const media = new Map<string, MemoryMedium>()
   const start = () => startPeople({ ...options, store: db.store, sessionLimits: { retryAfterMs: 10 } })
-  let beforeDocument = memoryStore()
-  let backup = beforeDocument
+  let backup = memoryStore()
   let server = await start()
   const restart = async (meanwhile?: () => unknown): Promise<void> => {
     await server.sync.close()
@@ -110,14 +109,9 @@ export async function startSite(options: SyncServerOptions = {}) {
     async backUp(): Promise<void> {
       backup = await copyOf(db.content)
     },
-    /** Makes the backup one from before the document existed. */
-    loseBackup(): void {
-      backup = beforeDocument
-    },
-    /** Makes people writers by rule. Call it before the document exists: every backup then has the rules. */
+    /** Makes people writers by rule. */
     async beginWithRules(...people: string[]): Promise<void> {
       for (const user of people) await rule('*', `user:${user}`, 'writer')
-      beforeDocument = await copyOf(db.content)
     },
     async restore(how: Restore): Promise<void> {
       const content = await copyOf(backup)
@@ -133,4 +127,3 @@ export async function startSite(options: SyncServerOptions = {}) {
 }
 
 export type Site = Awaited<ReturnType<typeof startSite>>
-export type Device = Awaited<ReturnType<Site['open']>>
