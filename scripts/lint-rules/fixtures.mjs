@@ -90,6 +90,9 @@ export const fixtures = [
     'server/src/api': '../document-service.ts',
     'server/src/http/routes': '../../console/console.ts',
     'client/src/binding': 'react',
+    'core/src/renaming': '../format-2/marks.ts',
+    'core/src/document': '../format-1/forward/watch.ts',
+    'core/src/format-2': '../format-1/aliases.ts',
   }).map(([folder, imported]) => ({
     rule: 'style/noRestrictedImports',
     path: `packages/${folder}/backwards.ts`,

@@ -14,6 +14,7 @@ import { PAST_ACTOR } from './document/history.ts'
 import type { PastState } from './document/past.ts'
 import { encodeSnapshot, readSnapshot } from './document/snapshot.ts'
 import { refuse } from './errors.ts'
+import { extensions } from './format-2/renaming.ts'
 import { Decoder } from './kernel/codec.ts'
 import type { State } from './kernel/contract.ts'
 import { blockFormat } from './kernel/frame.ts'
@@ -60,7 +61,7 @@ export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[]
     [$.place]: { site },
     [$.refersTo]: (actor) => named.has(actor),
     [$.writeState](out) {
-      copyBody({ input, out, rename })
+      copyBody({ input, out, rename, extensions })
       reader.finish()
     },
   }

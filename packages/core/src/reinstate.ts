@@ -3,13 +3,11 @@
  * (`kernel/lists/restored.ts`, `map/restorations.ts`), so that undoing its deletion does not duplicate it.
  */
 import { dotActor, dotCounter } from './causality/dot.ts'
-import { endOf, type Range } from './format-2/marks.ts'
-import { cancelDeletions } from './format-2/sequences.ts'
 import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/lists/assign.ts'
 import { findElementId } from './kernel/lists/element-id.ts'
 import type { Content } from './kernel/lists/local-edits.ts'
 import { announceCopy } from './kernel/lists/restored.ts'
-import type { Undoable } from './kernel/lists/undoable.ts'
+import type { Range, Undoable } from './kernel/lists/undoable.ts'
 import * as $ from './kernel/members.ts'
 import { versionOf } from './map/restorations.ts'
 import type { LwwRegister } from './types/lww-register.ts'
@@ -81,8 +79,8 @@ export function reinstate(
   for (const run of standInsOf(target, source)) {
     for (const { first, index, count } of run.mayBeCopied ? deletedIn(target, run, isWanted) : []) {
       const content = shallowContent(source, index, count)
-      for (const purged of cancelDeletions(target, { first, count }, content)) {
-        insertCopy(target, purged, content.slice(purged.first - first, endOf(purged) - first))
+      for (const purged of target[$.cancel]?.({ first, count }, content) ?? [{ first, count }]) {
+        insertCopy(target, purged, content.slice(purged.first - first, purged.first + purged.count - first))
       }
       for (let i = 0; i < count; i += 1) copied.push(index + i)
     }

@@ -1,5 +1,6 @@
 /** Serializable container addresses. An address also resolves to the copy that replaces a deleted container. */
 import type { Container, Effect, Inverse } from '../kernel/container.ts'
+import { laterFormat } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import { addressOf } from '../kernel/shared-edit-marks.ts'
@@ -32,7 +33,7 @@ function judging(root: Container, address: Address, schema?: Spec): Judging | un
 }
 
 /** Resolves an address. With `schema`, also creates handles along the path, which graphs need for undo. */
-function follow(root: Container, address: Address, schema?: Spec): Container | undefined {
+export function follow(root: Container, address: Address, schema?: Spec): Container | undefined {
   let container: Container | undefined = root
   let spec = schema
   for (let i = 0; i < address.length && container; i += 2) {
@@ -66,7 +67,10 @@ export function revert(root: Container, { address, inverse }: AddressedEffect): 
 function isInDeletedNode(container: Container): boolean {
   const { parent } = container[$.place]
   if (!parent) return false
-  return (parent[$.tag] === tags.tree && !parent[$.showsChild](container)) || isInDeletedNode(parent)
+  return (
+    (parent[$.tag] === tags.tree && !parent[$.showsChild](container) && !laterFormat?.find(container)) ||
+    isInDeletedNode(parent)
+  )
 }
 
 /** The part of a document that `counterpart` needs. */

@@ -213,7 +213,7 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
     rewriteNodes,
     resettable: true,
     inner: [nodes],
-    create: (place) => new Tree<StructFields<S>>(place),
+    create: (place) => new (classFor(tags.tree, Tree))<StructFields<S>>(place),
     handle: (container) => (container as Tree<StructFields<S>>)[$.bind](nodes, fill),
     json: (container) => (container as Tree<StructFields<S>>)[$.bind](nodes).toJSON(),
   }
@@ -224,7 +224,7 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
 export interface StructOptions<S extends FieldSpecs> {
   /**
    * Fields (`lww` or `mvRegister`) that must have a value for the record to be visible. Without this, a record in a map
-   * or graph that is concurrently deleted and edited reappears with only the edited fields.
+   * or graph that is concurrently deleted and edited reappears with only the edited fields in format 1.
    */
   readonly required?: readonly (keyof S & string)[]
 }

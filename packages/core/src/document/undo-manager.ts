@@ -49,8 +49,6 @@ export interface GestureUndoManager extends UndoManager {
   beginStep(): void
   endStep(): void
   readonly isStepOpen: boolean
-  readonly needsRepair: boolean
-  repair(): void
 }
 
 /**
@@ -151,12 +149,15 @@ export class UndoManager {
     return this.#gesture?.isIdle(this.#site.clock.wallMicros()) === false
   }
 
-  /** Whether a local and a remote undo have both restored the same counter total. @internal */
+  /** Whether a received change has made `repair` necessary. The client SDK checks this by itself. */
   get needsRepair(): boolean {
     return this.#sharedEdits.repairs.length > 0
   }
 
-  /** Removes counter totals that were restored twice. Call in a separate change, which is not undoable. @internal */
+  /**
+   * Writes content again that another replica purged while this one restored or edited it, and removes counter totals
+   * that were restored twice. Call in a separate change, which is not undoable.
+   */
   repair(): void {
     const { site } = this.#root[$.place]
     site.inverses = undefined
@@ -206,10 +207,10 @@ export class UndoManager {
     this.#closed = true
     try {
       return this.#change(() => {
-        laterFormat?.undo(this.#root, step.effects)
+        const effects = laterFormat?.undo(this.#root, step.effects) ?? step.effects
         // If an element is kept because others have edited it, do not revert anything inside it.
-        const spared = step.effects.flatMap((effect) => sparedBy(this.#root, effect, this.#schema))
-        for (const effect of step.effects.toReversed()) {
+        const spared = effects.flatMap((effect) => sparedBy(this.#root, effect, this.#schema))
+        for (const effect of effects.toReversed()) {
           if (!spared.some((address) => isWithin(effect.address, address))) revert(this.#root, effect)
         }
       })

@@ -141,7 +141,13 @@ export class Deletions {
   /** If this user's undo loses to a purge that had not seen it, has the content inserted again under new ids. */
   #rescue(run: MarkedRun, { context }: Decoder): void {
     const host = this.#host
-    if (run.shownBy === undefined || !isOwn(host, run.shownBy) || context?.has(run.shownBy)) return
+    const { shownBy, mark } = run
+    // After loading a snapshot, only the counts tell who undid. A change that saw the undo deletes first.
+    const isMissed =
+      shownBy === undefined
+        ? !context && [...mark.counts.keys()].some((actor) => host[$.place].site.selves.has(actor))
+        : isOwn(host, shownBy) && !context?.has(shownBy)
+    if (!isMissed) return
     const order = this.#order()
     for (const { first, count } of elementsIn(order, run).filter(({ isShown }) => isShown)) {
       const saved = host[$.copyContent](indexOf(order, first), count) as SavedContent

@@ -2,13 +2,17 @@
 import { isReservedActor } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
 import { Container, type ContainerSite } from '../kernel/container.ts'
-import { addFormat, type IsNew, laterFormat } from '../kernel/later-format.ts'
+import { addFormat, type IsNew, laterFormat, NODE_PLACES, PRESENCE, type StepEffect } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as tags from '../types/tag-numbers.ts'
-import { unlockHidden } from './hidden-undo.ts'
+import { withWholeCreations } from './creation-undo.ts'
+import { ifUnlocked, unlockHidden } from './hidden-undo.ts'
 import { revocableMap } from './maps.ts'
+import { purgeablePlaces } from './node-places.ts'
+import { purgeablePresence } from './presence.ts'
 import { revocableList, revocableText } from './sequences.ts'
+import { purgeableTree } from './trees.ts'
 
 /**
  * A `Doc`, or a document from `client.open()`.
@@ -26,17 +30,31 @@ export interface AnyDocument<R = unknown> {
  * calls it for you; a bundle contains the code only if it has the call.
  */
 export function enableFormat2(): void {
-  addFormat({ number: 2, extend, undo: unlockHidden, choice: { suffix: '.f-2', begin } })
+  addFormat({ number: 2, extend, undo, find: ifUnlocked, choice: { suffix: '.f-2', begin } })
 }
 
-const subclasses: unknown[] = []
+const derivations = new Map<number, (Base: never) => unknown>([
+  [tags.text, revocableText],
+  [tags.rga, revocableList],
+  [tags.ormap, revocableMap],
+  [tags.tree, purgeableTree],
+  [PRESENCE, purgeablePresence],
+  [NODE_PLACES, purgeablePlaces],
+])
+const subclasses = new Map<number, unknown>()
 
 function extend(tag: number, Type: { readonly name: string }): unknown {
-  const derive =
-    tag === tags.text ? revocableText : tag === tags.rga ? revocableList : tag === tags.ormap && revocableMap
+  const derive = !subclasses.has(tag) && derivations.get(tag)
   // Consoles show the name of a value's class.
-  if (derive) subclasses[tag] ??= Object.defineProperty(derive(Type as never), 'name', { value: Type.name })
-  return subclasses[tag]
+  if (derive) subclasses.set(tag, Object.defineProperty(derive(Type as never), 'name', { value: Type.name }))
+  return subclasses.get(tag)
+}
+
+function undo(root: Container, effects: readonly StepEffect[]): readonly StepEffect[] {
+  if (root[$.place].site.format !== 2) return effects
+  const reverted = withWholeCreations(root, effects)
+  unlockHidden(root, reverted)
+  return reverted
 }
 
 function begin(site: ContainerSite, isNew: IsNew | undefined): void {

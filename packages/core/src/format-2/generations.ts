@@ -1,3 +1,4 @@
+/** The extension of a map: the generation of each value that has been removed. */
 import type { Decoder, Encoder } from '../kernel/container.ts'
 import { emptyPart } from '../kernel/parts.ts'
 import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
@@ -6,7 +7,7 @@ import type { Site } from '../kernel/site.ts'
 import { isRegister } from '../types/registers.ts'
 import type { Slot } from '../types/slots.ts'
 import { hasExtension } from './extension.ts'
-import { secondsOf } from './marks.ts'
+import { type Generation, generationOf } from './generation.ts'
 
 type SlotName = Pick<Slot, 'key' | 'tag'>
 
@@ -29,15 +30,19 @@ export class Generations {
     return this.#tables.get(tag) as KeyedWrites
   }
 
-  get({ key, tag }: SlotName): number {
-    const writes = this.#tables.get(tag)?.live(key) ?? []
-    return writes.reduce((most, { value }) => Math.max(most, typeof value === 'number' ? value | 0 : 0), 0)
+  get({ key, tag }: SlotName): Generation {
+    return generationOf(this.#tables.get(tag)?.live(key) ?? [])
   }
 
-  set({ key, tag }: SlotName, generation: number): void {
+  set({ key, tag }: SlotName, number: number, created: number): void {
     const table = this.#table(tag)
-    table.set(this.#site, key, table.head(key), generation, undefined)
+    table.set(this.#site, key, table.head(key), [number, created], undefined)
     this.#edited.add(tag)
+  }
+
+  markPurged(name: SlotName): void {
+    const { number, created } = this.get(name)
+    this.set(name, number + (number % 2), created)
   }
 
   delete({ key, tag }: SlotName): void {
@@ -45,13 +50,10 @@ export class Generations {
     this.#edited.add(tag)
   }
 
-  /** Lists the values that have a generation, with the time at which it was written. */
-  list(onlyKey?: string): (SlotName & { readonly seconds: number })[] {
+  /** Lists the values that have a generation. */
+  list(onlyKey?: string): SlotName[] {
     return [...this.#tables].flatMap(([tag, table]) =>
-      (onlyKey === undefined ? table.keys() : [onlyKey]).flatMap((key) => {
-        const write = table.winner(key)
-        return write ? { key, tag, seconds: secondsOf(write.time) } : []
-      }),
+      (onlyKey === undefined ? table.keys() : [onlyKey]).flatMap((key) => (table.has(key) ? { key, tag } : [])),
     )
   }
 
@@ -79,7 +81,7 @@ export class Generations {
     }
   }
 
-  /** Validates a map's extension. The returned function merges it, and returns the values that it purges. */
+  /** Validates a map's extension. The returned function merges it, and returns the values that it concerns. */
   read(input: Decoder): () => SlotName[] {
     const deltas = new Map<number, WritesDelta>()
     while (hasExtension(input)) {
@@ -95,7 +97,7 @@ export class Generations {
         const table = this.#table(tag)
         const changed = new Set<string>()
         table.join(input, delta, (key) => changed.add(key))
-        return [...changed].flatMap((key) => (table.has(key) ? [] : { key, tag }))
+        return [...changed].map((key) => ({ key, tag }))
       })
   }
 }

@@ -3,9 +3,9 @@
  * when the other user undoes too. A step that restores nothing leaves hidden records alone: its author could not see
  * what it removes.
  */
-import type { Container, Inverse } from '../kernel/container.ts'
+import type { Container } from '../kernel/container.ts'
+import type { StepEffect } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
-import type { Address } from '../kernel/shared-edits.ts'
 
 export const hiddenChild: unique symbol = Symbol.for('joinery.hiddenChild')
 
@@ -16,20 +16,24 @@ interface Holder extends Container {
 /** Hidden containers, and the change that may edit them. */
 const unlocked = new WeakMap<Container, number>()
 
-const RESTORING = ['insert', 'show', 'restore']
+const RESTORING = ['insert', 'show', 'restore', 'keep']
 
 /** Called before a step is undone. */
-export function unlockHidden(root: Container, effects: readonly { address: Address; inverse: Inverse }[]): void {
-  const { format, stamp } = root[$.place].site
-  for (const { address, inverse } of format === 2 ? effects : []) {
+export function unlockHidden(root: Container, effects: readonly StepEffect[]): void {
+  for (const { address, inverse } of effects) {
     let at: Holder | undefined = RESTORING.includes(inverse[0]) ? root : undefined
     for (let i = 0; i < address.length && at; i += 2) {
       const [step, tag] = [`${address[i]}`, Number(address[i + 1])]
       const hidden = at[hiddenChild]?.(step, tag)
-      if (hidden) unlocked.set(hidden, stamp)
+      if (hidden) unlock(hidden)
       at = at[$.childAt]?.(step, tag)
     }
   }
+}
+
+/** Lets the current change edit a container without marking it as present. */
+export function unlock(container: Container): void {
+  unlocked.set(container, container[$.place].site.stamp)
 }
 
 export function ifUnlocked(container: Container | undefined): Container | undefined {
@@ -37,6 +41,6 @@ export function ifUnlocked(container: Container | undefined): Container | undefi
 }
 
 /** Called when the step shows the container itself. */
-export function lock(container: Container): void {
-  unlocked.delete(container)
+export function lock(container: Container | undefined): void {
+  if (container) unlocked.delete(container)
 }

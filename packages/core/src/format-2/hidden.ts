@@ -3,20 +3,27 @@ import { Encoder } from '../kernel/codec.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 
-export interface Hidden {
+export interface Expiring {
   /** The time of the deletion; 0 if only ids are stored. */
   readonly seconds: number
-  /** Returns the approximate size of the content in a snapshot. */
-  bytes(): number
-  /** Makes the deletion permanent. The container must have been touched in this change. */
+
+  /** Drops it permanently. The container must have been touched in this change. */
   purge(): void
 }
 
+export interface Hidden extends Expiring {
+  /** Returns the approximate size of the content in a snapshot. */
+  bytes(): number
+}
+
+export const tombstones: unique symbol = Symbol.for('joinery.tombstones')
 export const hidden: unique symbol = Symbol.for('joinery.hidden')
 
 export interface Hiding {
-  /** @param only an element id or a key. */
+  /** @param only an element id, a node id or a key. */
   [hidden](only?: string): Hidden[]
+  /** Lists the keys that are stored only to hide late edits of purged values. */
+  [tombstones]?(): Expiring[]
 }
 
 export function encodedSize(container: Container | undefined): number {

@@ -1,16 +1,17 @@
+/** Maps whose removed values keep their content. In a document of format 1 they behave as their base class does. */
 import { type Container, type Inverse, unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import { type ContainerCopy, hasContent, markSharedEdit } from '../kernel/shared-edit-marks.ts'
+import { type ContainerCopy, markSharedEdit } from '../kernel/shared-edit-marks.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Slot } from '../types/slots.ts'
-import { encodedSize, type Hidden, type Hiding, hidden } from './hidden.ts'
+import { extension, known } from './extension.ts'
+import { type Expiring, encodedSize, type Hidden, type Hiding, hidden, tombstones } from './hidden.ts'
 import { hiddenChild, ifUnlocked, lock } from './hidden-undo.ts'
-import { generations, known, withGenerations } from './marked-map.ts'
+import { type MarkedMap, withGenerations } from './marked-map.ts'
+import { generation, hasRemains, isPresent, presenceOf } from './presence.ts'
 
 /** The undo record of a removal: the generation of each hidden type, then the record that format 1 has. */
 type Showing = readonly [does: 'show', generations: readonly (readonly [tag: number, generation: number])[], ...Inverse]
-
-const isPresent = (slot: Slot | undefined): boolean => slot !== undefined && slot.state.dot !== 0
 
 export function revocableMap(Base: typeof OrMap): unknown {
   return class RevocableMap extends withGenerations(Base) implements Hiding {
@@ -18,7 +19,7 @@ export function revocableMap(Base: typeof OrMap): unknown {
     #expected: Map<number, number> | undefined
 
     protected override [$.keepsContent](slot: Slot): boolean {
-      return (this[known]?.get(slot) ?? 0) % 2 === 1
+      return this[generation](slot.key, slot.tag).number % 2 === 1
     }
 
     /** For the type of an absent value, resets what is hidden. `open` does that before it creates the key again. */
@@ -28,11 +29,11 @@ export function revocableMap(Base: typeof OrMap): unknown {
         format === 2 ? this.slots.of(key).filter((slot) => slot.child && slot.tag === (tag ?? slot.tag)) : []
       const hiding: [number, number][] = []
       for (const slot of slots) {
-        const generation = this[generations]().get(slot) | 1
+        const { number, created, seconds } = this[generation](key, slot.tag)
         if (isPresent(slot)) {
-          this[generations]().set(slot, generation)
-          hiding.push([slot.tag, generation])
-        } else if (tag !== undefined && this[$.keepsContent](slot)) this[generations]().set(slot, generation + 1)
+          this[extension]().set(slot, number | 1, Math.max(created, presenceOf(slot).created))
+          hiding.push([slot.tag, number | 1])
+        } else if (tag !== undefined && seconds > 0) this[extension]().markPurged(slot)
       }
       super[$.removeKey](key, tag)
       const noted = hiding.length > 0 && inverses.pop()
@@ -43,12 +44,16 @@ export function revocableMap(Base: typeof OrMap): unknown {
       if (inverse[0] === 'show') {
         const [, expected, ...restoration] = inverse as unknown as Showing
         this.#expected = new Map(expected)
+        for (const [tag, number] of expected) {
+          const slot = this.slots.get(restoration[1] as string, tag)
+          if (slot && this[generation](slot.key, tag).number > number) slot.isNew = isPresent(slot)
+        }
         try {
           super[$.revert](restoration)
         } finally {
           this.#expected = undefined
         }
-      } else if (this.#hidesAgain(inverse)) {
+      } else if (hidesAgain(this, inverse)) {
         const value = this[$.findTyped](inverse[1] as string, inverse[2] as number)
         if (value !== undefined) this[$.removeChild](value)
       } else super[$.revert](inverse)
@@ -64,47 +69,50 @@ export function revocableMap(Base: typeof OrMap): unknown {
     }
 
     override [$.childTouched](child: Container): void {
-      if (this[known] && ifUnlocked(child))
-        this.slots.enqueue(this.slots.get(child[$.place].step as string, child[$.tag]) as Slot)
-      else super[$.childTouched](child)
-    }
-
-    /** Redo hides exactly what undo has shown. Edits by others stay in the hidden value. */
-    #hidesAgain([does, key]: Inverse): boolean {
-      const { format, joint } = this[$.place].site
-      return format === 2 && does === 'disappear' && joint?.isRedoing === true && !this.observer?.keeps?.(key as string)
+      const { site, step } = child[$.place]
+      const slot = site.format === 2 ? this.slots.get(step as string, child[$.tag]) : undefined
+      if (slot && ifUnlocked(child)) this.slots.enqueue(slot)
+      else {
+        const hasReturned = slot && !isPresent(slot) && this[$.keepsContent](slot)
+        super[$.childTouched](child)
+        // Tells undo that this edit did not create the value.
+        if (hasReturned) site.inverses?.splice(-1, 1, [this, ['disappear', step, slot.tag, true]])
+      }
     }
 
     override [$.spared](inverse: Inverse): readonly string[] {
-      return this.#hidesAgain(inverse) ? [] : super[$.spared](inverse)
+      return hidesAgain(this, inverse) || (inverse[0] === 'disappear' && inverse[3]) ? [] : super[$.spared](inverse)
     }
 
     protected override [$.pasteKey](key: string, copy: ContainerCopy): void {
       const [tag, , isShared] = copy
       const slot = this.slots.get(key, tag)
-      if (slot?.child) lock(slot.child)
-      if (slot?.child && this[$.keepsContent](slot) && hasContent(slot.child)) {
-        if (this.#expected?.get(tag) === this[generations]().get(slot)) {
+      lock(slot?.child)
+      if (slot?.child && this[known]) {
+        if (this.#expected?.get(tag) === this[generation](key, tag).number) {
           slot.child[$.touch]()
           if (isShared) markSharedEdit(slot.child)
           return
         }
-        if (!isPresent(slot)) this[$.removeChild](slot.child)
+        if (!isPresent(slot) && this[generation](key, tag).seconds > 0) this[$.removeChild](slot.child)
       }
+      const { format, inverses = [] } = this[$.place].site
+      const { length } = inverses
+      if (slot?.child) presenceOf(slot).expectCopy()
       super[$.pasteKey](key, copy)
+      // Redo hides the copy as a whole, instead of emptying it first.
+      const created = inverses
+        .slice(length)
+        .findIndex(([container, [does]]) => container === this && does === 'disappear')
+      if (format === 2 && created >= 0) inverses.length = length + created + 1
     }
 
     [hidden](only?: string): Hidden[] {
-      const { slots } = this
-      const absent = this[known]?.list(only).filter(({ key, tag }) => !isPresent(slots.get(key, tag))) ?? []
-      return absent.map(({ key, tag, seconds }) => ({
-        seconds,
-        bytes: () => key.length + encodedSize(slots.get(key, tag)?.child),
-        purge: () => {
-          this[generations]().delete({ key, tag })
-          unrecorded(this, () => this[$.removeKey](key, tag))
-        },
-      }))
+      return hiddenValues(this, only)
+    }
+
+    [tombstones](): Expiring[] {
+      return purgedKeys(this)
     }
 
     /** Inside a deleted record, a reset is part of purging or replacing that record. */
@@ -113,4 +121,35 @@ export function revocableMap(Base: typeof OrMap): unknown {
       if (this[known] && !this[$.shows]()) for (const each of this[hidden]()) each.purge()
     }
   }
+}
+
+/** Redo hides exactly what undo has shown. Edits by others stay in the hidden value. */
+function hidesAgain(map: OrMap, [does, key]: Inverse): boolean {
+  const { format, joint } = map[$.place].site
+  return format === 2 && does === 'disappear' && joint?.isRedoing === true && !map.observer?.keeps?.(key as string)
+}
+
+function hiddenValues(map: MarkedMap, only: string | undefined): Hidden[] {
+  const { slots } = map
+  return (map[known]?.list(only) ?? []).flatMap((name) => {
+    const { key, tag } = name
+    const slot = slots.get(key, tag)
+    const { seconds, isTombstone } = map[generation](key, tag)
+    if (isPresent(slot) || (isTombstone && !hasRemains(slot))) return []
+    const purge = (): void => {
+      map[extension]().markPurged(name)
+      unrecorded(map, () => map[$.removeKey](key, tag))
+    }
+    return { seconds, bytes: () => key.length + encodedSize(slot?.child), purge }
+  })
+}
+
+function purgedKeys(map: MarkedMap): Expiring[] {
+  const { slots } = map
+  return (map[known]?.list() ?? []).flatMap((name) => {
+    const { seconds, isTombstone } = map[extension]().get(name)
+    return isTombstone && !hasRemains(slots.get(name.key, name.tag))
+      ? { seconds, purge: () => map[extension]().delete(name) }
+      : []
+  })
 }

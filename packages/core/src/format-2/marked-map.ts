@@ -1,31 +1,45 @@
 /** Encodes and merges the generations of a map, behind the format 1 body that its base class handles. */
-import type { JsonValue } from '../codec/json.ts'
-import { type Container, type Decoder, type Encoder, isOwn, type Place } from '../kernel/container.ts'
+import {
+  type ContainerSite,
+  type Decoder,
+  type Encoder,
+  type Inverse,
+  type Place,
+  rootPlace,
+} from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import * as $ from '../kernel/members.ts'
 import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
+import { copyOf } from '../kernel/shared-edit-marks.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Slot } from '../types/slots.ts'
-import { hasExtension, skipExtension } from './extension.ts'
-
+import { type Extended, extension, hasExtension, known, skippingExtension, withExtension } from './extension.ts'
+import { type Generation, isTombstone, NEVER_REMOVED } from './generation.ts'
 import { Generations } from './generations.ts'
+import { generation, isAtRisk, isMissed, isPresent, presenceOf } from './presence.ts'
 
-export const known: unique symbol = Symbol.for('joinery.knownGenerations')
-export const generations: unique symbol = Symbol.for('joinery.generations')
+export type MarkedMap = OrMap & Extended<Generations> & { [generation](key: string, tag: number): Generation }
 
-interface MarkedMap {
-  /** Undefined until the first removal in format 2. */
-  [known]: Generations | undefined
-  [generations](): Generations
+function hasTombstones(Table: typeof KeyedWrites, input: Decoder): boolean {
+  while (hasExtension(input)) {
+    input.reader.skip(1)
+    const { single, block } = Table.read(input)
+    if ((block?.values ?? [single?.value]).some(isTombstone)) return true
+  }
+  return false
 }
 
-export function withGenerations(Base: typeof OrMap): new (place: Place) => OrMap & MarkedMap {
-  return class extends Base {
-    [known]: Generations | undefined;
-
-    [generations](): Generations {
-      this[known] ??= new Generations(this[$.place].site, this.plain.constructor as typeof KeyedWrites)
-      return this[known]
+export function withGenerations(Base: typeof OrMap): new (place: Place) => MarkedMap {
+  // Importing the class would add it to pages that have no map.
+  const tableAt = (site: ContainerSite) =>
+    new Base(rootPlace(site))[$.presences].plain.constructor as typeof KeyedWrites
+  const create = (map: OrMap) => new Generations(map[$.place].site, tableAt(map[$.place].site))
+  return class extends withExtension<OrMap, Generations>(
+    skippingExtension(Base, (input) => hasTombstones(tableAt(input.site), input)),
+    create,
+  ) {
+    [generation](key: string, tag: number): Generation {
+      return this[known]?.get({ key, tag }) ?? NEVER_REMOVED
     }
 
     override isBottom(): boolean {
@@ -36,50 +50,46 @@ export function withGenerations(Base: typeof OrMap): new (place: Place) => OrMap
       return super[$.mentions](actor) || this[known]?.mentions(actor) === true
     }
 
-    override [$.clear](): void {
-      super[$.clear]()
-      this[known] = undefined
-    }
-
-    override [$.writePending](out: Encoder): void {
-      super[$.writePending](out)
-      this[known]?.writePending(out)
-    }
-
     protected override [$.writeContent](out: Encoder): void {
       super[$.writeContent](out)
       this[known]?.writeState(out)
     }
 
-    override [$.pass](input: Decoder): boolean {
-      return skipExtension(input, super[$.pass](input))
-    }
-
-    override [$.jsonIn](input: Decoder): JsonValue | undefined {
-      return skipExtension(input, super[$.jsonIn](input))
-    }
-
     protected override [$.readContent](input: Decoder): Apply {
       const apply = super[$.readContent](input)
       if (!hasExtension(input) && !(input.context && this[known])) return apply
-      const join = this[generations]().read(input)
+      const join = this[extension]().read(input)
       return () => {
-        const rescues = join().flatMap(({ key, tag }) => rescue(this.slots.get(key, tag)))
+        const changed = join()
+        const rescues = changed.flatMap(({ key, tag }) => this.#rescue(this.slots.get(key, tag)))
         apply()
+        for (const { key, tag } of changed) this.#refresh(this.slots.get(key, tag))
         for (const step of rescues) step()
       }
     }
-  }
-}
 
-/**
- * Saves a value that is about to be purged. If this user's undo still keeps its key present after that, the purge had
- * not seen the undo, and the returned step has the content written again.
- */
-function rescue(slot: Slot | undefined): Apply[] {
-  const value = slot?.child
-  const isKept = (): boolean | undefined => slot?.state.live().some(({ dot }) => isOwn(value as Container, dot))
-  if (value === undefined || !isKept()) return []
-  const saved = value[$.copy]()
-  return [() => isKept() && value[$.place].site.joint?.repairs.push(() => value[$.shows]() && value[$.paste](saved))]
+    #refresh(slot: Slot | undefined): void {
+      if (slot === undefined) return
+      const [was, wasPresent] = [this[$.heard](slot.key), isPresent(slot)]
+      presenceOf(slot).refresh()
+      if (isPresent(slot) === wasPresent) return
+      this.observer?.changed(slot.key, true)
+      this[$.tell](slot.key, was, false)
+    }
+
+    /** Saves a value that is about to be purged. The returned step has it written again if the purge missed an edit. */
+    #rescue(slot: Slot | undefined): Apply[] {
+      const { site } = this[$.place]
+      if (!slot?.child || !site.joint || !isAtRisk(slot, this[generation](slot.key, slot.tag).purged)) return []
+      // A named version lets two users who both do this cancel their doubled counters.
+      const restoration: Inverse = [
+        'restore',
+        slot.key,
+        ...copyOf(slot.child),
+        { by: `rescued ${presenceOf(slot).created}`, time: slot.state.time },
+      ]
+      const repair = () => isMissed(slot) && this[$.shows]() && this[$.revert](restoration)
+      return [() => isMissed(slot) && site.joint?.repairs.push(repair)]
+    }
+  }
 }

@@ -8,19 +8,14 @@ import * as $ from '../kernel/members.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 import { Deletions } from './deletions.ts'
 import { type Order, receivedOrder } from './elements.ts'
-import { hasExtension } from './extension.ts'
+import { type Extended, extension, hasExtension, known, withExtension } from './extension.ts'
 import { readRows } from './mark-codec.ts'
 import type { Content, MarkedRun, Range } from './marks.ts'
 import { fromRows } from './state-rows.ts'
 
-export const known: unique symbol = Symbol.for('joinery.knownDeletions')
-export const deletions: unique symbol = Symbol.for('joinery.deletions')
 export const record: unique symbol = Symbol.for('joinery.record')
 
-interface MarkedSequence {
-  /** Undefined until the first revocable deletion. */
-  [known]: Deletions | undefined
-  [deletions](): Deletions
+interface MarkedSequence extends Extended<Deletions> {
   /** Returns the container of an element, even if it is hidden. Only lists have this method. */
   [record]?(element: number): Container | undefined
 }
@@ -28,29 +23,13 @@ interface MarkedSequence {
 export type SequenceClass<More = unknown> = abstract new (place: Place) => Ordered<Content> & More
 
 export function withMarks(Base: SequenceClass): SequenceClass<MarkedSequence> {
-  abstract class Marked extends Base {
-    [known]: Deletions | undefined
+  abstract class Marked extends withExtension(Base, (host) => new Deletions(host)) {
     /** The body of the state that is being read. */
     #body: { readonly order: Order; readonly content: Content } | undefined
     /** The delta that is being merged. */
     #delta: Decoder | undefined
 
-    declare [record]?: NonNullable<MarkedSequence[typeof record]>;
-
-    [deletions](): Deletions {
-      this[known] ??= new Deletions(this)
-      return this[known]
-    }
-
-    override [$.clear](): void {
-      super[$.clear]()
-      this[known] = undefined
-    }
-
-    override [$.writePending](out: Encoder): void {
-      super[$.writePending](out)
-      this[known]?.writePending(out)
-    }
+    declare [record]?: NonNullable<MarkedSequence[typeof record]>
 
     override [$.writeState](out: Encoder): void {
       super[$.writeState](out)
@@ -76,7 +55,7 @@ export function withMarks(Base: SequenceClass): SequenceClass<MarkedSequence> {
     #joinRow(input: Decoder): boolean {
       input.reader.skip(3)
       const [row, other] = readRows(input, (count) => this[$.readContent](input, count))
-      return row !== undefined && !other && input.reader.remaining === 0 && this[deletions]().joinPlain(row)
+      return row !== undefined && !other && input.reader.remaining === 0 && this[extension]().joinPlain(row)
     }
 
     protected override [$.readMoves](
@@ -103,11 +82,11 @@ export function withMarks(Base: SequenceClass): SequenceClass<MarkedSequence> {
     #joinDelta(input: Decoder, rows: readonly MarkedRun[], apply: Apply): Apply {
       if (input.format !== 2) return apply
       return () => {
-        for (const row of rows) this[deletions]().joinRow(row, input)
+        for (const row of rows) this[extension]().joinRow(row, input)
         this.#delta = input
         apply()
         this.#delta = undefined
-        for (const row of rows) this[deletions]().show(row)
+        for (const row of rows) this[extension]().show(row)
       }
     }
 
@@ -118,10 +97,10 @@ export function withMarks(Base: SequenceClass): SequenceClass<MarkedSequence> {
       const { order, content } = body
       return () => {
         let restored: Range[] = []
-        if (isOpening || this.isBottom()) this[deletions]().load(order, rows, content)
-        else restored = this[deletions]().joinState(order, fromRows(order, rows, content), input)
+        if (isOpening || this.isBottom()) this[extension]().load(order, rows, content)
+        else restored = this[extension]().joinState(order, fromRows(order, rows, content), input)
         apply()
-        for (const range of restored) this[deletions]().show(range)
+        for (const range of restored) this[extension]().show(range)
       }
     }
   }

@@ -1,5 +1,6 @@
 /** The deletion counts of list elements and text units. They form a lattice: see docs/protocol/format-2.md. */
 import type { Item } from '../kernel/lists/items.ts'
+import type { Range } from '../kernel/lists/undoable.ts'
 
 export interface Mark {
   /** By actor: odd while that actor's deletion is in force, even once it has been cancelled. */
@@ -10,11 +11,7 @@ export interface Mark {
 
 export type Content = string | readonly Item[]
 
-/** Consecutive ids of one actor, as packed dots. */
-export interface Range {
-  readonly first: number
-  readonly count: number
-}
+export type { Range }
 
 export interface MarkedRun extends Range {
   readonly mark: Mark

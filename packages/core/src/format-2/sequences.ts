@@ -4,6 +4,7 @@ import type { JsonValue } from '../codec/json.ts'
 import { isWellFormed } from '../codec/utf8.ts'
 import { rewriteText } from '../diff/text.ts'
 import type { Container, Decoder, Inverse } from '../kernel/container.ts'
+import type { Apply } from '../kernel/contract.ts'
 import { lookUpElementId } from '../kernel/lists/element-id.ts'
 import { Nested } from '../kernel/lists/items.ts'
 import type { Content as SavedContent } from '../kernel/lists/local-edits.ts'
@@ -15,13 +16,11 @@ import { isReproducible } from '../rich/units.ts'
 import type { Rga } from '../types/rga.ts'
 import type { Text } from '../types/text.ts'
 import type { Host } from './deletions.ts'
-import { skipExtension } from './extension.ts'
+import { extension, known, skippingExtension } from './extension.ts'
 import { encodedSize, type Hidden, type Hiding, hidden } from './hidden.ts'
 import { hiddenChild, ifUnlocked } from './hidden-undo.ts'
-import { deletions, known, record, type SequenceClass, withMarks } from './marked-sequence.ts'
+import { record, type SequenceClass, withMarks } from './marked-sequence.ts'
 import { type Content, clip, endOf, type MarkedRun, type Range } from './marks.ts'
-
-const cancel: unique symbol = Symbol.for('joinery.cancel')
 
 /** Converts content that undo has saved. A record needs only its type, because its container was kept. */
 function contentOf(saved: SavedContent): Content {
@@ -33,13 +32,15 @@ function contentOf(saved: SavedContent): Content {
 
 function withDeletions(Base: SequenceClass): SequenceClass {
   abstract class Revocable extends withMarks(Base) implements Hiding {
+    #isEmptied = false
+
     /** Ids that the same change has inserted are deleted permanently, since nobody can have edited around them. */
     protected override [$.forget](actor: number, counter: number, count: number): void {
       const { format, first } = this[$.place].site
       if (format !== 2) super[$.forget](actor, counter, count)
       else if (this[record]) for (let i = 0; i < count; i += 1) this.#deleteElement(packDot(actor, counter + i))
-      else if (actor !== SELF) this[deletions]().delete(packDot(actor, counter), count)
-      else if (counter < first) this[deletions]().delete(counter, Math.min(count, first - counter))
+      else if (actor !== SELF) this[extension]().delete(packDot(actor, counter), count)
+      else if (counter < first) this[extension]().delete(counter, Math.min(count, first - counter))
     }
 
     #deleteElement(slot: number): void {
@@ -50,27 +51,37 @@ function withDeletions(Base: SequenceClass): SequenceClass {
       }
       const [moves, container] = [(this as Host)[$.moves], this[record]?.(element)]
       if (moves?.isMoved(element)) moves.markDeleted(element)
-      this[deletions]().delete(element, 1, container && [new Nested(container[$.tag])])
+      this[extension]().delete(element, 1, container && [new Nested(container[$.tag])])
+    }
+
+    /** An emptied value gets all its saved content, even if another user's copy of it has been purged too. */
+    override [$.paste](copied: JsonValue): void {
+      this.#isEmptied = this[$.place].site.format === 2 && this.length === 0
+      try {
+        super[$.paste](copied)
+      } finally {
+        this.#isEmptied = false
+      }
     }
 
     /** Only purged ids are left to the base class, which inserts their content again. */
     protected override [$.bringBack](first: number, size: number, saved: SavedContent): void {
-      if (this[known] === undefined) {
+      if (this[known] === undefined && !this.#isEmptied) {
         super[$.bringBack](first, size, saved)
         return
       }
-      const purged: Range[] = []
+      const purged: [first: number, saved: SavedContent][] = []
       this[$.restored].trace(first, size, (at, offset, count) => {
         const content = contentOf(saved.slice(offset, offset + count))
-        for (const rest of this[deletions]().cancel({ first: at, count }, content, 'own')) {
-          purged.push({ first: offset + rest.first - at, count: rest.count })
+        for (const rest of this[extension]().cancel({ first: at, count }, content, 'own')) {
+          const from = offset + rest.first - at
+          purged.push([this.#isEmptied ? rest.first : first + from, saved.slice(from, from + rest.count)])
         }
       })
-      for (const part of purged)
-        super[$.bringBack](first + part.first, part.count, saved.slice(part.first, endOf(part)))
+      for (const [id, content] of purged) super[$.bringBack](id, content.length, content)
     }
 
-    [cancel](range: Range, saved: SavedContent): Range[] | undefined {
+    override [$.cancel](range: Range, saved: SavedContent): Range[] | undefined {
       return this[known]?.cancel(range, contentOf(saved), 'all')
     }
 
@@ -93,7 +104,7 @@ function withDeletions(Base: SequenceClass): SequenceClass {
       return runs.map((run) => ({
         seconds: run.mark.seconds,
         bytes: () => this.#bytesOf(run),
-        purge: () => this[deletions]().purge(run),
+        purge: () => this[extension]().purge(run),
       }))
     }
 
@@ -123,7 +134,7 @@ export function revocableText(Base: SequenceClass): unknown {
 }
 
 export function revocableList(Base: SequenceClass): unknown {
-  return class RevocableList extends (withDeletions(Base) as typeof Rga) {
+  return class RevocableList extends skippingExtension(withDeletions(Base) as typeof Rga) {
     [record](element: number): Container | undefined {
       return this.children.get(element)
     }
@@ -141,6 +152,19 @@ export function revocableList(Base: SequenceClass): unknown {
     override [$.childTouched](child: Container): void {
       if (ifUnlocked(child)) this.children.touch(child)
       else super[$.childTouched](child)
+    }
+
+    /** An older state brings only part of a purged record, which undo must not take for its latest content. */
+    override [$.read](input: Decoder): Apply {
+      const apply = super[$.read](input)
+      if (!input.context || input.site.format !== 2) return apply
+      return () => {
+        apply()
+        this.children.retain(
+          (element, child) => this[$.showsChild](child) || this[$.keepsContent]?.(element) === true,
+          false,
+        )
+      }
     }
 
     /** Restores the note that others have edited a record, which a restart forgets while the record is hidden. */
@@ -165,19 +189,5 @@ export function revocableList(Base: SequenceClass): unknown {
     override [$.spared](inverse: Inverse): readonly string[] {
       return this.#isRedoing() ? [] : super[$.spared](inverse)
     }
-
-    override [$.pass](input: Decoder): boolean {
-      return skipExtension(input, super[$.pass](input))
-    }
-
-    override [$.jsonIn](input: Decoder): JsonValue | undefined {
-      return skipExtension(input, super[$.jsonIn](input))
-    }
   }
-}
-
-/** Cancels everybody's deletions of a range. Returns the parts that are deleted permanently, as all are in format 1. */
-export function cancelDeletions(sequence: Container, range: Range, saved: SavedContent): Range[] {
-  type Cancelling = { [cancel]?(range: Range, saved: SavedContent): Range[] | undefined }
-  return (sequence as Cancelling)[cancel]?.(range, saved) ?? [range]
 }

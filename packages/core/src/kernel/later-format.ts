@@ -13,13 +13,24 @@ export interface FormatChoice {
   begin(site: ContainerSite, isNew: IsNew | undefined): void
 }
 
+export interface StepEffect {
+  readonly address: Address
+  readonly inverse: Inverse
+}
+
+/** The numbers by which `classFor` knows the classes that are not containers. */
+export const PRESENCE = 0
+export const NODE_PLACES = -1
+
 interface LaterFormat {
   readonly number: number
   readonly choice: FormatChoice
   /** Returns a subclass that supports both formats, if the type differs between them. */
   extend(tag: number, Type: unknown): unknown
-  /** Called in the change that undoes or redoes these effects, before any of them is reverted. */
-  undo(root: Container, effects: readonly { address: Address; inverse: Inverse }[]): void
+  /** Called at the start of the change that undoes or redoes these effects. Returns those to revert. */
+  undo(root: Container, effects: readonly StepEffect[]): readonly StepEffect[]
+  /** Returns a deleted container if the running undo may edit it. */
+  find(container: Container): Container | undefined
 }
 
 export let laterFormat: LaterFormat | undefined

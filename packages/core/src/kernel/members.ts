@@ -10,6 +10,7 @@ import { retired } from './retired.ts'
 export const addMove: unique symbol = Symbol.for('joinery.addMove')
 export const born: unique symbol = Symbol.for('joinery.born')
 export const bringBack: unique symbol = Symbol.for('joinery.bringBack')
+export const cancel: unique symbol = /* @__PURE__ */ Symbol.for('joinery.cancel')
 export const clamped: unique symbol = Symbol.for('joinery.clamped')
 export const clear: unique symbol = Symbol.for('joinery.clear')
 export const down: unique symbol = Symbol.for('joinery.down')

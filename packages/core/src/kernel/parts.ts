@@ -79,7 +79,7 @@ export function emptyPart<S extends Site>(input: Decoder<S>): Decoder<S> {
   return new Decoder(new Reader(ZEROS), input.site, input)
 }
 
-function partKey(name: string, tag: number): string {
+export function partKey(name: string, tag: number): string {
   return `${tag}/${name}`
 }
 

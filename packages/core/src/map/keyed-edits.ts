@@ -46,22 +46,23 @@ export abstract class KeyedEdits extends KeyedValues {
 
   /** @internal */
   [$.childTouched](child: Container): void {
-    this[$.noteOrder](child[$.place].step as string)
+    const key = child[$.place].step as string
+    this[$.noteOrder](key)
     // Only notify the observer: `KeyedWrites` already records writes of plain values.
     if (child[$.tag] === tags.lww) {
-      this.observer?.changed(child[$.place].step as string, true)
+      this.observer?.changed(key, true)
       return
     }
-    const slot = this.slots.get(child[$.place].step as string, child[$.tag]) as Slot
+    const slot = this.slots.get(key, child[$.tag]) as Slot
     const { site } = this[$.place]
     // Mark the key as present only once per change, because a change's writes share a timestamp. In a standalone value,
     // mark it on every edit.
     const refreshed = !site.standalone && !slot.state.rest && isPrivate(site, slot.state.dot)
-    const was = this[$.heard](slot.key)
-    this.observer?.changed(slot.key, this[$.hidesRests] || slot.state.dot === 0)
+    const was = this[$.heard](key)
+    this.observer?.changed(key, this[$.hidesRests] || slot.state.dot === 0)
     if (slot.child && slot.state.dot === 0) {
       unmarkSharedEdit(slot.child)
-      noteInverse(this, 'disappear', slot.key, slot.tag)
+      noteInverse(this, 'disappear', key, slot.tag)
     } else if (site.joint) {
       if (site.inverses && this.#isOthersEmpty(slot)) markSharedEdit(child)
       beforeOwnEdit(slot)
@@ -69,7 +70,7 @@ export abstract class KeyedEdits extends KeyedValues {
     const isKept = site.migration !== undefined && slot.state.dot !== 0
     if (slot.child && !refreshed && !isKept) slot.state.set(site, null, undefined, 'unseen')
     this.slots.enqueue(slot)
-    this[$.tell](slot.key, was, false)
+    this[$.tell](key, was, false)
   }
 
   /** Whether a slot holds an empty container created by another user. */
@@ -261,7 +262,6 @@ export abstract class KeyedEdits extends KeyedValues {
   /** Undoes the creation of a key's value, unless others have edited it. */
   #disappear(key: string, tag: number): void {
     const container = this[$.findTyped](key, tag)
-    if (!container || this.#isKept(container)) return
-    if (!this.observer?.keeps?.(key)) this[$.removeChild](container)
+    if (container && !this.#isKept(container) && !this.observer?.keeps?.(key)) this[$.removeChild](container)
   }
 }

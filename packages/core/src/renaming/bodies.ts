@@ -1,8 +1,6 @@
 /** Re-encodes each container of a snapshot with renamed dots. See docs/protocol/format.md for the format. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { type JsonValue, writeJson } from '../codec/json.ts'
-import { receivedOrder } from '../format-2/elements.ts'
-import { hasExtension } from '../format-2/extension.ts'
 import { Encoder, unknownTypes } from '../kernel/codec.ts'
 import { dotOrder, readDot, readDots, writeDot, writeDots } from '../kernel/dots.ts'
 import { readMoves, writeMoves } from '../kernel/lists/move-codec.ts'
@@ -19,7 +17,7 @@ import { readElems } from '../kernel/sets/elems.ts'
 import * as limits from '../limits.ts'
 import { isRegister } from '../types/registers.ts'
 import * as tags from '../types/tag-numbers.ts'
-import { type Copying, copyMarks, copySequence } from './sequences.ts'
+import { type Copying, copySequence } from './sequences.ts'
 
 /** Copies the fields of a struct, such as the root. */
 export function copyBody(it: Copying, removable = false): void {
@@ -80,10 +78,7 @@ function copyContainer(it: Copying, tag: number, removable: boolean): void {
       break
     case tags.ormap:
       copyMap(it)
-      while (hasExtension(it.input)) {
-        it.out.writer.byte(it.input.reader.byte())
-        copyWrites(it)
-      }
+      it.extensions.copyMap(it)
       break
     case tags.rga:
     case tags.text:
@@ -172,7 +167,10 @@ function copyMap(it: Copying, renamedValue?: (write: Write) => JsonValue): void 
 }
 
 /** @param renamedValue returns the replacement for a write's value. */
-function copyWrites({ input, out, rename }: Copying, renamedValue = ({ value }: Write): JsonValue => value): void {
+export function copyWrites(
+  { input, out, rename }: Copying,
+  renamedValue = ({ value }: Write): JsonValue => value,
+): void {
   const delta = readWrites(input)
   const writes = sorted(
     out,
@@ -199,7 +197,7 @@ function copySlot(it: Copying): void {
 function copyList(it: Copying, tag: number): void {
   const sequence = copySequence(it, tag)
   const moves = tag === tags.rga ? copyElements(it) : []
-  if (sequence !== undefined) copyMarks(it, tag, receivedOrder(sequence, moves))
+  if (sequence !== undefined) it.extensions.copyList(it, tag, sequence, moves)
 }
 
 /** Copies a list's moves and nested containers, and returns the renamed moves. */
@@ -212,7 +210,7 @@ function copyElements(it: Copying): Move[] {
   for (let left = input.reader.count(4); left > 0; left -= 1) {
     const dot = rename(readDot(input))
     const part = new Encoder(out.site, out.table)
-    copyPart({ input, out: part, rename }, false)
+    copyPart({ ...it, out: part }, false)
     children.push({ dot, bytes: part.finish() })
   }
   out.writer.varint(children.length)

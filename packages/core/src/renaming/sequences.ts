@@ -1,13 +1,10 @@
 /** Renames the ids of lists and texts. Siblings are ordered by actor, so the order of the content may change. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { readWtf8, writeWtf8 } from '../codec/wtf8.ts'
-import type { Order } from '../format-2/elements.ts'
-import { readRows, writeRows } from '../format-2/mark-codec.ts'
-import { clip } from '../format-2/marks.ts'
-import { markedRuns, toRows } from '../format-2/state-rows.ts'
 import type { Decoder, Encoder } from '../kernel/codec.ts'
 import { dotOrder } from '../kernel/dots.ts'
 import { type Item, readItems, writeItem } from '../kernel/lists/items.ts'
+import type { Move } from '../kernel/lists/moves.ts'
 import { inDocument, loadRuns, readPart } from '../kernel/lists/run-block.ts'
 import { firstDot, type Run, sliceRun, writeColumns } from '../kernel/lists/runs.ts'
 import { firstWhere } from '../lists.ts'
@@ -20,12 +17,20 @@ export interface Copying {
   readonly input: Decoder
   readonly out: Encoder
   readonly rename: (dot: number) => number
+  readonly extensions: Extensions
+}
+
+/** Copies what a later format appends to a body. */
+export interface Extensions {
+  copyMap(it: Copying): void
+  /** `sequence` and `moves` have been renamed. */
+  copyList(it: Copying, tag: number, sequence: Sequence, moves: readonly Move[]): void
 }
 
 type Content = string | readonly Item[]
 
 /** The content decoder for each sequence type. A tree's sequence holds only positions, so it has no content. */
-const readers: Readonly<Record<number, (input: Pick<Decoder, 'reader'>, count: number) => Content>> = {
+export const readers: Readonly<Record<number, (input: Pick<Decoder, 'reader'>, count: number) => Content>> = {
   [tags.text]: readText,
   [tags.rga]: readList,
   [tags.tree]: () => [],
@@ -46,30 +51,6 @@ export function copySequence(it: Copying, tag: number): Sequence | undefined {
   out.writer.byte(0)
   out.writer.byte(0)
   return renamed
-}
-
-/** Copies the rows of format 2. Like the totals of counters, counts move only with an actor's entire history. */
-export function copyMarks({ input, out, rename }: Copying, tag: number, renamed: Order): void {
-  const rows = readRows(input, (count) => (readers[tag] ?? readList)(input, count)).flatMap((row) => {
-    const { first, count, mark } = row
-    const counts = new Map(Array.from(mark.counts, ([actor, each]) => [dotActor(rename(packDot(actor, 1))), each]))
-    const kept = firstWhere(count, (i) => rename(first + i) !== first + i)
-    return [
-      { first, count: kept },
-      { first: first + kept, count: count - kept },
-    ]
-      .filter((part) => part.count > 0)
-      .map((part) => ({ ...clip(row, part), first: rename(part.first), mark: { ...mark, counts } }))
-  })
-  writeRows(
-    out,
-    toRows(
-      out,
-      renamed,
-      markedRuns(renamed, rows).sort((a, b) => a.first - b.first),
-    ),
-    true,
-  )
 }
 
 function readText({ reader }: Pick<Decoder, 'reader'>): Content {

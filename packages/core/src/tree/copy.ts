@@ -12,7 +12,7 @@ import { ROOT, type TreeNode } from '../types/tree-shape.ts'
 import type { TreeNodes } from './nodes.ts'
 
 /** A copied node. Undo format 2 lists only visible nodes, in order, and has no fields after `content`. */
-type CopiedNode = readonly [
+export type CopiedNode = readonly [
   id: string,
   parent: string,
   ...content: ContainerCopy,

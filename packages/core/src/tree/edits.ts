@@ -99,11 +99,11 @@ export class TreeEdits {
     this.#nodes.confirmPlaces()
     const from = node.parent as TreeNode
     const left = node.slot
-    const isRecorded = this.#site.inverses !== undefined
+
     // This move overwrites the other user's placement, so mark the node as edited by others for undo.
-    if (isRecorded && this.#isPlacedByOthers(node.id)) markSharedEdit(this.#nodes.recordFor(node.id))
+    if (site.inverses && this.#isPlacedByOthers(node.id)) markSharedEdit(this.#nodes.recordFor(node.id))
     this.#nodes.move(node, parent, before, former)
-    if (!isRecorded) return
+    if (!site.inverses) return
     const put = slotName(site, node.slot)
     const was = slotName(site, left)
     noteInverse(this.#tree, 'move', node.id, put, from.id, was, deletedFrom(from), parent.id)

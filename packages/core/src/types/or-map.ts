@@ -9,7 +9,7 @@
  * Space: the value of each key plus, unless it is a register, one presence dot. Removed counters and sequences leave
  * merge metadata; other removed keys are dropped at the next snapshot. Keys are unordered (see `Rga`).
  *
- * See `KeyedValues` for how values and the presence of keys are stored.
+ * In format 2, the key reappears with its whole value. See `KeyedValues` for how values and keys are stored.
  */
 
 import type { Actor } from '../causality/actor.ts'
@@ -187,7 +187,8 @@ export class OrMap<
   #open(key: string, spec: Spec): Container {
     const container = this[$.container](key, spec)
     const { open, standalone } = this[$.place].site
-    if (open && !standalone && this.slots.get(key, spec.tag)?.state.dot === 0 && hasContent(container)) {
+    const slot = this.slots.get(key, spec.tag)
+    if (open && !standalone && slot?.state.dot === 0 && (this[$.keepsContent]?.(slot) || hasContent(container))) {
       this[$.touch]()
       this[$.removeKey](key, spec.tag)
     }

@@ -2,8 +2,9 @@
 
 import type { Container, Decoder, Encoder } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
+import { classFor, PRESENCE } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
-import { beginPart, emptyPart, endPart, ListOrder, readPart, skipPart } from '../kernel/parts.ts'
+import { beginPart, emptyPart, endPart, ListOrder, partKey, readPart, skipPart } from '../kernel/parts.ts'
 import { DotWrites } from '../kernel/registers/register-state.ts'
 import type { Site } from '../kernel/site.ts'
 import { ALL_PASSED } from '../kernel/unread.ts'
@@ -23,7 +24,15 @@ export class Slot {
   /** Whether a remote change has created the value since this replica last removed it. @internal */
   declare isNew?: boolean
 
-  constructor(key: string, tag: number, born: number, child?: Container, state: DotWrites = new DotWrites()) {
+  constructor(
+    key: string,
+    tag: number,
+    born: number,
+    child?: Container,
+    state: DotWrites = child
+      ? new (classFor<new (value: Container) => DotWrites>(PRESENCE, DotWrites))(child)
+      : new DotWrites(),
+  ) {
     this.key = key
     this.tag = tag
     this.state = state
@@ -59,7 +68,7 @@ export class Slots {
   }
 
   #restore(key: string, tag: number): Slot | undefined {
-    const name = nameOf(key, tag)
+    const name = partKey(key, tag)
     const vacated = this.#vacated.get(name)
     const held = vacated?.held.deref()
     this.#vacated.delete(name)
@@ -77,7 +86,7 @@ export class Slots {
     const held = child ?? state
     // In engines without `WeakRef`, keep the value alive as long as the map.
     const reference = typeof WeakRef === 'undefined' ? { deref: () => held } : new WeakRef(held)
-    this.#vacated.set(nameOf(key, tag), { held: reference, born })
+    this.#vacated.set(partKey(key, tag), { held: reference, born })
   }
 
   /** Returns the entries for a key, one per value type. */
@@ -213,8 +222,6 @@ export class Slots {
     for (const slot of slots) writeSlot(out, slot, 'writeState')
   }
 }
-
-const nameOf = (key: string, tag: number): string => `${tag} ${key}`
 
 function isEmpty(site: Site, { state, child }: Slot): boolean {
   return state.isBottom(site) && (!child || child.isBottom())

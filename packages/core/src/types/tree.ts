@@ -68,7 +68,7 @@ function rootOf(container: Container): Container {
 /**
  * A tree of ordered nodes that have their own content and move with their subtrees. A node's latest move decides its
  * parent; if concurrent moves form a cycle, the oldest is ignored. Deleted nodes keep their content for `restore` until
- * `purge`.
+ * `purge`, or in format 2 until they expire.
  * @typeParam N the handle of a node's content.
  */
 export class Tree<N = Struct> extends TreeState {

@@ -22,6 +22,7 @@ function build(): Vector[] {
     root.list.push(roof, { title: 'Door' })
     root.status.set('old')
     holders.map.add(root)
+    holders.tree.add(root)
   })
   const steps: Record<string, () => Uint8Array | undefined> = {
     'the first content, as a bundle': () => cem.doc.changesSince(reader.version()),
@@ -32,7 +33,10 @@ function build(): Vector[] {
     'Ann deletes it concurrently, and a key': () => ann.edit(({ list, map }) => [list.delete(0), map.delete('r')]),
     'Ann undoes both': () => ann.undo(),
     'Ann redoes both': () => ann.redo(),
+    'Ann deletes a node': () => ann.edit(holders.tree.remove),
     'Ann purges': () => ann.edit((root) => purge(root)),
+    'Ben edits the purged records': () =>
+      ben.edit(({ map, tree }) => [map, tree].map((each) => each.get('r')?.votes.increment())),
     'Ben overwrites a register': () => ben.edit(({ status }) => status.set('new')),
     'Ben undoes that': () => ben.undo(),
   }
@@ -44,13 +48,21 @@ function build(): Vector[] {
   })
 }
 
-test('this build writes and reads the vectors', () => {
-  const file = new URL('../golden/format-2.golden.json', import.meta.url)
-  if (process.env.JOINERY_UPDATE_GOLDEN === '1') writeFileSync(file, `${JSON.stringify(build(), undefined, 2)}\n`)
-  const vectors = JSON.parse(readFileSync(file, 'utf8')) as Vector[]
-  expect(build()).toEqual(vectors)
-  for (const { name, snapshot, value } of vectors) {
-    const doc = Doc.load(Buffer.from(snapshot, 'hex'), { actor: testActor('reader') })
-    expect([doc.toJSON(), hex(doc.snapshot())], name).toEqual([value, snapshot])
+const fileOf = (name: string) => new URL(`../golden/${name}.golden.json`, import.meta.url)
+const vectorsOf = (name: string) => JSON.parse(readFileSync(fileOf(name), 'utf8')) as Vector[]
+
+test('this build writes the vectors', () => {
+  if (process.env.JOINERY_UPDATE_GOLDEN === '1')
+    writeFileSync(fileOf('format-2'), `${JSON.stringify(build(), undefined, 2)}\n`)
+  expect(build()).toEqual(vectorsOf('format-2'))
+})
+
+// The second file has no creation times in presences and generations.
+test.each(['format-2', 'format-2-untimed'])('this build reads the vectors of %s', (file) => {
+  const replayed = new Doc({ actor: testActor('reader'), incarnation: 'first' })
+  for (const { name, change, snapshot, value } of vectorsOf(file)) {
+    replayed.apply(Buffer.from(change, 'hex'))
+    for (const doc of [replayed, Doc.load(Buffer.from(snapshot, 'hex'), { actor: testActor('reader') })])
+      expect([doc.toJSON(), hex(doc.snapshot())], name).toEqual([value, snapshot])
   }
 })

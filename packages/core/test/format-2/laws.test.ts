@@ -33,7 +33,7 @@ function play(kind: Kind, seed: number): void {
     [6, (user) => user.receive(someone())],
     [4, (user) => user.receive(someone(), 'snapshots')],
     [2, (user) => upgradeFormat(user.doc)],
-    [1, (user) => user.edit((root) => purge(root))],
+    [3, (user) => user.edit((root) => purge(root))],
     [1, (user) => [user.restart(), watch(user)]],
     [1, (user) => expect(() => user.edit((root) => [edit(root), expect.fail('abandoned')])).toThrow('abandoned')],
   ]

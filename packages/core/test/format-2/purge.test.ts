@@ -7,7 +7,7 @@ import { DAY_MS, team, transfers } from './users.ts'
 const stores = ({ doc }: { doc: { snapshot(): Uint8Array } }, text: string) =>
   Buffer.from(doc.snapshot()).includes(text)
 
-describe.each(['list', 'map'] as const)('a deleted record in a %s', (name) => {
+describe.each(['list', 'map', 'tree'] as const)('a deleted record in a %s', (name) => {
   const { add, get, remove } = holders[name]
 
   test('is stored for 30 days, after which undo inserts it again', () => {
@@ -40,6 +40,17 @@ describe.each(['list', 'map'] as const)('a deleted record in a %s', (name) => {
     expect(get(ben.doc.root)?.toJSON()).toEqual({ ...roof, notes: 'Leaks.!' })
   })
 
+  test('returns although the undo crosses a purge that arrives after a restart', () => {
+    const { ann, ben, sync } = team(schema, add)
+    ann.edit(remove)
+    sync()
+    ann.undo()
+    ann.restart()
+    purgeExpired(ben.doc, { ageMsMax: 0 })
+    ann.receive(ben)
+    expect(get(ann.doc.root)?.toJSON()).toEqual(roof)
+  })
+
   test.each(transfers)('can be purged in the change that deletes it, also after an undo (%s)', (by) => {
     const { ann, ben, sync } = team(schema, add, by)
     ann.edit(remove)
@@ -49,6 +60,39 @@ describe.each(['list', 'map'] as const)('a deleted record in a %s', (name) => {
     ben.edit((root) => [remove(root), purge(root[name], id)])
     sync()
     expect(stores(ann, 'Leaks')).toBe(false)
+  })
+})
+
+describe('a deleted folder', () => {
+  function deleted() {
+    const all = team(schema, ({ tree }) => [
+      ...['a', 'b', 'c'].map((id) => tree.create(roof, { id })),
+      tree.create(roof, 'b'),
+    ])
+    const before = all.sync()
+    all.ann.edit(({ tree }) => tree.delete('b'))
+    all.sync()
+    return { ...all, before }
+  }
+
+  test('expires with its content, and returns to its place on undo', () => {
+    const { ann, ben, sync, before } = deleted()
+    purgeExpired(ben.doc, { ageMsMax: 0 })
+    const purged = sync()
+    expect(ann.doc.root.tree.deleted()).toEqual([])
+    ann.restart()
+    ann.undo()
+    expect(sync()).toEqual(before)
+    ann.redo()
+    expect(sync()).toEqual(purged)
+  })
+
+  test('does not return after tree.purge', () => {
+    const { ann, ben, sync } = deleted()
+    ben.edit(({ tree }) => tree.purge('b'))
+    const purged = sync()
+    ann.undo()
+    expect(sync()).toEqual(purged)
   })
 })
 

@@ -37,19 +37,17 @@ describe.each(transfers)('exchanging %s', (by) => {
       expect(get(ann.doc.root)?.toJSON()).toEqual({ ...roof, votes: 8 })
     })
 
-    // Undo does not reach into a deleted tree node.
-    if (name !== 'tree')
-      test('gets back the text that one user restores while another has deleted it', () => {
-        const { ann, ben, sync } = team(schema, add, by)
-        ann.edit((root) => get(root)?.notes.clear())
-        sync()
-        ben.edit(remove)
-        const deleted = sync()
-        ann.undo()
-        expect(sync()).toEqual(deleted)
-        ben.undo()
-        expect(get(ben.doc.root)?.toJSON()).toEqual(roof)
-      })
+    test('gets back the text that one user restores while another has deleted it', () => {
+      const { ann, ben, sync } = team(schema, add, by)
+      ann.edit((root) => get(root)?.notes.clear())
+      sync()
+      ben.edit(remove)
+      const deleted = sync()
+      ann.undo()
+      expect(sync()).toEqual(deleted)
+      ben.undo()
+      expect(get(ben.doc.root)?.toJSON()).toEqual(roof)
+    })
 
     test('is deleted again by redo', () => {
       const { ann, sync } = team(schema, add, by)
@@ -112,6 +110,41 @@ describe.each(transfers)('exchanging %s', (by) => {
     ann.undo()
     ann.undo()
     expect(sync().map).toEqual({ r: roof })
+  })
+
+  test.each(['open', 'an earlier handle'])('undo and redo pass through every state of a key written with %s', (how) => {
+    const { ann, sync } = team(schema, () => {}, by)
+    ann.edit(holders.map.add)
+    const handle = ann.doc.root.map.open('r')
+    const card = () => (how === 'open' ? ann.doc.root.map.open('r') : handle)
+    const { remove } = holders.map
+    const edits = [
+      remove,
+      () => card().title.set('Door'),
+      remove,
+      () => [card().title.set('Wall'), card().notes.append('!')],
+    ]
+    const read = () => sync().map
+    const states = [read(), ...edits.map((edit) => ann.edit(edit) && read())]
+    expect(edits.map(() => ann.undo() && read())).toEqual(states.toReversed().slice(1))
+    expect(edits.map(() => ann.redo() && read())).toEqual(states.slice(1))
+  })
+
+  test('a node returns when its deletion is undone before that of its folder', () => {
+    const { ann, ben, sync } = team(
+      schema,
+      (root) => root.tree.create(roof, { id: 'child', parent: holders.tree.add(root).id }),
+      by,
+    )
+    const before = sync()
+    ann.edit(({ tree }) => tree.delete('child'))
+    sync()
+    ben.edit(holders.tree.remove)
+    const deleted = sync()
+    ann.undo()
+    expect(sync()).toEqual(deleted)
+    ben.undo()
+    expect(sync()).toEqual(before)
   })
 
   describe('flags and an mvRegister that two users overwrite', () => {

@@ -1,5 +1,6 @@
 /** Reapplies a deleted list element's edits to its concurrently restored copy, by adding a repair to the commit. */
 import { Doc, isSnapshot } from '@joinery/core'
+import { formatOf } from '@joinery/core/format-2'
 import { forwardEdits, inTurns } from '@joinery/core/internal'
 import { type DocumentHead, type LogEntry, type NewEntry, readLog, type Store } from '@joinery/sync'
 import { documentAttributes } from '../documents/attributes.ts'
@@ -37,7 +38,7 @@ export class ForwardedEdits implements Repairs {
   }
 
   admit<A>(loaded: LoadedDocument | undefined, admit: () => Outcome<A>): Outcome<A> | Promise<Outcome<A>> {
-    if (loaded?.doc === undefined) return this.#inner.admit(loaded, admit)
+    if (loaded?.doc === undefined || formatOf(loaded.doc) !== 1) return this.#inner.admit(loaded, admit)
     const { doc, head } = loaded
     if (!this.#watches.has(doc)) this.#watches.set(doc, new CopyWatch(doc))
     const watch = this.#watches.get(doc) as CopyWatch

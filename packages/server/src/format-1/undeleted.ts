@@ -4,6 +4,7 @@
  * the result is written to the new element. The same applies to texts and lists under a restored map key.
  */
 import { type Container, counterpart, type Doc, isSameJson, Rga, Struct, Text } from '@joinery/core'
+import { formatOf } from '@joinery/core/format-2'
 import { below, childOf, type Found, fieldsOf, hasCopy, jsonOf, placeOf, presentIndices } from '@joinery/core/internal'
 import type { WriteContext } from '../records/context.ts'
 import { contentOf, isContainer } from '../records/places.ts'
@@ -55,6 +56,7 @@ function outermost(seen: Doc, path: Scope['path'], matches: (found: Found) => bo
 
 /** Whether an edit targets a record, text or list that was deleted and then restored by undo. */
 export function isInUndeleted(present: Doc, seen: Doc, { path }: Scope): boolean {
+  if (formatOf(present) !== 1) return false
   const record = outermost(seen, path.slice(0, -1), (found) => isUndeleted(found, present))
   return (record ?? outermost(seen, path, (found) => isCopiedWhole(found, present))) !== undefined
 }
@@ -103,6 +105,7 @@ export function followUndeleted(
   scopes: readonly Scope[],
   context: WriteContext,
 ): () => void {
+  if (formatOf(present) !== 1) return () => {}
   const containers = new Set(scopes.flatMap((scope) => affected(present, copy, scope)))
   const pairs = () =>
     [...containers].flatMap((seen) => {

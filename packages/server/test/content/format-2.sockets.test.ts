@@ -1,8 +1,10 @@
 import { restoreVersion } from '@joinery/client'
 import { Doc, defineSchema, list, lww, orMap, pnCounter, struct, text } from '@joinery/core'
-import { formatOf, upgradeFormat } from '@joinery/core/format-2'
+import { formatOf, purge, upgradeFormat } from '@joinery/core/format-2'
 import { newActor } from '@joinery/core/system'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { CopyWatch } from '../../src/format-1/copy-watch.ts'
+import { isInUndeleted } from '../../src/format-1/undeleted.ts'
 import { type PeopleServer, startPeople } from '../live/people.ts'
 
 const card = struct({ title: lww<string>(), notes: text(), votes: pnCounter() })
@@ -107,4 +109,21 @@ test('restoreVersion brings back the same records and characters', async () => {
   await expect.poll(() => doc.toJSON()).toEqual(before.doc.toJSON())
   expect(doc.root.cards.ids()).toEqual(before.doc.root.cards.ids())
   expect(doc.root.notes.ids()).toEqual(before.doc.root.notes.ids())
+})
+
+test.each([1, 2] as const)('only format 1 looks for edits to forward to a copy (format %i)', async (format) => {
+  const at = await startPeople()
+  const doc = at.client('backend', { nodeId: 'phone' }).open('board', defineSchema(fields, { format }))
+  await doc.loaded
+  doc.change(({ cards }) => cards.push(roof))
+  await doc.saved()
+  const before = await stored(at)
+  const watches = vi.spyOn(CopyWatch.prototype, 'reset')
+  onTestFinished(() => watches.mockRestore())
+  doc.undo.group(() => doc.change(({ cards }) => [cards.clear(), purge(cards)]))
+  doc.undo.undo()
+  await doc.saved()
+  expect(watches.mock.calls.length > 0).toBe(format === 1)
+  const scope = { path: ['cards', 0, 'notes'] }
+  expect(isInUndeleted((await stored(at)).doc as Doc, before.doc as Doc, scope as never)).toBe(format === 1)
 })

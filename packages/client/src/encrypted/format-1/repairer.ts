@@ -1,5 +1,6 @@
 /** Repeats the edits of a deleted list record in its restored copy, as the server does in plain documents. */
 import { type FieldSpecs, HybridClock, readChangeRecord, type SchemaDoc } from '@joinery/core'
+import { formatOf } from '@joinery/core/format-2'
 import { inTurns, watchCopies } from '@joinery/core/internal'
 import type { Round } from '@joinery/core/internal/forward-rounds'
 import { randomBytes } from '@noble/hashes/utils.js'
@@ -34,7 +35,7 @@ export class Repairer<S extends FieldSpecs> implements Repairs {
 
   /** Whether a restored record may lack an edit. Finding out takes the history. */
   get isDue(): boolean {
-    return this.#handled < this.#alerts
+    return this.#handled < this.#alerts && formatOf(this.#bridge.plaintext.doc) === 1
   }
 
   /** Must be called before the document is filled. */

@@ -15,6 +15,12 @@ import { firstDot, type Ids } from './runs.ts'
 /** A run of original ids, as saved by `copy`. */
 type CopiedRun = [first: string, size: number, isDeleted?: true]
 
+/** Consecutive ids of one actor, as packed dots. */
+export interface Range {
+  readonly first: number
+  readonly count: number
+}
+
 export abstract class Undoable<C> extends LocalEdits<C> {
   #restored: Restored | undefined
   /** The copy markers (see `restored.ts`) found in the block being merged. */
@@ -22,6 +28,9 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   /** Applies a deletion of known ids. @internal */
   protected abstract [$.bury](actor: number, counter: number, count: number): void
+
+  /** Cancels everybody's deletions of a range, and returns its permanently deleted parts. Format 2 only. @internal */
+  [$.cancel]?(range: Range, saved: Content): Range[] | undefined
 
   /** The copies that undo has made in this sequence, on any replica. @internal */
   protected get [$.restored](): Restored {

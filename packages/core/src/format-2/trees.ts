@@ -1,0 +1,217 @@
+/** Trees whose deleted nodes expire. In a document of format 1 they behave as their base class does. */
+import type { JsonValue } from '../codec/json.ts'
+import { type Container, type Decoder, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
+import type { Apply } from '../kernel/contract.ts'
+import { formatElementId } from '../kernel/lists/element-id.ts'
+import * as $ from '../kernel/members.ts'
+import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
+import { copyOf } from '../kernel/shared-edit-marks.ts'
+import type { CopiedNode } from '../tree/copy.ts'
+import type { Showing } from '../tree/edits.ts'
+import type { Slot } from '../types/slots.ts'
+import type { Struct } from '../types/struct.ts'
+import type { Tree } from '../types/tree.ts'
+import type { TreeNode } from '../types/tree-shape.ts'
+import { type Generation, isTombstone } from './generation.ts'
+import { type Expiring, encodedSize, type Hidden, type Hiding, hidden, tombstones } from './hidden.ts'
+import { hiddenChild, ifUnlocked, lock } from './hidden-undo.ts'
+import { ERASED, nodeOf, PURGED, type PurgeablePlaces } from './node-places.ts'
+import { generation, hasRemains, isAtRisk, isMissed, presenceOf } from './presence.ts'
+
+const placesOf = (tree: Tree) => tree[$.nodes].places as PurgeablePlaces
+
+/** Returns the nodes that an undo record may show again. */
+function shownBy([does, nodes]: Inverse): string[] {
+  if (does === 'remake') return [nodes as string]
+  return does === 'show' ? (nodes as unknown as Showing[]).map(([id]) => id) : []
+}
+
+export function purgeableTree(Base: typeof Tree): unknown {
+  return class extends Base implements Hiding {
+    [generation](id: string): Generation {
+      return placesOf(this).generation(id)
+    }
+
+    /** A node that replaces a deleted one is a new value, which a concurrent purge leaves alone. */
+    override create(...values: Parameters<Tree['create']>): Struct {
+      const { id = '' } = (values[1] ?? {}) as { id?: string }
+      const replaced = !this.has(id) && this[$.nodes].slotOf(id)
+      const node = super.create(...values)
+      if (replaced && this.has(id)) presenceOf(replaced).renew(this[$.place].site)
+      return node
+    }
+
+    override delete(id: string): boolean {
+      return savingDeleted(this, () => super.delete(id))
+    }
+
+    override [$.revert](inverse: Inverse): void {
+      const places = placesOf(this)
+      if (inverse[0] === 'keep') {
+        const saved = inverse[1] as unknown as CopiedNode[]
+        writeAgain(
+          this,
+          saved.filter(([id]) => places.isPurged(id) && places.generation(id).number !== ERASED),
+        )
+        return
+      }
+      const extended = withUndoneChildren(this, inverse)
+      for (const id of shownBy(extended)) lock(this[$.childAt](id))
+      savingDeleted(this, () => super[$.revert](extended))
+    }
+
+    [hiddenChild](id: string): Container | undefined {
+      return this[$.shape].get(id)?.shows === false ? this[$.childAt](id) : undefined
+    }
+
+    override [$.childTouched](child: Container): void {
+      const nodes = this[$.nodes]
+      if (ifUnlocked(child)) nodes.records.enqueue(nodes.slotOf(child[$.place].step as string) as Slot)
+      else super[$.childTouched](child)
+    }
+
+    override [$.read](input: Decoder): Apply {
+      const { at } = input.reader
+      const around = input.format === 2 ? readPurges(this, input) : undefined
+      input.reader.at = at
+      const apply = super[$.read](input)
+      return around ? () => around(apply) : apply
+    }
+
+    [hidden](only?: string): Hidden[] {
+      return this[$.place].site.format === 2 ? hiddenNodes(this, only) : []
+    }
+
+    [tombstones](): Expiring[] {
+      const places = placesOf(this)
+      return purgedNodes(this)
+        .filter((id) => !hasRemains(this[$.nodes].slotOf(id)))
+        .map((id) => ({ seconds: places.generation(id).seconds, purge: () => erase(this, [id], undefined) }))
+    }
+  }
+}
+
+/** Adds to the undo of a folder's deletion the nodes in it whose own deletion other users have undone since. */
+function withUndoneChildren(tree: Tree, inverse: Inverse): Inverse {
+  const [does, recorded, ...rest] = inverse
+  if (does !== 'show' || tree[$.place].site.format !== 2) return inverse
+  const [shape, places] = [tree[$.shape], placesOf(tree)]
+  const states = new Map((recorded as unknown as Showing[]).map((state) => [state[0], state]))
+  const deletedAt = places.lastHidden([...states.keys()][0] ?? '')?.time ?? Infinity
+  for (const [id, isPresent] of states.values()) {
+    const node = isPresent && shape.get(id)
+    for (const child of node ? shape.allChildren(node) : []) {
+      const write =
+        !child.isPresent && !states.has(child.id) && !places.isDeleted(child.id) && places.lastHidden(child.id)
+      if (write && write.time > deletedAt && !isOwn(tree, write.dot)) states.set(child.id, [child.id, true, false])
+    }
+  }
+  return [does, [...states.values()], ...rest]
+}
+
+function copyNode(tree: Tree, { id, parent, slot, isPresent }: TreeNode): CopiedNode {
+  const [record, position] = [tree[$.nodes].recordFor(id), slot ? formatElementId(tree[$.place].site, slot) : '']
+  return [id, (parent as TreeNode).id, ...copyOf(record), position, isPresent, placesOf(tree).markOf(id)]
+}
+
+/** Runs an edit, and adds the nodes that it hides to the undo step, in case they are purged. */
+function savingDeleted<R>(tree: Tree, edit: () => R): R {
+  const { format, inverses } = tree[$.place].site
+  if (format !== 2 || inverses === undefined) return edit()
+  const { length } = inverses
+  const result = edit()
+  const saved = inverses
+    .slice(length)
+    .flatMap(([container, inverse]) => (container === tree ? shownBy(inverse) : []))
+    .flatMap((id) => tree[$.shape].get(id) ?? [])
+    .filter(({ isPresent }) => !isPresent)
+    .map((node) => copyNode(tree, node))
+  if (saved.length > 0) noteInverse(tree, 'keep', saved as unknown as JsonValue)
+  return result
+}
+
+/** Replaces whatever is left of purged nodes with their saved content. */
+function writeAgain(tree: Tree, nodes: readonly CopiedNode[]): void {
+  if (nodes.length === 0) return
+  tree[$.touch]()
+  unrecorded(tree, () => {
+    erase(
+      tree,
+      nodes.map(([id]) => id),
+      PURGED,
+    )
+    for (const slot of nodes.flatMap(([id]) => tree[$.nodes].slotOf(id) ?? [])) presenceOf(slot).expectCopy()
+    tree[$.paste]({ slots: [], nodes } as unknown as JsonValue)
+  })
+}
+
+/** @param number the generation that the nodes are left with. */
+function erase(tree: Tree, ids: readonly string[], number: number | undefined): void {
+  tree[$.nodes].confirmPlaces()
+  tree[$.nodes].erase(ids)
+  for (const id of ids) placesOf(tree).setGeneration(id, number)
+}
+
+function purgedNodes(tree: Tree): string[] {
+  const places = placesOf(tree)
+  return places.writes
+    .keys()
+    .flatMap((key) => nodeOf(key) ?? [])
+    .filter((id) => places.isPurged(id))
+}
+
+/** Lists each deleted subtree, which expires as a whole, and the late edits of purged nodes. */
+function hiddenNodes(tree: Tree, only: string | undefined): Hidden[] {
+  const [nodes, places] = [tree[$.nodes], placesOf(tree)]
+  const { shape } = nodes
+  const isTop = ({ id, parent }: TreeNode) =>
+    only === undefined ? parent === shape.root || parent?.shows : id === only
+  const subtrees = [...shape.all()]
+    .filter((node) => !node.shows && isTop(node))
+    .map((top) => {
+      const found = [top]
+      for (const node of found) for (const child of shape.allChildren(node)) found.push(child)
+      return found.map(({ id }) => id)
+    })
+  const edited = purgedNodes(tree).filter((id) => id === (only ?? id) && hasRemains(nodes.slotOf(id)))
+  return [...subtrees, ...edited.map((id) => [id])].map((ids) => ({
+    seconds: ids.reduce((latest, id) => Math.max(latest, places.generation(id).seconds), 0),
+    bytes: () => ids.reduce((sum, id) => sum + encodedSize(nodes.slotOf(id)?.child), 0),
+    purge: () => erase(tree, ids, Math.max(PURGED, places.generation(ids[0] as string).number)),
+  }))
+}
+
+/**
+ * Reads ahead in a block. The returned function merges the block with `apply`, updates the nodes whose generations may
+ * have changed, and has those written again whose purge missed this user's undo or edit.
+ */
+function readPurges(tree: Tree, input: Decoder): ((apply: Apply) => void) | undefined {
+  const [nodes, { writes }] = [tree[$.nodes], placesOf(tree)]
+  if (!nodes.layout.isBuilt && tree.isBottom()) return undefined
+  const { single, block, removed } = (writes.constructor as typeof KeyedWrites).read(input)
+  const { keys, values } = block ?? { keys: single ? [single.key] : [], values: [single?.value] }
+  const changed = [...keys, ...(input.context ? writes.keys() : removed.map(({ key }) => key))].flatMap(
+    (key) => nodeOf(key) ?? [],
+  )
+  if (changed.length === 0) return undefined
+  return (apply) => {
+    const { site } = tree[$.place]
+    const { joint } = site
+    // This block may be the one that upgrades the document.
+    site.format = 2
+    const saved = keys.flatMap((key, i) => {
+      const slot = joint && isTombstone(values[i]) && nodes.slotOf(nodeOf(key) ?? '')
+      return slot && isAtRisk(slot, Infinity) ? [{ slot, node: copyNode(tree, nodes.shape.node(slot.key)) }] : []
+    })
+    nodes.layout.settling(() => {
+      apply()
+      for (const id of changed) {
+        const slot = nodes.slotOf(id)
+        if (slot) presenceOf(slot).refresh()
+        nodes.layout.noteChanged(id)
+      }
+    })
+    const missed = () => saved.filter(({ slot }) => isMissed(slot)).map(({ node }) => node)
+    if (missed().length > 0) joint?.repairs.push(() => tree[$.shows]() && writeAgain(tree, missed()))
+  }
+}
