@@ -12,6 +12,9 @@ const incompatible: readonly (readonly Feature[])[] = [
   ['format1', 'undo'],
   ['format1', 'map', 'removal'],
   ['format1', 'graph', 'removal'],
+  // It has no separators for replaced words, and its `text.set` rewrites everything between two differences.
+  ['format1', 'replacements'],
+  ['format1', 'wholeValues'],
   // The released client adds its seed to the stored one.
   ['format1', 'released', 'changedSeed', 'seed', 'turnover'],
   ['released', 'changedSeed', 'jointCreation'],
@@ -30,8 +33,7 @@ interface Exclusion {
  * so a test reports an exclusion that is no longer needed.
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
-  'whole-text-merges-badly': { features: ['wholeValues'] },
-  'replaced-words-run-together': { features: ['replacements'] },
+  'restored-word-lacks-its-space': { features: ['replacements', 'undo'] },
   'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
   'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },
   'early-removal-has-format-1': { features: ['earlyRemoval'], withOneOf: ['map', 'graph', 'undo'] },

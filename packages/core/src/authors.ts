@@ -5,6 +5,7 @@ import { isReservedActor } from './causality/reserved-actors.ts'
 import { marksIn } from './kernel/lists/restored.ts'
 import * as $ from './kernel/members.ts'
 import { firstWhere } from './lists.ts'
+import { blockSpans } from './rich/block-spans.ts'
 import type { Span } from './rich/positions.ts'
 import type { RichText } from './rich/rich-text.ts'
 import type { Sequence } from './sequence/sequence.ts'
@@ -33,7 +34,7 @@ export interface WrittenStretch {
 export function authors(text: Text | RichText, from = 0, to: number = text.length): readonly WrittenStretch[] {
   const stored = 'parts' in text ? text.parts.text : text
   const copies = copiesIn(stored.units.sequence)
-  const spans = 'parts' in text ? text[$.positions].blocks() : undefined
+  const spans = 'parts' in text ? blockSpans(text[$.positions]) : undefined
   if (spans === undefined) return writtenIn(stored, copies, from, to)
   ;(text as RichText)[$.positions].check(from, to)
   return joined(spans.flatMap((span) => writtenInBlock(stored, copies, span, from, to)))

@@ -14,8 +14,8 @@ export { canonicalText } from './codec/value-key.ts'
 export { gapsOf } from './diff/gaps.ts'
 export { ascending, unmoved } from './diff/order.ts'
 export { commonPairs, diff, type Hunk, type Pair, uniqueKeys } from './diff/sequence.ts'
-export { commonRanges, rewriteText, textChanges } from './diff/text.ts'
-export { type TextChange, wordChanges } from './diff/words.ts'
+export { commonRanges, keptEnds, rewriteText, textChanges } from './diff/text.ts'
+export { isLetter, type TextChange, tokensOf, wordChanges } from './diff/words.ts'
 export { isChange } from './document/change.ts'
 export { writtenFields } from './document/change-fields.ts'
 export { countEntries } from './document/count-entries.ts'
@@ -56,6 +56,7 @@ export { type Forwarded, forwardEdits } from './format-1/forward/forward.ts'
 export { inTurns } from './format-1/forward/in-turns.ts'
 export { listName, watchCopies } from './format-1/forward/watch.ts'
 export { resolveRestored } from './format-1/restored-cursor.ts'
+export { needsSpace } from './format-2/separators.ts'
 export { siftDown, siftUp } from './heap.ts'
 export { unrecorded } from './kernel/container.ts'
 export { KIND_BUNDLE } from './kernel/frame.ts'
@@ -79,24 +80,19 @@ export {
   reinstateList,
   reinstateRegister,
 } from './reinstate.ts'
-export type { PlannedWrite } from './rich/block-writer.ts'
+export type { MatchedWrite } from './rich/block-writer.ts'
 export { EMPTY_CONTAINER, fromUnits, isSameHead, sliceRuns, toUnits, unitsOf } from './rich/blocks.ts'
 export { documentAttributeKey } from './rich/containers.ts'
-export {
-  type Gap as BlockGap,
-  gapsBetween,
-  removalOf,
-  reordering,
-  withMoves,
-} from './rich/gaps.ts'
 export { Joins, restoreMarker } from './rich/joins.ts'
+export type { BlockMatch } from './rich/plan.ts'
 export { isInDeletedBlock, reviveBlock } from './rich/revive.ts'
 export { hasOnlySeed } from './rich/seeded.ts'
 export { type CopiedPart, copySuggestions, offsetsOf, pasteSuggestions } from './rich/suggest/copied.ts'
 export type { Cut } from './rich/suggest/types.ts'
-export { editTables, overrideLabels } from './rich/tables/edit.ts'
+export { editTables } from './rich/tables/edit.ts'
 export { settleTables } from './rich/tables/settle.ts'
 export { arrangedView, type BlockView } from './rich/tables/view.ts'
 export { fromTree, headOfNode, inlineNodeOf, nodeOfHead } from './rich/tree.ts'
-export { concurrentTextBehind } from './rich/units.ts'
+export { concurrentTextBehind, formatIn } from './rich/units.ts'
+export { writeBlocks } from './rich/write.ts'
 export { keepParent, pinPlaces } from './tree/rearrange.ts'

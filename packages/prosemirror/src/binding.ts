@@ -1,12 +1,13 @@
 /** Maps an editor document to the stored blocks and transfers changes in both directions. Needs no editor view. */
-import type { Block, RichText, Wrapper } from '@joinery/core'
+import type { Block, PlacedBlock, RichText, Wrapper } from '@joinery/core'
 import {
   arrangedView,
+  type BlockMatch,
   type BlockView,
   type Difference,
   editTables,
   isSameHead,
-  type PlannedWrite,
+  type MatchedWrite,
 } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import { Transform } from 'prosemirror-transform'
@@ -16,18 +17,17 @@ import { updateAround } from './render/around.ts'
 import { applyUpdate, type Update, updateAll, updateLeaf } from './render/render.ts'
 import { sameEnds } from './same-ends.ts'
 import { deletes, type Edit, type Replacement } from './write/edit.ts'
-import { type Lineage, planAround } from './write/plan.ts'
+import { type Lineage, matchOf } from './write/match.ts'
 import type { Repairs } from './write/repairs.ts'
-import { wordEditOf } from './write/retyped.ts'
 import { UserEdit } from './write/user-edit.ts'
-import { withWholeWords } from './write/whole-words.ts'
+import { wholeWordChanges } from './write/whole-words.ts'
 
 /** Stores edited blocks, directly or as a suggestion. */
 export type BlockWriter = (
   first: number,
   end: number,
   blocks: readonly Block[],
-  options: Required<PlannedWrite>,
+  options: Required<MatchedWrite>,
   replacement: Replacement & Lineage,
 ) => void
 
@@ -139,18 +139,22 @@ export class Binding {
     const replacement = userEdit.replacement()
     const { first, end, blocks, layout } = replacement
     const present = text.slice(first, end)
-    const word = wordEditOf(this.doc, edit)
     const at = userEdit.position === undefined ? undefined : this.unitAt(text, userEdit.position)
-    const replacing = { at, word, isDeleted: (unit: number) => deletes(edit, this.positionOf(text, unit)) }
-    const plan = withWholeWords(planAround(replacement, present, blocks), present, replacing)
-    const words = word ? [] : plan.words.map((position) => text.cursorAt(position, 'former'))
-    const options = { at, plan, namesContainers: true, knows: userEdit.knownTypes() }
+    const changes: BlockMatch['changes'] = ([source = 0], old, next) => {
+      const { from } = present[source] as PlacedBlock
+      const found = wholeWordChanges(old, next, {
+        at: at === undefined || at < from ? undefined : at - from,
+        isDeleted: (offset) => deletes(edit, this.positionOf(text, from + offset)),
+      })
+      repairs?.words.watch(text, from, old, found)
+      return found
+    }
+    const options = { at, match: { changes, ...matchOf(replacement, present, blocks) }, knows: userEdit.knownTypes() }
     const noteJoins = repairs?.joins.watch(text, present)
     if (first < end || blocks.length > 0)
       editTables(text, present, blocks, () => writer(first, end, blocks, options, replacement))
     noteJoins?.()
-    repairs?.words.note(text, word, at)
-    for (const cursor of words) repairs?.words.add(text, text.resolveCursor(cursor))
+    repairs?.words.note(text)
     return new Binding(layout, this.#shown && withUnknown(this.#shown, replacement))
   }
 

@@ -36,6 +36,10 @@ export const sentenceOf = (marks: readonly Mark[]): string => marks.map((mark) =
 /** Returns where a word begins, or the length of the text for the index after the last word. */
 export const offsetOf = (text: string, index: number): number => [...text.matchAll(/\S+/g)][index]?.index ?? text.length
 
+/** Returns what an author types to add a word. A merge can leave the last word without its space. */
+export const keysFor = (text: string, index: number, mark: Mark): string =>
+  /\S$/.test(text.slice(0, offsetOf(text, index))) ? ` ${mark} ` : `${mark} `
+
 /** Returns a line that is equal for equal content. */
 export function format(content: Content): string {
   const { kind, marks } = content

@@ -1,6 +1,6 @@
 /** How the back end reads marks in its view, and the operations with which it edits them. */
 import type { Operation } from '@joinery/http-client'
-import { offsetOf, type Place, sentenceOf, wordsOf } from '../oracle/place.ts'
+import { keysFor, offsetOf, type Place, sentenceOf, wordsOf } from '../oracle/place.ts'
 import type { Tally } from '../oracle/tally.ts'
 
 interface CardJson {
@@ -69,7 +69,7 @@ function textPlace(path: Place['path'], text: string, send: Send): Place {
     path,
     kind: 'sequence',
     marks: wordsOf(text),
-    insert: (index, mark) => send({ type: 'insert', index: offsetOf(text, index), text: `${mark} ` }),
+    insert: (index, mark) => send({ type: 'insert', index: offsetOf(text, index), text: keysFor(text, index, mark) }),
     remove: (index) =>
       send({ type: 'delete', index: offsetOf(text, index), count: offsetOf(text, index + 1) - offsetOf(text, index) }),
   }

@@ -1,5 +1,5 @@
 /** How a page reads and edits marks in each type. */
-import { offsetOf, type Place, sentenceOf, wordsOf } from '../oracle/place.ts'
+import { keysFor, offsetOf, type Place, sentenceOf, wordsOf } from '../oracle/place.ts'
 import type { Tally } from '../oracle/tally.ts'
 import type { Card, Root } from './schema.ts'
 
@@ -94,7 +94,7 @@ function typedPlace(path: Path, field: Root['text' | 'richText']): Place {
     path,
     kind: 'sequence',
     marks: wordsOf(text),
-    insert: (index, mark) => field.insert(offsetOf(text, index), `${mark} `),
+    insert: (index, mark) => field.insert(offsetOf(text, index), keysFor(text, index, mark)),
     remove: (index) => field.delete(offsetOf(text, index), offsetOf(text, index + 1) - offsetOf(text, index)),
   }
 }

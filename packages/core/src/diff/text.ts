@@ -1,37 +1,48 @@
 /** The edits that turn a plain text into another. */
-import { textDifference } from '../codec/difference.ts'
+import { type Difference, textDifference } from '../codec/difference.ts'
+import * as $ from '../kernel/members.ts'
 import type { Text } from '../types/text.ts'
 import { type TextChange, wordChanges } from './words.ts'
 
-/** Diffs two texts. A word is replaced whole, unless letters were only added to it or only removed. */
-export function textChanges(before: string, after: string): TextChange[] {
+/** Diffs two texts, for a document of the given format. */
+export function textChanges(before: string, after: string, format?: number): TextChange[] {
   if (before === after) return []
-  return wordChanges(before, after).map((change) => {
-    const { start, end } = textDifference(before.slice(change.at, change.at + change.count), change.inserted)
-    const count = change.count - start - end
-    const inserted = change.inserted.slice(start, change.inserted.length - end)
-    return count > 0 && inserted !== '' ? change : withSpaceBehind(before, { at: change.at + start, count, inserted })
+  return wordChanges(before, after).map(({ at, count, inserted }) => {
+    const { start, end } = keptEnds(before.slice(at, at + count), inserted, format)
+    const added = inserted.slice(start, inserted.length - end)
+    return withSpaceBehind(before, { at: at + start, count: count - start - end, inserted: added })
   })
+}
+
+/**
+ * Returns how much of a changed word stays at each end: nothing, unless letters were only added or only removed. In
+ * format 2, which keeps replacements apart, that must be a single letter, as when a form saves on every key.
+ */
+export function keptEnds(before: string, after: string, format?: number): Difference {
+  const kept = textDifference(before, after)
+  const [removed, added] = [before, after].map((word) => word.slice(kept.start, word.length - kept.end))
+  return (removed && added) || (format === 2 ? /\d|\S\S/ : /^\d+$/).test(`${removed}${added}`)
+    ? { start: 0, end: 0 }
+    : kept
 }
 
 /** Makes added or removed words take the space behind them. If writers chose differently, words would run together. */
 function withSpaceBehind(before: string, change: TextChange): TextChange {
   const { at, count, inserted } = change
-  if ((inserted[0] ?? before[at]) !== ' ' || before[at + count] !== ' ') return change
+  if ((count && inserted) || (inserted[0] ?? before[at]) !== ' ' || before[at + count] !== ' ') return change
   return { at: at + 1, count, inserted: inserted && `${inserted.slice(1)} ` }
 }
 
 /** Replaces `present`, the content of a text at `start`, by editing only the differences. */
-export function rewriteText(
-  text: Pick<Text, 'insert' | 'delete'>,
-  start: number,
-  present: string,
-  wanted: string,
-): void {
+export function rewriteText(text: Text, start: number, present: string, wanted: string): void {
+  const { format } = text[$.place].site
   let shift = start
-  for (const { at, count, inserted } of textChanges(present, wanted)) {
+  for (const { at, count, inserted } of textChanges(present, wanted, format)) {
+    // Inside the old word, the new one follows whatever others insert before it.
+    const replaced = format === 2 && count > 0 && text.idAt(at + shift)
     text.delete(at + shift, count)
-    text.insert(at + shift, inserted)
+    if (replaced) text.insertAfter(replaced, inserted)
+    else text.insert(at + shift, inserted)
     shift += inserted.length - count
   }
 }

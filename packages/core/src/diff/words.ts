@@ -14,6 +14,12 @@ const WORDS = /(?:(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Thai}])[\p{L}\p{N
 /** Texts that share less than this fraction of the shorter one are treated as unrelated, and replaced whole. */
 const SHARED_MIN = 1 / 3
 
+/** Splits a text into its words and the single characters between them. */
+export const tokensOf = (text: string): string[] => text.match(WORDS) ?? []
+
+/** Whether a character can be part of a longer word. */
+export const isLetter = (character = ''): boolean => character !== '' && tokensOf(`a${character}`).length === 1
+
 /** Returns the changes that turn `old` into `next`, in order. */
 export function wordChanges(old: string, next: string): TextChange[] {
   const whole = { at: 0, count: old.length, inserted: next }
@@ -39,17 +45,15 @@ function divided(old: string, { at, count, inserted }: TextChange, pattern: RegE
 
 /** Merges changes separated only by spaces or punctuation, so that concurrently written phrases do not interleave. */
 function joinNeighbours(old: string, changes: readonly TextChange[]): TextChange[] {
-  const joined: TextChange[] = []
+  const joined: { at: number; count: number; inserted: string }[] = []
   for (const change of changes) {
     const last = joined.at(-1)
     const between = last ? old.slice(last.at + last.count, change.at) : ''
-    if (!last || /[\p{L}\p{N}]/u.test(between)) joined.push(change)
-    else
-      joined[joined.length - 1] = {
-        at: last.at,
-        count: last.count + between.length + change.count,
-        inserted: last.inserted + between + change.inserted,
-      }
+    if (!last || /[\p{L}\p{N}]/u.test(between)) joined.push({ ...change })
+    else {
+      last.count += between.length + change.count
+      last.inserted += between + change.inserted
+    }
   }
   return joined
 }

@@ -1,10 +1,12 @@
 /** How a document gets format 2. It has that format once it includes one change of that format. */
 import { isReservedActor } from '../causality/reserved-actors.ts'
+import { textChanges } from '../diff/text.ts'
 import { refuse } from '../errors.ts'
 import { Container, type ContainerSite } from '../kernel/container.ts'
 import { addFormat, type IsNew, laterFormat, NODE_PLACES, PRESENCE, type StepEffect } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
+import { formatIn } from '../rich/units.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { withWholeCreations } from './creation-undo.ts'
 import { ifUnlocked, unlockHidden } from './hidden-undo.ts'
@@ -30,8 +32,11 @@ export interface AnyDocument<R = unknown> {
  * calls it for you; a bundle contains the code only if it has the call.
  */
 export function enableFormat2(): void {
-  addFormat({ number: 2, extend, undo, find: ifUnlocked, choice: { suffix: '.f-2', begin } })
+  addFormat({ number: 2, extend, diff, undo, find: ifUnlocked, choice: { suffix: '.f-2', begin } })
 }
+
+const diff = (text: Container, before: string, after: string) =>
+  formatIn(text) === 2 ? textChanges(before, after, 2) : undefined
 
 const derivations = new Map<number, (Base: never) => unknown>([
   [tags.text, revocableText],

@@ -21,6 +21,7 @@ import { encodedSize, type Hidden, type Hiding, hidden } from './hidden.ts'
 import { hiddenChild, ifUnlocked } from './hidden-undo.ts'
 import { record, type SequenceClass, withMarks } from './marked-sequence.ts'
 import { type Content, clip, endOf, type MarkedRun, type Range } from './marks.ts'
+import { withSeparators } from './separated-text.ts'
 
 /** Converts content that undo has saved. A record needs only its type, because its container was kept. */
 function contentOf(saved: SavedContent): Content {
@@ -124,7 +125,7 @@ function withDeletions(Base: SequenceClass): SequenceClass {
 }
 
 export function revocableText(Base: SequenceClass): unknown {
-  return class RevocableText extends (withDeletions(Base) as typeof Text) {
+  return class RevocableText extends withSeparators(withDeletions(Base) as typeof Text) {
     /** The base class refuses a malformed text, and writes the fixed bytes of a migration. */
     override set(text: string): void {
       if (this[$.place].site.format !== 2 || isReproducible(this) || !isWellFormed(text)) super.set(text)

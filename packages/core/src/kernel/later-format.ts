@@ -1,4 +1,6 @@
 /** Where format 2 attaches to the engine, which does not import it (see `format-2/DESIGN.md`). */
+
+import type { TextChange } from '../diff/words.ts'
 import type { Container, ContainerSite, Inverse } from './container.ts'
 import type { Address } from './shared-edits.ts'
 
@@ -27,6 +29,8 @@ interface LaterFormat {
   readonly choice: FormatChoice
   /** Returns a subclass that supports both formats, if the type differs between them. */
   extend(tag: number, Type: unknown): unknown
+  /** Diffs two versions of a text, if its document has this format. */
+  diff(text: Container, before: string, after: string): TextChange[] | undefined
   /** Called at the start of the change that undoes or redoes these effects. Returns those to revert. */
   undo(root: Container, effects: readonly StepEffect[]): readonly StepEffect[]
   /** Returns a deleted container if the running undo may edit it. */

@@ -3,6 +3,7 @@
 import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { type TextChange, wordChanges } from '../diff/words.ts'
+import { laterFormat } from '../kernel/later-format.ts'
 import type { Text } from '../types/text.ts'
 import { addHidden, closeBlocks, endUnitAt, insertBeforeUnit } from './block-ends.ts'
 import { areBreaks, type Block, MARKER, unitsOf } from './blocks.ts'
@@ -11,10 +12,11 @@ import { formatChanges, type Knows } from './format-changes.ts'
 import type { FormatWriter } from './format-writer.ts'
 import type { Wanted } from './formats.ts'
 import { byAge } from './formats.ts'
-import { type Gap, gapsBetween, type Plan, withMoves } from './gaps.ts'
+import type { Gap, Move } from './gaps.ts'
 import { INSIDE, PLACE, REMOVED } from './names.ts'
-import { movedBehind, originsOf, ranksOf } from './order.ts'
+import { movedBehind, originsOf, ranksOf, shiftedUp } from './order.ts'
 import { addSlot } from './places.ts'
+import { type BlockMatch, planOf } from './plan.ts'
 import type { RichIndex } from './rich-index.ts'
 import { deletesFirst, type StoredBlock } from './stored-blocks.ts'
 import type { JoinedBlock } from './tables/place-cells.ts'
@@ -30,19 +32,9 @@ export interface WriteOptions {
   readonly knows?: Knows
 }
 
-export interface PlannedWrite extends WriteOptions {
-  /** A precomputed diff, from a caller that can match old and new blocks. By default their texts are compared. */
-  readonly plan?: Plan
-  /** Whether all retained containers are given by id. Otherwise new containers are matched with existing ones. */
-  readonly namesContainers?: boolean
-}
-
-interface Surroundings {
-  /** The block before the written range. */
-  readonly former: StoredBlock | undefined
-  /** The block after the written range. */
-  readonly following: StoredBlock | undefined
-  readonly at: number | undefined
+export interface MatchedWrite extends WriteOptions {
+  /** With a match, all retained containers must be given by id. Otherwise new ones are matched with existing ones. */
+  readonly match?: BlockMatch | undefined
 }
 
 /** A deferred text edit at a position. */
@@ -50,6 +42,8 @@ interface Edit {
   readonly at: number
   /** The number of code units that the edit deletes. */
   readonly count: number
+  /** Whether it deletes a whole block. The order is checked once for a series of these, as that takes linear time. */
+  readonly removes?: boolean
   readonly run: () => void
 }
 
@@ -69,28 +63,44 @@ export class BlockWriter {
     first: number,
     end: number,
     wanted: readonly Block[],
-    { at, knows = () => true, plan, namesContainers = false }: PlannedWrite = {},
+    { at, knows = () => true, match }: MatchedWrite = {},
   ): void {
     const [top] = end === 0 ? this.#index.blocks(0, 1) : []
-    if (top?.from === 0 && top.inside === undefined && !plan?.gaps[0]?.isApart) {
+    if (top?.from === 0 && top.inside === undefined && !match?.origins[0]) {
       // The first block has no start marker to insert before, so rewrite it together with the new blocks.
       const { type, attrs, runs } = top
-      this.write(0, 1, [...wanted, { type, attrs, runs, inside: [] }], { at, knows, namesContainers })
+      this.write(0, 1, [...wanted, { type, attrs, runs, inside: [] }], { at, knows, match: match && { origins: [] } })
       return
     }
     const isTyping = this.#isTyping(first, end, wanted)
+    const [reorder, moves, gaps] = planOf(this.#index.blocks(first, end), wanted.map(unitsOf), match)
     const write = (): void => {
       const present = this.#index.blocks(first, end)
-      if (present.some(({ from, to, isLoose }) => from === 0 && to > 0 && !isLoose)) this.#reviveFirst()
-      if (present.some(({ isLoose }) => isLoose)) this.#splitting(() => this.#settle(first, end))()
+      // A deleted first block shows while it has text or is the only one. The write must not hide it again.
+      const isFixed = isReproducible(this.#text)
+      if (
+        (!isTyping && !isFixed && this.#text.length === 0) ||
+        present.some(({ from, to, isLoose }) => from === 0 && to > 0 && !isLoose)
+      )
+        this.#undelete(-1, isFixed ? 0 : 1)
+      if (present.some(({ isLoose }) => isLoose)) this.#keepingOrder(() => this.#settle(first, end))()
       const [former] = this.#index.blocks(Math.max(0, first - 1), first)
       const [following] = this.#index.blocks(end, end + 1)
-      if (plan?.reorder?.length) this.#moveAll(plan.reorder, this.#index.blocks(first, end), former)
-      this.#writeText(this.#index.blocks(first, end), wanted.map(unitsOf), { former, following, at }, plan)
+      this.#moveAll(reorder, this.#index.blocks(first, end), former)
+      const ordered = this.#index.blocks(first, end)
+      // Moves do not change stored positions, so these blocks stay valid for the edits.
+      this.#moveAll(moves, ordered, former)
+      this.#apply(
+        gaps.flatMap((gap) =>
+          gap.first === gap.end
+            ? this.#insertBlocks(ordered[gap.first - 1] ?? former, ordered[gap.first] ?? following, gap)
+            : this.#editsFor(gap, ordered.slice(gap.first, gap.end), at),
+        ),
+      )
       const blocks = this.#index.blocks(first, first + wanted.length)
       this.#formats.writeAll(formatChanges(blocks, wanted, knows))
-      this.#writeContainers(blocks, wanted, [former, following], first < end && !namesContainers)
-      if (isTyping && present[0]?.type === wanted[0]?.type && !plan?.gaps[0]?.isApart) return
+      this.#writeContainers(blocks, wanted, [former, following], first < end && !match)
+      if (isTyping && present[0]?.type === wanted[0]?.type && !gaps[0]?.isApart) return
       deleteBlocksOnUndo(this.#index, this.#formats, [former, ...present, following], first, first + wanted.length)
     }
     if (isTyping) write()
@@ -99,17 +109,22 @@ export class BlockWriter {
       this.#index.whileTorn(write)
       // A deleted first block stays behind when its container moves. The container then looks split and its lines get
       // reordered, so restore the intended order.
-      if (this.#hasMoves && this.#index.rare.some(deletesFirst))
-        this.#restore(this.#index.whileTorn(() => this.#index.order))
+      if (this.#index.rare.some(deletesFirst)) this.#restore(this.#index.whileTorn(() => this.#index.order))
     }
   }
 
   /** Writes moves so that lines reordered for display (to keep containers contiguous) stay in that order. */
   #storeOrder(): void {
-    const strays = straysIn(this.#index)
+    const index = this.#index
+    if (index.isAsStored || index.containers.isEmpty) return
+    const { order } = index
+    const strays = shiftedUp(
+      order,
+      index.whileTorn(() => index.order),
+    )
     if (strays.length === 0) return
-    const { order } = this.#index
-    for (const [block, before] of strays) this.#move([block], before)
+    for (const at of strays)
+      this.#move([this.#head(order[at] as number)], index.blocksOf(order.slice(at - 1, at)).at(-1))
     // Correct the order: a moved line also lands after any lines that share the move target of `before`.
     this.#index.whileTorn(() => this.#arrange(order, 0, 0))
   }
@@ -117,11 +132,14 @@ export class BlockWriter {
   /** Turns deleted but still visible blocks into normal ones, so that a text edit cannot hide or split them. */
   revive(first: number, end: number): void {
     if (this.#index.blocks(first, end).some(({ isLoose }) => isLoose)) this.keepOrder(() => this.#settle(first, end))
-    const blocks = this.#index.blocks(first, end)
+    for (const { from, to } of this.#index.blocks(first, end)) this.#undelete(from - 1, to)
+  }
+
+  /** Removes the deletion formats that have grown over text in a range. An edit there could make them split a block. */
+  #undelete(start: number, end: number): void {
     for (const format of this.#index.rare) {
       const { name, from, to } = format
-      if (name !== REMOVED || from >= to) continue
-      if (blocks.some((block) => from >= block.from - 1 && from < block.to)) this.#formats.remove(format)
+      if (name === REMOVED && from < to && from >= start && from < end) this.#formats.remove(format)
     }
   }
 
@@ -198,11 +216,6 @@ export class BlockWriter {
     return block !== undefined && this.#index.containers.around(block.inside).length === wanted[0]?.inside.length
   }
 
-  /** Undeletes the first block after others have typed in it. Otherwise, emptying it would hide it again. */
-  #reviveFirst(): void {
-    for (const format of this.#index.rare.filter(deletesFirst)) this.#formats.remove(format)
-  }
-
   /** Restores the start markers of deleted blocks that others have typed in. */
   #settle(first: number, end: number): void {
     const loose = this.#index.blocks(first, end).filter(({ isLoose }) => isLoose)
@@ -215,27 +228,25 @@ export class BlockWriter {
     }
   }
 
-  #writeText(present: readonly StoredBlock[], wanted: readonly string[], around: Surroundings, plan?: Plan): void {
-    const units = present.map(({ from, to }) => this.#text.slice(from, to))
-    const isRewritten = around.at === undefined && !isReproducible(this.#text)
-    const { gaps, moves } =
-      plan ??
-      withMoves(
-        gapsBetween(units, wanted).map((gap) => ({ ...gap, isRewritten })),
-        units,
-      )
-    // Moves do not change stored positions, so `present` stays valid for the edits below.
-    if (moves.length > 0) this.#moveAll(moves, present, around.former)
-    const edits = gaps.flatMap((gap) => this.#editsFor(gap, present, around))
+  #apply(edits: Edit[]): void {
     // Apply edits from last to first, so that positions stay valid. At equal positions, delete first.
-    for (const { run } of edits.sort((a, b) => b.at - a.at || b.count - a.count)) run()
+    edits.sort((a, b) => b.at - a.at || b.count - a.count)
+    let next = 0
+    const runDeletions = this.#keepingOrder(() => {
+      while (edits[next]?.removes) edits[next++]?.run()
+    })
+    while (next < edits.length) {
+      if (edits[next]?.removes) runDeletions()
+      else edits[next++]?.run()
+    }
   }
 
   /** Applies moves, then corrects the order: a move can overshoot when several lines share a move target. */
-  #moveAll(moves: Plan['moves'], present: readonly StoredBlock[], former: StoredBlock | undefined): void {
+  #moveAll(moves: readonly Move[], present: readonly StoredBlock[], former: StoredBlock | undefined): void {
+    if (moves.length === 0) return
     const lineOf = ({ from }: StoredBlock): number => this.#index.lines.at(from).index
     let wanted = this.#hasMoves ? this.#index.order : undefined
-    for (const { first, blocks } of moves) {
+    for (const [first, blocks] of moves) {
       const moved = blocks.map((i) => present[i] as StoredBlock)
       const before = present[first - 1] ?? former
       this.#move(moved, before)
@@ -244,51 +255,54 @@ export class BlockWriter {
     if (wanted) this.#restore(wanted)
   }
 
-  #editsFor(gap: Gap, present: readonly StoredBlock[], { former, following, at }: Surroundings): Edit[] {
-    const { first, end, wanted, isRewritten = false } = gap
-    if (first === end) {
-      return [this.#insertBlocks(present[first - 1] ?? former, present[first] ?? following, gap)]
-    }
-    const old = present.slice(first, end)
-    if (wanted.length === 0) return this.#removeBlocks(old, gap.home)
+  #editsFor({ wanted, changes, home }: Gap, old: readonly StoredBlock[], at: number | undefined): Edit[] {
+    if (wanted.length === 0) return old.map((block) => this.#remove(block, home))
     if (old.every(({ from, place }, i) => i === 0 || (from - 1 === old[i - 1]?.to && place === old[i - 1]?.place))) {
-      return this.#replace(old, wanted.join(MARKER), at, gap)
+      return this.#replace(old, wanted.join(MARKER), at, changes)
     }
     // Blocks that are adjacent on screen but not in storage are edited one by one.
     const pairs = Math.min(old.length, wanted.length)
     const changed = old.slice(0, pairs).flatMap((block, i) => {
-      return this.#replace([block], wanted.slice(i, i === pairs - 1 ? undefined : i + 1).join(MARKER), at, {
-        isRewritten,
-      })
+      return this.#replace([block], wanted.slice(i, i === pairs - 1 ? undefined : i + 1).join(MARKER), at)
     })
-    return [...changed, ...this.#removeBlocks(old.slice(pairs))]
+    return [...changed, ...old.slice(pairs).map((block) => this.#remove(block))]
   }
 
   #insertBlocks(before: StoredBlock | undefined, behind: StoredBlock | undefined, { wanted, isApart }: Gap): Edit {
     const beside = (before ?? behind) as StoredBlock
-    const position = before?.to ?? beside.from - 1
+    // A moved first block may be edited by the same write, so its end is no safe place for matched blocks.
+    const position = before?.to ?? (isApart && beside.place ? -1 : beside.from - 1)
     const units = wanted.join(MARKER)
     // Position -1 makes this insertion run last, even after an insertion that follows an empty first block.
     if (position < 0 && beside.inside === undefined && beside.place === undefined && !isApart)
-      return { at: position, count: 0, run: () => this.#insertFirst(units + MARKER) }
+      return {
+        at: position,
+        count: 0,
+        run: this.#keepingOrder(() => {
+          this.#text.insert(0, units + MARKER)
+          closeBlocks(this.#text, 0, units + MARKER)
+        }),
+      }
     // If the first block was moved or has no marker, insert the new blocks after it, then move them to the front.
+    const added = MARKER + units
     const isMoved = !before && (position < 0 || beside.place !== undefined)
     const run = (): void => {
       // Look up the end of the first line again, because other edits have run since this one was queued.
       const at = position < 0 ? this.#head(0).to : isMoved ? beside.to : position
       const isExposed = isApart && endUnitAt(this.#index, at) === undefined
-      insertUnits(this.#index, at, MARKER + units)
-      if (isExposed) this.#keepOut(at + MARKER.length + units.length, beside)
-      closeBlocks(this.#text, at, MARKER + units)
+      const insert = (): void => insertUnits(this.#index, at, added)
+      if (isMoved && !isReproducible(this.#text)) this.#keepingOrder(insert)()
+      else insert()
+      if (isExposed) this.#keepOut(at + added.length, beside)
+      closeBlocks(this.#text, at, added)
       const place = isMoved ? addSlot(this.#index, undefined) : beside.place
-      this.#placeBeside(place, at, at + MARKER.length + units.length)
+      this.#place(place, at, at + added.length)
     }
-    return { at: isMoved && position >= 0 ? beside.to : position, count: 0, run: before ? this.#splitting(run) : run }
-  }
-
-  #insertFirst(units: string): void {
-    this.#text.insert(0, units)
-    closeBlocks(this.#text, 0, units)
+    return {
+      at: isMoved && position >= 0 ? beside.to : position,
+      count: 0,
+      run: before ? this.#keepingOrder(run) : run,
+    }
   }
 
   /**
@@ -301,8 +315,8 @@ export class BlockWriter {
     )
   }
 
-  /** Wraps an edit to preserve block order, because a new marker can separate a line from its move targets. */
-  #splitting(edit: () => void): () => void {
+  /** Wraps an edit to preserve block order: adding or deleting a marker can put move targets into another line. */
+  #keepingOrder(edit: () => void): () => void {
     return this.#hasMoves ? () => this.keepOrder(edit) : edit
   }
 
@@ -310,53 +324,56 @@ export class BlockWriter {
     return this.#index.rare.some(({ name }) => name === PLACE)
   }
 
-  /** Copies a neighbour's `PLACE` format to new blocks, overriding any `PLACE` format that already covers them. */
-  #placeBeside(place: JsonValue | undefined, from: number, to: number): void {
+  /** Gives blocks a move target, or none, overriding any `PLACE` format that already covers them. */
+  #place(place: JsonValue | undefined, from: number, to: number): void {
     this.#formats.write({ name: PLACE, value: place ?? null, from, to })
   }
 
-  /** Deletes whole blocks. Text typed in them concurrently appears in separate blocks. */
-  #removeBlocks(blocks: readonly StoredBlock[], value: JsonValue = true): Edit[] {
-    return blocks.map(({ from: start, to, inside = '' }) => {
-      const from = Math.max(0, start - 1)
-      const run = (): void => {
-        const format = { name: REMOVED, value, from: start - 1, to }
-        // Deletions that specify a container can have different values, so they must not replace each other.
-        if (value === true) this.#formats.write(format)
-        else this.#formats.add(format)
-        this.#text.delete(from, to - from)
-        // Deleting the first block only hides it. Update its container, or the block would reappear in the old one.
-        if (start === 0 && value !== true && value !== inside)
-          this.#formats.write({ name: INSIDE, value: value || null, from: -1, to: 0 })
-      }
-      return { at: from, count: to - from, run }
-    })
+  /** Deletes a whole block. Text typed in it concurrently appears in a separate block. */
+  #remove({ from: start, to, inside = '' }: StoredBlock, value: JsonValue = true): Edit {
+    const from = Math.max(0, start - 1)
+    const run = (): void => {
+      const format = { name: REMOVED, value, from: start - 1, to }
+      // Deletions that specify a container can have different values, so they must not replace each other.
+      if (value === true) this.#formats.write(format)
+      else this.#formats.add(format)
+      this.#text.delete(from, to - from)
+      // Deleting the first block only hides it. Update its container, or the block would reappear in the old one.
+      if (start === 0 && value !== true && value !== inside)
+        this.#formats.write({ name: INSIDE, value: value || null, from: -1, to: 0 })
+    }
+    return { at: from, count: to - from, removes: true, run }
   }
 
   /** Moves blocks so that they follow the block `before`, or to the start if it is undefined. */
   #move(blocks: readonly StoredBlock[], before: StoredBlock | undefined): void {
     for (const [i, { from, to }] of blocks.entries()) {
-      this.#formats.write({ name: PLACE, value: addSlot(this.#index, blocks[i - 1] ?? before), from: from - 1, to })
+      this.#place(addSlot(this.#index, blocks[i - 1] ?? before), from - 1, to)
     }
   }
 
-  #replace(
-    old: readonly StoredBlock[],
-    wanted: string,
-    changedAt: number | undefined,
-    { kept, isRewritten }: Partial<Gap>,
-  ): Edit[] {
+  #replace(old: readonly StoredBlock[], wanted: string, changedAt: number | undefined, known?: Gap['changes']): Edit[] {
     const [first] = old as [StoredBlock]
     const { from } = first
     const present = this.#text.slice(from, (old.at(-1) as StoredBlock).to)
-    const startMax = changedAt === undefined || changedAt < from ? undefined : changedAt - from
-    const { start, end } = kept ?? textDifference(present, wanted, startMax)
-    const [deleted, inserted] = [present, wanted].map((units) => units.slice(start, units.length - end)) as [
-      string,
-      string,
-    ]
-    const changes = isRewritten ? wordChanges(deleted, inserted) : [{ at: 0, count: deleted.length, inserted }]
-    return changes.map((change) => this.#edit(first, { ...change, at: from + start + change.at }))
+    if (present === wanted && !known?.length) return []
+    const changes =
+      known ??
+      this.#diff(present, wanted, changedAt === undefined ? changedAt : changedAt < from ? Infinity : changedAt - from)
+    if (!isReproducible(this.#text)) this.#undelete(from, from + present.length)
+    return changes.map((change) => this.#edit(first, { ...change, at: from + change.at }))
+  }
+
+  /** Finds one change if its offset is known, and otherwise the changed words. */
+  #diff(present: string, wanted: string, offset: number | undefined): TextChange[] {
+    const { start, end } = textDifference(present, wanted, offset)
+    const deleted = present.slice(start, present.length - end)
+    const inserted = wanted.slice(start, wanted.length - end)
+    if (offset !== undefined || isReproducible(this.#text)) return [{ at: start, count: deleted.length, inserted }]
+    return (
+      laterFormat?.diff(this.#text, present, wanted) ??
+      wordChanges(deleted, inserted).map((change) => ({ ...change, at: start + change.at }))
+    )
   }
 
   #edit({ from, place }: StoredBlock, change: TextChange): Edit {
@@ -380,9 +397,13 @@ export class BlockWriter {
       if (skipped > 0) this.#text.delete(at, count)
       closeBlocks(this.#text, at, inserted)
       const border = inserted.indexOf(MARKER)
-      if (border >= 0) this.#placeBeside(place, at + border, at + inserted.length)
+      if (border >= 0) this.#place(place, at + border, at + inserted.length)
     }
-    return { at, count, run: inserted.includes(MARKER) ? this.#splitting(run) : run }
+    return {
+      at: change.at,
+      count,
+      run: (this.#text.slice(at, at + count) + inserted).includes(MARKER) ? this.#keepingOrder(run) : run,
+    }
   }
 
   #writeContainers(
@@ -407,22 +428,4 @@ export class BlockWriter {
     }
     this.#formats.writeAll(changes)
   }
-}
-
-type Stray = readonly [block: StoredBlock, before: StoredBlock | undefined]
-
-/** Returns the blocks that are shifted up for display to keep containers contiguous, each with its predecessor. */
-function straysIn(index: RichIndex): Stray[] {
-  const strays: Stray[] = []
-  if (index.isAsStored || index.containers.isEmpty) return strays
-  const { order } = index
-  const ranks = ranksOf(index.whileTorn(() => index.order))
-  let next = order.length
-  for (let at = next - 1; at >= 0; at -= 1) {
-    const line = order[at] as number
-    next = Math.min(next, ranks[line] as number)
-    if (ranks[line] === next) continue
-    strays.unshift([index.blocksOf([line])[0] as StoredBlock, index.blocksOf(order.slice(at - 1, at)).at(-1)])
-  }
-  return strays
 }

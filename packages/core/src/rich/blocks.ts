@@ -113,3 +113,10 @@ export function sliceRuns(runs: readonly Run[], from: number, to: number = Infin
 export function isSameHead(a: NodeHead, b: NodeHead): boolean {
   return a.type === b.type && isSameJson(a.attrs ?? {}, b.attrs ?? {})
 }
+
+/** Returns the number of containers that two blocks have in common. */
+export function sharedBy(a: readonly Pick<Wrapper, 'ref'>[], b: readonly Wrapper[]): number {
+  let depth = 0
+  while (depth < a.length && a[depth]?.ref === b[depth]?.ref) depth += 1
+  return depth
+}

@@ -165,8 +165,7 @@ export class ContainerMatch {
     let end = present.length
     for (const { ref, type } of [...wanted].reverse()) {
       if (this.#ids.has(ref)) continue
-      let at = end - 1
-      while (at >= 0 && (present[at]?.type !== type || this.#taken.has((present[at] as Container).ref))) at -= 1
+      const at = present.slice(0, end).findLastIndex((each) => each.type === type && !this.#taken.has(each.ref))
       if (at < 0) continue
       this.#take(ref, (present[at] as Container).ref)
       end = at

@@ -12,7 +12,7 @@ export type Knows = (type: string) => boolean
 export function formatChanges(present: readonly StoredBlock[], wanted: readonly Block[], knows: Knows): Wanted[] {
   return present.flatMap((block, i) => {
     const shall = wanted[i] as Block
-    const marks = runChanges(block, shall.runs).filter((each) => isKnown(each, block, knows))
+    const marks = runChanges(block, shall.runs, knows)
     return knows(block.type) ? [...headChanges(block, shall), ...marks] : marks
   })
 }
@@ -31,48 +31,31 @@ function valueChanges(
   after: Readonly<Record<string, JsonValue>>,
   range: Pick<Wanted, 'from' | 'to'>,
 ): Wanted[] {
-  const names = new Set([...Object.keys(before), ...Object.keys(after)])
-  return [...names]
+  return Object.keys({ ...before, ...after })
     .filter((name) => !isSameJson(before[name] ?? null, after[name] ?? null))
     .map((name) => ({ name, value: after[name] ?? null, ...range }))
 }
 
-/** Diffs the inline formatting of two versions of a block that have the same text. */
-function runChanges({ from, runs: present }: StoredBlock, wanted: readonly Run[]): Wanted[] {
+/** Diffs the inline formatting of two versions of a block. Changes to types that an editor lacks are unintentional. */
+function runChanges({ from: start, runs: present }: StoredBlock, wanted: readonly Run[], knows: Knows): Wanted[] {
   const changes: Wanted[] = []
-  const a = lengthsOf(present)
-  const b = lengthsOf(wanted)
-  let at = from
-  for (let i = 0, k = 0; i < a.length && k < b.length; ) {
-    const old = a[i] as Measured
-    const shall = b[k] as Measured
-    const to = Math.min(from + old.end, from + shall.end)
-    if (to > at) changes.push(...valueChanges(valuesOf(old.run), valuesOf(shall.run), { from: at, to }))
-    if (from + old.end === to) i += 1
-    if (from + shall.end === to) k += 1
-    at = to
+  for (let i = 0, k = 0, a = start, b = start; i < present.length && k < wanted.length; ) {
+    const old = present[i] as Run
+    const shall = wanted[k] as Run
+    const from = Math.max(a, b)
+    const to = Math.min(a + old.text.length, b + shall.text.length)
+    const isKnown = ({ name }: Wanted): boolean =>
+      name === EMBEDDED ? !old.embed || knows(old.embed.type) : knows(name.split('/')[0] as string)
+    if (from < to) changes.push(...valueChanges(valuesOf(old), valuesOf(shall), { from, to }).filter(isKnown))
+    if (a + old.text.length === to) {
+      a = to
+      i += 1
+    } else {
+      b = to
+      k += 1
+    }
   }
   return changes
-}
-
-/** Whether the editor supports the changed mark or embed type. Changes to unsupported types are unintentional. */
-function isKnown({ name, from }: Wanted, { from: start, runs }: StoredBlock, knows: Knows): boolean {
-  if (name !== EMBEDDED) return knows(name.split('/')[0] as string)
-  const present = lengthsOf(runs).find(({ end }) => end > from - start)?.run.embed
-  return !present || knows(present.type)
-}
-
-interface Measured {
-  readonly run: Run
-  readonly end: number
-}
-
-function lengthsOf(runs: readonly Run[]): Measured[] {
-  let end = 0
-  return runs.map((run) => {
-    end += run.text.length
-    return { run, end }
-  })
 }
 
 /** Returns a run's formats by name. An embed's missing `attrs` is normalized to `{}`. */

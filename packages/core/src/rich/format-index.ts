@@ -138,8 +138,7 @@ export class FormatIndex {
   }
 
   #move(): void {
-    const beside = new Set<Format>()
-    for (const edit of this.#edits) for (const format of this.#formats.shift(edit)) beside.add(format)
+    const beside = new Set(this.#edits.flatMap((edit) => this.#formats.shift(edit)))
     // Resolve all anchors again: a format on restored text may have moved to other lines, which need invalidating.
     if (this.#hasCopies) for (const format of this.#formats.all()) this.#placeAgain(format)
     for (const format of beside) {

@@ -97,13 +97,8 @@ export class Lines {
 
   delete(position: number, count: number): void {
     const { index, start } = this.at(position)
-    let end = start + this.#at(index).length
-    let lines = 1
-    while (end < position + count) {
-      end += this.#at(index + lines).length + 1
-      lines += 1
-    }
-    this.#put(index, lines, [end - start - count])
+    const last = this.at(position + count)
+    this.#put(index, last.index - index + 1, [last.start + this.#at(last.index).length - start - count])
   }
 
   /** Invalidates the lines that a range touches by replacing their objects. */

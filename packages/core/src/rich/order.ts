@@ -63,3 +63,15 @@ export function movedBehind(
   const stays = (line: number): boolean => !moved.has(line)
   return [...order.slice(0, end).filter(stays), ...moved, ...order.slice(end).filter(stays)]
 }
+
+/** Returns the indices in `order` of the lines that precede a line which they follow in `former`. */
+export function shiftedUp(order: readonly number[], former: readonly number[]): number[] {
+  const ranks = ranksOf(former)
+  const found: number[] = []
+  for (let at = order.length - 1, least = order.length; at >= 0; at -= 1) {
+    const rank = ranks[order[at] as number] as number
+    if (rank > least) found.push(at)
+    else least = rank
+  }
+  return found.reverse()
+}

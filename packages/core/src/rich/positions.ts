@@ -18,52 +18,37 @@ export interface Span {
 }
 
 export class Positions {
-  readonly #index: RichIndex
+  readonly index: RichIndex
   /** Writes block edits. Undefined in a `storedView()`, where positions are indices in the stored text. */
   readonly #writer: BlockWriter | undefined
-  #known: readonly [lines: object, containers: object, spans: readonly Span[] | undefined] | undefined
 
   constructor(index: RichIndex, writer: BlockWriter | undefined) {
-    this.#index = index
+    this.index = index
     this.#writer = writer
   }
 
   get #isAsStored(): boolean {
-    return !this.#writer || this.#index.isAsStored
+    return !this.#writer || this.index.isAsStored
   }
 
-  /** Returns a span per block, or undefined if positions equal stored indices. O(blocks) after a change. */
-  blocks(): readonly Span[] | undefined {
-    if (this.#isAsStored) return undefined
-    const lines = this.#index.lines.share()
-    const containers = this.#index.containers.version
-    if (this.#known?.[0] !== lines || this.#known[1] !== containers) this.#known = [lines, containers, this.slice(0)]
-    return this.#known[2]
-  }
-
-  /** Like `blocks`, but reads only the blocks `[first, end)`. */
+  /** Returns a span for each of the blocks `[first, end)`, or undefined if positions equal stored indices. */
   slice(first: number, end?: number): Span[] | undefined {
     if (this.#isAsStored) return undefined
-    const [, block, position] = this.#index.seek((_, each) => each <= first)
-    return spansOf(this.#index.blocks(block, end), position).slice(first - block)
+    const [, block, position] = this.index.seek((_, each) => each <= first)
+    return spansOf(this.index.blocks(block, end), position).slice(first - block)
   }
 
   /** Returns the index and span of the block at or nearest to a position. */
   #find(position: number): [number, Span] {
-    const { order } = this.#index
-    const [rank, first, start] = this.#index.seek((each, _, at) => at <= position && each < order.length)
-    const spans = spansOf(this.#index.blocksOf([order[rank] as number]), start)
+    const { order } = this.index
+    const [rank, first, start] = this.index.seek((each, _, at) => at <= position && each < order.length)
+    const spans = spansOf(this.index.blocksOf([order[rank] as number]), start)
     const found = spans.findLastIndex(({ at }, i) => at <= position || i === 0)
     return [first + found, spans[found] as Span]
   }
 
-  /** Returns all visible spans in display order. Consecutive spans are separated by one block boundary. */
-  spans(): readonly Span[] {
-    return this.blocks() ?? [{ from: 0, to: this.#index.text.length, at: 0 }]
-  }
-
   get length(): number {
-    const index = this.#index
+    const index = this.index
     return index.text.length + (this.#writer ? index.size - index.lines.all.length : 0)
   }
 
@@ -75,7 +60,7 @@ export class Positions {
 
   /** Returns the index of the block that contains a position. */
   blockAt(position: number): number {
-    return this.#isAsStored ? this.#index.blockAt(position) : this.#find(position)[0]
+    return this.#isAsStored ? this.index.blockAt(position) : this.#find(position)[0]
   }
 
   /** Converts a display position to an index in the stored text. */
@@ -88,7 +73,7 @@ export class Positions {
   /** Converts an index in the stored text to a display position. */
   shown(index: number): number {
     if (this.#isAsStored) return index
-    const block = this.#index.blockAt(index)
+    const block = this.index.blockAt(index)
     const [{ from, at }] = this.slice(block, block + 1) as [Span]
     return Math.max(0, index - from + at)
   }
@@ -98,7 +83,8 @@ export class Positions {
    * only if they are also adjacent in the stored text.
    */
   ranges(first: number, last: number): Range[] {
-    const spans = this.#isAsStored ? this.spans() : (this.slice(this.blockAt(first), this.blockAt(last) + 1) as Span[])
+    if (this.#isAsStored) return [{ start: first, end: last }]
+    const spans = this.slice(this.blockAt(first), this.blockAt(last) + 1) as Span[]
     const ranges = spans.flatMap(({ from, to, at }, i) => {
       const start = Math.max(first - at + from, spans[i - 1]?.to === from - 1 ? from - 1 : from)
       const end = Math.min(last - at + from, to)
@@ -111,7 +97,7 @@ export class Positions {
   edit(from: number, to: number, inserted: string, edit: (start: number) => void): void {
     const run = (): void => edit(this.stored(from))
     const writer = this.#writer
-    if (!writer || (this.#index.rare.length === 0 && this.#index.containers.isEmpty)) {
+    if (!writer || (this.index.rare.length === 0 && this.index.containers.isEmpty)) {
       run()
       return
     }

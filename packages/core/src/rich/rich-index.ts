@@ -212,32 +212,29 @@ export class RichIndex extends FormatIndex {
     return numbers.flatMap((line) => {
       const { start, blocks } = (lines.all[line] as Line).content as Content
       const by = lines.startOf(line) - start
-      return by === 0 ? blocks : blocks.map((block) => shifted(block, by))
+      return by === 0 ? blocks : blocks.map((block) => ({ ...block, from: block.from + by, to: block.to + by }))
     })
   }
 
   /** Computes the blocks of the given lines, unless they are cached. */
   #readMissing(numbers: readonly number[]): void {
     const { lines } = this
-    const missing = numbers
+    const ranges = numbers
       .filter((i) => !lines.all[i]?.content)
       .sort((a, b) => a - b)
-      .map((i) => ({ line: lines.all[i] as Line, start: lines.startOf(i) }))
-    if (missing.length === 0) return
-    const ranges = missing.map(({ line, start }) => ({ start, end: start + line.length }))
+      .map((i) => {
+        const line = lines.all[i] as Line
+        const start = lines.startOf(i)
+        return { line, start, end: start + line.length }
+      })
+    if (ranges.length === 0) return
     const first = (ranges[0] as Range).start
     const last = (ranges.at(-1) as Range).end
     const covering = coveredBy(this.formats.over(first - 1, last), ranges)
-    for (const [i, { line, start }] of missing.entries()) {
-      line.content = { start, blocks: readLine(this.text, start, start + line.length, covering[i] as Format[]) }
+    for (const [i, { line, start, end }] of ranges.entries()) {
+      line.content = { start, blocks: readLine(this.text, start, end, covering[i] as Format[]) }
     }
   }
 }
 
 const indices = new WeakMap<Text, RichIndex>()
-
-const shifted = (block: StoredBlock, by: number): StoredBlock => ({
-  ...block,
-  from: block.from + by,
-  to: block.to + by,
-})

@@ -3,7 +3,7 @@ import { isSameJson, isSecondHalf } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { firstWhere } from '../lists.ts'
 import type { Text } from '../types/text.ts'
-import { EMBED, fromUnits, type Marks, type NodeHead, type Run, readEmbed } from './blocks.ts'
+import { EMBED, fromUnits, type NodeHead, type Run, readEmbed } from './blocks.ts'
 import { byAge, type Format, type Value } from './formats.ts'
 import { mergeValues } from './merge/values.ts'
 import { EMBEDDED, isMark } from './names.ts'
@@ -43,7 +43,7 @@ export function runsOf(text: Text, from: number, to: number, formats: readonly F
   const sorted = [...borders].sort((a, b) => a - b)
   const runs: Run[] = []
   for (const [i, start] of sorted.slice(0, -1).entries()) {
-    for (const run of runsWith(units.slice(start, sorted[i + 1]), shownAt(inline, from + start))) addRun(runs, run)
+    for (const run of runsAt(units.slice(start, sorted[i + 1]), inline, from + start)) addRun(runs, run)
   }
   return runs
 }
@@ -54,12 +54,8 @@ function outsidePair(units: string, border: number): number {
   return isSecondHalf(units, at) ? at - 1 : at
 }
 
-interface Shown {
-  readonly marks: Marks
-  readonly embed: NodeHead | undefined
-}
-
-function shownAt(formats: readonly Format[], unit: number): Shown {
+/** Splits equally formatted text, which starts at `unit`, into text runs and embed runs. */
+function runsAt(units: string, formats: readonly Format[], unit: number): Run[] {
   const marks: Record<string, JsonValue> = {}
   let embed: NodeHead | undefined
   const values = new Map<string, Value>()
@@ -70,11 +66,6 @@ function shownAt(formats: readonly Format[], unit: number): Shown {
     if (name === EMBEDDED) embed = readEmbed(value)
     else if (value !== null) marks[name] = value
   }
-  return { marks, embed }
-}
-
-/** Splits equally formatted text into text runs and embed runs. */
-function runsWith(units: string, { marks, embed }: Shown): Run[] {
   const parts = (embed ? units.split(/(\uFFFC)/u) : [units]).filter((part) => part !== '')
   return parts.map((text) => (embed && text === EMBED ? { text, marks, embed } : { text: fromUnits(text), marks }))
 }

@@ -34,24 +34,23 @@ export const deletesFirst = ({ name, from }: Format): boolean => name === REMOVE
 
 /** Returns a line's block, plus one for each deleted block that has new text. @param formats sorted oldest first. */
 export function readLine(text: Text, start: number, end: number, formats: readonly Format[]): StoredBlock[] {
-  const deletions = new Map<number, Format>()
+  const cuts = new Map<number, Format>()
   for (const format of formats) {
     const { name, value, from, to } = format
     if (name !== REMOVED || from < start || from >= Math.min(to, end)) continue
     // If several adjacent blocks are deleted, surviving text belongs to the nearest block that starts before it.
-    const other = deletions.get(from)
-    if (value === null || !other || hiddenBefore(text, format) > hiddenBefore(text, other)) deletions.set(from, format)
+    const other = cuts.get(from)
+    if (value === null || !other || hiddenBefore(text, format) > hiddenBefore(text, other)) cuts.set(from, format)
   }
-  const cuts = new Map(Array.from(deletions, ([from, { value }]) => [from, value]))
   // Text at the start of a line forms a separate block only if the deletion specifies a container.
   const isFirstDeleted = start === 0 && formats.some(deletesFirst)
   const takesText = start === 0 && !isFirstDeleted && !headAt(-1, formats).inside
-  if (typeof cuts.get(start) !== 'string' || takesText) cuts.delete(start)
+  if (typeof cuts.get(start)?.value !== 'string' || takesText) cuts.delete(start)
   const borders = [start, ...[...cuts.keys()].sort((a, b) => a - b), end]
   const blocks = borders.slice(0, -1).map((from, i) => {
     const to = borders[i + 1] as number
     const isLoose = i > 0
-    const head = isLoose ? headAt(from, formats, cuts.get(from)) : headAt(from - 1, formats)
+    const head = isLoose ? headAt(from, formats, cuts.get(from)?.value) : headAt(from - 1, formats)
     return { from, to, isLoose, ...head, runs: runsOf(text, from, to, formats) }
   })
   // A deleted first block is hidden while it is empty.

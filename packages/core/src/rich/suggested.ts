@@ -72,7 +72,7 @@ export function without({ start, end }: Range, others: readonly Range[]): Range[
 /** Sorts ranges, and merges those that overlap or touch. */
 export function joinRanges(ranges: readonly Range[]): Range[] {
   const joined: Range[] = []
-  for (const { start, end } of [...ranges].sort((a, b) => a.start - b.start)) {
+  for (const { start, end } of ranges.toSorted((a, b) => a.start - b.start)) {
     const last = joined.at(-1)
     if (!last || last.end < start) joined.push({ start, end })
     else joined[joined.length - 1] = { start: last.start, end: Math.max(last.end, end) }
@@ -131,7 +131,7 @@ export function leaveOut(
   const left = new Map<Placed, Block>()
   let into: Placed | undefined
   // Iterate in stored order, which differs from the display order if blocks were moved.
-  for (const block of [...blocks].sort((a, b) => a.from - b.from)) {
+  for (const block of blocks.toSorted((a, b) => a.from - b.from)) {
     const near = ranges.filter(({ start, end }) => start <= block.to && end >= block.from)
     const isOut = (unit: number): boolean => covers(near, unit)
     if (!into || isLoose(block) || !isOut(block.from - 1) || covers(needed, block.from - 1)) into = block

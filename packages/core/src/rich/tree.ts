@@ -11,6 +11,7 @@ import {
   type NodeHead,
   PARAGRAPH,
   type Run,
+  sharedBy,
   type Wrapper,
 } from './blocks.ts'
 import { MARKS } from './names.ts'
@@ -59,8 +60,7 @@ export function toTree(blocks: readonly Block[]): RichNode[] {
   let open: { readonly ref: unknown; readonly node: Open }[] = []
   const add = (node: RichNode): number => (open.at(-1)?.node.content ?? top).push(node)
   for (const block of blocks) {
-    let depth = 0
-    while (depth < open.length && open[depth]?.ref === block.inside[depth]?.ref) depth += 1
+    const depth = sharedBy(open, block.inside)
     open = open.slice(0, depth)
     for (const wrapper of block.inside.slice(depth)) {
       const node: Open = { ...nodeOfHead(wrapper), content: [] }

@@ -12,6 +12,9 @@ import type { Text } from '../types/text.ts'
 export const isReproducible = (container: Container): boolean =>
   isReservedActor(container[$.place].site.actors.id(SELF))
 
+/** Returns the format of the document that holds a container. */
+export const formatIn = (container: Container): number | undefined => container[$.place].site.format
+
 /** Returns the packed dot of the code unit at a position. */
 export function unitAt(text: Text, position: number): number {
   const { actor, counter } = text.units.sequence.idAt(position)

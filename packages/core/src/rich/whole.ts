@@ -4,7 +4,7 @@
  * first, and blocks that start the following containers come last.
  */
 import { firstWhere } from '../lists.ts'
-import type { Wrapper } from './blocks.ts'
+import { sharedBy, type Wrapper } from './blocks.ts'
 
 /** Queries about blocks, by their index in the stored text. */
 export interface Row {
@@ -81,11 +81,4 @@ function sortPlace(order: number[], { start, end }: Place, row: Row): void {
   }
   const sorted = order.slice(start, end).sort((a, b) => closeness(b) - closeness(a))
   order.splice(start, end - start, ...sorted)
-}
-
-/** Returns the number of containers that two blocks have in common. */
-function sharedBy(a: readonly Wrapper[], b: readonly Wrapper[]): number {
-  let depth = 0
-  while (depth < a.length && a[depth]?.ref === b[depth]?.ref) depth += 1
-  return depth
 }

@@ -39,6 +39,13 @@ function build(): Vector[] {
       ben.edit(({ map, tree }) => [map, tree].map((each) => each.get('r')?.votes.increment())),
     'Ben overwrites a register': () => ben.edit(({ status }) => status.set('new')),
     'Ben undoes that': () => ben.undo(),
+    'Ann replaces the word': () => ann.edit(({ notes }) => notes.set('300')),
+    'Ben replaces it concurrently': () => ben.edit(({ notes }) => notes.set('150')),
+    'Ann deletes her word, which pins the separator': () => {
+      ann.receive(ben)
+      return ann.edit(({ notes }) => notes.delete(0, 3))
+    },
+    'Ann deletes the separator': () => ann.edit(({ notes }) => notes.delete(0, 1)),
   }
   const reader = new Doc({ actor: testActor('reader'), incarnation: 'first' })
   return Object.entries(steps).map(([name, step]) => {

@@ -1,7 +1,7 @@
 /** New blocks show where they were written, also beside blocks that are stored elsewhere than they show. */
 import { expect, test } from 'vitest'
 import { actorId, type Block, Doc, defineSchema, HybridClock, replicaId, richText } from '../../src/index.ts'
-import type { PlannedWrite } from '../../src/internal.ts'
+import type { MatchedWrite } from '../../src/internal.ts'
 
 const blockOf = (text: string, inside: Block['inside'] = []): Block => ({
   type: 'paragraph',
@@ -17,12 +17,21 @@ function docWith(blocks: readonly Block[]) {
 }
 
 test.each([
-  ['p,a,,c,q', { first: 2, blocks: [3] }, 'P,a,c,,,q,Q'],
-  ['o,p,a,,,q', { first: 2, blocks: [3, 4] }, 'O,p,,,x,a,q,Q'],
-])('%s, moved by %j, can become %s', (texts, move, wanted) => {
+  ['p,a,,c,q', [0, 1, 3, 2, 4], 'P,a,c,,,q,Q'],
+  ['o,p,a,,,q', [0, 1, 3, 4, 2, 5], 'O,p,,,x,a,q,Q'],
+])('%s, in the order %j, can become %s', (texts, order, wanted) => {
   const doc = docWith(texts.split(',').map((text) => blockOf(text)))
-  const moving: PlannedWrite = { plan: { gaps: [], moves: [move] } }
-  doc.change(({ body }) => body.replace(0, body.versions.length, [], moving))
+  const moving: MatchedWrite = {
+    match: { origins: order.map((i) => [i]), staying: new Set([0, 1, 2, order.length - 1]) },
+  }
+  doc.change(({ body }) =>
+    body.replace(
+      0,
+      body.versions.length,
+      order.map((i) => body.blocks()[i]!),
+      moving,
+    ),
+  )
   const blocks = wanted.split(',').map((text) => blockOf(text))
   doc.change(({ body }) => body.replace(0, body.versions.length, blocks))
   expect(`${doc.root.body}`.split('\n').join()).toBe(wanted)

@@ -2,7 +2,7 @@
  * Matches the blocks and containers of two versions of a rich text. Ids alone are not enough: Automerge's blocks have
  * none, and y-prosemirror creates an element again to change its type, and exchanges the texts of two to move them.
  */
-import type { Block, JsonValue } from '@joinery/core'
+import { type Block, type JsonValue, textDifference } from '@joinery/core'
 import { ascending, matchElements, pushTo } from '@joinery/core/internal'
 import { isInTable, type SourceBlock } from './outline.ts'
 
@@ -39,6 +39,35 @@ export function matchBlocks(before: Blocks, after: Blocks): Origins {
     if (origin && staying.has(origin.from) && !(origin.replaces && after[to]?.id)) origins.set(to, origin.from)
   }
   return origins
+}
+
+/** Returns the sources of each block. A pair extends over unmatched neighbours that have given or taken its text. */
+export function withSplitsAndJoins(before: Blocks, after: Blocks, origins: Origins): number[][] {
+  const sources = after.map((_, to) => [origins.get(to) ?? []].flat())
+  const taken = new Set(origins.values())
+  for (const [to, from] of [...origins].sort(([a], [b]) => a - b)) {
+    const [was, now] = [before[from], after[to]] as [SourceBlock, SourceBlock]
+    const own = [from]
+    for (const step of [-1, 1]) {
+      for (let i = to + step; sources[i]?.length === 0 && isPartOf(was, now, after[i]); i += step) sources[i] = own
+      for (let i = from + step; !taken.has(i) && isPartOf(now, was, before[i]); i += step) {
+        taken.add(i)
+        own.push(i)
+      }
+    }
+    sources[to] = own.sort((a, b) => a - b)
+  }
+  return sources
+}
+
+/** Whether `part` has the text of `whole` that `sibling` lacks. */
+function isPartOf(whole: SourceBlock, sibling: SourceBlock, part: SourceBlock | undefined): boolean {
+  if (part === undefined || isInTable(part) !== isInTable(sibling)) return false
+  if (isInTable(part) && part.inside.at(-1)?.ref !== sibling.inside.at(-1)?.ref) return false
+  const { start, end } = textDifference(whole.units, sibling.units)
+  const moved = whole.units.slice(start, whole.units.length - end).trim()
+  const own = part.units.replace(/^[\s\p{P}]+|[\s\p{P}]$/gu, '')
+  return moved !== '' && own !== '' && (moved.includes(own) || (own.includes(moved) && 2 * moved.length > own.length))
 }
 
 /** Describes a block for a comparison by similarity. One without words is only recognised by its id, if it has one. */

@@ -4,7 +4,7 @@ import { type Cut, diff, unitsOf } from '@joinery/core/internal'
 import { Mapping, type StepMap } from 'prosemirror-transform'
 import type { Layout } from '../layout/layout.ts'
 import type { Edit, Replacement } from '../write/edit.ts'
-import type { Lineage } from '../write/plan.ts'
+import type { Lineage } from '../write/match.ts'
 
 type Offsets = readonly [present: number, wanted: number]
 

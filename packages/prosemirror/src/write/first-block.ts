@@ -4,7 +4,7 @@
  * first block with blocks of its own.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
-import { removalOf, unrecorded } from '@joinery/core/internal'
+import { unrecorded } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { BlockWriter } from '../binding.ts'
 
@@ -18,9 +18,8 @@ export function separatingWriter(text: RichText, doc: Node): BlockWriter {
     const blank = text.length === 0 && hasRoom(doc) ? text.slice(0, 1).find(isUntouched) : undefined
     if (blank === undefined || blocks[0] === undefined) return text.replace(first, end, blocks, options)
     const shown = first === 0 && end === 1 ? shownAround(doc, blocks[0]) : []
-    const gaps = [{ first: 1, end: 1, wanted: [''], isApart: true }, removalOf(blank, 0)]
-    const planned = { ...options, plan: { gaps, moves: [] } }
-    unrecorded(text.parts.containers, () => text.replace(0, 1, [{ ...blank, inside: shown }], planned))
+    const asNew = { ...options, match: { origins: [[]] } }
+    unrecorded(text.parts.containers, () => text.replace(0, 1, [{ ...blank, inside: shown }], asNew))
     const [{ from, inside }] = text.slice(0, 1) as [PlacedBlock]
     const stored = new Map(shown.map(({ ref }, depth) => [ref, inside[depth]?.ref]))
     const named = blocks.map((block) => ({

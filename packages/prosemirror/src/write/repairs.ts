@@ -2,7 +2,7 @@
 import type { RichText } from '@joinery/core'
 import { Joins, restoreMarker } from '@joinery/core/internal'
 import type { Schema } from 'prosemirror-model'
-import { RetypedWords } from './retyped.ts'
+import { RetypedWords } from '../format-1/retyped.ts'
 
 type Repair = (text: RichText) => void
 

@@ -9,9 +9,9 @@ import { unitsBefore } from '../layout/units.ts'
 import { isTable } from '../render/tables.ts'
 import { Containers, chainOf, type Link } from './containers.ts'
 import { Comparison, type Edit, type Replacement } from './edit.ts'
+import type { Kept, Lineage } from './match.ts'
 import { type FormerRuns, mergeHead, mergeRuns } from './merge.ts'
 import { isEmptyCell } from './origins.ts'
-import type { Kept, Lineage } from './plan.ts'
 import { headOf, runOf } from './stored-form.ts'
 
 const lengthOf = (runs: readonly Run[]): number => runs.reduce((sum, { text }) => sum + text.length, 0)

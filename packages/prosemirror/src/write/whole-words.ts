@@ -2,62 +2,32 @@
  * Widens text diffs to whole words. With minimal diffs, concurrent replacements of one word would mix their letters:
  * replacing 100 with both 300 and 150 would give 350.
  */
-import { type PlacedBlock, textDifference } from '@joinery/core'
-import { type BlockGap, type PlannedWrite, unitsOf } from '@joinery/core/internal'
-import { isLetter, replacedLength, type WordEdit } from './retyped.ts'
+import { textDifference } from '@joinery/core'
+import { isLetter, type TextChange, wordChanges } from '@joinery/core/internal'
 
-type Plan = NonNullable<PlannedWrite['plan']>
-
+/** What the editor's steps say about an edited text, by offsets in that text. */
 interface Replacing {
-  /** The text offset at which the edit begins, if known. */
+  /** Where the edit begins, if that is known and within the text. */
   readonly at: number | undefined
-  readonly word: WordEdit | undefined
-  /** Whether the edit deleted the character at this offset in the stored text. */
-  readonly isDeleted: (position: number) => boolean
+  readonly isDeleted: (offset: number) => boolean
 }
 
-interface WordGap extends BlockGap {
-  /** The text offset of the replaced word. */
-  readonly wordAt?: number | undefined
-}
-
-/** Treats punctuation between letters or digits as part of the word, as in prices, dates and addresses. */
+/** A user who replaces a date or an address means all of it, including the punctuation between its words. */
 const isInWord = (text: string, at: number): boolean =>
   isLetter(text[at]) || (/[.,:'’/@_-]/.test(text.charAt(at)) && isLetter(text[at - 1]) && isLetter(text[at + 1]))
 
-/** Widens a plan's replacements to whole words, and adds the positions of the replaced words. */
-export function withWholeWords(
-  plan: Plan,
-  present: readonly PlacedBlock[],
-  replacing: Replacing,
-): Plan & { words: number[] } {
-  const gaps: readonly WordGap[] = plan.reorder?.length
-    ? plan.gaps
-    : plan.gaps.map((gap) => widened(gap, present, replacing))
-  return { ...plan, gaps, words: gaps.flatMap(({ wordAt }) => wordAt ?? []) }
-}
-
-function widened(planned: BlockGap, present: readonly PlacedBlock[], { at, word, isDeleted }: Replacing): WordGap {
-  const blocks = present.slice(planned.first, planned.end)
-  const [from, to] = [blocks[0]?.from, blocks.at(-1)?.to]
-  if (from === undefined || to === undefined) return planned
-  // Detect blocks that were replaced whole, as `setContent` does even for a small change.
-  const gap = { ...planned, isRewritten: (at === undefined || at < from) && isDeleted(from) }
-  if (gap.wanted.length !== blocks.length) return gap
-  const [old, next] = [blocks.map(unitsOf).join('\n'), gap.wanted.join('\n')]
-  if (old.length !== to - from) return gap
-  let { start, end } = textDifference(old, next, at === undefined || at < from ? undefined : at - from)
-  const isReplaced = (offset: number): boolean => isInWord(old, offset) && isDeleted(from + offset)
-  const touchesWord = (offset: number): boolean =>
-    [old, next].some((text) => isInWord(text, offset < 0 ? text.length + offset : offset))
-  end = Math.min(end, old.length - start - ((word && replacedLength(word)) ?? 0))
-  while (touchesWord(start) && isReplaced(start - 1)) start -= 1
-  while (touchesWord(-end - 1) && isReplaced(old.length - end)) end -= 1
-  const replacesWord =
-    !isLetter(old[start - 1]) && [old, next].every((text) => isLetter(text.slice(start, text.length - end)))
-  return {
-    ...gap,
-    kept: { start, end },
-    wordAt: replacesWord && !isLetter(old[old.length - end]) ? from + start : undefined,
+export function wholeWordChanges(old: string, next: string, { at, isDeleted }: Replacing): TextChange[] {
+  if (old === next) return []
+  let { start, end } = textDifference(old, next, at)
+  if (old.split('\n').length === next.split('\n').length) {
+    const isReplaced = (offset: number): boolean => isInWord(old, offset) && isDeleted(offset)
+    const touchesWord = (offset: number): boolean =>
+      [old, next].some((text) => isInWord(text, offset < 0 ? text.length + offset : offset))
+    while (touchesWord(start) && isReplaced(start - 1)) start -= 1
+    while (touchesWord(-end - 1) && isReplaced(old.length - end)) end -= 1
   }
+  const [deleted, inserted] = [old.slice(start, old.length - end), next.slice(start, next.length - end)]
+  // `setContent` replaces blocks whole, even for a small change.
+  if (at !== undefined || !isDeleted(0)) return [{ at: start, count: deleted.length, inserted }]
+  return wordChanges(deleted, inserted).map((change) => ({ ...change, at: start + change.at }))
 }

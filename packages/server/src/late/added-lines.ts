@@ -77,3 +77,17 @@ function indexBehind(line: Placed, { depth, order }: Target): number {
   while (sharedDepth(line.block.inside, order[at]?.block.inside ?? []) > depth) at += 1
   return at
 }
+
+/** Keeps the blocks that a request has prepended in front of those that the author has added to the first block. */
+export function withPrependedFirst(order: readonly Placed[], moments: Moments): readonly Placed[] {
+  const { base, author, server, merged, isServer } = moments
+  const count = server.lines.findIndex((line) => [base, author].some((then) => then.lineEnding(server, line)))
+  if (count < 1 || server.lines[count]?.block.from !== 0 || base.lines[0]?.block.from !== 0) return order
+  const lines = server.lines.slice(0, count)
+  const container = server.lines[count]?.block.inside[0]?.ref
+  const isApart = ({ start, block }: Placed): boolean =>
+    isServer(server.actorOf(start)) && (container === undefined || block.inside[0]?.ref !== container)
+  if (!lines.every(isApart)) return order
+  const prepended = new Set(lines.flatMap(({ start }) => merged.lineWith(server, start) ?? []))
+  return [...prepended, ...order.filter((line) => !prepended.has(line))]
+}

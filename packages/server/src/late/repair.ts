@@ -6,11 +6,10 @@ import { counterpart, type Doc, type PlacedBlock, type RichText, Struct, type Wr
 import type { Line, MergedBlock } from '../rich-text/flat-text.ts'
 import { type Grid, gridsIn, placeOf, type Sides } from '../rich-text/grids.ts'
 import { Identified } from '../rich-text/identified.ts'
+import { writeMerged } from '../rich-text/match.ts'
 import { richTextOf } from '../rich-text/stored.ts'
 import { type TableGrids, withWholeTables } from '../rich-text/whole-tables.ts'
-import { rewrite, withFewMoves } from '../rich-text/write-blocks.ts'
-import { type Moments, withAddedLines } from './added-lines.ts'
-import { restorePrepended, withPrependedFirst } from './prepended.ts'
+import { type Moments, withAddedLines, withPrependedFirst } from './added-lines.ts'
 import { strayText } from './stray-text.ts'
 
 type Path = readonly Wrapper[]
@@ -32,10 +31,7 @@ export function applyLate(doc: Doc, { seen, changes, texts, isServer }: LateRun)
     for (const { text, base, server } of before) {
       const target = textIn(text, doc)
       if (target === undefined) continue
-      const moments = { base, server, isServer, author: read(text, seen), merged: new Identified(target) }
-      const prepended = restorePrepended(target, moments)
-      const merged = prepended === undefined ? moments.merged : new Identified(target, prepended)
-      repair(target, { ...moments, merged }, prepended)
+      repair(target, { base, server, isServer, author: read(text, seen), merged: new Identified(target) })
     }
   })
 }
@@ -47,21 +43,12 @@ function textIn(text: Struct, doc: Doc): RichText | undefined {
 
 const read = (text: Struct, doc: Doc): Identified => new Identified(textIn(text, doc))
 
-function repair(target: RichText, moments: Moments, prepended: number | undefined): void {
+function repair(target: RichText, moments: Moments): void {
   const blocks = withWholeTables(blocksInOrder(moments), tablesIn(moments))
   const markers = deletedAmongDeleted(moments, blocks)
   for (const position of markers) target.delete(position, 1)
-  if (markers.length > 0) repair(target, { ...moments, merged: new Identified(target, prepended) }, prepended)
-  else write(target, moments.merged, withFewMoves(blocks))
-}
-
-/** Writes the new block order. Throws if text was recreated instead of moved, because later edits would miss it. */
-function write(target: RichText, merged: Identified, blocks: readonly MergedBlock[]): void {
-  rewrite(target, merged.lines, blocks)
-  const after = new Identified(target)
-  const isMisplaced = ({ sources: [line], runs }: MergedBlock, index: number): boolean =>
-    runs.length > 0 && runs === line?.block.runs && after.lineWith(merged, line.start + 1)?.index !== index
-  if (blocks.some(isMisplaced)) throw new Error('rich text blocks could not be reordered')
+  if (markers.length > 0) repair(target, { ...moments, merged: new Identified(target) })
+  else writeMerged(target, moments.merged.lines, blocks)
 }
 
 /**

@@ -48,17 +48,12 @@ export class RichTextWatch {
 /** Returns the path of the rich text if the patch changes its block layout, otherwise undefined. */
 function layoutPath(patch: Patch): Patch['path'] | undefined {
   const isFormat = patch.type === 'set' && patch.path.at(-2) === 'formats' && Array.isArray(patch.value)
-  return isFormat && isLayout(patch.value) ? patch.path.slice(0, -2) : undefined
+  return isFormat && LAYOUT.includes(patch.value[0]) ? patch.path.slice(0, -2) : undefined
 }
 
-/** Whether a format affects layout. This includes the first block's formats, which prepended blocks inherit. */
-function isLayout([name, , begin]: readonly unknown[]): boolean {
-  return LAYOUT.includes(name) || (begin === '' && `${name}`.startsWith(':'))
-}
-
-/** Whether an insertion is plain typing: it adds no block, is not in a deleted block and is not at position 0. */
+/** Whether an insertion is plain typing: it adds no block, and is not in a deleted block. */
 function isTyping(rich: RichText, position: number, units: string): boolean {
-  if (position === 0 || units.includes('\n')) return false
+  if (units.includes('\n')) return false
   const index = rich.blockAt(Math.min(position + 1, rich.length))
   const blocks = rich.slice(Math.max(0, index - 1), index + 1)
   const [block, before] = blocks.reverse()

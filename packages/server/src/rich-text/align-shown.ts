@@ -11,7 +11,7 @@ type Row = readonly (readonly Line[])[]
 
 /** Maps each character index of `shown` to its index in `base`, or to `NONE`. */
 export function alignShown(base: FlatText, shown: FlatText): Int32Array {
-  const aligner = new Aligner(base, shown, () => true)
+  const aligner = new Aligner(base, shown, { keepsSpace: () => true })
   const [stored, rows] = [rowsIn(base), rowsIn(shown)]
   let [from, to] = [0, 0]
   // Skip matching by position if the row counts differ: rendering adds rows to a malformed table.

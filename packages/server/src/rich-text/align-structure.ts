@@ -3,7 +3,7 @@
  * empty or duplicate line is thus identified by its container, never by its position in the whole text.
  */
 import { unmoved } from '@joinery/core/internal'
-import { Aligner, type Alignment } from './align.ts'
+import { Aligner, type Alignment, type AlignOptions } from './align.ts'
 import { LIST, TABLE } from './block-kinds.ts'
 import { type FlatText, type Line, NONE, range } from './flat-text.ts'
 import { LINE, outlineOf, type Part, shortNames } from './outline.ts'
@@ -14,8 +14,8 @@ import { pairCells, pairTables } from './tables.ts'
 type Gap = readonly [from: readonly Line[], to: readonly Line[]]
 
 /** Like `align`, but matches containers and sections before lines. */
-export function alignStructure(before: FlatText, after: FlatText, keepsSpace: (unit: number) => boolean): Alignment {
-  const aligner = new Aligner(before, after, keepsSpace)
+export function alignStructure(before: FlatText, after: FlatText, options: AlignOptions): Alignment {
+  const aligner = new Aligner(before, after, options)
   const nameOf = shortNames()
   new Matcher(before, after, aligner).match(outlineOf(before, nameOf), outlineOf(after, nameOf))
   return { origins: aligner.origins, moved: movedLines(before, after, aligner.origins) }

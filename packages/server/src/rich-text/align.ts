@@ -1,6 +1,6 @@
 /** Matches the characters of two rich texts, by comparing whole blocks first, then words, then letters. */
-import { type Block, textDifference } from '@joinery/core'
-import { commonPairs, gapsOf, type Pair } from '@joinery/core/internal'
+import type { Block } from '@joinery/core'
+import { commonPairs, gapsOf, keptEnds, type Pair, tokensOf } from '@joinery/core/internal'
 import { addressOf, isBlank, isLeaf } from './block-kinds.ts'
 import { contentOf, type FlatText, type Line, NONE, range } from './flat-text.ts'
 
@@ -23,20 +23,18 @@ interface Tokenized {
   readonly tokens: readonly Token[]
 }
 
-/** A word, or any other character. Scripts without spaces are compared by character. */
-const TOKEN = /(?:(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]){1,200}|./gsu
-
-function tokensOf(flat: FlatText, line: Line): Token[] {
-  const { start: marker, end } = line
-  return Array.from(flat.text.slice(marker + 1, end).matchAll(TOKEN), ({ 0: text, index }) => {
-    const start = marker + 1 + index
+function tokensIn(flat: FlatText, line: Line): Token[] {
+  let end = line.start + 1
+  return tokensOf(flat.text.slice(end, line.end)).map((text) => {
+    const start = end
+    end += text.length
     const embed = flat.runAt(start)?.embed
     return { line, start, text, key: embed === undefined ? text : JSON.stringify([embed.type, embed.attrs?.src]) }
   })
 }
 
 const tokenized = (flat: FlatText, lines: readonly Line[]): Tokenized[] =>
-  lines.map((line) => ({ line, tokens: tokensOf(flat, line) }))
+  lines.map((line) => ({ line, tokens: tokensIn(flat, line) }))
 
 /** Returns a key that is equal for lines with the same type and content. */
 export function keyOf(flat: FlatText, { block, start, end }: Line): string {
@@ -88,14 +86,21 @@ function placeFor(block: Block, lines: readonly Tokenized[], start: number, end:
   return places.find((place) => isBlank(blockAt(place)) === isBlank(block)) ?? places[0] ?? NONE
 }
 
+export interface AlignOptions {
+  /** Whether a space between two replaced words stays. */
+  readonly keepsSpace: (unit: number) => boolean
+  /** The format of the document, which decides how much of a changed word stays. */
+  readonly format?: number | undefined
+}
+
 export class Aligner {
   readonly origins: Int32Array
   readonly #before: FlatText
   readonly #after: FlatText
-  readonly #keepsSpace: (unit: number) => boolean
+  readonly #options: AlignOptions
 
-  constructor(before: FlatText, after: FlatText, keepsSpace: (unit: number) => boolean) {
-    this.#keepsSpace = keepsSpace
+  constructor(before: FlatText, after: FlatText, options: AlignOptions) {
+    this.#options = options
     this.#before = before
     this.#after = after
     this.origins = new Int32Array(after.length).fill(NONE)
@@ -157,7 +162,7 @@ export class Aligner {
     const all = commonPairs(a.map(keyOfToken), b.map(keyOfToken))
     // Ignore a space between two replaced words, which matches only by coincidence.
     const isAtEdge = ([i, k]: Pair): boolean => i + k === 0 || (i === a.length - 1 && k === b.length - 1)
-    const isKept = ({ key, start }: Token): boolean => key !== ' ' || this.#keepsSpace(start)
+    const isKept = ({ key, start }: Token): boolean => key !== ' ' || this.#options.keepsSpace(start)
     const pairs = all.filter((pair) => isKept(a[pair[0]] as Token) || isAtEdge(pair))
     let used: Pair = [0, 0]
     for (const { start, next, ...gap } of gapsOf(a, b, pairs)) {
@@ -170,12 +175,11 @@ export class Aligner {
     return used
   }
 
-  /** Matches the common prefix and suffix of a word that was corrected or extended. */
+  /** Matches the common prefix and suffix of a word that was extended or shortened. */
   #pairLetters([from]: readonly Token[], [to]: readonly Token[]): boolean {
     if (from === undefined || to === undefined || from.text === to.text) return false
-    const { start, end } = textDifference(from.text, to.text)
-    const shorter = Math.min(from.text.length, to.text.length)
-    if (start + end < shorter && (start + end < 2 || 2 * (start + end) < shorter)) return false
+    const { start, end } = keptEnds(from.text, to.text, this.#options.format)
+    if (start + end === 0) return false
     this.#pair(from.start, to.start, start)
     this.#pair(from.start + from.text.length - end, to.start + to.text.length - end, end)
     return true

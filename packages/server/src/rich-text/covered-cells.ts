@@ -28,7 +28,7 @@ export function withoutCoveredCells({ shown, sent }: Edited, filled: readonly Bl
   const isCovered = filled.map(({ runs, inside }) => runs.length === 0 && isCell(inside.at(-1)?.type))
   const [before, after] = [new FlatText(shown), new FlatText(sent)]
   const covered = new Set(before.lines.filter((_, i) => isCovered[i]).map(({ start }) => start))
-  const { origins } = alignStructure(before, after, () => false)
+  const { origins } = alignStructure(before, after, { keepsSpace: () => false })
   // A row whose only text was replaced cannot be aligned. If the cell count is unchanged, match by position.
   const [old, next] = [cellsIn(shown), cellsIn(sent)]
   const byPlace = new Set(old.length === next.length ? next.filter((_, cell) => isCovered[old[cell] as number]) : [])

@@ -1,8 +1,8 @@
 /** Relocates text typed concurrently in deleted blocks, so that tables stay intact and cells do not shift. */
-import type { Block, Wrapper } from '@joinery/core'
+import type { Block, PlacedBlock, Wrapper } from '@joinery/core'
 import { CELL, isBlank, isLeaf, kindOfWrapper, ROW, sharedDepth, TABLE } from './block-kinds.ts'
 import type { Edits } from './edits.ts'
-import type { MergedBlock } from './flat-text.ts'
+import type { Line, MergedBlock } from './flat-text.ts'
 import { NONE, range } from './flat-text.ts'
 import type { Versions } from './versions.ts'
 
@@ -60,7 +60,7 @@ function deletedCells(versions: Versions, { kept }: Edits): Set<unknown> {
  * Returns the container for text typed concurrently into a deleted line. Such text appears at the line's former
  * position. Within a table row it joins a neighboring cell, because an extra cell would shift the other cells.
  */
-export function homeOf(block: Block, before: Block | undefined, after: Block | undefined): string {
+function homeOf(block: Block, before: Block | undefined, after: Block | undefined): string {
   const [own, former, following] = [block.inside, before?.inside ?? [], after?.inside ?? []]
   const shared = former.slice(0, sharedDepth(former, following))
   const isOwnCell = [former, following].some((path) => refOf(path, CELL) === refOf(own, CELL))
@@ -70,7 +70,15 @@ export function homeOf(block: Block, before: Block | undefined, after: Block | u
   return [...paths, own].map((path) => path.at(-1)?.ref).find((ref) => typeof ref === 'string') ?? ''
 }
 
-/** Whether the first block is in a table cell and `other` is not in the same cell. */
-export function leavesCell({ inside }: Block, other: Block): boolean {
-  return refOf(inside, CELL) !== undefined && refOf(inside, CELL) !== refOf(other.inside, CELL)
+/** For each deleted line, chooses the container that receives text typed concurrently into that line. */
+export function homesOf(lines: readonly Line<PlacedBlock>[], blocks: readonly MergedBlock[]): Map<Line, string> {
+  const lastBlocks = new Map(blocks.flatMap(({ sources }, at) => sources.map((line) => [line, at] as const)))
+  const homes = new Map<Line, string>()
+  let at = -1
+  for (const line of lines.toSorted((a, b) => a.block.from - b.block.from)) {
+    at = lastBlocks.get(line) ?? at
+    if (!lastBlocks.has(line)) homes.set(line, homeOf(line.block, blocks[at], blocks[at + 1]))
+    while (blocks[at + 1]?.sources.length === 0) at += 1
+  }
+  return homes
 }

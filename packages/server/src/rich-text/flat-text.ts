@@ -18,6 +18,8 @@ export interface MergedBlock extends Block {
   readonly unchanged: Line | undefined
   /** The lines of the current text from which this block's marker or text comes. */
   readonly sources: readonly Line[]
+  /** The indices in the current text of its marker and characters, if known; `NONE` for new ones. */
+  readonly units?: readonly number[]
 }
 
 export class FlatText<B extends Block = Block> {

@@ -12,15 +12,10 @@ export class Identified extends FlatText<PlacedBlock> {
   readonly ids: readonly string[]
   readonly #units: ReadonlyMap<string, number>
 
-  /**
-   * @param rich undefined for a text that does not exist.
-   * @param prepended the number of blocks inserted before the original first block, which keeps its marker id.
-   */
-  constructor(rich: RichText | undefined, prepended = 0) {
+  /** @param rich undefined for a text that does not exist. */
+  constructor(rich: RichText | undefined) {
     super(rich?.blocks() ?? [])
-    const ids = rich === undefined ? [] : idsOf(rich, this)
-    const first = this.lines[prepended]?.start
-    this.ids = first ? ids.with(0, ids[first] as string).with(first, ids[0] as string) : ids
+    this.ids = rich === undefined ? [] : idsOf(rich, this)
     this.#units = new Map(this.ids.map((id, unit) => [id, unit]))
   }
 

@@ -11,10 +11,13 @@ import type { Wrappers } from './wrappers.ts'
 interface Draft extends Omit<Block, 'runs'> {
   readonly runs: Run[]
   readonly sources: Line[]
+  readonly units: number[]
   unchanged: Line | undefined
   /** Whether the block is new, so that its wrappers still have to be mapped to stored ones. */
   readonly isNew: boolean
 }
+
+type Head = Omit<Draft, 'sources' | 'units'>
 
 export function mergedBlocks(versions: Versions, wrappers: Wrappers, edits: Edits, grids: TableGrids): MergedBlock[] {
   return new Builder(versions, wrappers, edits).build(grids)
@@ -74,8 +77,8 @@ class Builder {
     if (this.#open?.unchanged === line && isPassed(line, this.#edits.kept)) this.#open = before
   }
 
-  #begin(head: Omit<Draft, 'sources'>, sources: Line[] = []): Draft {
-    const draft = { ...head, sources }
+  #begin(head: Head, sources: Line[] = []): Draft {
+    const draft = { ...head, sources, units: [sources[0]?.start ?? NONE] }
     this.#drafts.push(draft)
     this.#open = draft
     return draft
@@ -109,7 +112,7 @@ class Builder {
     if (this.#open !== undefined) this.#open.unchanged = undefined
   }
 
-  #storedBlock(line: Line): Omit<Draft, 'sources'> {
+  #storedBlock(line: Line): Head {
     const { block } = line
     const [shown, sent] = this.#linesFor(this.#originOf(line))
     const head = shown && sent ? mergeHead(shown, sent, block) : block
@@ -150,7 +153,7 @@ class Builder {
   }
 
   /** Creates a block for a sent line. A split-off line inherits its original's hidden attributes and wrappers. */
-  #newBlock(line: Line): Omit<Draft, 'sources'> {
+  #newBlock(line: Line): Head {
     const versions = this.#versions
     const storedAt = (unit: number): number => versions.shownInCurrent(versions.sentInShown(unit))
     const unit = contentOf(line).find((each) => storedAt(each) !== NONE) ?? NONE
@@ -185,7 +188,7 @@ class Builder {
       if (embed && was.embed && wanted.embed) embed = mergeEmbed(was.embed, wanted.embed, embed)
     }
     this.#leaveLeaf(unit)
-    this.#add(current.text[unit] as string, marks, embed)
+    this.#add(current.text[unit] as string, marks, embed, unit)
     const { sources } = this.#open as Draft
     if (sources.at(-1) !== current.lineAt(unit)) sources.push(current.lineAt(unit))
     const isSame = marks === run.marks && embed === run.embed
@@ -227,9 +230,10 @@ class Builder {
     return Object.fromEntries([...hidden, ...own])
   }
 
-  #add(character: string, marks: Marks, embed: Run['embed']): void {
-    const { runs } =
+  #add(character: string, marks: Marks, embed: Run['embed'], unit = NONE): void {
+    const { runs, units } =
       this.#open ?? this.#begin({ type: 'paragraph', inside: [], runs: [], unchanged: undefined, isNew: true })
+    units.push(unit)
     const last = runs.at(-1)
     if (last?.marks === marks && last.embed === undefined && embed === undefined) {
       runs[runs.length - 1] = { text: last.text + character, marks }

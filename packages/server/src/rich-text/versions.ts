@@ -1,7 +1,7 @@
 /** The four versions of a text in a merge, and the mappings between their character indices. */
 
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
-import { arrangedView } from '@joinery/core/internal'
+import { arrangedView, formatIn } from '@joinery/core/internal'
 import type { Alignment } from './align.ts'
 import { alignShown } from './align-shown.ts'
 import { alignStructure } from './align-structure.ts'
@@ -32,11 +32,10 @@ export class Versions {
     this.shown = new FlatText(shown)
     this.sent = new FlatText(sent)
     this.#shownInBase = alignShown(this.base, this.shown)
-    this.#edit = alignStructure(
-      this.shown,
-      this.sent,
-      (unit) => this.isAfterHidden(unit) || this.isAfterHidden(unit + 1),
-    )
+    this.#edit = alignStructure(this.shown, this.sent, {
+      keepsSpace: (unit) => this.isAfterHidden(unit) || this.isAfterHidden(unit + 1),
+      format: formatIn(current.parts.text),
+    })
     this.#baseInCurrent =
       base === current || base === undefined
         ? Int32Array.from({ length: this.base.length }, (_, unit) => unit)

@@ -54,6 +54,7 @@ const addRow = (body: RichText) => {
 const type = (body: RichText) => body.insert(body.blocks()[5]!.to, 'X')
 const deleteRow = (body: RichText) => body.replace(4, 6, [])
 const addParagraph = (body: RichText) => body.replace(4, 4, [blockOf('X', [])])
+const moveFirst = (body: RichText) => body.replace(0, 3, [...body.slice(1, 3), ...body.slice(0, 1)])
 const makeHeading = (body: RichText) => body.setBlocks(0, 0, { type: 'heading', attrs: { level: 1 } })
 
 test.each([
@@ -68,6 +69,7 @@ test.each([
   ['the deletion of an edited row', TABLE, [deleteRow], TABLE.replace('2', '2 kg'), `${grid('N,Q ant,1 cat,3')}\n\nkg`],
   ['typing in a deleted row', TABLE, [type], grid('N,Q ant,1 cat,3'), `${grid('N,Q ant,1 cat,3')}\n\nX`],
   ['a paragraph in a moved section', '# A\na\n# B\nb', [addParagraph], '# B\nb\n# A\na', '# B\nb\n\nX\n# A\na'],
+  ['a move of the first block', 'a\n\nb\n\nc', [moveFirst], 'Intro\n\na\n\nb\n\nc', 'Intro\n\nb\n\nc\n\na'],
   ['a type for the first block', 'Hello', [makeHeading], 'Intro\n\nHello', 'Intro\n# Hello'],
 ])('%s arrives late', async (_, before, edits, sent, wanted) => {
   const { write, edit, expectAfterArrival } = await openHeld(before)

@@ -1,5 +1,5 @@
 /** Suggestions for table rows and columns. Their cells may not be adjacent in the text, so each gets its own range. */
-import type { PlannedWrite } from '../block-writer.ts'
+import type { MatchedWrite } from '../block-writer.ts'
 import type { Block, PlacedBlock } from '../blocks.ts'
 import { INSERTED, STRUCK } from '../names.ts'
 import type { RichText } from '../rich-text.ts'
@@ -80,9 +80,9 @@ export function suggestCells(
   author: SuggestionValue,
   span: readonly [number, number],
   wanted: readonly Block[],
-  options: PlannedWrite,
+  options: MatchedWrite,
 ): Replaced | undefined {
-  if (!options.plan) return undefined
+  if (!options.match) return undefined
   const stored = new StoredSuggestions(text)
   if (changesShiftedTable(stored, text.slice(...span), wanted)) return { caret: undefined, refused: TO_BE_SETTLED }
   const edit = cellEdit(text, span, wanted)

@@ -13,7 +13,6 @@ import { shortName } from '../../types/new-ids.ts'
 import { type Attributes, type NodeHead, readHead, type Wrapper } from '../blocks.ts'
 import { FormatWriter } from '../format-writer.ts'
 import type { Format } from '../formats.ts'
-import { homeOf } from '../gaps.ts'
 import { membersOf } from '../merge/attributes.ts'
 import { FORMATTED, INSERTED, INSIDE, REMOVED, STRUCK } from '../names.ts'
 import { RichIndex } from '../rich-index.ts'
@@ -158,7 +157,7 @@ export class StoredSuggestions {
       containers.setLww(key, true)
     const ranges = suggested.flatMap((cells) => cells.ranges)
     for (const block of blocks.filter(({ from }) => covers(ranges, from - 1)))
-      writer.add({ name: REMOVED, value: homeOf(block), from: block.from - 1, to: block.to })
+      writer.add({ name: REMOVED, value: `${block.inside.at(-1)?.ref ?? ''}`, from: block.from - 1, to: block.to })
     for (const { start, end } of joinRanges(parts.flatMap((part) => part.ranges)).reverse())
       text.delete(start, end - start)
   }

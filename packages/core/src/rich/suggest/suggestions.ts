@@ -5,6 +5,7 @@ import type { JsonValue } from '../../codec/json.ts'
 import * as $ from '../../kernel/members.ts'
 import { pushTo } from '../../lists.ts'
 import type { Text } from '../../types/text.ts'
+import { blockSpans } from '../block-spans.ts'
 import type { PlacedBlock } from '../blocks.ts'
 import { MARKER, type NodeHead, type Run } from '../blocks.ts'
 import { FORMATTED, INSERTED, REMOVED, STRUCK } from '../names.ts'
@@ -69,7 +70,7 @@ export class Suggestions {
   /** All pending suggestions, in text order. */
   get all(): readonly Suggestion[] {
     const found = new Map<string, Suggestion>()
-    const spans = this.#positions.spans()
+    const spans = blockSpans(this.#positions) ?? [{ from: 0, to: this.#stored.text.length, at: 0 }]
     for (const part of this.#stored.parts()) {
       const { by, atMs } = part.value
       const { parts } = found.get(part.id) ?? { parts: [] }

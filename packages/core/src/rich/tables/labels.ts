@@ -85,7 +85,7 @@ export function labelOf(map: OrMap, cell: Cell): Label | undefined {
 }
 
 /**
- * Whether a table must be laid out by row and column ids. Older releases, `set()` and the HTTP API do not update these
+ * Whether a table must be laid out by row and column ids. Older releases, `set()` and `replace()` do not update these
  * ids, so a rectangular table is displayed as stored unless its rows have missed a column change.
  */
 export function needsArranging(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>): boolean {

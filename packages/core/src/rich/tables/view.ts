@@ -1,6 +1,6 @@
 /** A view of a text's blocks with tables laid out by row and column ids, as editors display them. */
 import type { OrMap } from '../../types/or-map.ts'
-import type { WriteOptions } from '../block-writer.ts'
+import type { MatchedWrite } from '../block-writer.ts'
 import type { Block, PlacedBlock } from '../blocks.ts'
 import { REMOVED } from '../names.ts'
 import { RichIndex, type RichParts } from '../rich-index.ts'
@@ -22,7 +22,7 @@ export interface BlockView {
 export interface StoredBlocks extends BlockView {
   readonly parts: RichParts
   blocks(): PlacedBlock[]
-  replace(first: number, end: number, wanted: readonly Block[], options: WriteOptions): unknown
+  replace(first: number, end: number, wanted: readonly Block[], options: MatchedWrite): unknown
 }
 
 export interface ArrangedBlock extends Block {

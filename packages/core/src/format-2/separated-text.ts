@@ -1,0 +1,175 @@
+/** Tells `Spacing` about the edits of a text, and writes separators around each word that replaces another. */
+import { dotActor, packDot } from '../causality/dot.ts'
+import { isWellFormed } from '../codec/utf8.ts'
+import type { Decoder, Encoder, Inverse } from '../kernel/container.ts'
+import type { Apply } from '../kernel/contract.ts'
+import { formatElementId } from '../kernel/lists/element-id.ts'
+import type { Ids } from '../kernel/lists/runs.ts'
+import * as $ from '../kernel/members.ts'
+import { isPending, sees } from '../kernel/seen.ts'
+import { SELF } from '../kernel/site.ts'
+import { added, NOTHING_YET } from '../lists.ts'
+import { isReproducible, sideOf, unitAt } from '../rich/units.ts'
+import { LEFT } from '../sequence/spans.ts'
+import type { Text } from '../types/text.ts'
+import { candidatesIn, isClosing, needsSpace, REMOVED } from './separators.ts'
+import { Spacing } from './spacing.ts'
+
+const spacing: unique symbol = Symbol.for('joinery.spacing')
+const spaced: unique symbol = Symbol.for('joinery.spaced')
+
+/** Adds the reading of separators. */
+function withSpacing(Base: typeof Text) {
+  // V8 does not cache `super[symbol]`, so the methods that run on every key call their base directly.
+  const base = Base.prototype
+  return class SpacedText extends Base {
+    /** Undefined while the text has no separators. */
+    [spacing]: Spacing | undefined
+    /** The units that the delta being merged has given a deleted left child. */
+    #parents: number[] = NOTHING_YET
+
+    override [$.clear](): void {
+      super[$.clear]()
+      this[spacing] = undefined
+    }
+
+    protected override [$.insertContent](position: number, content: string, offset: number, count: number): void {
+      base[$.insertContent].call(this, position, content, offset, count)
+      this[spacing]?.edited(position)
+      this[spacing]?.edited(position + count)
+    }
+
+    protected override [$.deleteContent](position: number, count: number): void {
+      base[$.deleteContent].call(this, position, count)
+      this[spacing]?.edited(position)
+    }
+
+    protected override [$.arriveHidden](ids: Ids): void {
+      super[$.arriveHidden](ids)
+      const { parentActor, parentCounter, side } = this[$.sequence].placementOf(ids.actor, ids.counter)
+      if (side === LEFT) this.#parents = added(this.#parents, packDot(parentActor, parentCounter))
+    }
+
+    override [$.read](input: Decoder, isOpening?: boolean): Apply {
+      const isDeferred = input.lazy && this.isBottom()
+      const apply = super[$.read](input, isOpening)
+      if (isDeferred) return apply
+      const { context, format } = input
+      return () => {
+        if (this[spacing]) this[spacing].merging(apply)
+        else apply()
+        const sequence = this[$.sequence]
+        const parents = this.#parents
+        this.#parents = NOTHING_YET
+        if (format !== 2 && !this[spacing]) return
+        const units = context ? candidatesIn(sequence) : parents
+        if (this[spacing] || units.some((unit) => isClosing(sequence, unit))) this[spaced]().receive(units)
+      }
+    }
+
+    override [$.joinPlain](input: Decoder): boolean {
+      return this[spacing]
+        ? this.#merged(this[spacing], () => base[$.joinPlain].call(this, input))
+        : base[$.joinPlain].call(this, input)
+    }
+
+    override [$.revert](inverse: Inverse): void {
+      // Undo can be the first use of a loaded text, whose separators are found when its ids are decoded.
+      if (this[$.sequence] && this[spacing]) this.#merged(this[spacing], () => super[$.revert](inverse))
+      else super[$.revert](inverse)
+    }
+
+    #merged<R>(known: Spacing, merge: () => R): R {
+      const result = known.merging(merge)
+      known.refresh()
+      return result
+    }
+
+    override [$.writePending](out: Encoder): void {
+      base[$.writePending].call(this, out)
+      this[spacing]?.refresh()
+    }
+
+    [spaced](): Spacing {
+      this[spacing] ??= new Spacing(this, () => {
+        this.inserted = true
+      })
+      return this[spacing]
+    }
+  }
+}
+
+/** Adds the writing of separators. */
+export function withSeparators(Base: typeof Text): typeof Text {
+  const base = Base.prototype
+  return class SeparatedText extends withSpacing(Base) {
+    /** The last unit that was deleted locally, until the next insertion. */
+    #deleted: number | undefined
+    /** The first dot of the change that deleted it. */
+    #deletedIn = 0
+
+    override [$.clear](): void {
+      super[$.clear]()
+      this.#deleted = undefined
+    }
+
+    override [$.revert](inverse: Inverse): void {
+      super[$.revert](inverse)
+      this.#deleted = undefined
+    }
+
+    /** Typing by position in a plain text writes no separators, which would make source code a quarter larger. */
+    override insert(position: number, text: string): void {
+      const isRichOrRequest = this.observer !== undefined || this[$.place].site.observes !== undefined
+      if (!isRichOrRequest || !this.#mayReplace() || !this.#replacesWord(position, text)) super.insert(position, text)
+      else this.#insertSeparated(position > 0 ? unitAt(this, position - 1) : undefined, text)
+    }
+
+    override insertAfter(id: string | undefined, text: string): string[] {
+      const behind = id === undefined ? id : this[$.known](id)
+      const position = (): number => (behind === undefined ? 0 : (sideOf(this, behind, true) as number))
+      const isSeparated = this.#mayReplace() && this.#replacesWord(position(), text)
+      return isSeparated ? this.#insertSeparated(behind, text) : super.insertAfter(id, text)
+    }
+
+    #mayReplace(): boolean {
+      return this.#deleted !== undefined || this[$.place].site.observes !== undefined
+    }
+
+    #replacesWord(position: number, text: string): boolean {
+      const { site } = this[$.place]
+      const deleted = this.#deleted
+      this.#deleted = undefined
+      if (site.format !== 2 || position >>> 0 !== position || position > this.length) return false
+      // A request that was based on an earlier version may find its word replaced already.
+      const isLate = site.observes && this[spacing]?.at(position).some((unit) => !sees(site, unit))
+      const replaces = isLate || (deleted !== undefined && this.#wasWordAt(position, deleted))
+      return replaces && isWellFormed(text) && text.trim() !== '' && !isReproducible(this)
+    }
+
+    #wasWordAt(position: number, deleted: number): boolean {
+      const { site } = this[$.place]
+      // Erasing and retyping one's own word is frequent, and needs no separators: anyone else who replaces it has them.
+      const isCorrection = dotActor(deleted) === SELF && (this.#deletedIn !== site.first || isPending(site, deleted))
+      if (isCorrection && !this[spacing]) return false
+      if (needsSpace(this.slice(Math.max(0, position - 1), position + 1))) return false
+      return sideOf(this, deleted, false) === position && (!isCorrection || this[spacing]?.opensAt(position) === true)
+    }
+
+    #insertSeparated(behind: number | undefined, text: string): string[] {
+      this[$.touch]()
+      return super.insertAfter(formatElementId(this[$.place].site, this[spaced]().addPair(behind)), text)
+    }
+
+    protected override [$.forget](actor: number, counter: number, count: number): void {
+      const unit = packDot(actor, counter)
+      if (this[spacing]?.has(unit)) {
+        this[spacing].raise(unit, REMOVED)
+        return
+      }
+      base[$.forget].call(this, actor, counter, count)
+      this.#deleted = unit
+      this.#deletedIn = this[$.place].site.first
+    }
+  }
+}

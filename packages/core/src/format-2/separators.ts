@@ -1,0 +1,85 @@
+/**
+ * A word that replaces another is written between two hidden spaces, called separators. One of them shows if a merge
+ * puts the word directly beside another. Tombstones identify separators and hold their state, in shapes that ordinary
+ * insertions never produce: see docs/protocol/format-2.md.
+ */
+import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
+import { SELF, type Site } from '../kernel/site.ts'
+import type { Sequence } from '../sequence/sequence.ts'
+import { CHILDREN, LEFT, ROOT } from '../sequence/spans.ts'
+
+/** The states of a separator, as the largest number of its left children that one actor has written. */
+export const AUTOMATIC = 2
+export const PINNED = 3
+export const REMOVED = 4
+
+/** The ranges are fixed, because replicas must agree whichever version of Unicode their runtimes have. */
+const SPACED_SCRIPT = /[0-9A-Za-z\u00c0-\u0dff\u10a0-\u177f\u1e00-\u1fff\uac00-\ud7a3]/
+
+/** Whether a code unit is a letter or digit of a script that puts spaces between words. */
+export const needsSpace = (unit: string): boolean => SPACED_SCRIPT.test(unit)
+
+/** Maps each separator to the other one of its pair. */
+export type Pairs = Map<number, number>
+
+function leftChildren(sequence: Sequence, unit: number): number[] {
+  const { tree } = sequence.inspect()
+  const idOf = (row: number): number => packDot(tree.spans.actor(row), tree.spans.counter(row))
+  const row = tree.ids.floor(dotActor(unit), dotCounter(unit))
+  return idOf(row) === unit ? tree.children(row, LEFT).map(idOf) : []
+}
+
+const countOf = (units: readonly number[], actor: number): number =>
+  units.filter((unit) => dotActor(unit) === actor).length
+
+/** Whether a unit is the closing separator of a pair. The opening one has the next id. */
+export function isClosing(sequence: Sequence, unit: number): boolean {
+  const children = leftChildren(sequence, unit)
+  return children.includes(unit + 1) && children.includes(unit + 2)
+}
+
+/** Returns the units with several left children, which include all closing separators. O(runs). */
+export function candidatesIn(sequence: Sequence): number[] {
+  const { spans } = sequence.inspect().tree
+  const units: number[] = []
+  for (let row = spans.next(ROOT); row !== ROOT; row = spans.next(row))
+    if ((spans.cells[row + CHILDREN + LEFT] as number) < 0) units.push(packDot(spans.actor(row), spans.counter(row)))
+  return units
+}
+
+function stateOf(sequence: Sequence, separator: number): number {
+  const children = leftChildren(sequence, separator)
+  return children.reduce((state, child) => Math.max(state, countOf(children, dotActor(child))), AUTOMATIC)
+}
+
+export function raiseState(site: Site, sequence: Sequence, separator: number, state: number): void {
+  const placement = { parentActor: dotActor(separator), parentCounter: dotCounter(separator), side: LEFT } as const
+  for (let count = countOf(leftChildren(sequence, separator), SELF); count < state; count += 1)
+    sequence.integrate(SELF, site.dots(1), 1, placement, true)
+}
+
+/** Returns the separators between a visible unit, or the start of the text, and the next visible unit that is none. */
+export function separatorsAfter(pairs: Pairs, sequence: Sequence, unit: number | undefined): number[] {
+  const { spans, ids } = sequence.inspect().tree
+  const start = unit === undefined ? ROOT : ids.floor(dotActor(unit), dotCounter(unit))
+  const found: number[] = []
+  if (unit !== undefined && spans.holds(start, dotActor(unit), dotCounter(unit) + 1)) return found
+  for (let row = spans.next(start); row !== ROOT; row = spans.next(row)) {
+    const id = packDot(spans.actor(row), spans.counter(row))
+    if (pairs.has(id)) found.push(id)
+    else if (spans.weight(row) > 0) break
+  }
+  return found
+}
+
+/** Returns those of some adjacent separators that must show. A pair that encloses no text has nothing to separate. */
+export function shownAmong(
+  pairs: Pairs,
+  sequence: Sequence,
+  { separators, isInWord }: { readonly separators: readonly number[]; readonly isInWord: boolean },
+): number[] {
+  const pinned = separators.filter((each) => stateOf(sequence, each) === PINNED)
+  if (pinned.length > 0 || !isInWord) return pinned
+  const here = new Set<number | undefined>(separators)
+  return separators.filter((each) => !here.has(pairs.get(each)) && stateOf(sequence, each) === AUTOMATIC).slice(0, 1)
+}
