@@ -17,10 +17,16 @@ export interface NodeMetrics extends NodeObserver {
 /** Histogram buckets in seconds. They cover latencies from an in-memory commit to a stalled disk. */
 const SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
 
+/** Shared by all nodes, because its collectors cannot be stopped, and keep their registry in memory. */
+let processRegistry: Registry | undefined
+
 /** Creates a registry of node and process metrics. Pass it as `NodeOptions.observer`. */
 export function nodeMetrics(): NodeMetrics {
-  const registry = new Registry()
-  collectDefaultMetrics({ register: registry })
+  if (processRegistry === undefined) {
+    processRegistry = new Registry()
+    collectDefaultMetrics({ register: processRegistry })
+  }
+  const registry = Registry.merge([processRegistry])
   const measured = measuredIn(registry)
   const sync = new SyncMetrics(registry)
   return {

@@ -46,10 +46,16 @@ export interface ServerMetrics extends ServiceObserver {
   text(): Promise<string>
 }
 
+/** Shared by all servers, because its collectors cannot be stopped, and keep their registry in memory. */
+let processRegistry: Registry | undefined
+
 /** Creates a registry of server and process metrics. */
 export function serverMetrics(): ServerMetrics {
-  const registry = new Registry()
-  collectDefaultMetrics({ register: registry })
+  if (processRegistry === undefined) {
+    processRegistry = new Registry()
+    collectDefaultMetrics({ register: processRegistry })
+  }
+  const registry = Registry.merge([processRegistry])
   const instruments = instrumentsIn(registry)
   const measured = measuredIn(instruments)
   const traffic = new Traffic(instruments)
