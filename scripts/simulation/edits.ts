@@ -12,6 +12,7 @@ import type { World } from './world/world.ts'
 interface Wish {
   readonly marks: readonly Mark[]
   readonly moved?: Mark
+  readonly removes?: true
   write(): void
 }
 
@@ -29,7 +30,7 @@ export const wishes = {
   remove({ remove, marks }, { choices }) {
     if (marks.length === 0) return undefined
     const index = choices[1] % marks.length
-    return remove && { marks: marks.toSpliced(index, 1), write: () => remove(index) }
+    return remove && { marks: marks.toSpliced(index, 1), removes: true, write: () => remove(index) }
   },
   move({ move, marks }, { choices }) {
     const [from, to] = [choices[1] % marks.length, choices[2] % marks.length]
@@ -46,7 +47,7 @@ export const wishes = {
 function rewriting({ rewrite, marks }: Place, step: Step, replaced: 0 | 1): Wish | undefined {
   const wanted = [...marks]
   for (const n of [1, 2] as const) wanted.splice(step.choices[n] % (wanted.length + 1), replaced, markOf(step, n))
-  return rewrite && { marks: wanted, write: () => rewrite(wanted) }
+  return rewrite && { marks: wanted, removes: true, write: () => rewrite(wanted) }
 }
 
 function chooseWish({ features }: World, places: readonly Place[], wisher: Wisher, step: Step) {
@@ -73,7 +74,7 @@ const mayRemove = ({ features }: World, { doc }: Page) => doc.status.known === t
 export const editInPage = (wisher: Wisher) => (world: World, page: Page, step: Step) =>
   page.run((doc) => {
     const wish = page.isEditable && chooseWish(world, world.placesOf(doc.root), wisher, step)
-    if (!wish || (wish.marks.length < wish.place.marks.length && !mayRemove(world, page))) return undefined
+    if (!wish || (wish.removes && !mayRemove(world, page))) return undefined
     if (world.features.has('undo')) doc.undo.stopGrouping()
     doc.change(() => void wish.write())
     return record(world, page.edited(), wish, world.placesOf(doc.root))

@@ -36,7 +36,10 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   'restored-word-lacks-its-space': { features: ['replacements', 'undo'] },
   'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
   'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },
-  'early-removal-has-format-1': { features: ['earlyRemoval'], withOneOf: ['map', 'graph', 'undo'] },
+  'early-removal-has-format-1': {
+    features: ['earlyRemoval'],
+    withOneOf: ['map', 'graph', 'undo', 'wholeValues', 'replacements'],
+  },
   'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },
   'repeated-edit-escapes-its-removal': { features: ['webrtc', 'removal'], tolerates: 'revived' },
   'repair-hides-a-restore': { features: ['restore', 'damage'], tolerates: 'leaked' },

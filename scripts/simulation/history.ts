@@ -27,7 +27,7 @@ export const SHARES = {
   files: 12,
   seed: 25,
   changedSeed: 40,
-  /** Devices remove seeded content before they have reached the server. */
+  /** Devices remove or rewrite seeded content before they have reached the server. */
   earlyRemoval: 70,
   migration: 15,
   tabs: 40,

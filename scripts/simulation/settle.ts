@@ -50,7 +50,7 @@ function obstacleIn(world: World, witness: Page): Violation | undefined {
   if (!pages.every(isIdle) || backEnd.client.status.pending > 0) return new Violation('pending', world.describe())
   const expected = linesOf(world, witness)
   const [first] = pages.flatMap((page) => difference(world, page, expected))
-  return first === undefined ? undefined : new Violation('diverged', first)
+  return first === undefined ? undefined : new Violation('diverged', `${first}\n${world.describe()}`)
 }
 
 /** Discards refused edits until nothing is pending and all pages agree, twice in a row. */
