@@ -25,7 +25,8 @@ export class LogPosition {
 
   /** Returns the position to resume from. If it is not valid for this store, discards it and returns undefined. */
   at(storeId: string): Position | undefined {
-    if (this.#position?.storeId !== storeId || this.isLacking) this.#position = undefined
+    // A server reports a restore as a lower version, and none is lower than 0.
+    if (this.#position?.storeId !== storeId || !this.#position.version || this.isLacking) this.#position = undefined
     return this.#position
   }
 
