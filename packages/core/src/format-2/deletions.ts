@@ -76,7 +76,7 @@ export class Deletions {
       return
     }
     const run = { first, count, mark: DELETED_HERE, content: undefined }
-    this.#marks.add(run)
+    this.#marks.addDeleted(SELF, first, count)
     this.#pending = added(this.#pending, run)
   }
 
@@ -156,13 +156,13 @@ export class Deletions {
   }
 
   /** Fast path: merges the first deletion of adjacent text. Otherwise changes nothing and returns false. */
-  joinPlain(row: MarkedRun): boolean {
+  joinPlain(row: MarkedRun, author: number): boolean {
     const sequence = this.#host[$.sequence]
     const actor = dotActor(row.first)
     const counter = dotCounter(row.first)
-    if (this.#hasRestored || row.content !== undefined) return false
+    if (this.#hasRestored || row.mark !== deletedOnce(author)) return false
     if (!sequence.hasAll(actor, counter, row.count) || !sequence.isVisible(actor, counter)) return false
-    this.#marks.add(row)
+    this.#marks.addDeleted(author, row.first, row.count)
     this.#host[$.hide](actor, counter, row.count)
     return true
   }

@@ -3,11 +3,13 @@
  *
  *     4 * mark number + 2 * has dot   dot | gap   count   [mark, on its first use]   [content]
  *     2 * count + 1
+ *     1   pack (see `packed-rows.ts`)
  *
  * Mark 1 is predefined: one deletion by the block's first actor, who in a change is the author. The short form has no
  * gap and the mark of the last row but one, since an author's corrections often alternate with another's deletion.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
+import { packAt, readPack, writePack } from './packed-rows.ts'
 import { writeWtf8 } from '../codec/wtf8.ts'
 import type { Decoder, Encoder } from '../kernel/codec.ts'
 import { checkMentioned, readDot, writeDot } from '../kernel/dots.ts'
@@ -17,6 +19,7 @@ import { hasExtension } from './extension.ts'
 import { type Content, deletedOnce, endOf, hides, isSameMark, type Mark, type MarkedRun, secondsOf } from './marks.ts'
 
 const SHORT = 1
+const PACK = 1
 const HAS_DOT = 2
 
 /** A state omits the content of shown ids, which is in its body. */
@@ -28,7 +31,17 @@ export function writeRows(out: Encoder, rows: readonly MarkedRun[], isState: boo
     const row = rows[i] as MarkedRun
     const former = i > 0 ? rows[i - 1] : undefined
     const { counts, seconds } = row.mark
-    if (seconds === 0 && gapBefore(row, former) === 0 && i > 1 && isSameMark(row.mark, (rows[i - 2] as MarkedRun).mark))
+    const pack = isState && packAt(rows, i)
+    if (pack) {
+      out.writer.byte(PACK)
+      writePack(out.writer, pack)
+      i += pack.length - 1
+    } else if (
+      seconds === 0 &&
+      gapBefore(row, former) === 0 &&
+      i > 1 &&
+      isSameMark(row.mark, (rows[i - 2] as MarkedRun).mark)
+    )
       out.writer.varint(2 * row.count + SHORT)
     else if (seconds === 0 && counts.size === 1 && counts.has(out.table[0] as number)) writeIds(out, row, 1, former)
     else {
@@ -86,6 +99,10 @@ export function readRows(input: Decoder, readContent: (count: number) => Content
   const marks = [deletedOnce(input.actors[0] as number)]
   while (hasExtension(input)) {
     const head = reader.varint()
+    if (head === PACK && input.context) {
+      readPack(reader, rows, (mark, count) => rows.push(checked(input, idAfter(input, rows.at(-1), 0), count, mark)))
+      continue
+    }
     const row = head % 2 === SHORT ? shortRow(input, head, rows) : readRow(input, head, rows.at(-1), marks)
     const hasContent = carriesContent(row.mark, input.context !== undefined)
     rows.push(hasContent ? { ...row, content: readContent(row.count) } : row)

@@ -1,6 +1,6 @@
 /** Disjoint runs of marked ids in ascending order. An operation costs O(log n) plus the runs that it covers. */
 import { firstWhere } from '../lists.ts'
-import { clip, endOf, isSameMark, type MarkedRun, type Range } from './marks.ts'
+import { clip, deletedOnce, endOf, isSameMark, type MarkedRun, type Range } from './marks.ts'
 
 /** Runs are stored in chunks, so that an insertion shifts at most this many. */
 const CHUNK_RUNS_MAX = 64
@@ -11,29 +11,30 @@ export type Piece = MarkedRun | (Range & { readonly mark?: undefined; readonly c
 export class MarkTable {
   /** No chunk is empty. */
   readonly #chunks: MarkedRun[][] = []
-  /** Runs from `add` that are not yet in a chunk. */
-  #unsorted: MarkedRun[] = []
+  /** The bounds of the ranges from `addDeleted` that are not yet in a chunk, by deleter. */
+  readonly #unsorted = new Map<number, { readonly starts: number[]; readonly ends: number[] }>()
 
-  /** Adds a run whose ids have no mark. O(1), because sorting waits until the table is read. */
-  add(run: MarkedRun): void {
-    const last = this.#unsorted.length - 1
-    const former = last < 0 ? undefined : this.#unsorted[last]
-    const both = former && (united(run, former) ?? united(former, run))
-    if (both) this.#unsorted[last] = both
-    else this.#unsorted.push(run)
+  /** Adds the first deletion of ids whose content is not kept. O(1), because sorting waits until the table is read. */
+  addDeleted(actor: number, first: number, count: number): void {
+    const bounds = this.#unsorted.get(actor)
+    if (bounds === undefined) this.#unsorted.set(actor, { starts: [first], ends: [first + count] })
+    else {
+      bounds.starts.push(first)
+      bounds.ends.push(first + count)
+    }
   }
 
   set(run: MarkedRun): void {
     this.delete(run)
-    this.#insert(run)
+    this.add(run)
   }
 
   delete(range: Range): void {
     this.#sort()
     for (let found = this.#next(range.first); found && found.first < endOf(range); found = this.#next(range.first)) {
       this.#remove(found)
-      if (found.first < range.first) this.#insert(clip(found, { first: 0, count: range.first }))
-      if (endOf(found) > endOf(range)) this.#insert(clip(found, { first: endOf(range), count: found.count }))
+      if (found.first < range.first) this.add(clip(found, { first: 0, count: range.first }))
+      if (endOf(found) > endOf(range)) this.add(clip(found, { first: endOf(range), count: found.count }))
     }
   }
 
@@ -62,10 +63,19 @@ export class MarkTable {
     return runs
   }
 
+  /** The ranges are disjoint, so their starts and ends can be sorted separately. */
   #sort(): void {
-    if (this.#unsorted.length === 0) return
-    for (const run of this.#unsorted) this.#insert(run)
-    this.#unsorted = []
+    if (this.#unsorted.size === 0) return
+    for (const [actor, bounds] of this.#unsorted) {
+      const [starts, ends] = [new Float64Array(bounds.starts).sort(), new Float64Array(bounds.ends).sort()]
+      const mark = deletedOnce(actor)
+      for (let i = 0; i < starts.length; i += 1) {
+        const first = starts[i] as number
+        while (i + 1 < starts.length && ends[i] === starts[i + 1]) i += 1
+        this.add({ first, count: (ends[i] as number) - first, mark, content: undefined })
+      }
+    }
+    this.#unsorted.clear()
   }
 
   /** The index of the first chunk with a run that ends after `id`, or that of the last chunk. */
@@ -86,7 +96,8 @@ export class MarkTable {
     if (chunk.length === 0) this.#chunks.splice(at, 1)
   }
 
-  #insert(run: MarkedRun): void {
+  /** Adds a run whose ids have no mark. */
+  add(run: MarkedRun): void {
     const at = this.#chunkFor(run.first)
     this.#chunks[at] ??= []
     const chunk = this.#chunks[at]

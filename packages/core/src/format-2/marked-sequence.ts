@@ -55,7 +55,12 @@ export function withMarks(Base: SequenceClass): SequenceClass<MarkedSequence> {
     #joinRow(input: Decoder): boolean {
       input.reader.skip(3)
       const [row, other] = readRows(input, (count) => this[$.readContent](input, count))
-      return row !== undefined && !other && input.reader.remaining === 0 && this[extension]().joinPlain(row)
+      return (
+        row !== undefined &&
+        !other &&
+        input.reader.remaining === 0 &&
+        this[extension]().joinPlain(row, input.author as number)
+      )
     }
 
     protected override [$.readMoves](

@@ -3,10 +3,11 @@
  * its mark. One row therefore covers all that a single author has deleted in a text.
  */
 import { dotActor } from '../causality/dot.ts'
+import { PACKED_ROWS_MIN } from './packed-rows.ts'
 import type { Encoder } from '../kernel/codec.ts'
 import { dotOrder } from '../kernel/dots.ts'
 import { elementsIn, indexOf, type Order } from './elements.ts'
-import { type Content, clip, endOf, hides, isSameMark, type MarkedRun } from './marks.ts'
+import { type Content, clip, endOf, hides, isSameMark, type MarkedRun, type Range } from './marks.ts'
 
 /** Returns the canonical rows: sorted, and each as long as possible. `runs` must ascend. */
 export function toRows(out: Encoder, order: Order, runs: readonly MarkedRun[]): MarkedRun[] {
@@ -14,11 +15,12 @@ export function toRows(out: Encoder, order: Order, runs: readonly MarkedRun[]): 
   // Usually every hidden id has a mark, and the gaps between runs need no inspection.
   const hasPurged =
     runs.reduce((sum, run) => sum + (run.mark.seconds === 0 || hides(run.mark) ? run.count : 0), length) < idCount
+  const isShown = (gap: Range): boolean => !hasPurged || elementsIn(order, gap).every((run) => run.isShown)
   const continues = (former: MarkedRun, run: MarkedRun): boolean => {
     if (dotActor(former.first) !== dotActor(run.first) || !isSameMark(former.mark, run.mark)) return false
     const gap = { first: endOf(former), count: run.first - endOf(former) }
     if (gap.count === 0 || run.mark.seconds > 0) return gap.count === 0
-    return !hasPurged || elementsIn(order, gap).every(({ isShown }) => isShown)
+    return isShown(gap)
   }
   const groups: MarkedRun[][] = []
   for (const run of runs) {
@@ -27,7 +29,15 @@ export function toRows(out: Encoder, order: Order, runs: readonly MarkedRun[]): 
     else groups.push([run])
   }
   const compare = dotOrder(out)
-  return groups.map(rowOf).sort((a, b) => compare(a.first, b.first))
+  const rows = groups.map(rowOf).sort((a, b) => compare(a.first, b.first))
+  return rows.length < PACKED_ROWS_MIN ? rows : rows.map((row, i) => extended(row, rows[i + 1], isShown))
+}
+
+/** Extends a row over the shown ids before the next one, which can then be packed. */
+function extended(row: MarkedRun, next: MarkedRun | undefined, isShown: (gap: Range) => boolean): MarkedRun {
+  if (row.mark.seconds > 0 || !next || dotActor(next.first) !== dotActor(row.first)) return row
+  const gap = { first: endOf(row), count: next.first - endOf(row) }
+  return gap.count > 0 && isShown(gap) ? { ...row, count: row.count + gap.count } : row
 }
 
 function rowOf(group: readonly MarkedRun[]): MarkedRun {

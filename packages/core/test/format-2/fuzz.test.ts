@@ -32,7 +32,7 @@ function receiver(before: Uint8Array, forge: (bytes: Uint8Array) => Uint8Array):
       copy.apply(doc.snapshot())
       expect(copy.toJSON()).toEqual(doc.toJSON())
       const undo = doc.undoManager()
-      doc.change(({ notes, list, map }) => [notes.clear(), list.clear(), map.clear()])
+      doc.change(({ notes, list, map, tree }) => [notes.clear(), list.clear(), map.clear(), tree.clear()])
       undo.undo()
       doc.change((root) => purge(root))
       copy.apply(doc.changesSince(copy.version()) as Uint8Array)
@@ -41,11 +41,14 @@ function receiver(before: Uint8Array, forge: (bytes: Uint8Array) => Uint8Array):
   }
 }
 
-test.each([1, 3, 5, 6, 8])('damaged vector %i is refused without effect, or leaves a working document', (index) => {
-  const before = bytesOf(vectors[index - 1]?.snapshot)
-  for (const name of ['change', 'snapshot'] as const) {
-    const open = () => receiver(before, name === 'snapshot' ? withChecksum : (bytes) => bytes)
-    const { refused, taken } = fuzz({ name, corpus: [bytesOf(vectors[index]?.[name])], open }, index)
-    expect(Math.min(refused, taken)).toBeGreaterThan(0)
-  }
-})
+test.each([1, 3, 5, 6, 9, 10, 19])(
+  'damaged vector %i is refused without effect, or leaves a working document',
+  (index) => {
+    const before = bytesOf(vectors[index - 1]?.snapshot)
+    for (const name of ['change', 'snapshot'] as const) {
+      const open = () => receiver(before, name === 'snapshot' ? withChecksum : (bytes) => bytes)
+      const { refused, taken } = fuzz({ name, corpus: [bytesOf(vectors[index]?.[name])], open }, index)
+      expect(Math.min(refused, taken)).toBeGreaterThan(0)
+    }
+  },
+)

@@ -24,6 +24,12 @@ function build(): Vector[] {
     holders.map.add(root)
     holders.tree.add(root)
   })
+  function deleteEach(user: typeof ann, character: string) {
+    user.receive(cem)
+    return user.edit(({ notes }) => {
+      while (`${notes}`.includes(character)) notes.delete(`${notes}`.indexOf(character), 1)
+    })
+  }
   const steps: Record<string, () => Uint8Array | undefined> = {
     'the first content, as a bundle': () => cem.doc.changesSince(reader.version()),
     'Ann deletes bc and e': () => ann.edit(({ notes }) => [notes.delete(1, 2), notes.delete(2, 1)]),
@@ -46,6 +52,9 @@ function build(): Vector[] {
       return ann.edit(({ notes }) => notes.delete(0, 3))
     },
     'Ann deletes the separator': () => ann.edit(({ notes }) => notes.delete(0, 1)),
+    'Cem writes more': () => cem.edit(({ notes }) => notes.append('-+ '.repeat(8))),
+    'Ann deletes each minus': () => deleteEach(ann, '-'),
+    'Ben deletes each plus, so that the rows are packed': () => deleteEach(ben, '+'),
   }
   const reader = new Doc({ actor: testActor('reader'), incarnation: 'first' })
   return Object.entries(steps).map(([name, step]) => {

@@ -17,7 +17,7 @@ test('a table of many chunks has the same mark for each id as an array', () => {
     const isDeleted = isLong || below(5) === 0
     if (isDeleted) table.delete(run)
     else if (ids.slice(run.first, run.first + run.count).some(Boolean)) table.set(run)
-    else table.add(run)
+    else table.addDeleted([...run.mark.counts.keys()][0] as number, run.first, run.count)
     ids.fill(isDeleted ? undefined : run.mark, run.first, run.first + run.count)
   }
   const pieces = table.pieces({ first: 0, count: ids.length })
