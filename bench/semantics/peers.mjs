@@ -4,8 +4,9 @@
  * edits.
  */
 import { createRequire } from 'node:module'
+import { published } from '../lib/published.mjs'
 
-const core = await import(new URL('../../packages/core/dist/index.js', import.meta.url).href)
+const core = await published('joinery')
 const Y = createRequire(import.meta.url)('yjs')
 const Automerge = createRequire(import.meta.url)('@automerge/automerge')
 const { LoroDoc, LoroList, LoroMap, LoroMovableList } = createRequire(import.meta.url)('loro-crdt')
@@ -15,7 +16,7 @@ const NOTHING = () => undefined
 export const joinery = {
   merge(begin, one, other, isSwapped) {
     const { actorId, Doc, defineSchema, HybridClock, json, lww, replicaId, struct, tree } = core
-    const schema = defineSchema({ data: json(), pages: tree(struct({ title: lww() })) })
+    const schema = defineSchema({ data: json(), pages: tree(struct({ title: lww() })) }, { format: 2 })
     const open = (name) => {
       const clock = new HybridClock(() => 1_800_000_000_000)
       return new Doc({ schema, incarnation: 'one', actor: { id: actorId(replicaId(name), new Uint8Array(12)), clock } })

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { enableFormat2, upgradeFormat } from '@joinery/core/format-2'
 import { expect, onTestFinished, test } from 'vitest'
+import { serveHere } from '../../packages/cli/test/start-here.ts'
 import { root } from '../package/packages.mjs'
 import { temporaryDirectory } from '../vitest/temporary-directory.ts'
 import { releasedCheckout } from './released-checkout.ts'
-import { serveHere } from '../../packages/cli/test/start-here.ts'
 
 const released = await releasedCheckout('e16ee86a')
 const devices = temporaryDirectory()

@@ -9,7 +9,6 @@
  * gap and the mark of the last row but one, since an author's corrections often alternate with another's deletion.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
-import { packAt, readPack, writePack } from './packed-rows.ts'
 import { writeWtf8 } from '../codec/wtf8.ts'
 import type { Decoder, Encoder } from '../kernel/codec.ts'
 import { checkMentioned, readDot, writeDot } from '../kernel/dots.ts'
@@ -17,6 +16,7 @@ import { writeItem } from '../kernel/lists/items.ts'
 import * as limits from '../limits.ts'
 import { hasExtension } from './extension.ts'
 import { type Content, deletedOnce, endOf, hides, isSameMark, type Mark, type MarkedRun, secondsOf } from './marks.ts'
+import { packAt, readPack, writePack } from './packed-rows.ts'
 
 const SHORT = 1
 const PACK = 1

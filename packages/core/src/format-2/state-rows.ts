@@ -3,11 +3,11 @@
  * its mark. One row therefore covers all that a single author has deleted in a text.
  */
 import { dotActor } from '../causality/dot.ts'
-import { PACKED_ROWS_MIN } from './packed-rows.ts'
 import type { Encoder } from '../kernel/codec.ts'
 import { dotOrder } from '../kernel/dots.ts'
 import { elementsIn, indexOf, type Order } from './elements.ts'
 import { type Content, clip, endOf, hides, isSameMark, type MarkedRun, type Range } from './marks.ts'
+import { PACKED_ROWS_MIN } from './packed-rows.ts'
 
 /** Returns the canonical rows: sorted, and each as long as possible. `runs` must ascend. */
 export function toRows(out: Encoder, order: Order, runs: readonly MarkedRun[]): MarkedRun[] {
