@@ -38,7 +38,7 @@ const UNDO = `## Undo
 Three people edit a list of three cards in 40 random steps, without a server: they type and erase words, move cards, and exchange changes. Some steps delete a card or several words by mistake, and each of those is later undone. A history fails unless the result is what the other edits alone would give; it counts under its first fault from the left. Conflicts are far denser than in real use, so the rates only compare designs.`
 
 async function undoTable(histories) {
-  const kinds = ['undo throws', 'lost', 'doubled or revived', 'misplaced']
+  const kinds = ['undo throws', 'replicas differ', 'lost', 'doubled or revived', 'misplaced']
   const lines = []
   for (const [name, start] of Object.entries(undoEngines)) {
     const faults = []

@@ -76,7 +76,7 @@ export function faultOf(start, seed) {
   for (const person of people) while (mistakes.get(person).open > 0) undo({ person })
   if (hasThrown) return 'undo throws'
   for (const from of [...people, ...people]) for (const to of people) to.receive(from)
-  if (new Set(people.map((person) => `${person.cards()}`)).size > 1) throw new Error(`history ${seed} diverges`)
+  if (new Set(people.map((person) => `${person.cards()}`)).size > 1) return 'replicas differ'
   return judge(people[0].cards(), meant)
 }
 
