@@ -1,12 +1,10 @@
 /** How a document gets format 2. It has that format once it includes one change of that format. */
 import { isReservedActor } from '../causality/reserved-actors.ts'
-import { textChanges } from '../diff/text.ts'
 import { refuse } from '../errors.ts'
 import { Container, type ContainerSite } from '../kernel/container.ts'
 import { addFormat, type IsNew, laterFormat, NODE_PLACES, PRESENCE, type StepEffect } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
-import { formatIn } from '../rich/units.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { withWholeCreations } from './creation-undo.ts'
 import { ifUnlocked, unlockHidden } from './hidden-undo.ts'
@@ -15,6 +13,7 @@ import { purgeablePlaces } from './node-places.ts'
 import { purgeablePresence } from './presence.ts'
 import { revocableList, revocableText } from './sequences.ts'
 import { purgeableTree } from './trees.ts'
+import { awaitingFormat, diff } from './word-diff.ts'
 
 /**
  * A `Doc`, or a document from `client.open()`.
@@ -34,9 +33,6 @@ export interface AnyDocument<R = unknown> {
 export function enableFormat2(): void {
   addFormat({ number: 2, extend, diff, undo, find: ifUnlocked, choice: { suffix: '.f-2', begin } })
 }
-
-const diff = (text: Container, before: string, after: string) =>
-  formatIn(text) === 2 ? textChanges(before, after, 2) : undefined
 
 const derivations = new Map<number, (Base: never) => unknown>([
   [tags.text, revocableText],
@@ -63,7 +59,9 @@ function undo(root: Container, effects: readonly StepEffect[]): readonly StepEff
 }
 
 function begin(site: ContainerSite, isNew: IsNew | undefined): void {
-  if (site.format !== 2 && (isNew?.() ?? isUnedited(site))) site.format = 2
+  if (site.format === 2) return
+  if (isNew?.() ?? isUnedited(site)) site.format = 2
+  else awaitingFormat.add(site)
 }
 
 /** Seeds are always written in format 1, so that their bytes do not depend on the format. */

@@ -22,6 +22,7 @@ import { hiddenChild, ifUnlocked } from './hidden-undo.ts'
 import { record, type SequenceClass, withMarks } from './marked-sequence.ts'
 import { type Content, clip, endOf, type MarkedRun, type Range } from './marks.ts'
 import { withSeparators } from './separated-text.ts'
+import { diffsWords } from './word-diff.ts'
 
 /** Converts content that undo has saved. A record needs only its type, because its container was kept. */
 function contentOf(saved: SavedContent): Content {
@@ -128,7 +129,7 @@ export function revocableText(Base: SequenceClass): unknown {
   return class RevocableText extends withSeparators(withDeletions(Base) as typeof Text) {
     /** The base class refuses a malformed text, and writes the fixed bytes of a migration. */
     override set(text: string): void {
-      if (this[$.place].site.format !== 2 || isReproducible(this) || !isWellFormed(text)) super.set(text)
+      if (!diffsWords(this) || isReproducible(this) || !isWellFormed(text)) super.set(text)
       else rewriteText(this, 0, this.toString(), text)
     }
   }
