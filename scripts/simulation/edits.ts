@@ -69,7 +69,8 @@ function record({ ledger }: World, edit: Edit, wish: Wish & { place: Place }, af
   return wanted
 }
 
-const mayRemove = ({ features }: World, { doc }: Page) => doc.status.known === true || features.has('earlyRemoval')
+const mayRemove = ({ features }: World, page: Page) =>
+  page.wasLive || !features.has('seed') || features.has('earlyRemoval')
 
 export const editInPage = (wisher: Wisher) => (world: World, page: Page, step: Step) =>
   page.run((doc) => {

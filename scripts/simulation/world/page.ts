@@ -30,6 +30,7 @@ export class Page {
   readonly doc: Board
   readonly edits: Edit[] = []
   readonly lists: Lists
+  wasLive = false
   /** The session in which the page was last connected, or for whose user it was opened. */
   #session: Device['session'] | undefined
   readonly #process = scheduler.current
@@ -135,6 +136,7 @@ export class Page {
   #noteStatus(): void {
     const { durable, pending, refused, connection } = this.doc.status
     if (refused > 0) this.#noteRefused()
+    this.wasLive ||= connection === 'live'
     if (connection === 'live' && !this.options.features.has('namedUsers')) this.#session = this.device.session
     for (const edit of this.edits) {
       if (!this.client.status.storage.durable && edit.local === 'unflushed') edit.local = 'memory'
