@@ -26,6 +26,8 @@ export function withExtension<C extends Container, E extends { writePending(out:
 ): new (
   place: Place,
 ) => C & Extended<E> {
+  // V8 does not cache `super[symbol]`, and this runs on every key.
+  const writeBody = (Base.prototype as C)[$.writePending]
   // TypeScript cannot extend a type parameter, so any concrete container stands in for it.
   return class extends (Base as unknown as typeof Rga) implements Extended<E> {
     [known]: E | undefined;
@@ -41,7 +43,7 @@ export function withExtension<C extends Container, E extends { writePending(out:
     }
 
     override [$.writePending](out: Encoder): void {
-      super[$.writePending](out)
+      writeBody.call(this, out)
       this[known]?.writePending(out)
     }
   } as never

@@ -18,6 +18,8 @@ export class MarkTable {
   addDeleted(actor: number, first: number, count: number): void {
     const bounds = this.#unsorted.get(actor)
     if (bounds === undefined) this.#unsorted.set(actor, { starts: [first], ends: [first + count] })
+    // Backspace extends the last range.
+    else if (bounds.starts.at(-1) === first + count) bounds.starts[bounds.starts.length - 1] = first
     else {
       bounds.starts.push(first)
       bounds.ends.push(first + count)
@@ -98,6 +100,12 @@ export class MarkTable {
 
   /** Adds a run whose ids have no mark. */
   add(run: MarkedRun): void {
+    const last = this.#chunks.at(-1)
+    // Sorted runs mostly belong at the end.
+    if (last && last.length < CHUNK_RUNS_MAX && endOf(last.at(-1) as MarkedRun) < run.first) {
+      last.push(run)
+      return
+    }
     const at = this.#chunkFor(run.first)
     this.#chunks[at] ??= []
     const chunk = this.#chunks[at]

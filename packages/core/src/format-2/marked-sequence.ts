@@ -23,6 +23,7 @@ interface MarkedSequence extends Extended<Deletions> {
 export type SequenceClass<More = unknown> = abstract new (place: Place) => Ordered<Content> & More
 
 export function withMarks(Base: SequenceClass): SequenceClass<MarkedSequence> {
+  const joinBody = (Base.prototype as Container)[$.joinPlain]
   abstract class Marked extends withExtension(Base, (host) => new Deletions(host)) {
     /** The body of the state that is being read. */
     #body: { readonly order: Order; readonly content: Content } | undefined
@@ -47,7 +48,7 @@ export function withMarks(Base: SequenceClass): SequenceClass<MarkedSequence> {
       // The body of a text's delta is three zeros if it has only rows.
       if (bytes[at] === 0 && bytes[at + 1] === 0 && bytes[at + 2] === 0 && !this[record]) return this.#joinRow(input)
       this.#delta = input
-      const isJoined = super[$.joinPlain](input)
+      const isJoined = joinBody.call(this, input)
       this.#delta = undefined
       return isJoined
     }
