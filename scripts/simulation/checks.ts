@@ -73,7 +73,11 @@ async function checkStorage(world: World, expected: readonly string[]): Promise<
   }
   for (const device of new Set(storing.map((page) => page.device))) {
     const page = await world.open(device)
-    await page.run(({ ready }) => ready)
+    await page
+      .run(({ ready }) => ready)
+      .catch((error: Error) => {
+        throw new Violation('unstored', `${device.name} cannot load its copy: ${error.message}`)
+      })
     const [first] = difference(world, page, expected)
     if (first !== undefined) throw new Violation('unstored', first)
     if (page.doc.status.refused > 0) throw new Violation('unstored', `discarded edits of ${device.name} are back`)

@@ -81,8 +81,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   'two-devices-create-the-document': {
     file: `${client}/recovery/refusal-policy.ts`,
-    find: '!state.synced && state.pending.length > 0',
-    replace: 'false',
+    find: "attempts === 0 ? 'resubscribe' : 'wait'",
+    replace: "'begin-again'",
   },
   'edit-outlives-its-document': {
     file: `${client}/document/replica.ts`,
