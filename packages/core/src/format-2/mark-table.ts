@@ -69,7 +69,7 @@ export class MarkTable {
   #sort(): void {
     if (this.#unsorted.size === 0) return
     for (const [actor, bounds] of this.#unsorted) {
-      const [starts, ends] = [new Float64Array(bounds.starts).sort(), new Float64Array(bounds.ends).sort()]
+      const [starts, ends] = [ascending(bounds.starts), ascending(bounds.ends)]
       const mark = deletedOnce(actor)
       for (let i = 0; i < starts.length; i += 1) {
         const first = starts[i] as number
@@ -118,6 +118,10 @@ export class MarkTable {
     if (chunk.length > CHUNK_RUNS_MAX) this.#chunks.splice(at + 1, 0, chunk.splice(CHUNK_RUNS_MAX / 2))
   }
 }
+
+/** A typed array sorts faster, but is slow to allocate. */
+const ascending = (ids: number[]): ArrayLike<number> =>
+  ids.length < 32 ? ids.sort((a, b) => a - b) : new Float64Array(ids).sort()
 
 const indexIn = (chunk: readonly MarkedRun[], id: number): number =>
   firstWhere(chunk.length, (i) => endOf(chunk[i] as MarkedRun) > id)
