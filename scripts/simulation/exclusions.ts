@@ -43,6 +43,8 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   },
   'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },
   'repeated-edit-escapes-its-removal': { features: ['webrtc', 'removal'], tolerates: 'revived' },
+  'repeated-replacement-lacks-its-space': { features: ['webrtc', 'replacements'] },
+  'unsealed-edit-ends-with-its-page': { features: ['encryption'], withOneOf: ['pageCrashes', 'deviceDamage'] },
   'parked-envelope-shows-nothing': { features: ['encryption', 'clocks'], withOneOf: ['restore', 'damage'] },
   'repair-hides-a-restore': { features: ['restore', 'damage'], tolerates: 'leaked' },
   'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: 'doubled' },
