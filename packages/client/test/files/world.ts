@@ -30,8 +30,6 @@ async function copyOf(from: Backup): Promise<Backup> {
   return to
 }
 
-export type World = Awaited<ReturnType<typeof startWorld>>
-
 export async function startWorld() {
   let data: Backup = { store: memoryStore(), files: memoryFiles() }
   let server = await startPeople(data)
