@@ -49,6 +49,8 @@ export interface GestureUndoManager extends UndoManager {
   beginStep(): void
   endStep(): void
   readonly isStepOpen: boolean
+  readonly needsRepair: boolean
+  repair(): void
 }
 
 /**
@@ -149,14 +151,14 @@ export class UndoManager {
     return this.#gesture?.isIdle(this.#site.clock.wallMicros()) === false
   }
 
-  /** Whether a received change has made `repair` necessary. The client SDK checks this by itself. */
+  /** Whether a received change has made `repair` necessary. The client SDK checks this by itself. @internal */
   get needsRepair(): boolean {
     return this.#sharedEdits.repairs.length > 0
   }
 
   /**
    * Writes content again that another replica purged while this one restored or edited it, and removes counter totals
-   * that were restored twice. Call in a separate change, which is not undoable.
+   * that were restored twice. Call in a separate change, which is not undoable. @internal
    */
   repair(): void {
     const { site } = this.#root[$.place]

@@ -22,8 +22,8 @@ export const message: z.ZodType<string | undefined> = z
   .optional()
   .meta({ description: 'A description of the change, shown in the document history.' })
 
-export const format: z.ZodType<2 | undefined> = z
-  .literal(2)
+/** A range, so that `type` stays the only constant by which OpenAPI tools tell the bodies apart. */
+export const format: z.ZodType<2 | undefined> = (z.number().int().min(2).max(2) as z.ZodType<2>)
   .optional()
   .meta({ description: 'Creates the document in format 2, or upgrades it.' })
 
