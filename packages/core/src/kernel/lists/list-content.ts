@@ -78,11 +78,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
 
   /** @internal */
   [$.childTouched](child: Container): void {
-    const dot = child[$.place].step as number
-    // Also compare the containers: after a rollback, another element may have reused this id.
-    if (this[$.shownAt](dot) === undefined || this.#children.get(dot) !== child) {
-      refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
-    }
+    if (!this[$.showsChild](child)) refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
     if (this[$.place].site.joint) settleOthersEdit(child)
     this.#children.touch(child)
   }
@@ -90,6 +86,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** @internal */
   [$.showsChild](child: Container): boolean {
     const dot = child[$.place].step as number
+    // Also compare the containers: after a rollback, another element may have reused this id.
     return this[$.shownAt](dot) !== undefined && this.#children.get(dot) === child
   }
 
@@ -154,11 +151,6 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     this.#children.clear((dot, child) => isPending(this[$.place].site, dot) || isTakenBack(child))
   }
 
-  #json(item: Item, index: number): JsonValue {
-    if (item instanceof Moved) return null
-    return item instanceof Nested ? this.#childJson(this[$.dotAt](index), item) : item
-  }
-
   /** The plain data of the element at an index. @internal */
   protected [$.jsonAt](index: number): J {
     const item = this.#items.get(index)
@@ -179,7 +171,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
       }
     })
     if (!this[$.place].site.patches) return
-    const value = content.slice(offset, offset + count).map((item, i) => this.#json(item, position + i))
+    const value = Array.from({ length: count }, (_, i) => this[$.jsonAt](position + i))
     emit(this, (path) => ({ type: 'insert', path, index: position, value }))
   }
 
@@ -204,7 +196,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   protected [$.copyContent](position: number, count: number): JsonValue {
     return Array.from({ length: count }, (_, i) => {
       const item = this.#items.get(position + i)
-      if (!(item instanceof Nested)) return [item instanceof Moved ? null : item]
+      if (!(item instanceof Nested)) return [item as JsonValue]
       const child = this[$.find](position + i)
       if (!child) return [item.tag, null, false]
       return this.#children.hasTouched(child) ? [...copyOf(child), true] : copyOf(child)
@@ -243,9 +235,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
 
   /** @internal */
   protected [$.writePlaced]({ writer }: Encoder, from: number, count: number): void {
-    for (let i = from; i < from + count; i += 1) {
-      writeItem(writer, this[$.itemToSend](i))
-    }
+    for (let i = from; i < from + count; i += 1) writeItem(writer, this[$.itemToSend](i))
   }
 
   /** @internal */
@@ -287,7 +277,6 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
 
   /** Drops each container whose element was deleted or does not match the container's type. */
   #dropDeleted(): void {
-    if (this.#children.size === 0) return
     this.#children.retain((dot, child) => {
       if (!this[$.sequence].has(dotActor(dot), dotCounter(dot)) || this[$.isUnderWay](dot)) return true
       const position = this[$.shownAt](dot)
