@@ -8,6 +8,7 @@ import { after, repeatedTime, type Stamp } from '../kernel/registers/writes.ts'
 import { SELF } from '../kernel/site.ts'
 import { pushTo } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
+import type { Text } from '../types/text.ts'
 import { MARKER, MARKER_BEFORE } from './blocks.ts'
 import type { Format, Wanted } from './formats.ts'
 import { typeHistory } from './merge/empty-blocks.ts'
@@ -22,14 +23,16 @@ import { isReproducible } from './units.ts'
 const authorOf = (key: string): string => key.split('.')[1] as string
 
 export class FormatWriter {
-  readonly #index: RichIndex
+  readonly index: RichIndex
+  readonly text: Text
   readonly #formats: OrMap
   readonly #newId: () => string
   /** Whether text that is typed at the end of a format gets that format too. */
   readonly #grows: (name: string) => boolean
 
   constructor(index: RichIndex, formats: OrMap, newId: () => string, grows: (name: string) => boolean) {
-    this.#index = index
+    this.index = index
+    this.text = index.text
     this.#formats = formats
     this.#newId = newId
     this.#grows = grows
@@ -44,7 +47,7 @@ export class FormatWriter {
     const first = wanted.reduce((begin, { from }) => Math.min(begin, from), Infinity)
     const last = wanted.reduce((end, { to }) => Math.max(end, to), 0)
     // Exclude formats that start at the end of the range, where the formats of deleted blocks accumulate.
-    for (const format of this.#index.formats.over(first, last - 1)) pushTo(present, format.name, format)
+    for (const format of this.index.formats.over(first, last - 1)) pushTo(present, format.name, format)
     for (const [name, values] of byName) {
       values.sort((a, b) => a.from - b.from)
       const ranges = values.map(({ from, to }) => ({ start: from + 1, end: to }))
@@ -89,9 +92,9 @@ export class FormatWriter {
 
   #historyOf(wanted: Wanted, overwritten: readonly Format[], key: string): Format['history'] {
     if (wanted.name === TYPE && wanted.value !== null && wanted.from >= 0)
-      return typeHistory(this.#index.text.slice(wanted.from, wanted.to))
+      return typeHistory(this.text.slice(wanted.from, wanted.to))
     if (wanted.name !== INSIDE) return historyOf(wanted, overwritten, this.#formats[$.place].site, authorOf(key))
-    return tableHistory(this.#index.containers.around(wanted.value?.toString()), overwritten)
+    return tableHistory(this.index.containers.around(wanted.value?.toString()), overwritten)
   }
 
   /** Moves the end of a format back to `to`, keeping its timestamp. */
@@ -118,7 +121,7 @@ export class FormatWriter {
   addOnUndo({ name, value, from }: Omit<Wanted, 'to'>, last: number): void {
     const key = this.#newId()
     const author = authorOf(key)
-    const format = [name, value, this.#begin(from, author), this.#index.anchors.name(last, true, author)]
+    const format = [name, value, this.#begin(from, author), this.index.anchors.name(last, true, author)]
     unrecorded(this.#formats, () => this.#formats.setLww(key, format))
     this.#formats.remove(key)
   }
@@ -137,15 +140,15 @@ export class FormatWriter {
 
   /** Whether two ranges are adjacent. For inline marks, a block marker between them is ignored. */
   #isBeside({ name, to }: Wanted, { from }: Wanted): boolean {
-    return from === to || (isMark(name) && from === to + 1 && this.#index.text.slice(to, from) === MARKER)
+    return from === to || (isMark(name) && from === to + 1 && this.text.slice(to, from) === MARKER)
   }
 
   #begin(from: number, author: string): string {
-    return from < 0 ? '' : this.#index.anchors.write(from, false, author)
+    return from < 0 ? '' : this.index.anchors.write(from, false, author)
   }
 
   #end({ name, from, to }: Wanted, author: string): string {
-    const { anchors, text } = this.#index
+    const { anchors, text } = this.index
     if (this.#grows(name)) return to >= text.length ? '' : anchors.write(to, false, author)
     // An empty first block has no character to anchor to, because it has no start marker.
     return from < 0 && to === 0 ? MARKER_BEFORE : anchors.write(to - 1, true, author)

@@ -3,8 +3,10 @@
  * different order and hidden or missing block boundaries (see `places.ts`, `whole.ts` and `stored-blocks.ts`).
  */
 import { refuse } from '../errors.ts'
-import type { BlockWriter } from './block-writer.ts'
+import { keepOrder } from './block-order.ts'
 import { MARKER } from './blocks.ts'
+import type { FormatWriter } from './format-writer.ts'
+import { reviveBlocks } from './loose-blocks.ts'
 import type { RichIndex } from './rich-index.ts'
 import type { Range } from './runs.ts'
 import type { StoredBlock } from './stored-blocks.ts'
@@ -19,10 +21,10 @@ export interface Span {
 
 export class Positions {
   readonly index: RichIndex
-  /** Writes block edits. Undefined in a `storedView()`, where positions are indices in the stored text. */
-  readonly #writer: BlockWriter | undefined
+  /** Undefined in a `storedView()`, where positions are indices in the stored text. */
+  readonly #writer: FormatWriter | undefined
 
-  constructor(index: RichIndex, writer: BlockWriter | undefined) {
+  constructor(index: RichIndex, writer: FormatWriter | undefined) {
     this.index = index
     this.#writer = writer
   }
@@ -104,8 +106,8 @@ export class Positions {
     const first = this.blockAt(from)
     const last = from === to ? first : this.blockAt(to)
     // Include the next block, because a block without a start marker depends on its predecessor.
-    writer.revive(first, last + 2)
-    if (first < last || inserted.includes(MARKER)) writer.keepOrder(run, true)
+    reviveBlocks(writer, first, last + 2)
+    if (first < last || inserted.includes(MARKER)) keepOrder(writer, run, true)
     else run()
   }
 }

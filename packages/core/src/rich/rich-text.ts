@@ -14,7 +14,8 @@ import { refuse } from '../errors.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import type { Text } from '../types/text.ts'
-import { BlockWriter, type WriteOptions } from './block-writer.ts'
+import { keepOrder } from './block-order.ts'
+import { replaceBlocks, type WriteOptions } from './block-writer.ts'
 import {
   type Attributes,
   type Block,
@@ -86,7 +87,6 @@ export class RichText extends Handle {
   readonly #text: Text
   readonly #index: RichIndex
   readonly #formats: FormatWriter
-  readonly #blocks: BlockWriter
   readonly #positions: Positions
   readonly #options: RichTextOptions
 
@@ -101,8 +101,7 @@ export class RichText extends Handle {
     // Deletion formats grow, so that text typed concurrently at the end of a deleted block stays in that block.
     const grows = (name: string): boolean => name === REMOVED || (isMark(name) && this.#kindOf(name) === 'grows')
     this.#formats = new FormatWriter(this.#index, formats, newId, grows)
-    this.#blocks = new BlockWriter(this.#index, this.#formats)
-    this.#positions = new Positions(this.#index, isStored ? undefined : this.#blocks)
+    this.#positions = new Positions(this.#index, isStored ? undefined : this.#formats)
   }
 
   /** @internal */
@@ -162,7 +161,7 @@ export class RichText extends Handle {
     this.#positions.check(position, position)
     if (text === '') return
     this.#positions.edit(position, position, text, (at) => {
-      typeAt(this.#index, this.#formats, at, text)
+      typeAt(this.#formats, at, text)
       if (marks) this.#setMarks(at, at + text.length, marks)
     })
   }
@@ -191,7 +190,7 @@ export class RichText extends Handle {
   #join(first: number, count: number): void {
     const blocks = this.slice(first, first + count)
     const joined = { ...(blocks[0] as Block), runs: blocks.flatMap(({ runs }) => runs) }
-    this.#blocks.keepOrder(() => this.#blocks.write(first, first + count, [joined]))
+    keepOrder(this.#formats, () => replaceBlocks(this.#formats, first, first + count, [joined]))
   }
 
   /** Applies a mark to the range `[from, to)`. A null value removes the mark. Throws `CORE_POSITION_INVALID`. */
@@ -250,7 +249,7 @@ export class RichText extends Handle {
   #change(from: number, to: number, change: (blocks: readonly PlacedBlock[]) => readonly Block[]): void {
     this.#positions.check(from, to)
     const [first, last] = [this.blockAt(from), this.blockAt(to)].sort((a, b) => a - b) as [number, number]
-    this.#blocks.write(first, last + 1, change(this.slice(first, last + 1)))
+    replaceBlocks(this.#formats, first, last + 1, change(this.slice(first, last + 1)))
   }
 
   /**
@@ -282,7 +281,7 @@ export class RichText extends Handle {
       (type) => this.isOverlapping(type),
     )
     alignTables(this, blocks)
-    this.#blocks.write(0, this.#index.size, blocks)
+    replaceBlocks(this.#formats, 0, this.#index.size, blocks)
     overrideLabels(this)
   }
 
@@ -293,7 +292,7 @@ export class RichText extends Handle {
 
   /** Replaces the blocks `[first, end)`, writing only the difference. Intended for editor bindings. */
   replace(first: number, end: number, blocks: readonly Block[], options?: WriteOptions): void {
-    this.#blocks.write(first, end, blocks, {
+    replaceBlocks(this.#formats, first, end, blocks, {
       ...options,
       at: options?.at && this.#positions.stored(options.at),
     })
@@ -347,7 +346,7 @@ export class RichText extends Handle {
   /** Deletes characters by id, and inserts text after the id `before` or at the start. Safe across remote edits. */
   replaceIds(before: string | undefined, ids: readonly string[], text: string): void {
     const insert = () => this.#text.insertAfter((before ?? this.idsAt(-1, 0)[0]) || undefined, text)
-    if (text.includes(MARKER) && !isReproducible(this.#text)) this.#blocks.keepOrder(insert, true)
+    if (text.includes(MARKER) && !isReproducible(this.#text)) keepOrder(this.#formats, insert, true)
     else if (text !== '') insert()
     for (const id of ids) if (id !== '') this.#text.deleteById(id)
   }

@@ -24,12 +24,12 @@ interface Typing {
  * the marks are cleared from the new text instead. Other enclosing suggestions are cleared from it too.
  */
 export function typeAt(
-  index: RichIndex,
   formats: FormatWriter,
   position: number,
   units: string,
   { suggestion, isReformatted }: Typing = {},
 ): void {
+  const { index } = formats
   const here = index.formats.over(position, position).filter(({ name }) => name !== suggestion)
   const ended = here.filter((format) => endsBefore(index, format, position))
   const [unit, another] = new Set(ended.map(endUnit))

@@ -7,19 +7,18 @@ import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import type { FormatWriter } from './format-writer.ts'
 import { REMOVED } from './names.ts'
-import type { RichIndex } from './rich-index.ts'
 import type { StoredBlock } from './stored-blocks.ts'
 import { cellsAround } from './tables/grid.ts'
 import { hiddenAt, unitAt } from './units.ts'
 
 /** Makes undo mark new blocks as deleted. Call after writing. `former` holds the replaced and adjacent blocks. */
 export function deleteBlocksOnUndo(
-  index: RichIndex,
   formats: FormatWriter,
   former: readonly (StoredBlock | undefined)[],
   first: number,
   end: number,
 ): void {
+  const { index } = formats
   const { text, containers } = index
   const { site } = text[$.place]
   if (!site.inverses) return

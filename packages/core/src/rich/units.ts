@@ -15,6 +15,10 @@ export const isReproducible = (container: Container): boolean =>
 /** Returns the format of the document that holds a container. */
 export const formatIn = (container: Container): number | undefined => container[$.place].site.format
 
+/** Whether e16ee86a, which has only format 1, can make the same write. Even a block that it misplaces must match. */
+export const keepsReleasedBytes = (container: Container): boolean =>
+  isReproducible(container) && formatIn(container) !== 2
+
 /** Returns the packed dot of the code unit at a position. */
 export function unitAt(text: Text, position: number): number {
   const { actor, counter } = text.units.sequence.idAt(position)

@@ -42,7 +42,8 @@ const writes: Record<string, (root: j.Fields<typeof schema.fields>, n: number) =
   table: ({ body }, n) => body.set(fromMarkdown(`| Item | Price |\n|---|--:|${`\n| Rope | ${n} |`.repeat(n)}`)),
 }
 
-const golden = JSON.parse(readFileSync(new URL('initial-content.json', import.meta.url), 'utf8'))
+const read = (file: string) => JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8'))
+const golden = read('initial-content.json')
 
 test.each(Object.entries(writes))('%s writes the bytes that e16ee86a wrote', (name, write) => {
   const seed = j.defineSeed(schema, (root) => void [write(root, 1), write(root, 2)])
@@ -50,3 +51,21 @@ test.each(Object.entries(writes))('%s writes the bytes that e16ee86a wrote', (na
   const migration = j.defineMigration({ name: 'next', from: schema, to: schema }, (root) => void write(root, 3))
   expect([seed.actor, j.openChange(migration.change(snapshot)).header.actor]).toEqual(golden[name])
 })
+
+interface RichMigration {
+  readonly name: string
+  readonly snapshot: string
+  readonly calls: readonly [method: 'delete' | 'deleteBlocks' | 'mark' | 'replace' | 'set', ...values: unknown[]][]
+  readonly actor: string
+}
+
+test.each<RichMigration>(read('rich-migrations.golden.json'))(
+  'a migration that $name writes the bytes that e16ee86a wrote',
+  ({ snapshot, calls, actor }) => {
+    const rich = j.defineSchema({ body: j.richText() })
+    const migration = j.defineMigration({ name: 'next', from: rich, to: rich }, ({ body }) => {
+      for (const [method, ...values] of calls) Reflect.apply(body[method], body, values)
+    })
+    expect(j.openChange(migration.change(Buffer.from(snapshot, 'base64'))).header.actor).toBe(actor)
+  },
+)

@@ -69,11 +69,11 @@ export class Suggesting {
   }
 
   #insert(position: number, text: string, marks?: Marks): void {
-    const { index, writer } = this.#stored
+    const { writer } = this.#stored
     const { id, value } = this.#suggestionAt(position, position, INSERTED)
     const name = INSERTED + id
     const to = position + text.length
-    typeAt(index, writer, position, text, { suggestion: name })
+    typeAt(writer, position, text, { suggestion: name })
     const isInside = this.#mine({ start: position, end: to }).some(
       (part) => part.name === name && isWithin({ start: position, end: to }, part.ranges),
     )
