@@ -33,7 +33,6 @@ interface Exclusion {
  * so a test reports an exclusion that is no longer needed.
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
-  'restored-word-lacks-its-space': { features: ['replacements', 'undo'] },
   'word-replaced-before-the-first-sync': { features: ['replacements', 'seed'] },
   'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
   'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },

@@ -35,13 +35,16 @@ function withSpaceBehind(before: string, change: TextChange): TextChange {
 
 /** Replaces `present`, the content of a text at `start`, by editing only the differences. */
 export function rewriteText(text: Text, start: number, present: string, wanted: string): void {
-  const { format } = text[$.place].site
+  const { format, inverses } = text[$.place].site
   let shift = start
   for (const { at, count, inserted } of textChanges(present, wanted, format)) {
-    // Inside the old word, the new one follows whatever others insert before it.
-    const replaced = format === 2 && count > 0 && text.idAt(at + shift)
+    const replaces = format === 2 && count > 0
+    // Inside the old word, the new one keeps its place between concurrent insertions. But if undo can restore that
+    // word, later edits of the new one would split it. The new one then goes before the first space, or else in front.
+    const position = at + shift + (inverses ? Math.max(0, present.slice(at, at + count + 1).indexOf(' ')) : 1)
+    const behind = replaces && position > 0 ? text.idAt(position - 1) : undefined
     text.delete(at + shift, count)
-    if (replaced) text.insertAfter(replaced, inserted)
+    if (replaces) text.insertAfter(behind, inserted)
     else text.insert(at + shift, inserted)
     shift += inserted.length - count
   }

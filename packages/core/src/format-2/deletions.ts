@@ -1,6 +1,6 @@
 /**
  * The revocable deletions of one list or text. An id without a mark is either shown and never deleted, or purged. An id
- * with a mark is shown while none of its counts is odd.
+ * with a mark is shown while none of its counts is odd, unless it is erased.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { type Decoder, type Encoder, isOwn, noteInverse } from '../kernel/container.ts'
@@ -15,7 +15,18 @@ import { added, NOTHING_YET } from '../lists.ts'
 import { elementsIn, indexOf, type Order, showElements } from './elements.ts'
 import { writeRows } from './mark-codec.ts'
 import { MarkTable, type Piece } from './mark-table.ts'
-import { type Content, clip, deletedOnce, hides, joinRuns, type MarkedRun, type Range, secondsOf } from './marks.ts'
+import {
+  type Content,
+  clip,
+  deletedOnce,
+  ERASED,
+  hides,
+  isErased,
+  joinRuns,
+  type MarkedRun,
+  type Range,
+  secondsOf,
+} from './marks.ts'
 import { fromRows, markedRuns, toRows } from './state-rows.ts'
 
 /** A list or a text. Only lists have moves. */
@@ -59,14 +70,16 @@ export class Deletions {
     return { sequence: this.#host[$.sequence], moves: this.#host[$.moves] }
   }
 
+  /** Whether an element has been deleted revocably. */
   has(element: number): boolean {
-    return this.#table().has(element)
+    const mark = this.#table().markOf(element)
+    return mark !== undefined && !isErased(mark)
   }
 
   hidden(): MarkedRun[] {
     return this.#table()
       .all()
-      .filter(({ mark }) => hides(mark))
+      .filter(({ mark }) => hides(mark) && !isErased(mark))
   }
 
   /** Records a local deletion of ids that the host is hiding. @param kept the item of a record. */
@@ -80,14 +93,15 @@ export class Deletions {
     this.#pending = added(this.#pending, run)
   }
 
-  /** Cancels this user's deletions of a range, or everybody's. Returns the parts of the range that have no mark. */
+  /** Cancels this user's deletions of a range, or everybody's. Returns the parts that only a copy can restore. */
   cancel(range: Range, content: Content, whose: 'own' | 'all'): Range[] {
     const pieces = this.#table().pieces(range)
     for (const piece of pieces) {
       const offset = piece.first - range.first
       if (piece.mark) this.#cancel(piece, piece.content ?? content.slice(offset, offset + piece.count), whose)
     }
-    return pieces.filter(({ mark }) => mark === undefined)
+    // Restoring a version asks for erased content explicitly.
+    return pieces.filter(({ mark }) => mark === undefined || (whose === 'all' && isErased(mark)))
   }
 
   #cancel(run: MarkedRun, content: Content, whose: 'own' | 'all'): void {
@@ -123,19 +137,24 @@ export class Deletions {
   }
 
   /** Makes the deletion of hidden ids permanent, by sending it as format 1 does. The caller touches the host. */
-  purge({ first, count }: Range): void {
+  purge({ first, count }: Range, erases?: boolean): void {
     const host = this.#host
     host[$.place].site.mark()
-    this.#table().delete({ first, count })
+    if (erases) {
+      const row = { first, count, mark: ERASED, content: undefined }
+      this.#set(row)
+      this.#pending = added(this.#pending, row)
+    } else this.#table().delete({ first, count })
     host[$.gone] = added(host[$.gone], { actor: dotActor(first), counter: dotCounter(first), count })
   }
 
   /** Drops the marks of ids that a received block has purged. Call before the host hides them. */
   drop(range: Range, input: Decoder | undefined): void {
-    if (this.#hasRestored && input?.format === 2) {
-      for (const run of this.#table().pieces(range)) if (run.mark && !hides(run.mark)) this.#rescue(run, input)
+    for (const run of this.#table().pieces(range)) {
+      if (run.mark === undefined || isErased(run.mark)) continue
+      if (input?.format === 2 && !hides(run.mark)) this.#rescue(run, input)
+      this.#table().delete(run)
     }
-    this.#table().delete(range)
   }
 
   /** If this user's undo loses to a purge that had not seen it, has the content inserted again under new ids. */
@@ -172,7 +191,7 @@ export class Deletions {
     const added = hides(row.mark) ? row : { ...row, shownBy: packDot(author as number, first) }
     for (const elements of elementsIn(this.#order(), row)) {
       for (const piece of this.#table().pieces(elements)) {
-        if (piece.mark === undefined && !elements.isShown) continue
+        if (piece.mark === undefined && !elements.isShown && !isErased(row.mark)) continue
         const run = piece.mark ? joinRuns(piece, clip(added, piece)) : clip(added, piece)
         this.#set(run)
         if (elements.isShown && hides(run.mark)) this.#hide(run)
@@ -194,7 +213,7 @@ export class Deletions {
   joinState(order: Order, runs: readonly MarkedRun[], input: Decoder): Range[] {
     const marks = new MarkTable()
     for (const run of runs) marks.add(run)
-    const purgedHere = runs.flatMap((run) => purgedIn(this.#order(), this.#table(), run))
+    const purgedHere = runs.flatMap((run) => (isErased(run.mark) ? [] : purgedIn(this.#order(), this.#table(), run)))
     for (const range of this.#table()
       .all()
       .flatMap((run) => purgedIn(order, marks, run)))

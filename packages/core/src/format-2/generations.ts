@@ -34,15 +34,15 @@ export class Generations {
     return generationOf(this.#tables.get(tag)?.live(key) ?? [])
   }
 
-  set({ key, tag }: SlotName, number: number, created: number): void {
+  set({ key, tag }: SlotName, number: number, created: number, erased: number = this.get({ key, tag }).erased): void {
     const table = this.#table(tag)
-    table.set(this.#site, key, table.head(key), [number, created], undefined)
+    table.set(this.#site, key, table.head(key), erased < 0 ? [number, created] : [number, created, erased], undefined)
     this.#edited.add(tag)
   }
 
-  markPurged(name: SlotName): void {
+  markPurged(name: SlotName, erases?: boolean): void {
     const { number, created } = this.get(name)
-    this.set(name, number + (number % 2), created)
+    this.set(name, number + (number % 2), created, erases ? created : undefined)
   }
 
   delete({ key, tag }: SlotName): void {

@@ -7,8 +7,11 @@ export interface Expiring {
   /** The time of the deletion; 0 if only ids are stored. */
   readonly seconds: number
 
-  /** Drops it permanently. The container must have been touched in this change. */
-  purge(): void
+  /**
+   * Drops it. The container must have been touched in this change.
+   * @param erases whether to prevent undo and repairs from writing a copy.
+   */
+  purge(erases?: boolean): void
 }
 
 export interface Hidden extends Expiring {

@@ -10,8 +10,10 @@ import { hiddenChild, ifUnlocked, lock } from './hidden-undo.ts'
 import { type MarkedMap, withGenerations } from './marked-map.ts'
 import { generation, hasRemains, isPresent, presenceOf } from './presence.ts'
 
-/** The undo record of a removal: the generation of each hidden type, then the record that format 1 has. */
-type Showing = readonly [does: 'show', generations: readonly (readonly [tag: number, generation: number])[], ...Inverse]
+/** A value that a removal has hidden. Older undo records lack its creation time. */
+type Removed = readonly [tag: number, generation: number, created?: number]
+/** The undo record of a removal: the hidden values, then the record that format 1 has. */
+type Showing = readonly [does: 'show', removed: readonly Removed[], ...Inverse]
 
 export function revocableMap(Base: typeof OrMap): unknown {
   return class RevocableMap extends withGenerations(Base) implements Hiding {
@@ -25,16 +27,7 @@ export function revocableMap(Base: typeof OrMap): unknown {
     /** For the type of an absent value, resets what is hidden. `open` does that before it creates the key again. */
     protected override [$.removeKey](key: string, tag?: number): void {
       const { format, inverses = [] } = this[$.place].site
-      const slots =
-        format === 2 ? this.slots.of(key).filter((slot) => slot.child && slot.tag === (tag ?? slot.tag)) : []
-      const hiding: [number, number][] = []
-      for (const slot of slots) {
-        const { number, created, seconds } = this[generation](key, slot.tag)
-        if (isPresent(slot)) {
-          this[extension]().set(slot, number | 1, Math.max(created, presenceOf(slot).created))
-          hiding.push([slot.tag, number | 1])
-        } else if (tag !== undefined && seconds > 0) this[extension]().markPurged(slot)
-      }
+      const hiding = format === 2 ? markRemoved(this, key, tag) : []
       super[$.removeKey](key, tag)
       const noted = hiding.length > 0 && inverses.pop()
       if (noted) inverses.push([this, ['show', hiding, ...noted[1]]])
@@ -43,11 +36,15 @@ export function revocableMap(Base: typeof OrMap): unknown {
     override [$.revert](inverse: Inverse): void {
       if (inverse[0] === 'show') {
         const [, expected, ...restoration] = inverse as unknown as Showing
-        this.#expected = new Map(expected)
-        for (const [tag, number] of expected) {
-          const slot = this.slots.get(restoration[1] as string, tag)
-          if (slot && this[generation](slot.key, tag).number > number) slot.isNew = isPresent(slot)
+        const key = restoration[1] as string
+        for (const [tag, number, created = 0] of expected) {
+          // Looking up the slot decodes a loaded map, and with it the generations.
+          const slot = this.slots.get(key, tag)
+          const now = this[generation](key, tag)
+          if (created <= now.erased) return
+          if (slot && now.number > number) slot.isNew = isPresent(slot)
         }
+        this.#expected = new Map(expected.map(([tag, number]) => [tag, number]))
         try {
           super[$.revert](restoration)
         } finally {
@@ -123,6 +120,20 @@ export function revocableMap(Base: typeof OrMap): unknown {
   }
 }
 
+/** Writes the generations of the values that a removal concerns, and returns those that it hides. */
+function markRemoved(map: MarkedMap, key: string, tag: number | undefined): Required<Removed>[] {
+  const removed: Required<Removed>[] = []
+  for (const slot of map.slots.of(key).filter((each) => each.child && each.tag === (tag ?? each.tag))) {
+    const { number, created, seconds } = map[generation](key, slot.tag)
+    if (isPresent(slot)) {
+      const latest = Math.max(created, presenceOf(slot).created)
+      map[extension]().set(slot, number | 1, latest)
+      removed.push([slot.tag, number | 1, latest])
+    } else if (tag !== undefined && seconds > 0) map[extension]().markPurged(slot)
+  }
+  return removed
+}
+
 /** Redo hides exactly what undo has shown. Edits by others stay in the hidden value. */
 function hidesAgain(map: OrMap, [does, key]: Inverse): boolean {
   const { format, joint } = map[$.place].site
@@ -136,8 +147,8 @@ function hiddenValues(map: MarkedMap, only: string | undefined): Hidden[] {
     const slot = slots.get(key, tag)
     const { seconds, isTombstone } = map[generation](key, tag)
     if (isPresent(slot) || (isTombstone && !hasRemains(slot))) return []
-    const purge = (): void => {
-      map[extension]().markPurged(name)
+    const purge = (erases?: boolean): void => {
+      map[extension]().markPurged(name, erases)
       unrecorded(map, () => map[$.removeKey](key, tag))
     }
     return { seconds, bytes: () => key.length + encodedSize(slot?.child), purge }

@@ -147,13 +147,14 @@ function readMark(input: Decoder): Mark {
   const { reader } = input
   const seconds = input.context ? reader.varint() : reader.varint(1) && secondsOf(input.time)
   const counts = new Map<number, number>()
-  for (let left = reader.count(2) || reader.invalid('invalid length'); left > 0; left -= 1) {
+  for (let left = reader.count(2); left > 0; left -= 1) {
     const actor = input.actor()
     checkDeleter(input, actor)
     if (counts.has(actor)) reader.invalid('duplicate id')
     // A cancelled deletion can show ids, so it must come with their content.
     counts.set(actor, reader.varint(seconds > 0 ? limits.dotCounterMax : 1) || reader.invalid('value out of range'))
   }
+  if (counts.size === 0 && seconds > 0) reader.invalid('invalid length')
   return { counts, seconds }
 }
 

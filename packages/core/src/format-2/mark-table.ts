@@ -1,6 +1,6 @@
 /** Disjoint runs of marked ids in ascending order. An operation costs O(log n) plus the runs that it covers. */
 import { firstWhere } from '../lists.ts'
-import { clip, deletedOnce, endOf, isSameMark, type MarkedRun, type Range } from './marks.ts'
+import { clip, deletedOnce, endOf, isSameMark, type Mark, type MarkedRun, type Range } from './marks.ts'
 
 /** Runs are stored in chunks, so that an insertion shifts at most this many. */
 const CHUNK_RUNS_MAX = 64
@@ -40,9 +40,10 @@ export class MarkTable {
     }
   }
 
-  has(id: number): boolean {
+  markOf(id: number): Mark | undefined {
     this.#sort()
-    return (this.#next(id)?.first ?? Number.POSITIVE_INFINITY) <= id
+    const run = this.#next(id)
+    return run && run.first <= id ? run.mark : undefined
   }
 
   /** Divides a range into its marked runs and the gaps between them. */

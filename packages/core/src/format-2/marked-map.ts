@@ -14,7 +14,7 @@ import { copyOf } from '../kernel/shared-edit-marks.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Slot } from '../types/slots.ts'
 import { type Extended, extension, hasExtension, known, skippingExtension, withExtension } from './extension.ts'
-import { type Generation, isTombstone, NEVER_REMOVED } from './generation.ts'
+import { type Generation, hidesWrites, NEVER_REMOVED } from './generation.ts'
 import { Generations } from './generations.ts'
 import { generation, isAtRisk, isMissed, isPresent, presenceOf } from './presence.ts'
 
@@ -24,7 +24,7 @@ function hasTombstones(Table: typeof KeyedWrites, input: Decoder): boolean {
   while (hasExtension(input)) {
     input.reader.skip(1)
     const { single, block } = Table.read(input)
-    if ((block?.values ?? [single?.value]).some(isTombstone)) return true
+    if ((block?.values ?? [single?.value]).some(hidesWrites)) return true
   }
   return false
 }
@@ -81,15 +81,17 @@ export function withGenerations(Base: typeof OrMap): new (place: Place) => Marke
     #rescue(slot: Slot | undefined): Apply[] {
       const { site } = this[$.place]
       if (!slot?.child || !site.joint || !isAtRisk(slot, this[generation](slot.key, slot.tag).purged)) return []
+      const { created } = presenceOf(slot)
       // A named version lets two users who both do this cancel their doubled counters.
       const restoration: Inverse = [
         'restore',
         slot.key,
         ...copyOf(slot.child),
-        { by: `rescued ${presenceOf(slot).created}`, time: slot.state.time },
+        { by: `rescued ${created}`, time: slot.state.time },
       ]
-      const repair = () => isMissed(slot) && this[$.shows]() && this[$.revert](restoration)
-      return [() => isMissed(slot) && site.joint?.repairs.push(repair)]
+      const isDue = () => isMissed(slot) && created > this[generation](slot.key, slot.tag).erased
+      const repair = () => isDue() && this[$.shows]() && this[$.revert](restoration)
+      return [() => isDue() && site.joint?.repairs.push(repair)]
     }
   }
 }

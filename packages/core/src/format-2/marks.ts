@@ -22,6 +22,11 @@ export interface MarkedRun extends Range {
 
 export const endOf = ({ first, count }: Range): number => first + count
 
+/** The mark of ids that were deleted permanently. It beats every other mark, and a purge. */
+export const ERASED: Mark = { counts: new Map(), seconds: 0 }
+
+export const isErased = (mark: Mark | undefined): boolean => mark?.counts.size === 0
+
 let latest: Mark | undefined
 
 /** The mark of ids that one actor has deleted once. Successive deletions share it, so they compare quickly. */
@@ -35,7 +40,7 @@ export const secondsOf = (micros: number): number => Math.max(1, Math.floor(micr
 
 export function hides({ counts }: Mark): boolean {
   for (const count of counts.values()) if (count % 2 === 1) return true
-  return false
+  return counts.size === 0
 }
 
 export function isSameMark(a: Mark, b: Mark): boolean {
@@ -47,6 +52,8 @@ export function isSameMark(a: Mark, b: Mark): boolean {
 
 /** Merges two runs with the same ids. */
 export function joinRuns(known: MarkedRun, added: MarkedRun): MarkedRun {
+  if (isErased(known.mark)) return known
+  if (isErased(added.mark)) return added
   const counts = new Map(known.mark.counts)
   for (const [actor, count] of added.mark.counts) counts.set(actor, Math.max(count, counts.get(actor) ?? 0))
   const mark = { counts, seconds: Math.max(known.mark.seconds, added.mark.seconds) }

@@ -9,7 +9,7 @@ import type { Placement } from '../types/tree-standings.ts'
 import { type Generation, generationOf, NEVER_REMOVED } from './generation.ts'
 import { isPresent, presenceOf } from './presence.ts'
 
-/** The generation numbers of nodes. Undo restores a purged node, but not one that `tree.purge` has erased. */
+/** The generation numbers of nodes. Undo restores a purged node, but not one that was deleted permanently. */
 const DELETED = 1
 export const PURGED = 2
 export const ERASED = 4

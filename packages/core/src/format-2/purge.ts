@@ -33,13 +33,13 @@ const byAge = ([, a]: Found, [, b]: Found): number => b.seconds - a.seconds
 
 /**
  * Permanently removes the deleted content in a list, map, tree, text or record, at any depth. Call it inside a change.
- * Does nothing in format 1.
+ * Neither undo nor a concurrent edit brings that content back. Does nothing in format 1.
  * @param only the id of one deleted element or node, or one removed key of this map.
  */
 export function purge(value: object, only?: string): void {
   const container = containerOf(value)
   container[$.requireOpen]()
-  purgeEach(container, only === undefined ? [...hiddenBelow(container)] : hiddenIn(container, only))
+  purgeEach(container, only === undefined ? [...hiddenBelow(container)] : hiddenIn(container, only), true)
 }
 
 /**
@@ -64,7 +64,7 @@ export function purgeExpired<R>(doc: AnyDocument<R>, options: PurgeOptions = {})
   return [...purges, ...inChanges([...tombstonesBelow(root)].sort(byAge).slice(TOMBSTONES_MAX))]
 }
 
-function purgeEach(anywhere: Container, found: readonly Found[]): void {
+function purgeEach(anywhere: Container, found: readonly Found[], erases?: boolean): void {
   const { site } = anywhere[$.place]
   const { inverses } = site
   site.inverses = undefined
@@ -73,7 +73,7 @@ function purgeEach(anywhere: Container, found: readonly Found[]): void {
       // A purge must not keep a key or node that somebody deletes concurrently.
       for (let at: Container | undefined = holder; at; at = at[$.place].parent) unlock(at)
       holder[$.touch]()
-      each.purge()
+      each.purge(erases)
     }
   } finally {
     site.inverses = inverses

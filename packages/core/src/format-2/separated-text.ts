@@ -12,7 +12,7 @@ import { added, NOTHING_YET } from '../lists.ts'
 import { isReproducible, sideOf, unitAt } from '../rich/units.ts'
 import { LEFT } from '../sequence/spans.ts'
 import type { Text } from '../types/text.ts'
-import { candidatesIn, isClosing, needsSpace, REMOVED } from './separators.ts'
+import { candidatesIn, kindOf, needsSpace, REMOVED } from './separators.ts'
 import { Spacing } from './spacing.ts'
 
 const spacing: unique symbol = Symbol.for('joinery.spacing')
@@ -63,7 +63,7 @@ function withSpacing(Base: typeof Text) {
         this.#parents = NOTHING_YET
         if (format !== 2 && !this[spacing]) return
         const units = context ? candidatesIn(sequence) : parents
-        if (this[spacing] || units.some((unit) => isClosing(sequence, unit))) this[spaced]().receive(units)
+        if (this[spacing] || units.some((unit) => kindOf(sequence, unit))) this[spaced]().receive(units)
       }
     }
 
@@ -159,6 +159,16 @@ export function withSeparators(Base: typeof Text): typeof Text {
     #insertSeparated(behind: number | undefined, text: string): string[] {
       this[$.touch]()
       return super.insertAfter(formatElementId(this[$.place].site, this[spaced]().addPair(behind)), text)
+    }
+
+    protected override [$.deleteRange](position: number, count: number): void {
+      if (this[spacing] && !isReproducible(this)) this[spacing].replaceSpaces(position, count)
+      base[$.deleteRange].call(this, position, count)
+    }
+
+    protected override [$.removeElement](unit: number): void {
+      if (this[spacing] && !isReproducible(this)) this[spacing].replaceSpaces(this[$.shownAt](unit) as number, 1)
+      super[$.removeElement](unit)
     }
 
     protected override [$.forget](actor: number, counter: number, count: number): void {

@@ -19,8 +19,8 @@ const SPACED_SCRIPT = /[0-9A-Za-z\u00c0-\u0dff\u10a0-\u177f\u1e00-\u1fff\uac00-\
 /** Whether a code unit is a letter or digit of a script that puts spaces between words. */
 export const needsSpace = (unit: string): boolean => SPACED_SCRIPT.test(unit)
 
-/** Maps each separator to the other one of its pair. */
-export type Pairs = Map<number, number>
+/** Maps each separator to the other one of its pair, unless it is single. */
+export type Pairs = Map<number, number | undefined>
 
 function leftChildren(sequence: Sequence, unit: number): number[] {
   const { tree } = sequence.inspect()
@@ -32,13 +32,15 @@ function leftChildren(sequence: Sequence, unit: number): number[] {
 const countOf = (units: readonly number[], actor: number): number =>
   units.filter((unit) => dotActor(unit) === actor).length
 
-/** Whether a unit is the closing separator of a pair. The opening one has the next id. */
-export function isClosing(sequence: Sequence, unit: number): boolean {
+/** Tells whether a unit is a single separator, or the closing one of a pair. The opening one has the next id. */
+export function kindOf(sequence: Sequence, unit: number): 'closing' | 'single' | undefined {
   const children = leftChildren(sequence, unit)
-  return children.includes(unit + 1) && children.includes(unit + 2)
+  if (!children.includes(unit + 1)) return undefined
+  if (children.includes(unit + 2)) return 'closing'
+  return children.includes(unit + 3) ? 'single' : undefined
 }
 
-/** Returns the units with several left children, which include all closing separators. O(runs). */
+/** Returns the units with several left children, which include all closing and single separators. O(runs). */
 export function candidatesIn(sequence: Sequence): number[] {
   const { spans } = sequence.inspect().tree
   const units: number[] = []
@@ -52,10 +54,15 @@ function stateOf(sequence: Sequence, separator: number): number {
   return children.reduce((state, child) => Math.max(state, countOf(children, dotActor(child))), AUTOMATIC)
 }
 
-export function raiseState(site: Site, sequence: Sequence, separator: number, state: number): void {
+/** Gives a separator a left child: a run of `count` deleted ids. */
+export function addChild(site: Site, sequence: Sequence, separator: number, count: number): void {
   const placement = { parentActor: dotActor(separator), parentCounter: dotCounter(separator), side: LEFT } as const
+  sequence.integrate(SELF, site.dots(count), count, placement, true)
+}
+
+export function raiseState(site: Site, sequence: Sequence, separator: number, state: number): void {
   for (let count = countOf(leftChildren(sequence, separator), SELF); count < state; count += 1)
-    sequence.integrate(SELF, site.dots(1), 1, placement, true)
+    addChild(site, sequence, separator, 1)
 }
 
 /** Returns the separators between a visible unit, or the start of the text, and the next visible unit that is none. */

@@ -106,7 +106,7 @@ function withDeletions(Base: SequenceClass): SequenceClass {
       return runs.map((run) => ({
         seconds: run.mark.seconds,
         bytes: () => this.#bytesOf(run),
-        purge: () => this[extension]().purge(run),
+        purge: (erases) => this[extension]().purge(run, erases),
       }))
     }
 

@@ -3,14 +3,16 @@
  * give exactly the text that its author asked for, so it pins or removes the separators that would change.
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
+import { isOwn } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { sees } from '../kernel/seen.ts'
-import { unitAt } from '../rich/units.ts'
+import { hiddenAt, unitAt } from '../rich/units.ts'
 import type { Text } from '../types/text.ts'
 import { showElements } from './elements.ts'
 import {
   AUTOMATIC,
-  isClosing,
+  addChild,
+  kindOf,
   needsSpace,
   type Pairs,
   PINNED,
@@ -52,16 +54,38 @@ export class Spacing {
 
   /** Inserts a pair after a unit, or at the start. Returns its opening separator. */
   addPair(behind: number | undefined): number {
-    const text = this.#text
-    const closing = text[$.place].site.dots(1)
-    text[$.sequence].delete(text[$.insertSlotsBehind](behind, closing, 1), 1, () => {})
-    this.raise(closing, AUTOMATIC)
-    this.#notePair(closing)
-    return closing + 1
+    return this.#add(behind, 'closing') + 1
   }
 
-  #notePair(closing: number): void {
-    this.#pairs.set(closing, closing + 1).set(closing + 1, closing)
+  /**
+   * Call before deleting a range. Leaves a single separator in place of each space beside another user's replacement,
+   * because undoing that restores a word without separators.
+   */
+  replaceSpaces(position: number, count: number): void {
+    const text = this.#text
+    const hasForeign = (at: number): boolean => this.at(at).some((each) => this.#pairs.get(each) && !isOwn(text, each))
+    for (const { index } of text.slice(position, position + count).matchAll(/ /g)) {
+      const at = position + index
+      if (this.has(unitAt(text, at)) || !(hasForeign(at) || hasForeign(at + 1))) continue
+      this.#add([...hiddenAt(text, at)].at(-1)?.[1] ?? (at > 0 ? unitAt(text, at - 1) : undefined), 'single')
+    }
+  }
+
+  #add(behind: number | undefined, kind: 'closing' | 'single'): number {
+    const text = this.#text
+    const { site } = text[$.place]
+    const unit = site.dots(1)
+    text[$.sequence].delete(text[$.insertSlotsBehind](behind, unit, 1), 1, () => {})
+    if (kind === 'single') addChild(site, text[$.sequence], unit, 2)
+    this.raise(unit, AUTOMATIC)
+    this.#note(unit)
+    return unit
+  }
+
+  #note(unit: number): void {
+    const kind = kindOf(this.#text[$.sequence], unit)
+    if (kind === 'closing') this.#pairs.set(unit, unit + 1).set(unit + 1, unit)
+    else if (kind === 'single') this.#pairs.set(unit, undefined)
   }
 
   raise(separator: number, state: number): void {
@@ -72,8 +96,8 @@ export class Spacing {
   /** Takes note of received units that may be new separators, or have a new state. */
   receive(units: Iterable<number>): void {
     for (const unit of units) {
-      if (isClosing(this.#text[$.sequence], unit)) this.#notePair(unit)
-      if (this.has(unit)) this.#stale.add(unit).add(this.#pairs.get(unit) as number)
+      this.#note(unit)
+      if (this.has(unit)) this.#stale.add(unit).add(this.#pairs.get(unit) ?? unit)
     }
     this.refresh()
   }

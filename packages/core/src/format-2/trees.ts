@@ -177,7 +177,7 @@ function hiddenNodes(tree: Tree, only: string | undefined): Hidden[] {
   return [...subtrees, ...edited.map((id) => [id])].map((ids) => ({
     seconds: ids.reduce((latest, id) => Math.max(latest, places.generation(id).seconds), 0),
     bytes: () => ids.reduce((sum, id) => sum + encodedSize(nodes.slotOf(id)?.child), 0),
-    purge: () => erase(tree, ids, Math.max(PURGED, places.generation(ids[0] as string).number)),
+    purge: (erases) => erase(tree, ids, Math.max(erases ? ERASED : PURGED, places.generation(ids[0] as string).number)),
   }))
 }
 
@@ -211,7 +211,10 @@ function readPurges(tree: Tree, input: Decoder): ((apply: Apply) => void) | unde
         nodes.layout.noteChanged(id)
       }
     })
-    const missed = () => saved.filter(({ slot }) => isMissed(slot)).map(({ node }) => node)
+    const missed = () =>
+      saved
+        .filter(({ slot }) => isMissed(slot) && placesOf(tree).generation(slot.key).number !== ERASED)
+        .map(({ node }) => node)
     if (missed().length > 0) joint?.repairs.push(() => tree[$.shows]() && writeAgain(tree, missed()))
   }
 }

@@ -1,7 +1,7 @@
 /** The vectors of docs/protocol/format-2.md. A difference is a new format. `JOINERY_UPDATE_GOLDEN=1` writes them. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { purge } from '../../src/format-2.ts'
+import { purge, purgeExpired } from '../../src/format-2.ts'
 import { Doc, type JsonValue } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { hex } from '../fuzz/harness.ts'
@@ -40,7 +40,7 @@ function build(): Vector[] {
     'Ann undoes both': () => ann.undo(),
     'Ann redoes both': () => ann.redo(),
     'Ann deletes a node': () => ann.edit(holders.tree.remove),
-    'Ann purges': () => ann.edit((root) => purge(root)),
+    'The records expire': () => purgeExpired(ann.doc, { ageMsMax: 0 })[0],
     'Ben edits the purged records': () =>
       ben.edit(({ map, tree }) => [map, tree].map((each) => each.get('r')?.votes.increment())),
     'Ben overwrites a register': () => ben.edit(({ status }) => status.set('new')),
@@ -55,6 +55,13 @@ function build(): Vector[] {
     'Cem writes more': () => cem.edit(({ notes }) => notes.append('-+ '.repeat(8))),
     'Ann deletes each minus': () => deleteEach(ann, '-'),
     'Ben deletes each plus, so that the rows are packed': () => deleteEach(ben, '+'),
+    'Cem replaces a word': () => cem.edit(({ notes }) => notes.set(`${notes}`.replace('abcdef-+', 'new'))),
+    'Ben deletes the space behind it, which leaves a single separator': () => {
+      ben.receive(cem)
+      return ben.edit(({ notes }) => notes.delete(`${notes}`.indexOf('new '), 4))
+    },
+    'Ben deletes everything permanently': () =>
+      ben.edit((root) => [root.list.clear(), holders.map.remove(root), holders.tree.remove(root), purge(root)]),
   }
   const reader = new Doc({ actor: testActor('reader'), incarnation: 'first' })
   return Object.entries(steps).map(([name, step]) => {
@@ -73,8 +80,8 @@ test('this build writes the vectors', () => {
   expect(build()).toEqual(vectorsOf('format-2'))
 })
 
-// The second file has no creation times in presences and generations.
-test.each(['format-2', 'format-2-untimed'])('this build reads the vectors of %s', (file) => {
+// The second file has no erasures and no single separators. The third has no creation times either.
+test.each(['format-2', 'format-2-unerased', 'format-2-untimed'])('this build reads the vectors of %s', (file) => {
   const replayed = new Doc({ actor: testActor('reader'), incarnation: 'first' })
   for (const { name, change, snapshot, value } of vectorsOf(file)) {
     replayed.apply(Buffer.from(change, 'hex'))

@@ -2,7 +2,7 @@
 import { historyRuns, historySeed, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import { renameBranches } from '../../src/branches.ts'
-import { purge, upgradeFormat } from '../../src/format-2.ts'
+import { purge, purgeExpired, upgradeFormat } from '../../src/format-2.ts'
 import { type ActorId, Doc, defineSchema, type Spec } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { holders, type Kind, leaves } from '../undo/kinds.ts'
@@ -33,7 +33,8 @@ function play(kind: Kind, seed: number): void {
     [6, (user) => user.receive(someone())],
     [4, (user) => user.receive(someone(), 'snapshots')],
     [2, (user) => upgradeFormat(user.doc)],
-    [3, (user) => user.edit((root) => purge(root))],
+    [2, (user) => user.edit((root) => purge(root))],
+    [2, (user) => purgeExpired(user.doc, { ageMsMax: 0 })],
     [1, (user) => [user.restart(), watch(user)]],
     [1, (user) => expect(() => user.edit((root) => [edit(root), expect.fail('abandoned')])).toThrow('abandoned')],
   ]

@@ -22,6 +22,6 @@ test('a table of many chunks has the same mark for each id as an array', () => {
   }
   const pieces = table.pieces({ first: 0, count: ids.length })
   expect(pieces.flatMap(({ mark, count }) => new Array(count).fill(mark))).toEqual(ids)
-  expect(ids.map((_, id) => table.has(id))).toEqual(ids.map(Boolean))
+  expect(ids.map((_, id) => table.markOf(id) !== undefined)).toEqual(ids.map(Boolean))
   expect(table.all().length).toBeGreaterThan(512)
 })

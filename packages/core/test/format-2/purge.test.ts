@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { purge, purgeExpired } from '../../src/format-2.ts'
 import { defineSchema, list, orMap, struct } from '../../src/index.ts'
 import { fields, holders, type Root, roof, schema } from './board.ts'
-import { DAY_MS, team, transfers } from './users.ts'
+import { DAY_MS, team, transfers, type User } from './users.ts'
 
 const stores = ({ doc }: { doc: { snapshot(): Uint8Array } }, text: string) =>
   Buffer.from(doc.snapshot()).includes(text)
@@ -60,6 +60,83 @@ describe.each(['list', 'map', 'tree'] as const)('a deleted record in a %s', (nam
     ben.edit((root) => [remove(root), purge(root[name], id)])
     sync()
     expect(stores(ann, 'Leaks')).toBe(false)
+  })
+})
+
+describe.each(transfers)('a permanent deletion that arrives in %s', (by) => {
+  describe.each(['list', 'map', 'tree', 'graph'] as const)('of a record in a %s', (name) => {
+    const { add, get, remove } = holders[name]
+    const erase = ({ doc }: User<typeof fields>) =>
+      doc.change((root) => [get(root) && remove(root), purge(root)], { undo: false })
+
+    function expectGone({ users, sync }: ReturnType<typeof team<typeof fields>>) {
+      sync()
+      for (const user of users)
+        expect([get(user.doc.root)?.toJSON(), stores(user, 'Leaks')]).toEqual([undefined, false])
+    }
+
+    test('wins against an offline edit', () => {
+      const all = team(schema, add, by)
+      all.ann.edit((root) => get(root)?.votes.increment())
+      erase(all.ben)
+      all.ann.receive(all.ben, by)
+      expectGone(all)
+    })
+
+    test('wins against an offline undo', () => {
+      const all = team(schema, add, by)
+      all.ann.edit(remove)
+      all.sync()
+      all.ann.undo()
+      erase(all.ben)
+      all.ann.receive(all.ben, by)
+      expectGone(all)
+    })
+
+    test('wins against a later undo, also if the record has expired concurrently', () => {
+      const all = team(schema, add, by)
+      all.ann.edit(remove)
+      all.sync()
+      erase(all.ben)
+      purgeExpired(all.cem.doc, { ageMsMax: 0 })
+      all.sync()
+      all.ann.restart()
+      all.ann.undo()
+      expectGone(all)
+    })
+
+    test('does not affect a record that is created in its place', () => {
+      const { ann, ben, sync } = team(schema, add, by)
+      erase(ben)
+      sync()
+      ann.edit(add)
+      ann.edit(remove)
+      purgeExpired(ann.doc, { ageMsMax: 0 })
+      ann.undo()
+      sync()
+      expect(get(ben.doc.root)?.toJSON()).toEqual(roof)
+    })
+  })
+
+  test('still wins after its map key was used again and has expired', () => {
+    const { add, get, remove } = holders.map
+    const { ann, ben, sync } = team(schema, add, by)
+    ann.edit((root) => get(root)?.votes.increment())
+    for (const edit of [remove, purge, add, remove]) ben.edit((root) => edit(root))
+    purgeExpired(ben.doc, { ageMsMax: 0 })
+    ann.receive(ben, by)
+    sync()
+    expect(stores(ben, 'Leaks')).toBe(false)
+  })
+
+  test('of text wins against an offline undo', () => {
+    const { ann, ben, sync } = team(schema, ({ notes }) => notes.set('PIN 1234'), by)
+    ann.edit(({ notes }) => notes.delete(3, 5))
+    sync()
+    ann.undo()
+    ben.edit(({ notes }) => purge(notes))
+    ann.receive(ben, by)
+    expect(sync().notes).toBe('PIN')
   })
 })
 

@@ -29,6 +29,27 @@ describe.each(transfers)('by %s', (by) => {
     expect(saved('the red wine', 'the red juice', 'the red').sync().notes).toBe('the red juice')
   })
 
+  describe.each(['before', 'after'])('a replacement that is undone %s another edit of it arrives', (when) => {
+    test.each([
+      ['red wine', 'white wine', 'wine', 'red wine'],
+      ['the red', 'the white', 'the', 'the red'],
+      ['a red or old wine', 'a white or new wine', 'a wine', 'a red old wine'],
+      ['red wine', 'white wine', 'pink wine', 'red pink wine'],
+      ['the red', 'the white', 'the pink', 'the pink red'],
+      ['a dry red wine', 'a very sweet wine', 'a very pale sweet wine', 'a dry pale  red wine'],
+    ])('leaves whole words: %s, %s, %s', (first, replaced, edited, merged) => {
+      const { ann, ben, sync } = saved(first, replaced)
+      sync()
+      ben.edit(({ notes }) => notes.set(edited))
+      if (when === 'after') expect(sync().notes).toBe(edited)
+      ann.restart()
+      ann.undo()
+      expect(sync().notes).toBe(merged)
+      ann.redo()
+      expect(sync().notes).toBe(edited)
+    })
+  })
+
   test('a script without spaces gets none', () => {
     expect(saved('我的猫', '我的狗', '我的鸟').sync().notes).toBe('我的狗鸟')
   })
