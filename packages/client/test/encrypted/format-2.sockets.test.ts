@@ -1,6 +1,6 @@
 // Integration test: key exchanges.
 import { defineSchema, list, struct, text } from '@joinery/core'
-import { formatOf, purge } from '@joinery/core/format-2'
+import { formatOf, purgeExpired } from '@joinery/core/format-2'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { addDevice, ID, startDevice, startPeople } from './support.ts'
@@ -52,7 +52,8 @@ test.each([1, 2] as const)('only format 1 looks for edits to forward to a copy (
   await expect.poll(() => b.toJSON().rows).toHaveLength(1)
   const { repairer } = replicaOfDocument(b).bridge
   vi.spyOn(repairer, 'run').mockResolvedValue()
-  a.undo.group(() => a.change(({ rows }) => [rows.clear(), purge(rows)]))
+  a.undo.group(() => a.change(({ rows }) => rows.clear()))
+  purgeExpired(a, { ageMsMax: 0 })
   a.undo.undo()
   await expect.poll(() => b.root.rows.get(0)?.id).toBe(a.root.rows.idAt(0))
   expect(repairer.isDue).toBe(format === 1)
