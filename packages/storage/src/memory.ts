@@ -5,14 +5,9 @@
  * restart without using files.
  */
 import { type Store, StoreError } from '@joinery/sync'
-import { toStoreError } from './common/failure.ts'
-import { type ForgettingAdapter, forgettingStore } from './common/forgetting-store.ts'
-import { defaultQueueLimits } from './common/limits.ts'
-import { runWrite } from './common/outcome.ts'
 import { newStoreId, platformRandom, type RandomBytes } from './common/random.ts'
-import { forget } from './memory/forget.ts'
 import { Medium } from './memory/medium.ts'
-import { memoryReads } from './memory/reads.ts'
+import { storeOn } from './memory/store.ts'
 
 export type { RandomBytes }
 
@@ -43,23 +38,7 @@ export function memoryMedium(): MemoryMedium {
 export function memoryStore(options: MemoryStoreOptions = {}): Store {
   const medium = media.get(options.medium ?? memoryMedium())!
   if (medium.open) throw new StoreError('STORE_LOCKED', 'this MemoryMedium is already in use by another store')
-  medium.open = true
   const continuous = medium.storeId !== undefined
   medium.storeId ??= newStoreId(options.random ?? platformRandom)
-  const adapter: ForgettingAdapter<Medium, Medium> = {
-    identity: { storeId: medium.storeId, continuous },
-    reads: memoryReads,
-    source: medium,
-    flush: (writes) => writes.map((write) => runWrite(write, medium)),
-    purge: async (nowMs) => medium.purgeReceipts(nowMs),
-    forgetting: (keys) => ({ run: () => forget(medium, keys) }),
-    // Deleted data leaves nothing on disk to scrub.
-    scrub: async () => undefined,
-    failure: toStoreError,
-    release() {
-      medium.open = false
-    },
-  }
-  // Flush synchronously, because batching gains nothing in memory.
-  return forgettingStore(adapter, { limits: { ...defaultQueueLimits, gatherMsMax: 0 }, schedule: (run) => run() })
+  return storeOn(medium, { storeId: medium.storeId, continuous })
 }

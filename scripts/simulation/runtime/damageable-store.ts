@@ -1,13 +1,9 @@
 /** A store in memory whose records can fail their checksums. */
 import type { DocumentKey, LogEntry, Store } from '@joinery/sync'
-import { toStoreError } from '../../../packages/storage/src/common/failure.ts'
-import { type ForgettingAdapter, forgettingStore } from '../../../packages/storage/src/common/forgetting-store.ts'
-import { defaultQueueLimits } from '../../../packages/storage/src/common/limits.ts'
-import { runWrite } from '../../../packages/storage/src/common/outcome.ts'
 import { newStoreId, platformRandom } from '../../../packages/storage/src/common/random.ts'
-import { forget } from '../../../packages/storage/src/memory/forget.ts'
 import { Medium } from '../../../packages/storage/src/memory/medium.ts'
 import { memoryReads } from '../../../packages/storage/src/memory/reads.ts'
+import { storeOn } from '../../../packages/storage/src/memory/store.ts'
 
 export type Part = 'head' | 'snapshot' | 'change'
 
@@ -19,24 +15,12 @@ export class DamageableStore {
   readonly #damagedEntries = new WeakSet<LogEntry>()
 
   constructor(storeId = newStoreId(platformRandom)) {
-    const medium = this.#medium
-    const adapter: ForgettingAdapter<Medium, Medium> = {
-      identity: { storeId, continuous: true },
-      reads: {
-        ...memoryReads,
-        log: async (...query) => this.#withDamage(await memoryReads.log(...query)),
-        tenantLog: async (...query) => this.#withDamage(await memoryReads.tenantLog(...query)),
-      },
-      source: medium,
-      flush: (writes) => writes.map((write) => runWrite(write, medium)),
-      purge: async (nowMs) => medium.purgeReceipts(nowMs),
-      forgetting: (keys) => ({ run: () => forget(medium, keys) }),
-      scrub: async () => undefined,
-      failure: toStoreError,
-      release() {},
+    const reads: typeof memoryReads = {
+      ...memoryReads,
+      log: async (...query) => this.#withDamage(await memoryReads.log(...query)),
+      tenantLog: async (...query) => this.#withDamage(await memoryReads.tenantLog(...query)),
     }
-    const limits = { ...defaultQueueLimits, gatherMsMax: 0 }
-    this.store = forgettingStore(adapter, { limits, schedule: (run) => run() })
+    this.store = storeOn(this.#medium, { storeId, continuous: true }, reads)
   }
 
   keysOf(tenant: string): DocumentKey[] {
