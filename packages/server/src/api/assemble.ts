@@ -132,7 +132,7 @@ export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadCon
   const compactor = compactorOf(context, registry, snapshotBuilder)
   const turns = new Turns({ store, nowMs })
   const committer = new Committer({ ...context, registry, turns, compactor })
-  const examined = { ...context, store: options.store, sessionLimits: sessions }
+  const examined = { ...context, store: options.store, sessionLimits: sessions, actors: loader.actors }
   const damage: DamagedDocuments = new DamagedDocuments({ ...examined, registry, gate, scheduler })
   const live = new ReleasedLiveDocuments({ ...shared, registry, compactor, damage, storeId: store.identity.storeId })
   const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, loadConverters })

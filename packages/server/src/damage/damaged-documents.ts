@@ -17,22 +17,27 @@ import {
   type Subscribe,
 } from '@joinery/sync'
 import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
-import { documentAttributes, grantsOf } from '../documents/attributes.ts'
+import { audited, entryBy } from '../audit/audit.ts'
+import { type Arrived, documentAttributes, grantsOf, suspendedOf } from '../documents/attributes.ts'
 import { UNKNOWN } from '../documents/catch-up.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { nameOf } from '../documents/document-name.ts'
-import { RecoveryTurn } from '../documents/recovery.ts'
+import { hasWritten, isServerActor, RecoveryTurn } from '../documents/recovery.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
+import type { RunActors } from '../documents/run-actor.ts'
+import type { Closed } from '../permissions/closing.ts'
 import { denial } from '../permissions/permission.ts'
+import { Rights } from '../permissions/rights.ts'
 import type { Gate } from '../policy/gate.ts'
 import { judge } from '../policy/judge.ts'
 import type { Caller } from '../types.ts'
 import { announceDamage, onDamageAnnounced } from './announce.ts'
 import { bringBack } from './brought-back.ts'
+import { authorsLostInRestore, isForeignPosition } from './hidden-restore.ts'
 import { copyOf, isUsable, type LastCopy, salvageWith } from './last-copy.ts'
 import { type Remains, readRemains } from './remains.ts'
 import { CLOSED, type Repair, repair } from './repair.ts'
-import { missingOf } from './salvage.ts'
+import { missingOf, type Salvage } from './salvage.ts'
 import { DAMAGED, standIn } from './stand-in.ts'
 import { unlessDamaged } from './watched-store.ts'
 
@@ -40,6 +45,7 @@ export interface DamagedDocumentsOptions extends ServiceContext {
   /** The store without damage reporting, because the documents read here are already known to be damaged. */
   readonly store: Store
   readonly registry: DocumentRegistry
+  readonly actors: Pick<RunActors, 'of'>
   readonly gate: Gate
   readonly sessionLimits: SessionLimits
   readonly scheduler: Scheduler
@@ -53,6 +59,8 @@ interface Damage {
   copy?: LastCopy | undefined
   /** Whether a check of the damage is running or waiting for the document's lock. */
   isQueued?: boolean
+  /** Whether an owner's device has followed another log, as it has after a restore. */
+  hasForeignPosition?: boolean
   /** The result of examining the document. Absent if it has not been examined yet. */
   found?: Found | undefined
 }
@@ -237,7 +245,7 @@ export class DamagedDocuments {
    * holds the document's lock. Throws `SessionRefusal` unless the device may have the lost data.
    */
   async open(caller: Caller, wanted: Pick<Subscribe, 'id' | 'from' | 'deflates'>): Promise<Opened | undefined> {
-    const { permissions, registry, sessionLimits: limits, scheduler } = this.#options
+    const { store, permissions, registry, sessionLimits: limits, scheduler } = this.#options
     const { tenant } = caller
     const key = { tenant, id: wanted.id }
     const damage = this.#damaged.size === 0 ? undefined : await this.#current(key)
@@ -251,6 +259,7 @@ export class DamagedDocuments {
     if (!mayRecover || !mayHelp(wanted.from, damage, scheduler.nowMs())) {
       throw new SessionRefusal('unavailable', DAMAGED, { retryAfterMs: limits.retryAfterMs })
     }
+    if (head && isForeignPosition(wanted.from, head, store.identity.storeId)) damage.hasForeignPosition = true
     const take = (submission: Submission) => this.#take(key, submission)
     const document = standIn({ handle: registry.newHandle(), tenant, limits, scheduler, take })
     return { document, ...UNKNOWN, isLacking: true }
@@ -268,7 +277,7 @@ export class DamagedDocuments {
 
   /** Repairs a document from a device's snapshot, if that has the lost data. Throws `SessionRefusal`. */
   async #take(key: DocumentKey, submission: Submission): Promise<void> {
-    const { gate, registry, permissions, limits, nowMs } = this.#options
+    const { gate, registry, permissions, limits, nowMs, audit } = this.#options
     const { payload, principal } = submission
     if (!isSnapshot(payload)) {
       throw new SessionRefusal('unavailable', DAMAGED, { retryAfterMs: this.#options.sessionLimits.retryAfterMs })
@@ -286,9 +295,31 @@ export class DamagedDocuments {
       const type = head === undefined ? 'doc' : documentAttributes(head).type
       const timeMaxMicros = (nowMs() + limits.clockDriftMsMax) * 1000
       const arrived = bringBack(content, payload, { type, timeMaxMicros, version: remains.version + 1 })
-      if (arrived !== undefined) await this.#repair(remains, { ...how, arrived, node: principal.node })
+      if (arrived === undefined) return
+      const described = head ?? how.knownHead
+      const closed = described && this.#closing(described, submission, { content, arrived })
+      const run = () => this.#repair(remains, { ...how, arrived, closed, node: principal.node })
+      const entry = closed && entryBy(principal, { event: 'document closed', document: key.id, grants: closed.access })
+      await (entry ? audited(audit, entry, run) : run())
     }
     await registry.locked(key, () => this.#withRemains(key, complete))
+  }
+
+  /** Returns the remaining and suspended grants, if a device's snapshot reveals a restore. */
+  #closing(
+    head: DocumentHead,
+    { payload, principal }: Submission,
+    { content, arrived }: { readonly content: Salvage; readonly arrived: readonly Arrived[] },
+  ): Closed | undefined {
+    const { actors, permissions } = this.#options
+    const { hasForeignPosition = false } = this.#damaged.get(nameOf(head.key)) ?? {}
+    const lost = authorsLostInRestore(content, arrived, { ownActor: actors.of(head).id, hasForeignPosition })
+    if (lost.length === 0) return undefined
+    const roles = { grants: grantsOf(head), suspended: suspendedOf(head) }
+    return new Rights({ permissions, document: head.key.id, ...roles, exists: true }).recovered(principal, {
+      mayLackGrants: lost.some((actor) => isServerActor(actor, content.arrivals)),
+      hasWritten: hasWritten(payload, principal.node),
+    })
   }
 }
 

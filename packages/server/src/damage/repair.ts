@@ -21,6 +21,7 @@ import {
   writeEntryAttributes,
 } from '../documents/attributes.ts'
 import { writeSnapshotAttributes } from '../documents/snapshot-attributes.ts'
+import type { Closed } from '../permissions/closing.ts'
 import type { Grants } from '../permissions/permissions.ts'
 import { RULES } from '../permissions/who.ts'
 import { isDeleted, type Remains } from './remains.ts'
@@ -34,6 +35,8 @@ export interface Repair {
   readonly content: Pick<Salvage, 'doc' | 'arrivals' | 'isComplete'> | undefined
   /** The dots recovered from a device. */
   readonly arrived?: readonly Arrived[]
+  /** Replaces the document's grants, if they may be outdated. */
+  readonly closed?: Closed | undefined
   /** The node id to record in the log entry. */
   readonly node: string
   readonly nowMs: number
@@ -49,7 +52,8 @@ export async function repair(store: Store, remains: Remains, how: Repair): Promi
   if (content === undefined) return isDeleted(remains) ? repairDeleted(store, remains, how) : undefined
   const { key, head = how.knownHead, lastLost } = remains
   const repairedAt = head?.version ?? Math.max(remains.version, how.knownVersion ?? 0)
-  const described = head === undefined ? closedAttributes(remains, content.doc) : documentAttributes(head)
+  const described =
+    head === undefined ? closedAttributes(remains, content.doc) : { ...documentAttributes(head), ...how.closed }
   // A device may have restored only part of the data, and a damaged head may have recorded an earlier loss.
   const isLossless = content.isComplete && head !== undefined
   const attributes = writeDocumentAttributes({ ...described, repairedAt, ...(!isLossless && { lossAt: repairedAt }) })

@@ -35,6 +35,11 @@ function newDisk() {
       expect(await acceptLoss(store, { tenant: 'acme', id: 'bill' }, Date.now())).toBe(true)
       await store.close()
     },
+    /** Returns a function that puts the present file back. */
+    backUp(): () => void {
+      const content = readFileSync(path)
+      return () => writeFileSync(path, content)
+    },
     /** In place, so that the store keeps its identity. */
     damage(from: string, to: string): void {
       const content = readFileSync(path, 'latin1')
@@ -197,6 +202,33 @@ test.each([false, true])('a device brings back a lost write over HTTP (newer wri
     last: true,
     ...(hasNewer && { newer: true }),
   })
+})
+
+test.each([
+  { after: 'a restore has lost a revocation', isRestored: true, status: 403 },
+  { after: 'damage to the latest write over HTTP', isRestored: false, status: 200 },
+])('a reader gets $status from a document that a device repairs after $after', async ({ isRestored, status }) => {
+  const [disk, phone] = [newDisk(), memoryMedium()]
+  let server = await disk.start()
+  await writePrivate(server, phone)
+  await grant(server, 'ben', 'reader')
+  await setField(server, 'approved')
+  await server.stop()
+  const restore = disk.backUp()
+  server = await disk.start()
+  if (isRestored) await write(server, 'DELETE', 'access/user:ben')
+  const { doc, close } = openOn(server, 'ann', phone)
+  await expect.poll(() => doc.status.connection).toBe('live')
+  await close()
+  await server.stop()
+  if (isRestored) restore()
+  disk.damage('approved', 'rejected')
+
+  server = await disk.start()
+  expect((await server.call('ben', 'GET', 'docs/bill')).status).toBe(503)
+  openOn(server, 'ann', phone)
+  await expect.poll(() => noteAt(server, 'ann')).toBe('pay 100')
+  expect((await server.call('ben', 'GET', 'docs/bill')).status).toBe(status)
 })
 
 test('no client writes under the actor that a server takes after a loss', () => {
