@@ -59,6 +59,21 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: 'isLong && pending.length === 0',
     replace: 'isLong',
   },
+  'repair-hides-a-restore': {
+    file: 'packages/server/src/damage/repair.ts',
+    find: ', ...how.closed',
+    replace: '',
+  },
+  'unsealed-edit-ends-with-its-page': {
+    file: `${client}/encrypted/client-encryption.ts`,
+    find: '{ envelopeMsMin: 0 }',
+    replace: '{}',
+  },
+  'parked-envelope-shows-nothing': {
+    file: `${client}/encrypted/document/refusals.ts`,
+    find: 'edit.value === undefined',
+    replace: 'edit.patches.length > 0',
+  },
   'commit-with-unknown-outcome': {
     file: 'packages/server/src/documents/commit.ts',
     find: "error.code === 'STORE_UNKNOWN'",

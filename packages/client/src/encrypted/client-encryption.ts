@@ -46,7 +46,8 @@ export class ClientEncryption {
     this.#options = {
       ...options,
       deviceKey: deviceKeyOf(options, context),
-      limits: { ...defaultEncryptionLimits, ...options.limits },
+      // Only a sealed edit reaches the write-ahead log, and so survives a crash of its page.
+      limits: { ...defaultEncryptionLimits, ...(context.writeAhead && { envelopeMsMin: 0 }), ...options.limits },
       isConnecting: () => !context.session.online && client.status.lastError === undefined,
     }
     this.#decorate(context)

@@ -1,6 +1,6 @@
 /** Default limits for encrypted documents. */
 export const defaultEncryptionLimits = {
-  /** Edits made within this time share an envelope, because a signature costs far more than a keystroke. */
+  /** Edits made within this time share an envelope, which saves signatures. With browser storage, the default is 0. */
   envelopeMsMin: 50,
   /** The number of small envelopes at which a device packs them into one. Bounds the signatures to verify on load. */
   looseEnvelopesMax: 200,

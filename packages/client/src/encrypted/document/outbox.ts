@@ -97,6 +97,7 @@ export class Outbox {
     if (records.length === 0 || this.isHeld) return
     this.unsealed = []
     this.write({ kind: 'changes', records })
+    if (intervalMs === 0) return
     this.#cancel?.()
     this.#cancel = host.setTimer(intervalMs, () => {
       this.#cancel = undefined

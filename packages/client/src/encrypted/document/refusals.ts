@@ -3,15 +3,16 @@
  * depend on earlier ones, so all that are refused together form one edit.
  */
 import { type ChangeRecord, encodeBundle, type FieldSpecs, type JsonValue, type Patch } from '@joinery/core'
-import { toBase64 } from '@joinery/core/base64'
+import { fromBase64, toBase64 } from '@joinery/core/base64'
 import { ClientError, refuse } from '@joinery/http-client/common'
 import type { DocReplica } from '../../client/storage-provider.ts'
 import { mayWrite } from '../../document/access.ts'
 import type { ParkedEdit } from '../../local/records.ts'
-import { type CarrierFields, envelopeIdsIn } from '../content/carrier.ts'
+import type { CarrierFields } from '../content/carrier.ts'
 import { replay, versionBefore } from '../content/replay.ts'
 import { fail } from '../errors.ts'
 import type { Keyring } from '../identity/keyring.ts'
+import { addedBy } from '../unconfirmed/additions.ts'
 import { isCompaction } from './compaction-changes.ts'
 import type { Inbox } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
@@ -40,6 +41,8 @@ const NONE: readonly ParkedEdit[] = []
 const DISCARDED = { code: 'behind', message: 'depends on content that is no longer in the document' } as const
 
 const isSealed = ({ id, change }: ParkedEdit): boolean => id.startsWith(SEALED) || change.startsWith(SEALED)
+/** An edit with a `value` stands for a whole copy of the carrier. */
+const hasOneChange = (edit: ParkedEdit): boolean => !isSealed(edit) && edit.value === undefined
 
 export class Refusals<S extends FieldSpecs> {
   /** Set while a refused compaction is being undone. */
@@ -160,7 +163,9 @@ export class Refusals<S extends FieldSpecs> {
   }
 
   #describe(reason: Reason, refused: readonly ParkedEdit[]): ParkedEdit {
-    const ids = new Set(refused.flatMap(({ patches }) => envelopeIdsIn(patches)))
+    // Patches cannot tell: an edit has none if the carrier has merged a snapshot since.
+    const changes = refused.filter(hasOneChange).map(({ change }) => ({ bytes: fromBase64(change) }))
+    const ids = new Set(addedBy(this.#parts.carrier.doc, changes))
     return this.#describeEnvelopes(reason, ids, this.#parts.outbox.unsealed)
   }
 

@@ -45,7 +45,7 @@ export function removalsAmong({ root, actor }: CarrierDoc, changes: readonly Loc
 }
 
 /** Returns the ids of the envelopes of which the changes add a piece. */
-export function addedBy({ actor }: CarrierDoc, changes: readonly LocalChange[]): string[] {
+export function addedBy({ actor }: CarrierDoc, changes: readonly Pick<LocalChange, 'bytes'>[]): string[] {
   const pieces = changes.flatMap(({ bytes }) => piecesIn(mapWritesIn(readChangeRecord(bytes), actor)))
   return [...new Set(pieces.map(([key]) => idOf(key)))]
 }
