@@ -2,6 +2,7 @@
 import type { JsonValue } from '@joinery/core'
 import { canonicalText, isArray, isObject, isSameJson } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
+import { alignLists } from '../rebase/align.ts'
 import { childOf, isIndex } from './positions.ts'
 import { type Path, pathsOf, targetOf } from './touches.ts'
 
@@ -38,8 +39,11 @@ function differsAt([step, ...rest]: readonly JsonValue[], before: JsonValue = nu
 function losesValue(before: readonly JsonValue[], after: readonly JsonValue[], field: JsonValue | undefined): boolean {
   const keyOf = (record: JsonValue): string =>
     canonicalText(childOf(record, 'children') === undefined ? (childOf(record, field) ?? null) : record)
+  const [old, now] = [before.map(keyOf), after.map(keyOf)]
   const missing = new Map<string, number>()
-  for (const key of before.map(keyOf)) missing.set(key, (missing.get(key) ?? 0) + 1)
-  for (const key of after.map(keyOf)) missing.set(key, (missing.get(key) ?? 0) - 1)
-  return [...missing.values()].some((count) => count > 0)
+  for (const key of old) missing.set(key, (missing.get(key) ?? 0) + 1)
+  for (const key of now) missing.set(key, (missing.get(key) ?? 0) - 1)
+  if ([...missing.values()].some((count) => count > 0)) return true
+  // Another record may have taken the former value, as a new one with the default does.
+  return alignLists(before, after).some((to, from) => to !== undefined && old[from] !== now[to])
 }

@@ -271,6 +271,16 @@ test.each<[string, Operation, string[]]>([
   expect([(await stored()).at(-1).title, refused()]).toEqual([codes.length > 0 ? 'theirs' : 'own', codes])
 })
 
+test('after a compaction, a new record with the former value does not hide the edit of a field', async () => {
+  const { push, send, other, compact, refused } = await start(cards('one'))
+  await push(setCard(0, { done: false }))
+  await other(finish(0))
+  await other(insert(1, card('two')))
+  await compact()
+  await send(3)
+  expect(refused()).toEqual(['SINCE_COMPACTED'])
+})
+
 test('after a compaction, a write by id adds a field beside an edited one', async () => {
   const { client, push, send, other, compact, stored } = await start(cards('one'))
   const { f } = (await client.getRecords('d')).value as { f: { $id: string }[] }
