@@ -15,6 +15,7 @@ import type { OpenStorage } from '../client/storage-provider.ts'
 import { unwritten } from './pending-changes.ts'
 import type { DocRecord, ParkedEdit } from './records.ts'
 import { storageWaitMs } from './retry.ts'
+import { storageError } from './storage-error.ts'
 import { type LogSource, type LogStart, type Replacement, StoredDocument } from './stored-document.ts'
 import { OWN, writePosition } from './stored-log.ts'
 
@@ -154,7 +155,9 @@ export class LogWriter {
 
   /** Removes all parked edits except `kept`. */
   dropParked(name: string, kept: readonly ParkedEdit[]): Promise<void> {
-    return this.#stored.dropParked(name, kept)
+    const run = () => this.#stored.dropParked(name, kept)
+    // A closed document may have lost its store for good, so a failure is then reported instead of retried.
+    return this.#isClosing ? run().catch((error) => Promise.reject(storageError(error))) : this.#do(true, run)
   }
 
   /** Flushes, then reads the stored document as loadable parts. Undefined if the storage was lost meanwhile. */

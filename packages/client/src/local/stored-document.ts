@@ -101,7 +101,8 @@ export class StoredDocument {
   async dropParked(name: string, kept: readonly ParkedEdit[]): Promise<void> {
     const parked = await this.store.values(parkedPrefix(this.#tenant, this.#id))
     if (kept.length > 0) await this.park(name, kept)
-    for (const before of parked) await this.store.setValue(before.name, undefined)
+    // A failed attempt may have written `name` already.
+    for (const before of parked) if (!before.name.endsWith(name)) await this.store.setValue(before.name, undefined)
   }
 
   /** Adds written or queued entries to the log's size counters. */
