@@ -18,6 +18,17 @@ import { Spacing } from './spacing.ts'
 const spacing: unique symbol = Symbol.for('joinery.spacing')
 const spaced: unique symbol = Symbol.for('joinery.spaced')
 
+const positionAfter = (text: Text, unit: number | undefined): number =>
+  unit === undefined ? 0 : (sideOf(text, unit, true) as number)
+
+/** Whether a range that begins or ends a word in `source` would continue one at a position of `target`. */
+function joinsWord(target: Text, position: number, source: Text, [from, end]: readonly [number, number]): boolean {
+  const isLetter = (text: Text, at: number): boolean => at >= 0 && needsSpace(text.slice(at, at + 1))
+  const joins = (edge: number, former: number, neighbour: number): boolean =>
+    isLetter(source, edge) && !isLetter(source, former) && isLetter(target, neighbour)
+  return joins(from, from - 1, position - 1) || joins(end - 1, end, position)
+}
+
 /** Adds the reading of separators. */
 function withSpacing(Base: typeof Text) {
   // V8 does not cache `super[symbol]`, so the methods that run on every key call their base directly.
@@ -127,9 +138,19 @@ export function withSeparators(Base: typeof Text): typeof Text {
 
     override insertAfter(id: string | undefined, text: string): string[] {
       const behind = id === undefined ? id : this[$.known](id)
-      const position = (): number => (behind === undefined ? 0 : (sideOf(this, behind, true) as number))
-      const isSeparated = this.#mayReplace() && this.#replacesWord(position(), text)
+      const isSeparated = this.#mayReplace() && this.#replacesWord(positionAfter(this, behind), text)
       return isSeparated ? this.#insertSeparated(behind, text) : super.insertAfter(id, text)
+    }
+
+    /** Repeats an insertion with separators if it had them, or would join a word. Otherwise returns undefined. */
+    [$.copyWord](id: string | undefined, source: this, from: number, end: number): string[] | undefined {
+      if (this[$.place].site.format !== 2 || isReproducible(this)) return undefined
+      const behind = id === undefined ? id : this[$.known](id)
+      const isSeparated = [from, end].every((position) => source[spacing]?.at(position).length)
+      if (!isSeparated && !joinsWord(this, positionAfter(this, behind), source, [from, end])) return undefined
+      this.#deleted = undefined
+      // The author has not seen the word's new neighbours, so a separator may show at once.
+      return this[spaced]().merging(() => this.#insertSeparated(behind, source.slice(from, end)))
     }
 
     #mayReplace(): boolean {

@@ -5,6 +5,7 @@
 import type * as members from '../kernel/members.ts'
 
 export const childAt: typeof members.childAt = Symbol.for('joinery.childAt') as never
+export const copyWord: typeof members.copyWord = Symbol.for('joinery.copyWord') as never
 export const find: typeof members.find = Symbol.for('joinery.find') as never
 export const known: typeof members.known = Symbol.for('joinery.known') as never
 export const parts: typeof members.parts = Symbol.for('joinery.parts') as never

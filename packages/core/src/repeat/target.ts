@@ -14,11 +14,14 @@ export interface Target extends Container {
   [$.shownAt](element: number): number | undefined
   readonly value: unknown
   get(index: number): JsonValue
+  slice(from: number, end: number): string
   keys(): string[]
   ids(): string[]
   indexOf(id: string): number | undefined
   idAt(index: number): string
   insertAfter(id: string | undefined, content: JsonValue): string[]
+  /** Only texts of format 2 have it. */
+  [$.copyWord]?(id: string | undefined, source: Target, from: number, end: number): string[] | undefined
   create(index: number, spec: Spec<Target>): Target
   deleteById(id: string): boolean
   moveBefore(id: string, otherId?: string): void
@@ -126,4 +129,9 @@ export function specFrom(source: Container, tag: number): Spec<Target> {
     create: (place) => types?.(tag, place) as Container,
     handle: (made) => made as Target,
   }
+}
+
+/** Inserts a range of the text `is` into `to`, and returns the new ids. */
+export function copyText(is: Target, to: Target, last: string | undefined, from: number, end: number): string[] {
+  return to[$.copyWord]?.(last, is, from, end) ?? to.insertAfter(last, is.slice(from, end))
 }

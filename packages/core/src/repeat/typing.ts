@@ -9,7 +9,7 @@ import type { Struct } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
 import * as $ from './keys.ts'
-import { type EditedRange, type IdMap, isSame, type Target, type Typing } from './target.ts'
+import { copyText, type EditedRange, type IdMap, isSame, type Target, type Typing } from './target.ts'
 
 /**
  * Returns undefined if the patches remove keys or shift list indices, since their paths are then ambiguous.
@@ -68,13 +68,12 @@ function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }:
     if (index !== undefined) to.deleteById(to.idAt(index))
   }
   const isMissing = (id: string): boolean => !known.has(id) && !ids.isWritten(id)
-  const content = `${is.toJSON()}`.slice(from, end)
   for (let at = 0; at < now.length; at += 1) {
     const first = at
     while (at < now.length && isMissing(now[at] as string)) at += 1
     if (at === first) continue
     const last = predecessor(is, to, from + first, ids)
-    ids.pair(now.slice(first, at), to.insertAfter(last, content.slice(first, at)))
+    ids.pair(now.slice(first, at), copyText(is, to, last, from + first, from + at))
   }
 }
 
