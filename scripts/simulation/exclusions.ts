@@ -40,12 +40,18 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
     features: ['earlyRemoval'],
     withOneOf: ['map', 'graph', 'undo', 'wholeValues', 'replacements'],
   },
-  'edits-behind-a-peer-change-places': { features: ['webrtc'], tolerates: 'reordered' },
-  'repeated-edit-escapes-its-removal': { features: ['webrtc', 'removal'], tolerates: 'revived' },
-  'repeated-replacement-lacks-its-space': { features: ['webrtc', 'replacements'] },
+  'edits-behind-a-peer-change-places': {
+    features: [],
+    withOneOf: ['webrtc', 'relay'],
+    tolerates: 'reordered-by-repetition',
+  },
+  'repeated-edit-escapes-its-removal': {
+    features: [],
+    withOneOf: ['webrtc', 'relay'],
+    tolerates: 'revived-by-repetition',
+  },
   'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: 'doubled' },
   'unwritten-edits-have-two-incarnations': { features: ['jointCreation', 'failingDisks'] },
-  'edits-behind-a-relay-change-places': { features: ['relay', 'serverCrashes'], tolerates: 'reordered' },
 }
 
 function applyingTo(present: readonly Feature[]): Exclusion[] {

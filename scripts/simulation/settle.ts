@@ -38,6 +38,10 @@ export async function settle(world: World): Promise<Page> {
 
 const refusalOf = ({ doc }: Page) => (doc.status.lastError?.cause as { code?: string } | undefined)?.code
 
+/** A page whose storage does not open reports that, and accepts no edits. */
+const hasFailedToOpen = ({ doc, client }: Page) =>
+  !doc.isReady && !client.status.storage.durable && /^CLIENT_STORAGE(_FULL)?$/.test(doc.status.lastError?.code ?? '')
+
 export function isIdle(page: Page): boolean {
   const { status, isReady } = page.doc
   const isBehind = refusalOf(page) === 'missing_dependencies'
@@ -63,7 +67,7 @@ async function converge(world: World, witness: Page): Promise<void> {
     quiet = found === undefined ? quiet + 1 : 0
     await pages.find(({ doc }) => doc.status.refused > 0)?.discard()
     if (round === REPAIR_ROUND && world.features.has('damage')) await server.acceptLoss()
-    for (const page of pages) if (refusalOf(page) === 'deleted') await world.reload(page)
+    for (const page of pages) if (refusalOf(page) === 'deleted' || hasFailedToOpen(page)) await world.reload(page)
     checkOwners(world)
     // A server closes a document whose lost changes may have included a revocation, and takes them only from owners.
     const waiting = pages.filter((page) => operator.expectsLosses && page.doc.access.role !== 'owner' && !isIdle(page))

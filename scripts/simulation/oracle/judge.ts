@@ -1,5 +1,5 @@
 /** Compares the final document with what its authors meant. */
-import type { Intention, Ledger } from './ledger.ts'
+import type { Edit, Intention, Ledger } from './ledger.ts'
 import { type Content, format, type Mark, nameOf } from './place.ts'
 
 /** A broken promise. Shrinking keeps its kind. */
@@ -34,16 +34,24 @@ function faultOf(ledger: Ledger, mark: Mark, content: Content): string | undefin
   const intention = ledger.intentions.get(mark)
   if (intention === undefined) return 'invented'
   if (nameOf(intention.target) !== nameOf(content)) return 'misplaced'
-  if (mustGo(ledger, intention)) return 'revived'
-  return content.kind === 'sequence' && !keepsOrder(ledger, mark, intention.target, content) ? 'reordered' : undefined
+  const removals = bindingRemovals(ledger, intention)
+  if (removals.length > 0) return qualified('revived', intention.edit, removals)
+  const passed = content.kind === 'sequence' ? passedMarks(ledger, mark, intention.target, content) : []
+  const others = passed.map((other) => ledger.intentions.get(other)?.edit)
+  return passed.length > 0 ? qualified('reordered', intention.edit, others) : undefined
 }
 
-/** Whether a mark is on the same side of every other as when it was written, unless one of them was moved. */
-function keepsOrder({ intentions }: Ledger, mark: Mark, then: Content, now: Content): boolean {
+/** Gives a fault between edits a kind of its own if a repetition can explain it. */
+function qualified(kind: string, edit: Edit, others: readonly (Edit | undefined)[]): string {
+  return edit.mayBeRepeated || others.every((other) => other?.mayBeRepeated) ? `${kind}-by-repetition` : kind
+}
+
+/** Returns the marks that are on another side of a mark than when it was written, unless one of them was moved. */
+function passedMarks({ intentions }: Ledger, mark: Mark, then: Content, now: Content): Mark[] {
   const isMoved = (each: Mark) => intentions.get(each)?.events.some(({ effect }) => effect === 'move')
   const follows = ({ marks }: Content, other: Mark) => marks.indexOf(other) < marks.indexOf(mark)
   const others = then.marks.filter((other) => now.marks.includes(other) && !isMoved(other))
-  return isMoved(mark) || others.every((other) => follows(then, other) === follows(now, other))
+  return isMoved(mark) ? [] : others.filter((other) => follows(then, other) !== follows(now, other))
 }
 
 /** A mark must stay if everyone who removed it has restored it. */
@@ -56,11 +64,11 @@ function mustStay({ edit, events }: Intention): boolean {
   return !edit.isExcused && removers.size === 0
 }
 
-/** Whether a mark must be absent: an author removed it and made no later undo. */
-function mustGo({ edits, undos }: Ledger, { target, events }: Intention): boolean {
-  if (events.some(({ effect }) => effect === 'restore' || (target.keepsEdited && effect !== 'remove'))) return false
-  return events.some(({ effect, edit }) => {
+/** Returns the removals that require a mark to be absent: their authors have made no later undo. */
+function bindingRemovals({ edits, undos }: Ledger, { target, events }: Intention): Edit[] {
+  if (events.some(({ effect }) => effect === 'restore' || (target.keepsEdited && effect !== 'remove'))) return []
+  return events.flatMap(({ effect, edit }) => {
     const isUndone = undos.some((undo) => undo.author === edit.author && edits.indexOf(undo) > edits.indexOf(edit))
-    return effect === 'remove' && !edit.isExcused && !isUndone
+    return effect === 'remove' && !edit.isExcused && !isUndone ? [edit] : []
   })
 }

@@ -11,6 +11,8 @@ export class Edit {
   isSaved = false
   /** The edit was refused, or lost its last certain copy. It may or may not have an effect. */
   isExcused = false
+  /** Its device replaced the document while the edit was unsaved, and may have repeated it with other ids. */
+  mayBeRepeated = false
   /** The marks by which its author would recognize it among the refused edits. */
   readonly words: Mark[] = []
 

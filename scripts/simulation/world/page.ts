@@ -57,6 +57,10 @@ export class Page {
     this.lists = features.has('lists') ? openLists(options.sdk, this.client) : []
     this.doc = this.client.open(DOCUMENT, schema, options.opening)
     this.doc.onStatus(() => this.#noteStatus())
+    this.doc.subscribe(({ origin }) => {
+      if (origin === 'reset')
+        for (const edit of options.ledger.editsOf(device.name)) edit.mayBeRepeated ||= !edit.isSaved
+    })
   }
 
   get isEditable(): boolean {
