@@ -77,7 +77,6 @@ class Rebuilding<S extends FieldSpecs> {
   readonly #dependent = new Set<LocalChange>()
   readonly #pending: LocalChange[] = []
   #lastMicros = 0
-  #hasFailed = false
 
   constructor(copy: LocalCopy<S>, tools: SettleTools, isDiscarding: boolean) {
     const { splitSeed, storedState, storedVersion, replicaOf } = tools
@@ -109,7 +108,7 @@ class Rebuilding<S extends FieldSpecs> {
 
   /** Whether all edits could be recreated. */
   get isComplete(): boolean {
-    return this.#again.isComplete && !this.#hasFailed
+    return this.#again.isComplete
   }
 
   /** Whether rebuilding preserved the content. Reordering can make an older write replace a newer one. */
@@ -201,7 +200,7 @@ class Rebuilding<S extends FieldSpecs> {
     } catch (error) {
       // The edit may have become invalid, as when a bounded counter would go below zero.
       if (!(error instanceof CoreError)) throw error
-      this.#hasFailed = true
+      this.#again.isComplete = false
     }
   }
 }

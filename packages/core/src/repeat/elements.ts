@@ -1,7 +1,7 @@
 /** Reapplies edits to a list or text. */
 import * as tags from '../types/tag-numbers.ts'
 import * as $ from './keys.ts'
-import { copyText, isSame, type Repetition, specFrom, type Target } from './target.ts'
+import { isSame, type Repetition, specFrom, type Target } from './target.ts'
 
 /** For each index, the id of the corresponding element in the target sequence, if there is one. */
 type Counterparts = (string | undefined)[]
@@ -109,7 +109,8 @@ export class RepeatedElements {
 
   /** Inserts a range of a text or one element of a list, and returns the new ids. */
   #insert(is: Target, to: Target, last: string | undefined, from: number, end: number): string[] {
-    if (is[$.tag] === tags.text) return copyText(is, to, last, from, end)
+    if (is[$.tag] === tags.text)
+      return to[$.copyWord]?.(last, is, from, end) ?? to.insertAfter(last, is.slice(from, end))
     const child = is[$.find](from)
     if (child === undefined) return to.insertAfter(last, this.renamed(is.get(from)))
     const index = last === undefined ? 0 : (to.indexOf(last) as number) + 1

@@ -22,7 +22,7 @@ export interface SeriesOptions<S extends FieldSpecs> {
   readonly target: SchemaDoc<S> | undefined
   /** Copies of the target, one for each other node among the authors. Their incomplete edits are not reported. */
   readonly peers?: readonly SchemaDoc<S>[]
-  /** Selects actors of the target whose writes stand for ones that the authors saw. */
+  /** Selects actors of the target whose writes stand for ones that the authors saw. Default: those of their nodes. */
   readonly isSeen?: (actor: ActorId) => boolean
 }
 
@@ -125,8 +125,8 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
     // The edit overwrites only what its author had seen, although the target may have later changes.
     const sees = ({ actor, counter }: Dot): boolean =>
       counter <= this.#before.known(actor) ||
-      isSeen?.(actor) ||
-      copies.some((doc) => replicaOf(actor) === replicaOf(doc.actor.id))
+      actor === target.actor.id ||
+      (isSeen?.(actor) ?? copies.some((doc) => replicaOf(actor) === replicaOf(doc.actor.id)))
     const options = { timeMicros: this.#lastMicros, observed: { sees }, ...(message !== undefined && { message }) }
     again.isComplete = true
     try {

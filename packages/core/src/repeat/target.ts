@@ -130,8 +130,3 @@ export function specFrom(source: Container, tag: number): Spec<Target> {
     handle: (made) => made as Target,
   }
 }
-
-/** Inserts a range of the text `is` into `to`, and returns the new ids. */
-export function copyText(is: Target, to: Target, last: string | undefined, from: number, end: number): string[] {
-  return to[$.copyWord]?.(last, is, from, end) ?? to.insertAfter(last, is.slice(from, end))
-}

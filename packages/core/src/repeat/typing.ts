@@ -9,7 +9,7 @@ import type { Struct } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
 import * as $ from './keys.ts'
-import { copyText, type EditedRange, type IdMap, isSame, type Target, type Typing } from './target.ts'
+import { type EditedRange, type IdMap, isSame, type Target, type Typing } from './target.ts'
 
 /**
  * Returns undefined if the patches remove keys or shift list indices, since their paths are then ambiguous.
@@ -73,7 +73,8 @@ function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }:
     while (at < now.length && isMissing(now[at] as string)) at += 1
     if (at === first) continue
     const last = predecessor(is, to, from + first, ids)
-    ids.pair(now.slice(first, at), copyText(is, to, last, from + first, from + at))
+    const range = [from + first, from + at] as const
+    ids.pair(now.slice(first, at), to[$.copyWord]?.(last, is, ...range) ?? to.insertAfter(last, is.slice(...range)))
   }
 }
 
