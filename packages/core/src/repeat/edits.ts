@@ -60,29 +60,29 @@ export class RepeatedEdits {
   readonly #guard: Guard | undefined
   #typing: Typing | undefined
   #writes: Writes | undefined
-  readonly #edit = {
-    steps: undefined as Repetition['steps'],
-    isDiscarding: false,
-    merging: undefined as Repetition['merging'],
-    rename: undefined as Repetition['rename'],
-    repeat: this.repeatIn.bind(this),
-    skip: (): void => {
-      this.isComplete = false
-      this.isDependent = true
-    },
-    adapt: (): void => {
-      this.isDependent = true
-    },
-  }
+  readonly #edit: Repetition & { steps: Repetition['steps'] }
   /** Relates the ids of elements to those of their copies. @internal */
-  readonly ids: RepeatedElements = new RepeatedElements(this.#edit)
-  readonly #nodes = new RepeatedNodes(this.#edit)
+  readonly ids: RepeatedElements
+  readonly #nodes: RepeatedNodes
 
   constructor({ isDiscarding = false, anchoring, merging, guard, rename }: RepeatOptions = {}) {
-    this.#edit.rename = rename
+    this.#edit = {
+      steps: undefined,
+      isDiscarding,
+      merging,
+      rename,
+      repeat: this.repeatIn.bind(this),
+      skip: () => {
+        this.isComplete = false
+        this.isDependent = true
+      },
+      adapt: () => {
+        this.isDependent = true
+      },
+    }
+    this.ids = new RepeatedElements(this.#edit)
+    this.#nodes = new RepeatedNodes(this.#edit)
     this.#guard = guard
-    this.#edit.merging = merging
-    this.#edit.isDiscarding = isDiscarding
     this.#anchoring = anchoring
   }
 
@@ -133,7 +133,7 @@ export class RepeatedEdits {
   }
 
   /** Whether an edit merely reverts discarded edits, so that the target already has its result. */
-  #reverts(is: Target, to: Target | undefined): boolean {
+  #reverts(is: Target, to: Target | undefined): boolean | undefined {
     return this.#edit.isDiscarding && to?.isBottom() === false && isSame(is, to)
   }
 
