@@ -22,12 +22,17 @@ export function judge(ledger: Ledger, document: readonly Content[], tolerated: r
     }
   }
   for (const [mark, intention] of ledger.intentions) {
-    // If the mark's record is gone, the record's own mark decides whether that is right.
+    // If the mark's record is gone, or ought to be, the record's own mark decides whether that is right.
     const content = document.find((each) => nameOf(each) === nameOf(intention.target))
-    if (content !== undefined && !found.has(mark) && mustStay(intention)) {
+    if (content !== undefined && !found.has(mark) && mustStay(intention) && !isInRemovedRecord(ledger, content)) {
       throw new Violation('lost', `${mark} of ${intention.edit.author} from ${format(content)}`)
     }
   }
+}
+
+function isInRemovedRecord(ledger: Ledger, { path: [, record = ''] }: Content): boolean {
+  const intention = ledger.intentions.get(record)
+  return intention !== undefined && bindingRemovals(ledger, intention).length > 0
 }
 
 function faultOf(ledger: Ledger, mark: Mark, content: Content): string | undefined {
