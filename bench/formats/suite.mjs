@@ -14,6 +14,8 @@ const { newActor } = await published('joinery/system')
 const REPORT = new URL('../results/formats.md', import.meta.url)
 const RECORDS = 100_000
 const SESSIONS = 20
+/** Includes several major garbage collections. With short samples, these can all fall to one format. */
+const SAMPLE_MS = 400
 const INTRO = `# Formats
 
 Written by \`npm run bench -- formats\`; do not edit. Each figure is format 2 divided by format 1. Times are medians of paired samples of CPU time, with their quartiles. Typing makes one change per edit, and receiving applies those changes. In the last column, ${SESSIONS} actors type the trace one after another.`
@@ -87,7 +89,7 @@ function purgedList(schema) {
 }
 
 export function run({ flags }) {
-  const effort = flags.quick ? { rounds: 5, warmups: 1 } : { rounds: 21, warmups: 3 }
+  const effort = flags.quick ? { rounds: 5, warmups: 1 } : { rounds: 21, warmups: 3, sampleMs: SAMPLE_MS }
   const head = ['trace', 'typing', 'loading', 'loading and one key', 'receiving', 'size', 'size with many actors']
   const table = { head, lines: traceNames.map((name) => lineOf(name, effort)) }
   process.stdout.write(`${plain(table)}\n`)

@@ -40,13 +40,13 @@ function sample({ ops, prepare, run, check }, msMin) {
  * Measures the subjects of a case, the first of which is ours and the others floors or peers.
  * @returns one row per subject and, for the first, one ratio row per other subject.
  */
-export function measure({ suite, name, subjects }, { rounds, warmups }) {
+export function measure({ suite, name, subjects }, { rounds, warmups, sampleMs = SAMPLE_MS_MIN }) {
   for (let i = 0; i < warmups; i += 1) for (const subject of subjects) sample(subject, 2 * SAMPLE_MS_MIN)
   const times = subjects.map(() => [])
   for (let round = 0; round < rounds; round += 1) {
     subjects.forEach((subject, i) => {
       globalThis.gc?.({ type: 'minor' })
-      times[i].push(sample(subject, SAMPLE_MS_MIN))
+      times[i].push(sample(subject, sampleMs))
     })
   }
   const row = (subject, metric, unit, values) => ({ suite, case: name, subject, metric, unit, ...summarize(values) })

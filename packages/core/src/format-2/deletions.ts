@@ -13,7 +13,7 @@ import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import { added, NOTHING_YET } from '../lists.ts'
 import { elementsIn, indexOf, type Order, showElements } from './elements.ts'
-import { writeRows } from './mark-codec.ts'
+import { writePlainRow, writeRows } from './mark-codec.ts'
 import { MarkTable, type Piece } from './mark-table.ts'
 import {
   type Content,
@@ -174,20 +174,26 @@ export class Deletions {
     }
   }
 
-  /** Fast path: merges the first deletion of adjacent text. Otherwise changes nothing and returns false. */
-  joinPlain(row: MarkedRun, author: number): boolean {
+  /** Fast path: merges the first deletion of adjacent ids. Otherwise changes nothing and returns false. */
+  joinPlain(first: number, count: number, author: number): boolean {
+    const actor = dotActor(first)
+    const counter = dotCounter(first)
     const sequence = this.#host[$.sequence]
-    const actor = dotActor(row.first)
-    const counter = dotCounter(row.first)
-    if (this.#hasRestored || row.mark !== deletedOnce(author)) return false
-    if (!sequence.hasAll(actor, counter, row.count) || !sequence.isVisible(actor, counter)) return false
-    this.#marks.addDeleted(author, row.first, row.count)
-    this.#host[$.hide](actor, counter, row.count)
+    if (this.#hasRestored || !sequence.hasAll(actor, counter, count) || !sequence.isVisible(actor, counter))
+      return false
+    this.#marks.addDeleted(author, first, count)
+    this.#host[$.hide](actor, counter, count)
     return true
   }
 
   /** Merges a row of a change, and hides what it deletes. Call `show` after merging the rest of the delta. */
   joinRow(row: MarkedRun, { author, first }: Decoder): void {
+    if (
+      row.mark === deletedOnce(author as number) &&
+      !this.#host[$.moves]?.size &&
+      this.joinPlain(row.first, row.count, author as number)
+    )
+      return
     const added = hides(row.mark) ? row : { ...row, shownBy: packDot(author as number, first) }
     for (const elements of elementsIn(this.#order(), row)) {
       for (const piece of this.#table().pieces(elements)) {
@@ -248,7 +254,9 @@ export class Deletions {
 
   writePending(out: Encoder): void {
     if (this.#pending.length === 0) return
-    writeRows(out, this.#pending, false)
+    const { first, count, mark } = this.#pending[0] as MarkedRun
+    if (this.#pending.length === 1 && mark === DELETED_HERE) writePlainRow(out, first, count)
+    else writeRows(out, this.#pending, false)
     this.#pending = NOTHING_YET
   }
 

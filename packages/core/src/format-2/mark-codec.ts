@@ -13,6 +13,7 @@ import { writeWtf8 } from '../codec/wtf8.ts'
 import type { Decoder, Encoder } from '../kernel/codec.ts'
 import { checkMentioned, readDot, writeDot } from '../kernel/dots.ts'
 import { writeItem } from '../kernel/lists/items.ts'
+import { type Ids, readIdRun } from '../kernel/lists/runs.ts'
 import * as limits from '../limits.ts'
 import { hasExtension } from './extension.ts'
 import { type Content, deletedOnce, endOf, hides, isSameMark, type Mark, type MarkedRun, secondsOf } from './marks.ts'
@@ -21,6 +22,8 @@ import { packAt, readPack, writePack } from './packed-rows.ts'
 const SHORT = 1
 const PACK = 1
 const HAS_DOT = 2
+/** The head of a row with a dot and mark 1. */
+const PLAIN = 4 + HAS_DOT
 
 /** A state omits the content of shown ids, which is in its body. */
 const carriesContent = (mark: Mark, isState: boolean): boolean => mark.seconds > 0 && (!isState || hides(mark))
@@ -49,6 +52,20 @@ export function writeRows(out: Encoder, rows: readonly MarkedRun[], isState: boo
       writeRow(out, row, former, numbers, isState)
     }
   }
+}
+
+/** Fast path: writes the only row of a change, in which its author deletes ids for the first time. */
+export function writePlainRow(out: Encoder, first: number, count: number): void {
+  out.writer.byte(PLAIN)
+  writeDot(out, first)
+  out.writer.varint(count)
+}
+
+/** Fast path: reads such a row if it ends the input. Throws `CORE_DECODE_*`. */
+export function readPlainRow(input: Decoder): Ids | undefined {
+  if (input.reader.byte() !== PLAIN) return undefined
+  const ids = readIdRun(input)
+  return input.reader.remaining === 0 ? ids : undefined
 }
 
 /** @param numbers the marks that earlier rows have defined. */

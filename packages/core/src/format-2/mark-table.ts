@@ -19,7 +19,7 @@ export class MarkTable {
     const bounds = this.#unsorted.get(actor)
     if (bounds === undefined) this.#unsorted.set(actor, { starts: [first], ends: [first + count] })
     // Backspace extends the last range.
-    else if (bounds.starts.at(-1) === first + count) bounds.starts[bounds.starts.length - 1] = first
+    else if (bounds.starts[bounds.starts.length - 1] === first + count) bounds.starts[bounds.starts.length - 1] = first
     else {
       bounds.starts.push(first)
       bounds.ends.push(first + count)

@@ -9,7 +9,7 @@ import type { Sequence } from '../sequence/sequence.ts'
 import { Deletions } from './deletions.ts'
 import { type Order, receivedOrder } from './elements.ts'
 import { type Extended, extension, hasExtension, known, withExtension } from './extension.ts'
-import { readRows } from './mark-codec.ts'
+import { readPlainRow, readRows } from './mark-codec.ts'
 import type { Content, MarkedRun, Range } from './marks.ts'
 import { fromRows } from './state-rows.ts'
 
@@ -55,13 +55,8 @@ export function withMarks(Base: SequenceClass): SequenceClass<MarkedSequence> {
 
     #joinRow(input: Decoder): boolean {
       input.reader.skip(3)
-      const [row, other] = readRows(input, (count) => this[$.readContent](input, count))
-      return (
-        row !== undefined &&
-        !other &&
-        input.reader.remaining === 0 &&
-        this[extension]().joinPlain(row, input.author as number)
-      )
+      const ids = input.format === 2 && input.reader.remaining > 0 && readPlainRow(input)
+      return !!ids && this[extension]().joinPlain(packDot(ids.actor, ids.counter), ids.count, input.author as number)
     }
 
     protected override [$.readMoves](

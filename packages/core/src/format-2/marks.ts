@@ -27,11 +27,13 @@ export const ERASED: Mark = { counts: new Map(), seconds: 0 }
 
 export const isErased = (mark: Mark | undefined): boolean => mark?.counts.size === 0
 
-let latest: Mark | undefined
+let latest: Mark = ERASED
+let latestActor = -1
 
 /** The mark of ids that one actor has deleted once. Successive deletions share it, so they compare quickly. */
 export function deletedOnce(actor: number): Mark {
-  if (!latest?.counts.has(actor)) latest = { counts: new Map([[actor, 1]]), seconds: 0 }
+  if (actor !== latestActor) latest = { counts: new Map([[actor, 1]]), seconds: 0 }
+  latestActor = actor
   return latest
 }
 

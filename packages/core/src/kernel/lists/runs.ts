@@ -288,7 +288,7 @@ export function toRuns(columns: RunColumns): Run[] {
   return runs
 }
 
-function readIdRun(input: Decoder): Ids {
+export function readIdRun(input: Decoder): Ids {
   const dot = readDot(input)
   const counter = dotCounter(dot)
   const count = input.reader.varint(limits.dotCounterMax)
