@@ -25,10 +25,13 @@ export function ownOnTop<S extends FieldSpecs>(
   base: readonly Uint8Array[],
 ): Rebased<S> {
   const isLacking = ({ actor, last }: LocalChange): boolean => there.known(actor) < last
-  const own = forIncarnation(copy.state.pending, there.incarnation).filter(isLacking)
-  if (!beginsWithSeed(own)) return { pending: own }
+  const own = forIncarnation(copy.state.pending, there.incarnation)
+  const lacking = own.filter(isLacking)
+  const history = own.map(({ bytes }) => bytes)
+  const reseed = reseederOf(copy.seed)
+  if (!beginsWithSeed(lacking) && !reseed?.wouldUpgrade?.(there, history)) return { pending: lacking }
   const load = (parts: readonly Uint8Array[]): SchemaDoc<S> => copy.load(parts, copy.drawActor())
-  const reseeded = reseederOf(copy.seed)?.({ history: own.map(({ bytes }) => bytes), schema: copy.schema, load, base })
+  const reseeded = reseed?.({ history, schema: copy.schema, load, base })
   const unchanged = leaveOut(own, new Set([0]))
   const { apply } = replayOn(load(base))
   const made = (bytes: Uint8Array, source: number) => localChange(bytes, (own[source] as LocalChange).order, 'made')

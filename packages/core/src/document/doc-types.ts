@@ -37,7 +37,7 @@ export interface DocOptions<S extends FieldSpecs> {
    * Tells whether the document is new, and so takes the format of its schema at the next edit. By default it is new
    * while it has no changes except a seed. Pass this if a document can be edited before it is loaded.
    */
-  readonly isNew?: () => boolean
+  readonly isNew?: (doc: { readonly incarnation: string }) => boolean
 }
 
 /** Options for creating an empty document. */

@@ -157,7 +157,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     const effects: Effect[] | undefined = this.#undo && []
     site.inverses = effects
     const { format } = site
-    this.#schema?.begin?.(site, this.#isNew)
+    this.#schema?.begin?.(site, this.#isNew, this)
     try {
       if (options.timeMicros !== undefined) site.startAt(options.timeMicros)
       site.open = true

@@ -16,7 +16,7 @@ export interface Reseeded<S extends FieldSpecs> {
   readonly changes: readonly Uint8Array[]
   /** For each change, the index of the first part of the history that it stands for. By default, its own index. */
   readonly sources?: readonly number[]
-  /** Whether the edits store ids of the seed, or need content that only it has. */
+  /** Whether the edits cannot be sent as they are: they may store ids of the seed, or need content that only it has. */
   readonly usesSeed: boolean
   /** Set if the edits were made again: the resulting document, which has a new actor. */
   readonly doc?: SchemaDoc<S>
@@ -24,4 +24,8 @@ export interface Reseeded<S extends FieldSpecs> {
   readonly failed?: readonly number[]
 }
 
-export type Reseeder = <S extends FieldSpecs>(reseeding: Reseeding<S>) => Reseeded<S>
+export interface Reseeder {
+  <S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded<S>
+  /** Whether the history must be repeated even on the same seed. Missing if this reseeder cannot repeat edits. */
+  wouldUpgrade?<S extends FieldSpecs>(stored: SchemaDoc<S>, history: readonly Uint8Array[]): boolean
+}

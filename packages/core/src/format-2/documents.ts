@@ -2,7 +2,16 @@
 import { isReservedActor } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
 import { Container, type ContainerSite } from '../kernel/container.ts'
-import { addFormat, type IsNew, laterFormat, NODE_PLACES, PRESENCE, type StepEffect } from '../kernel/later-format.ts'
+import {
+  addFormat,
+  FORMAT_2_SUFFIX,
+  type Incarnated,
+  type IsNew,
+  laterFormat,
+  NODE_PLACES,
+  PRESENCE,
+  type StepEffect,
+} from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as tags from '../types/tag-numbers.ts'
@@ -31,7 +40,7 @@ export interface AnyDocument<R = unknown> {
  * calls it for you; a bundle contains the code only if it has the call.
  */
 export function enableFormat2(): void {
-  addFormat({ number: 2, extend, diff, undo, find: ifUnlocked, choice: { suffix: '.f-2', begin } })
+  addFormat({ number: 2, extend, diff, undo, find: ifUnlocked, choice: { suffix: FORMAT_2_SUFFIX, begin } })
 }
 
 const derivations = new Map<number, (Base: never) => unknown>([
@@ -58,9 +67,9 @@ function undo(root: Container, effects: readonly StepEffect[]): readonly StepEff
   return reverted
 }
 
-function begin(site: ContainerSite, isNew: IsNew | undefined): void {
+function begin(site: ContainerSite, isNew: IsNew | undefined, doc: Incarnated): void {
   if (site.format === 2) return
-  if (isNew?.() ?? isUnedited(site)) site.format = 2
+  if (isNew?.(doc) ?? isUnedited(site)) site.format = 2
   else awaitingFormat.add(site)
 }
 

@@ -5,14 +5,20 @@ import type { Container, ContainerSite, Inverse } from './container.ts'
 import type { Address } from './shared-edits.ts'
 
 /** Tells whether a document counts as new, for hosts that may edit a document before they have loaded it. */
-export type IsNew = () => boolean
+export type IsNew = (doc: Incarnated) => boolean
+
+export interface Incarnated {
+  readonly incarnation: string
+}
+
+/** Ends the incarnation of a document that the SDK creates with a schema of format 2. */
+export const FORMAT_2_SUFFIX = '.f-2'
 
 /** The members that `defineSchema` adds to a schema of format 2. */
 export interface FormatChoice {
-  /** Marks the incarnation of a document that the SDK creates with this schema. */
   readonly suffix: string
   /** Called before each local change. Sets the format of a new document. */
-  begin(site: ContainerSite, isNew: IsNew | undefined): void
+  begin(site: ContainerSite, isNew: IsNew | undefined, doc: Incarnated): void
 }
 
 export interface StepEffect {

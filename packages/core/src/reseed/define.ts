@@ -1,7 +1,10 @@
 import type { NoPromise } from '../document/no-promise.ts'
+import type { Reseeder } from '../document/reseeder.ts'
 import type { FieldSpecs, Fields, Schema } from '../document/schema.ts'
 import { defineSeed as definePlainSeed, RESEED, type Seed } from '../document/seed.ts'
-import { reseed } from './reseed.ts'
+import { reseed, wouldUpgrade } from './reseed.ts'
+
+const reseeder: Reseeder = /* @__PURE__ */ Object.assign(reseed, { wouldUpgrade })
 
 /**
  * Defines the initial content of documents, like `defineSeed` of `joinery` and with the same bytes. If a device edits a
@@ -11,5 +14,5 @@ export function defineSeed<S extends FieldSpecs, R>(
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
-  return Object.assign(definePlainSeed<S, R>(schema, fill), { [RESEED]: reseed })
+  return Object.assign(definePlainSeed<S, R>(schema, fill), { [RESEED]: reseeder })
 }

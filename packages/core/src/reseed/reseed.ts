@@ -2,15 +2,20 @@
 import { isSeedActor } from '../causality/reserved-actors.ts'
 import { offsetsOf } from '../codec/replace-bytes.ts'
 import { openChange } from '../document/change.ts'
+import type { SchemaDoc } from '../document/doc.ts'
 import type { Reseeded, Reseeding } from '../document/reseeder.ts'
 import type { FieldSpecs } from '../document/schema.ts'
+import { isSeed } from '../document/seed.ts'
 import { addSeed } from '../document/separate-seed.ts'
-import type { Anchoring } from '../kernel/container.ts'
+import type { Anchoring, Container } from '../kernel/container.ts'
+import { blockFormat } from '../kernel/frame.ts'
+import { FORMAT_2_SUFFIX } from '../kernel/later-format.ts'
 import { anchoringIn } from '../kernel/spec.ts'
 import { RepeatedEdits } from '../repeat/edits.ts'
 import * as $ from '../repeat/keys.ts'
 import { RepeatedSeries } from '../repeat/series.ts'
 import type { Target } from '../repeat/target.ts'
+import { formatIn } from '../rich/units.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Tree } from '../types/tree.ts'
 import { Grafting, isEdited, type Versions } from './grafting.ts'
@@ -27,18 +32,9 @@ export function reseed<S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded<
   const { actor } = openChange(seed).header
   // Tabs of two releases may have put two seeds into the local document already.
   if (opened.some(({ actors }) => actors.some((each) => isSeedActor(each) && each !== actor))) return addSeed(reseeding)
-  const names = new SeedNames(actor, target.actor.id)
-  const again = new RepeatedEdits({
-    anchoring: renamingAnchors(anchoringIn(schema)),
-    rename: (text) => names.rename(text),
-  })
-  const docs = [load([seed]), load(history), target]
-  const [own, edited, stored] = docs.map((doc) => doc.find([])) as [Target, Target, Target]
-  const root = { own, edited, stored }
-  // The edits keep their times, and must win over the seeded values that come with them.
-  const timeMicros = Math.max(1, (opened[0]?.header.timeMicros ?? 0) - 1)
-  const grafted = target.change(() => graft(root, new Grafting(names, again, root)), { timeMicros })
-
+  const isUpgrade = wouldUpgrade(target, history)
+  const { again, grafted }: Paired =
+    target.known(actor) > 0 ? { again: new RepeatedEdits({ anchoring: anchoringIn(schema) }) } : pair(reseeding, target)
   const series = new RepeatedSeries<S, { bytes: Uint8Array; index: number }>({
     load: () => load([seed]),
     again,
@@ -57,8 +53,36 @@ export function reseed<S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded<
     // Partial edits lose nothing: they concern records that their author deleted later, or moves that make a cycle.
     failed: series.incomplete.filter(({ outcome }) => outcome === 'failed').map(({ edit }) => edit.index),
     doc: target,
-    usesSeed: storesIds || !!grafted,
+    usesSeed: isUpgrade || storesIds || !!grafted,
   }
+}
+
+/** Whether a history begins with a seed, and has edits of format 2 for a document that is to keep format 1. */
+export function wouldUpgrade<S extends FieldSpecs>(stored: SchemaDoc<S>, history: readonly Uint8Array[]): boolean {
+  if (stored.incarnation.endsWith(FORMAT_2_SUFFIX) || formatIn(stored.find([]) as Container) === 2) return false
+  return history.some((bytes) => blockFormat(bytes) === 2) && isSeed(openChange(history[0] as Uint8Array))
+}
+
+interface Paired {
+  readonly again: RepeatedEdits
+  /** The change that added the missing parts of the seed. */
+  readonly grafted?: Uint8Array | undefined
+}
+
+/** Prepares a document that lacks the seed for the edits that were made on it. */
+function pair<S extends FieldSpecs>({ history, schema, load }: Reseeding<S>, target: SchemaDoc<S>): Paired {
+  const [seed, firstEdit] = history as [Uint8Array, Uint8Array?]
+  const names = new SeedNames(openChange(seed).header.actor, target.actor.id)
+  const again = new RepeatedEdits({
+    anchoring: renamingAnchors(anchoringIn(schema)),
+    rename: (text) => names.rename(text),
+  })
+  const docs = [load([seed]), load(history), target]
+  const [own, edited, stored] = docs.map((doc) => doc.find([])) as [Target, Target, Target]
+  const root = { own, edited, stored }
+  // The edits keep their times, and must win over the seeded values that come with them.
+  const timeMicros = Math.max(1, firstEdit ? openChange(firstEdit).header.timeMicros - 1 : 0)
+  return { again, grafted: target.change(() => graft(root, new Grafting(names, again, root)), { timeMicros }) }
 }
 
 const renamingAnchors = (hooks: Anchoring | undefined): Anchoring | undefined =>

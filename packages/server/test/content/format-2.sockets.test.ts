@@ -1,6 +1,7 @@
 import { restoreVersion } from '@joinery/client'
-import { Doc, defineSchema, list, lww, orMap, pnCounter, struct, text } from '@joinery/core'
+import { Doc, defineSchema, type Fields, list, lww, orMap, pnCounter, type Seed, struct, text } from '@joinery/core'
 import { formatOf, purge, upgradeFormat } from '@joinery/core/format-2'
+import { defineSeed } from '@joinery/core/seeds'
 import { newActor } from '@joinery/core/system'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { CopyWatch } from '../../src/format-1/copy-watch.ts'
@@ -10,6 +11,7 @@ import { type PeopleServer, startPeople } from '../live/people.ts'
 const card = struct({ title: lww<string>(), notes: text(), votes: pnCounter() })
 const fields = { cards: list(card), people: orMap(card), notes: text() }
 const schema = defineSchema(fields, { format: 2 })
+type Root = Fields<typeof fields>
 const roof = { title: 'Roof', notes: 'Leaks.', votes: 7 }
 const notes = (value: string) => ({ type: 'doc', value: { notes: { type: 'text', value } } })
 
@@ -60,6 +62,56 @@ test.each([1, 2])('edits made before loading leave a document in format %i', asy
   await doc.saved()
   expect((await stored(at)).format).toBe(2)
   expect((await stored(at)).doc.toJSON().cards).toEqual([roof, roof])
+})
+
+const seedOf = (of: typeof schema, text = 'Costs 100 euros') =>
+  defineSeed(of, (root) => [root.cards.push(roof), root.people.set('r', roof), root.notes.set(text)])
+
+/** Opens the board with a seed, and edits it before the server has answered. */
+async function editEarly(at: PeopleServer, nodeId: string, seed: Seed<typeof fields>, edit: (root: Root) => unknown) {
+  const doc = at.client('backend', { nodeId }).open('board', seed.schema, { seed })
+  await doc.ready
+  doc.change((root) => void edit(root))
+  return doc
+}
+
+test('edits of a seed follow format 2 before the first sync', async () => {
+  const at = await startPeople()
+  const docs = await Promise.all([
+    editEarly(at, 'phone', seedOf(schema), (root) => [root.notes.set('Costs 300 euros'), root.people.delete('r')]),
+    editEarly(at, 'laptop', seedOf(schema), (root) => [
+      root.notes.set('Costs 150 euros'),
+      root.people.get('r')?.votes.increment(),
+    ]),
+  ])
+  for (const doc of docs) await doc.saved()
+  expect((await stored(at)).doc.toJSON()).toMatchObject({
+    notes: expect.stringMatching(/^Costs (300 150|150 300) euros$/),
+    people: { r: { ...roof, votes: 8 } },
+  })
+})
+
+test.each([
+  ['the same', 'Costs 100 euros'],
+  ['another', 'Roof. Costs 100 euros'],
+])('early edits do not upgrade a document that has %s seed', async (_, text) => {
+  const at = await startPeople()
+  const old = await editEarly(at, 'laptop', seedOf(defineSchema(fields), text), (root) => root.notes.append(' net'))
+  await old.saved()
+  const doc = await editEarly(at, 'phone', seedOf(schema), (root) => root.notes.set('Costs 300 euros'))
+  doc.undo.group(() => doc.change((root) => [root.cards.clear(), root.people.clear()]))
+  doc.undo.undo()
+  doc.change((root) => root.cards.get(0)?.notes.append(' Badly.'))
+  await doc.saved()
+  doc.change((root) => root.people.get('r')?.votes.increment())
+  await doc.saved()
+  const after = await stored(at)
+  expect([after.format, formatOf(doc)]).toEqual([1, 1])
+  expect(after.doc.toJSON()).toEqual({
+    notes: `${text.replace('100', '300')} net`,
+    cards: [{ ...roof, notes: 'Leaks. Badly.' }],
+    people: { r: { ...roof, votes: 8 } },
+  })
 })
 
 test('restoring a version shows the same ids, so an edit of that version still reaches them', async () => {
