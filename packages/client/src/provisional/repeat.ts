@@ -35,6 +35,7 @@ export function repeatEdits<S extends FieldSpecs>(
   if (start < 1) return { changes: [], parked: edits.map((edit) => describe(edit, [])) }
   const series = new RepeatedSeries<S, LocalChange>({
     load: () => loader.load(history.slice(0, start), loader.drawActor()),
+    final: loader.load(history, loader.drawActor()),
     again: new RepeatedEdits({ anchoring: anchoringIn(loader.schema), guard: sameMeaning }),
     target,
     peers,

@@ -124,7 +124,7 @@ function childOf(list: Target | undefined, id: string | undefined): Target | und
 }
 
 /** Returns the index of an element, or of the copy that replaced it through undo or an assignment. */
-function indexOf(sequence: Target, id: string): number | undefined {
+export function indexOf(sequence: Target, id: string): number | undefined {
   try {
     return sequence[$.shownAt](sequence[$.standIn](sequence[$.known](id)))
   } catch {

@@ -12,11 +12,14 @@ import type { Patch } from '../kernel/patch.ts'
 import type { Difference, RepeatedEdits } from './edits.ts'
 import { stepsIn } from './steps.ts'
 import { typingIn } from './typing.ts'
+import { type Deleted, deletedBy } from './undone.ts'
 import { WritesSince } from './writes.ts'
 
 export interface SeriesOptions<S extends FieldSpecs> {
   /** Loads the document as it was before the first edit. */
   readonly load: () => SchemaDoc<S>
+  /** The document after the last edit. */
+  readonly final: SchemaDoc<S>
   readonly again: RepeatedEdits
   /** The document to change. Without one, every edit fails. */
   readonly target: SchemaDoc<S> | undefined
@@ -36,6 +39,8 @@ interface Made<E> {
 }
 
 const fieldsOf = ({ change }: Made<unknown>): string[] => writtenFields(change).map(({ name }) => name)
+
+const nodeOf = ({ change }: Made<unknown>): string => replicaOf(change.header.actor)
 
 /** Whether typing goes on where the previous keystroke ended. */
 function isAdjacent(previous: readonly Patch[], patches: readonly Patch[]): boolean {
@@ -62,8 +67,10 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
   /** Provides an edit's patches before the run in `#after` has ended. */
   readonly #ahead: SchemaDoc<S>
   #patches: readonly Patch[] = []
-  /** Consecutive edits of one register, or at one position of a text. They are repeated as one change. */
+  /** Edits that are repeated as one change: of one register, at one position of a text, or from a deletion to its undo. */
   readonly #run: Made<E>[] = []
+  /** What the run has deleted, and a later edit will restore. */
+  #awaited: Deleted[] = []
   #lastMicros = 0
 
   constructor(options: SeriesOptions<S>) {
@@ -81,7 +88,10 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
     this.#patches = []
     this.#ahead.apply(edit.bytes)
     const [last, made] = [this.#run.at(-1), { edit, change, place: editedPlace(change), patches: this.#patches }]
-    if (last && !continues(last, made)) this.flush()
+    const awaitsUndo = this.#awaited.length > 0 && last !== undefined && nodeOf(last) === nodeOf(made)
+    if (last && !awaitsUndo && !continues(last, made)) this.flush()
+    const undone = deletedBy(this.#after, this.#ahead, made.patches).filter((shows) => shows(this.#options.final))
+    this.#awaited = [...this.#awaited.filter((shows) => !shows(this.#ahead)), ...undone]
     this.#after.apply(edit.bytes)
     this.#run.push(made)
   }
@@ -110,7 +120,7 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
     const patches = run.flatMap((each) => each.patches)
     const fields = new Set(run.flatMap(fieldsOf))
     const writes = new WritesSince(before)
-    const isOnePlace = run[0]?.place !== undefined
+    const isOnePlace = run.every(({ place }) => place !== undefined && place === run[0]?.place)
     // Adding an element that a set already has makes no patch, so the patches do not lead to that set.
     const added = isOnePlace ? 0 : writes.added(after.find([]) as Container).length
     const steps = added > patches.filter(({ type }) => type === 'add').length ? undefined : stepsIn(after, patches)

@@ -32,11 +32,15 @@ export function reseed<S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded<
   const { actor } = openChange(seed).header
   // Tabs of two releases may have put two seeds into the local document already.
   if (opened.some(({ actors }) => actors.some((each) => isSeedActor(each) && each !== actor))) return addSeed(reseeding)
+  const final = load(history)
   const isUpgrade = wouldUpgrade(target, history)
   const { again, grafted }: Paired =
-    target.known(actor) > 0 ? { again: new RepeatedEdits({ anchoring: anchoringIn(schema) }) } : pair(reseeding, target)
+    target.known(actor) > 0
+      ? { again: new RepeatedEdits({ anchoring: anchoringIn(schema) }) }
+      : pair(reseeding, final, target)
   const series = new RepeatedSeries<S, { bytes: Uint8Array; index: number }>({
     load: () => load([seed]),
+    final,
     again,
     target,
     isSeen: isSeedActor,
@@ -70,14 +74,18 @@ interface Paired {
 }
 
 /** Prepares a document that lacks the seed for the edits that were made on it. */
-function pair<S extends FieldSpecs>({ history, schema, load }: Reseeding<S>, target: SchemaDoc<S>): Paired {
+function pair<S extends FieldSpecs>(
+  { history, schema, load }: Reseeding<S>,
+  final: SchemaDoc<S>,
+  target: SchemaDoc<S>,
+): Paired {
   const [seed, firstEdit] = history as [Uint8Array, Uint8Array?]
   const names = new SeedNames(openChange(seed).header.actor, target.actor.id)
   const again = new RepeatedEdits({
     anchoring: renamingAnchors(anchoringIn(schema)),
     rename: (text) => names.rename(text),
   })
-  const docs = [load([seed]), load(history), target]
+  const docs = [load([seed]), final, target]
   const [own, edited, stored] = docs.map((doc) => doc.find([])) as [Target, Target, Target]
   const root = { own, edited, stored }
   // The edits keep their times, and must win over the seeded values that come with them.

@@ -6,7 +6,7 @@ import { testActor } from '../fuzz/actors.ts'
 type Step<S extends FieldSpecs> = (root: Fields<S>) => void
 
 /** A seed, and the edits that were made on it. */
-export type Beginning<S extends FieldSpecs> = readonly [seed: Step<S>, ...edits: Step<S>[]]
+export type Beginning<S extends FieldSpecs> = readonly [seed: Step<S>, ...edits: (Step<S> | 'undo')[]]
 
 /** Repeats the `own` edits in the `stored` document. Returns the documents before, and a reader of the result. */
 export function reseeded<S extends FieldSpecs>(schema: Schema<S>, stored: Beginning<S>, own: Beginning<S>) {
@@ -15,7 +15,12 @@ export function reseeded<S extends FieldSpecs>(schema: Schema<S>, stored: Beginn
   const historyOf = ([fill, ...edits]: Beginning<S>, name: string): Uint8Array[] => {
     const seed = defineSeed(schema, fill).change('here')
     const doc = load([seed], name)
-    return [seed, ...edits.flatMap((edit) => doc.change(edit) ?? [])]
+    const undo = doc.undoManager()
+    const changes = edits.flatMap((edit) => {
+      undo.stopGrouping()
+      return (edit === 'undo' ? undo.undo() : doc.change(edit)) ?? []
+    })
+    return [seed, ...changes]
   }
   const [base, history] = [load(historyOf(stored, 'ben')).snapshot(), historyOf(own, 'ann')]
   const { changes, failed, doc } = reseed({ history, schema, load, base: [base] })

@@ -1,0 +1,54 @@
+/**
+ * Finds the deletions that a later edit of the same history undoes. Repeating the two one by one would replace the
+ * content with a copy, and drop what others have added to it.
+ */
+import { follow } from '../document/address.ts'
+import type { SchemaDoc } from '../document/doc.ts'
+import type { Container } from '../kernel/container.ts'
+import type { Patch } from '../kernel/patch.ts'
+import { addressOf } from '../kernel/shared-edit-marks.ts'
+import * as tags from '../types/tag-numbers.ts'
+import { indexOf } from './elements.ts'
+import * as $ from './keys.ts'
+import type { Target } from './target.ts'
+import { idsOf } from './typing.ts'
+
+type AnyDoc = Pick<SchemaDoc, 'find'>
+
+/** Tells whether a version of the document shows any part of some deleted content. */
+export type Deleted = (doc: AnyDoc) => boolean
+
+/** Returns what an edit has deleted from texts, lists and maps. Trees restore a node as it was, and are omitted. */
+export function deletedBy(before: AnyDoc, after: AnyDoc, patches: readonly Patch[]): Deleted[] {
+  const paths = patches.flatMap(({ type, path }) =>
+    type === 'delete' ? [path] : type === 'unset' ? [path.slice(0, -1)] : [],
+  )
+  // An edit may shift the indices in its own paths, so they are looked up in both versions.
+  const containers = paths.flatMap((path) => [before.find(path), counterpart(before, after.find(path))])
+  return [...new Set(containers as (Target | undefined)[])].flatMap((was) => {
+    const is = counterpart(after, was)
+    const gone = was ? namesIn(was, patches).filter((name) => !shows(is, name)) : []
+    return (doc: AnyDoc) => {
+      const container = counterpart(doc, was)
+      return gone.some((name) => shows(container, name))
+    }
+  })
+}
+
+const counterpart = (doc: AnyDoc, container: Container | undefined): Target | undefined =>
+  container && (follow(doc.find([]) as Container, addressOf(container)) as Target | undefined)
+
+/** Returns the keys or ids that the patches may have deleted. A keystroke does not take time for the whole text. */
+function namesIn(container: Target, [first, second]: readonly Patch[]): string[] {
+  const tag = container[$.tag]
+  if (tag === tags.ormap) return container.keys().filter((key) => container[$.find](key)?.[$.tag] !== tags.lww)
+  if (tag !== tags.rga && tag !== tags.text) return []
+  return first?.type === 'delete' && !second
+    ? idsOf(container, first.index, first.index + first.count)
+    : container.ids()
+}
+
+function shows(container: Target | undefined, name: string): boolean {
+  if (container?.[$.tag] === tags.ormap) return container.has(name)
+  return container !== undefined && indexOf(container, name) !== undefined
+}
