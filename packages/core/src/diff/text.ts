@@ -2,12 +2,12 @@
 import { type Difference, textDifference } from '../codec/difference.ts'
 import * as $ from '../kernel/members.ts'
 import type { Text } from '../types/text.ts'
-import { type TextChange, wordChanges } from './words.ts'
+import { type TextChange, wordChanges, wordsIn } from './words.ts'
 
 /** Diffs two texts, for a document of the given format. */
 export function textChanges(before: string, after: string, format?: number): TextChange[] {
   if (before === after) return []
-  return wordChanges(before, after).map(({ at, count, inserted }) => {
+  return wordChanges(before, after, wordsIn(format)).map(({ at, count, inserted }) => {
     const { start, end } = keptEnds(before.slice(at, at + count), inserted, format)
     const added = inserted.slice(start, inserted.length - end)
     return withSpaceBehind(before, { at: at + start, count: count - start - end, inserted: added })

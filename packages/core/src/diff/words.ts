@@ -11,21 +11,26 @@ export interface TextChange {
 const LINES = /[^\n]+\n*|\n+/g
 /** In scripts without spaces, each character is a word. */
 const WORDS = /(?:(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]|[.,](?=\d))+|./gsu
+/** Format 2 keeps concurrent replacements apart, so it can also take a date or time as one word. */
+const WORDS_AND_DATES =
+  /(?:\d[:/-](?=\d)|(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]|[.,](?=\d))+|./gsu
 /** Texts that share less than this fraction of the shorter one are treated as unrelated, and replaced whole. */
 const SHARED_MIN = 1 / 3
 
+export const wordsIn = (format?: number): RegExp => (format === 2 ? WORDS_AND_DATES : WORDS)
+
 /** Splits a text into its words and the single characters between them. */
-export const tokensOf = (text: string): string[] => text.match(WORDS) ?? []
+export const tokensOf = (text: string, format?: number): string[] => text.match(wordsIn(format)) ?? []
 
 /** Whether a character can be part of a longer word. */
 export const isLetter = (character = ''): boolean => character !== '' && tokensOf(`a${character}`).length === 1
 
 /** Returns the changes that turn `old` into `next`, in order. */
-export function wordChanges(old: string, next: string): TextChange[] {
+export function wordChanges(old: string, next: string, pattern: RegExp = WORDS): TextChange[] {
   const whole = { at: 0, count: old.length, inserted: next }
   if (old === '' || next === '') return [whole]
   const changes = divided(old, whole, LINES).flatMap((lines) => {
-    const words = joinNeighbours(old, divided(old, lines, WORDS))
+    const words = joinNeighbours(old, divided(old, lines, pattern))
     const shared = words.reduce((left, { count }) => left - count, lines.count)
     return shared < SHARED_MIN * Math.min(lines.count, lines.inserted.length) ? lines : words
   })

@@ -7,6 +7,7 @@ import type { JsonValue } from '../codec/json.ts'
 import type { Anchoring, Container, Transfer } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { type CopiedWrites, withTime } from '../kernel/registers/register.ts'
+import { addHidden } from '../rich/block-ends.ts'
 import { Anchors } from '../rich/formats.ts'
 import { PLACE } from '../rich/names.ts'
 import { sideOf, unitAt } from '../rich/units.ts'
@@ -97,5 +98,6 @@ function transferred({ from, to, key, locate, isRenamed }: Transfer, written: Js
     const index = locate(target, source.idAt(at))
     if (index !== undefined) return anchorsOf(target).name(unitAt(target, index), isEnd)
   }
-  return anchorsOf(target).name(unitAt(target, isEnd ? 0 : target.length - 1), !isEnd)
+  // Typing at the end must stay before the anchor, so the last character cannot take its place.
+  return anchorsOf(target).name(isEnd ? unitAt(target, 0) : addHidden(target, undefined, target.length), false)
 }

@@ -27,3 +27,12 @@ test('two users who set a text keep each other’s words', () => {
 test('an added word keeps its spaces when its neighbour is removed', () => {
   expect(merged('we need nails today', 'so we need long nails today', 'we nails today')).toBe('so we long nails today')
 })
+
+test.each([
+  ['10:30', '11:30', '10:45'],
+  ['2027-01-15', '2027-02-15', '2027-01-31'],
+  ['1/15/27', '2/15/27', '1/31/27'],
+])('two corrections of %s stay whole', (old, one, other) => {
+  const at = (time: string) => `Meet at ${time} in the hall.`
+  expect([at(`${one} ${other}`), at(`${other} ${one}`)]).toContain(merged(at(old), at(one), at(other)))
+})

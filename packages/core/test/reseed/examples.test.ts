@@ -3,6 +3,7 @@ import { fromMarkdown, toMarkdown } from '../../../prosemirror/src/markdown.ts'
 import { SEED_REPLICA, unnamed } from '../../src/causality/reserved-actors.ts'
 import { defineSchema, type Fields, graph, json, list, lww, richText, struct, text, tree } from '../../src/index.ts'
 import { isSeeded } from '../../src/reseed/names.ts'
+import type { MatchedWrite } from '../../src/rich/block-writer.ts'
 import { shortName } from '../../src/types/new-ids.ts'
 import { reseeded } from './support.ts'
 
@@ -123,4 +124,16 @@ test.each([
   const set = (markdown: string) => (root: Root) => root.body.set(fromMarkdown(markdown))
   const { body } = reseeded(schema, [set(stored)], [set(own), set(edited)]).merged.root
   expect(toMarkdown(body.toJSON())).toBe(toMarkdown(fromMarkdown(expected)))
+})
+
+test('typing at the end of a rich text stays in its paragraph', () => {
+  const seed = (name: string) => (root: Root) => root.favourite.set(name)
+  // An editor writes the first key as a block of its own, which a tombstone closes.
+  const start = ({ body }: Root) => {
+    const block = { type: 'paragraph', inside: [], runs: [{ text: 'A' }] }
+    body.replace(0, 1, [block], { match: { origins: [[]] } } as MatchedWrite)
+  }
+  const type = ({ body }: Root) => body.insert(body.length, ' note')
+  const { merged } = reseeded(schema, [seed('a')], [seed('b'), start, type])
+  expect(toMarkdown(merged.root.body.toJSON())).toBe('A note\n')
 })

@@ -42,6 +42,10 @@ describe.each([
 test('a text keeps a correction in its place', () => {
   const correct = (root: Root) => root.notes.set('We ship on Friday at noon.')
   const [clear, add] = [(root: Root) => root.notes.clear(), (root: Root) => root.notes.append(' Really.')]
-  const { merged } = reseeded(schema, [seedOf(1), correct], [seedOf(2), add, clear, 'undo'])
+  const { merged } = reseeded(
+    schema,
+    [seedOf(1), correct],
+    [seedOf(2), add, clear, (root) => root.list.clear(), 'undo', 'undo'],
+  )
   expect(`${merged.root.notes}`).toBe('We ship on Friday at noon. Really.')
 })

@@ -23,18 +23,15 @@ interface Tokenized {
   readonly tokens: readonly Token[]
 }
 
-function tokensIn(flat: FlatText, line: Line): Token[] {
+function tokensIn(flat: FlatText, line: Line, format: number | undefined): Token[] {
   let end = line.start + 1
-  return tokensOf(flat.text.slice(end, line.end)).map((text) => {
+  return tokensOf(flat.text.slice(end, line.end), format).map((text) => {
     const start = end
     end += text.length
     const embed = flat.runAt(start)?.embed
     return { line, start, text, key: embed === undefined ? text : JSON.stringify([embed.type, embed.attrs?.src]) }
   })
 }
-
-const tokenized = (flat: FlatText, lines: readonly Line[]): Tokenized[] =>
-  lines.map((line) => ({ line, tokens: tokensIn(flat, line) }))
 
 /** Returns a key that is equal for lines with the same type and content. */
 export function keyOf(flat: FlatText, { block, start, end }: Line): string {
@@ -127,12 +124,12 @@ export class Aligner {
   /** Matches lines that contain the same words, allowing for joined lines. */
   pairJoined(from: readonly Line[], to: readonly Line[]): void {
     if (from.length <= to.length) this.pairInOrder(from, to)
-    else this.#pairLines(tokenized(this.#before, from), tokenized(this.#after, to))
+    else this.#pairLines(this.#tokenized(this.#before, from), this.#tokenized(this.#after, to))
   }
 
   pairEdited(from: readonly Line[], to: readonly Line[]): void {
     if (from.length === 0 || to.length === 0) return
-    const [a, b] = [tokenized(this.#before, from), tokenized(this.#after, to)]
+    const [a, b] = [this.#tokenized(this.#before, from), this.#tokenized(this.#after, to)]
     const isAlike = ([i, k]: Pair): boolean => !isSplit(a[i], b.slice(k, k + 2)) && !isSplit(b[k], a.slice(i, i + 2))
     for (const { next, ...gap } of gapsOf(a, b, commonPairs(a.map(endsOf), b.map(endsOf)).filter(isAlike))) {
       this.#pairLines(gap.a, gap.b)
@@ -155,6 +152,10 @@ export class Aligner {
       this.#pair(word.start, same.start, same.text.length)
     }
     this.#pairMarkers(from, to)
+  }
+
+  #tokenized(flat: FlatText, lines: readonly Line[]): Tokenized[] {
+    return lines.map((line) => ({ line, tokens: tokensIn(flat, line, this.#options.format) }))
   }
 
   /** Matches two token sequences. Returns the number of tokens consumed from each. */
