@@ -33,13 +33,8 @@ interface Exclusion {
  * so a test reports an exclusion that is no longer needed.
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
-  'word-replaced-before-the-first-sync': { features: ['replacements', 'seed'] },
   'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
   'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },
-  'early-removal-has-format-1': {
-    features: ['earlyRemoval'],
-    withOneOf: ['map', 'graph', 'undo', 'wholeValues', 'replacements'],
-  },
   'edits-behind-a-peer-change-places': {
     features: [],
     withOneOf: ['webrtc', 'relay'],
