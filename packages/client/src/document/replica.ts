@@ -404,6 +404,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       const lacking = state.synced && !this.#subscription.isSameStore ? UNCONFIRMED : this.access?.lacking
       this.#copy.permit({ role: 'none', fields: [], reason: refusal.message, lacking })
     }
+    const ask = (): void => this.#ask(state, refusal)
     switch (actionFor(state, refusal.code, this.#attempts)) {
       case 'wait':
         this.#tryLater(state, remote)
@@ -416,31 +417,26 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
         if (this.#subscription.changeConnection()) this.#renew(state)
         else this.#tryLater(state, remote)
         break
+      // If the edits cannot be rewritten, the application gets the server's refusal.
       case 'adopt':
-        this.#adopt(remote.incarnationThere).catch(() => {
-          // The edits cannot be rewritten, so the application gets the server's refusal.
-          this.#ask(state, refusal)
-        })
+        this.#adopt(remote.incarnationThere).catch(ask)
         break
       case 'retime':
-        this.#retime(state).catch(() => {
-          // The edits cannot be rewritten, so the application gets the server's refusal.
-          this.#ask(state, refusal)
-        })
+        this.#retime(state).catch(ask)
         break
       case 'begin-again':
         void this.#beginAgain(state, refusal)
         break
       case 'ask-and-wait':
         this.#tryLater(state, remote, true)
-        this.#ask(state, refusal)
+        ask()
         break
       case 'cannot-restore':
         this.#tryLater(state, remote, true)
         this.#ask(state, new SessionRefusal(refusal.code, 'the server lost changes that this device cannot restore'))
         break
       case 'ask':
-        this.#ask(state, refusal)
+        ask()
         break
     }
   }

@@ -12,6 +12,7 @@ import type { LocalCopy } from '../local/local-copy.ts'
 import { beginsWithSeed, nameOf } from '../local/pending-changes.ts'
 import type { RebuiltState, ReplicaState } from '../local/replica-state.ts'
 import { ownOnTop } from '../recovery/own-on-top.ts'
+import { stateOf } from '../recovery/rebuild.ts'
 import { refusedError } from '../recovery/refused-error.ts'
 import { ServerRecovery } from '../recovery/server-recovery.ts'
 
@@ -173,9 +174,9 @@ export class Subscription<S extends FieldSpecs> {
       this.#copy.enter(Object.assign(this.#copy.begin(there, actor, []), { remote, synced: true }))
       return there
     }
-    const doc = this.#copy.load([...base, ...own.map(({ bytes }) => bytes)], actor)
-    void this.#copy.replace({ doc, actor, base, pending: own, position: undefined }, remote)
-    return doc
+    const rebuilt = stateOf(this.#copy, actor, base, own)
+    void this.#copy.replace(rebuilt, remote)
+    return rebuilt.doc
   }
 
   /** Replaces the state, and resubscribes once the new state has been stored. */

@@ -16,7 +16,7 @@ import {
   type Seed,
   VersionVector,
 } from '@joinery/core'
-import { type FormatChoice, type IsNew, wholeParts } from '@joinery/core/internal'
+import { type FormatChoice, wholeParts } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import type { AccessState, AuthorName, Position, RemoteDocument } from '@joinery/sync'
 import type { ReplicaOptions } from '../client/context.ts'
@@ -163,8 +163,7 @@ export class LocalCopy<S extends FieldSpecs> {
     const { schema, types } = this.#options
     // Until the server is reached, the document may exist there in format 1, and edits should not upgrade it. Edits of
     // a seed cannot wait for that, because others share its content.
-    const isNew: IsNew = (doc) =>
-      (this.hasSeenServer || !!this.#seed) && doc.incarnation.endsWith(this.schema.suffix as string)
+    const isNew = (): boolean => this.hasSeenServer || !!this.#seed
     return { actor, schema, isNew, copies: true, keepUnknownTypes: true, ...(types && { types }) }
   }
 

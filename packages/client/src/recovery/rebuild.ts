@@ -1,9 +1,20 @@
 /** Rebuilds a document with its refused changes removed or rewritten. */
-import type { FieldSpecs } from '@joinery/core'
+import type { Actor, FieldSpecs } from '@joinery/core'
 import type { LocalCopy } from '../local/local-copy.ts'
+import type { LocalChange } from '../local/pending-changes.ts'
 import { baseOf, type RebuiltState } from '../local/replica-state.ts'
 import { forIncarnation } from '../local/restamp.ts'
 import { retimed } from '../local/retime.ts'
+
+export function stateOf<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  actor: Actor,
+  base: readonly Uint8Array[],
+  pending: LocalChange[],
+  position?: RebuiltState<S>['position'],
+): RebuiltState<S> {
+  return { doc: copy.load([...base, ...pending.map(({ bytes }) => bytes)], actor), actor, base, pending, position }
+}
 
 /** Returns an empty state under a new actor, so that the dots of dropped changes are not reused. */
 export function emptyState<S extends FieldSpecs>(copy: LocalCopy<S>): RebuiltState<S> {
@@ -13,13 +24,7 @@ export function emptyState<S extends FieldSpecs>(copy: LocalCopy<S>): RebuiltSta
 
 /** Returns a state with the local changes rewritten for the server's incarnation. */
 export function adoptedState<S extends FieldSpecs>(copy: LocalCopy<S>, incarnation: string): RebuiltState<S> {
-  const { actor } = copy.state
-  const pending = forIncarnation(copy.state.pending, incarnation)
-  const doc = copy.load(
-    pending.map(({ bytes }) => bytes),
-    actor,
-  )
-  return { doc, actor, base: [], pending, position: undefined }
+  return stateOf(copy, copy.state.actor, [], forIncarnation(copy.state.pending, incarnation))
 }
 
 /** Returns the state without its pending changes, under a new actor. */
@@ -27,8 +32,7 @@ export function storedState<S extends FieldSpecs>(copy: LocalCopy<S>): RebuiltSt
   const { state } = copy
   const base = baseOf(state)
   if (base === undefined || base.length === 0) return emptyState(copy)
-  const actor = copy.drawActor()
-  return { doc: copy.load(base, actor), actor, base, pending: [], position: state.remote?.position }
+  return stateOf(copy, copy.drawActor(), base, [], state.remote?.position)
 }
 
 /**
@@ -47,6 +51,5 @@ export function retimedState<S extends FieldSpecs>(
   if (base.length > 0) copy.load(base, actor)
   const { lastMicros: afterMicros } = actor.clock
   const pending = retimed(state.pending, { nowMicros: actor.clock.wallMicros(), afterMicros, offsetMicros })
-  const doc = copy.load([...base, ...pending.map(({ bytes }) => bytes)], actor)
-  return { doc, actor, base, pending, position: state.remote?.position }
+  return stateOf(copy, actor, base, pending, state.remote?.position)
 }

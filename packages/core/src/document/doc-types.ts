@@ -34,10 +34,11 @@ export interface DocOptions<S extends FieldSpecs> {
    */
   readonly history?: boolean
   /**
-   * Tells whether the document is new, and so takes the format of its schema at the next edit. By default it is new
-   * while it has no changes except a seed. Pass this if a document can be edited before it is loaded.
+   * Tells whether an edit may give format 2 to a document whose incarnation asks for it. Without this function, a
+   * document takes the format of its schema while it has no changes except a seed.
+   * @internal
    */
-  readonly isNew?: (doc: { readonly incarnation: string }) => boolean
+  readonly isNew?: () => boolean
 }
 
 /** Options for creating an empty document. */

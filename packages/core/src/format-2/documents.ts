@@ -5,7 +5,6 @@ import { Container, type ContainerSite } from '../kernel/container.ts'
 import {
   addFormat,
   FORMAT_2_SUFFIX,
-  type Incarnated,
   type IsNew,
   laterFormat,
   NODE_PLACES,
@@ -67,9 +66,9 @@ function undo(root: Container, effects: readonly StepEffect[]): readonly StepEff
   return reverted
 }
 
-function begin(site: ContainerSite, isNew: IsNew | undefined, doc: Incarnated): void {
+function begin(site: ContainerSite, isNew: IsNew | undefined, doc: { readonly incarnation: string }): void {
   if (site.format === 2) return
-  if (isNew?.(doc) ?? isUnedited(site)) site.format = 2
+  if (isNew ? isNew() && doc.incarnation.endsWith(FORMAT_2_SUFFIX) : isUnedited(site)) site.format = 2
   else awaitingFormat.add(site)
 }
 

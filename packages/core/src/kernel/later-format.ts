@@ -4,12 +4,8 @@ import type { TextChange } from '../diff/words.ts'
 import type { Container, ContainerSite, Inverse } from './container.ts'
 import type { Address } from './shared-edits.ts'
 
-/** Tells whether a document counts as new, for hosts that may edit a document before they have loaded it. */
-export type IsNew = (doc: Incarnated) => boolean
-
-export interface Incarnated {
-  readonly incarnation: string
-}
+/** See `DocOptions.isNew`. */
+export type IsNew = () => boolean
 
 /** Ends the incarnation of a document that the SDK creates with a schema of format 2. */
 export const FORMAT_2_SUFFIX = '.f-2'
@@ -18,7 +14,7 @@ export const FORMAT_2_SUFFIX = '.f-2'
 export interface FormatChoice {
   readonly suffix: string
   /** Called before each local change. Sets the format of a new document. */
-  begin(site: ContainerSite, isNew: IsNew | undefined, doc: Incarnated): void
+  begin(site: ContainerSite, isNew: IsNew | undefined, doc: { readonly incarnation: string }): void
 }
 
 export interface StepEffect {
