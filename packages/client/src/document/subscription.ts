@@ -162,9 +162,9 @@ export class Subscription<S extends FieldSpecs> {
     if (base.length === 0) return blank
     const there = this.#copy.load(base, actor)
     // Rebase the local changes, as if they had been made concurrently with the server's content.
-    const { pending: own, doc: repeated, failed = [] } = ownOnTop(this.#copy, there, base)
+    const { pending: own, doc: repeated, failed } = ownOnTop(this.#copy, there, base)
     if (repeated) {
-      if (failed.length > 0) this.#events.onInvalid(failed)
+      if (failed?.length) this.#events.onInvalid(failed)
       this.#copy.waiters.settle(own[0]?.order)
       // The new actor needs a new subscription.
       void this.replace({ doc: repeated, actor: repeated.actor, base, pending: own, position: remote?.position })

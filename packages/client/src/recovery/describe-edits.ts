@@ -1,9 +1,10 @@
 /** Describes refused edits: their patches for display, and their bytes for export. */
-import { type FieldSpecs, openChange, type Patch, type SchemaDoc } from '@joinery/core'
+import { type FieldSpecs, openChange, type SchemaDoc } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import type { RefusalCode } from '@joinery/sync'
 import { editIdOf, type LocalChange } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
+import { replayOn } from './replay.ts'
 
 export interface Reason {
   readonly code: RefusalCode
@@ -19,17 +20,10 @@ export function describeEdits<S extends FieldSpecs>(
   edits: readonly LocalChange[],
   reason: Reason,
 ): ParkedEdit[] {
-  let patches: Patch[] = []
-  scratch.subscribe((event) => {
-    for (const patch of event.patches) patches.push(patch)
-  })
+  const { apply } = replayOn(scratch)
   return edits.map((edit, i) => {
-    patches = []
-    try {
-      scratch.apply(edit.bytes)
-    } catch {
-      // The edit's dependencies are missing, so it is described without patches.
-    }
+    // An edit whose dependencies are missing is described without patches.
+    const patches = apply(edit.bytes) ?? []
     const { code, message } = i === 0 ? reason : { code: 'behind' as const, message: 'depends on a refused edit' }
     const madeAtMs = Math.floor(openChange(edit.bytes).header.timeMicros / 1000)
     return { id: editIdOf(edit), code, message, madeAtMs, patches, change: toBase64(edit.bytes) }

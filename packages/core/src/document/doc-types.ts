@@ -34,9 +34,8 @@ export interface DocOptions<S extends FieldSpecs> {
    */
   readonly history?: boolean
   /**
-   * Tells whether an edit may give format 2 to a document whose incarnation asks for it. Without this function, a
+   * Tells whether an edit may give format 2 to a document whose incarnation ends with `.f-2`. Without this function, a
    * document takes the format of its schema while it has no changes except a seed.
-   * @internal
    */
   readonly isNew?: () => boolean
 }

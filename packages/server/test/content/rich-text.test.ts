@@ -1,6 +1,7 @@
 /**
  * Markdown, HTML and ProseMirror JSON that are written over a rich text: what they change, and what they leave alone.
  */
+
 import {
   actorId,
   Doc,
@@ -13,6 +14,7 @@ import {
   type Struct,
   specOf,
 } from '@joinery/core'
+import { upgradeFormat } from '@joinery/core/format-2'
 import { suggest, suggestions } from '@joinery/core/suggestions'
 import { fromMarkdown, toMarkdown } from '@joinery/prosemirror/markdown'
 import { expect, test } from 'vitest'
@@ -225,3 +227,12 @@ test.each(['the', 'old', 'file', 'the old file'])(
     }
   },
 )
+
+test('in format 2, a request replaces a date whole', () => {
+  const { doc, body, revise } = textOf('Due on 2027-01-15 at noon')
+  upgradeFormat(doc)
+  const year = body.cursorAt('Due on 20'.length)
+  revise('markdown', (read) => read.replace('-15', '-31'))
+  expect(`${body}`).toBe('Due on 2027-01-31 at noon')
+  expect(body.cursorAt('Due on 20'.length)).not.toBe(year)
+})
