@@ -155,8 +155,9 @@ export class LocalCopy<S extends FieldSpecs> {
     return doc
   }
 
-  load(parts: readonly Uint8Array[], actor: Actor): SchemaDoc<S> {
-    return SchemaDoc.load<S>(parts, this.#docOptions(actor))
+  /** Without parts, returns a blank document of the given incarnation. */
+  load(parts: readonly Uint8Array[], actor: Actor, incarnation?: string): SchemaDoc<S> {
+    return parts.length > 0 ? SchemaDoc.load<S>(parts, this.#docOptions(actor)) : this.blank(actor, incarnation)
   }
 
   #docOptions(actor: Actor): DocOptions<S> {

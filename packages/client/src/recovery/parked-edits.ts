@@ -54,9 +54,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     if (edits.length === 0) return []
     const { doc } = this.#copy.state
     const base = [...earliestBaseOf({ doc, pending }), ...seed.map(({ bytes }) => bytes)]
-    const actor = this.#copy.drawActor()
-    const scratch = base.length > 0 ? this.#copy.load(base, actor) : this.#copy.blank(actor, doc.incarnation)
-    return describeEdits(scratch, edits, reason)
+    return describeEdits(this.#copy.load(base, this.#copy.drawActor(), doc.incarnation), edits, reason)
   }
 
   /** Parks and returns all pending edits. The caller must store them with the replacement state. */

@@ -18,8 +18,7 @@ export function stateOf<S extends FieldSpecs>(
 
 /** Returns an empty state under a new actor, so that the dots of dropped changes are not reused. */
 export function emptyState<S extends FieldSpecs>(copy: LocalCopy<S>): RebuiltState<S> {
-  const actor = copy.drawActor()
-  return { doc: copy.blank(actor), actor, base: [], pending: [], position: undefined }
+  return stateOf(copy, copy.drawActor(), [], [])
 }
 
 /** Returns a state with the local changes rewritten for the server's incarnation. */

@@ -95,9 +95,7 @@ class Rebuilding<S extends FieldSpecs> {
   }
 
   load(actor = this.#copy.drawActor()): Replay<S> {
-    const { incarnation } = this.#copy.state.doc
-    const doc = this.#base.length > 0 ? this.#copy.load(this.#base, actor) : this.#copy.blank(actor, incarnation)
-    return this.#tools.replayOn(doc)
+    return this.#tools.replayOn(this.#copy.load(this.#base, actor, this.#copy.state.doc.incarnation))
   }
 
   get state(): RebuiltState<S> {

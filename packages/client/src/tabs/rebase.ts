@@ -16,7 +16,7 @@ export function rebased<S extends FieldSpecs>(
   { base, unstored, incarnation }: StateMessage,
 ): { readonly doc: SchemaDoc<S>; readonly pending: LocalChange[] } {
   const parts = [...base, ...unstored]
-  const there = parts.length === 0 ? copy.blank(actor, incarnation) : copy.load(parts, actor)
+  const there = copy.load(parts, actor, incarnation)
   // Keep the seed only if the leader's document is empty.
   const isOwn = (each: LocalChange): boolean =>
     each.actor === actor.id || (parts.length === 0 && isSeedActor(each.actor))

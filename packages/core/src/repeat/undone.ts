@@ -10,8 +10,8 @@ import { addressOf } from '../kernel/shared-edit-marks.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { indexOf } from './elements.ts'
 import * as $ from './keys.ts'
-import type { Target } from './target.ts'
-import { idsOf } from './typing.ts'
+import type { EditedRange, Target } from './target.ts'
+import { idsOf, typingIn } from './typing.ts'
 
 type AnyDoc = Pick<SchemaDoc, 'find'>
 
@@ -25,9 +25,10 @@ export function deletedBy(before: AnyDoc, after: AnyDoc, patches: readonly Patch
   )
   // An edit may shift the indices in its own paths, so they are looked up in both versions.
   const containers = paths.flatMap((path) => [before.find(path), counterpart(before, after.find(path))])
+  const typing = typingIn(after, patches, false)
   return [...new Set(containers as (Target | undefined)[])].flatMap((was) => {
     const is = counterpart(after, was)
-    const gone = was ? namesIn(was, patches).filter((name) => !shows(is, name)) : []
+    const gone = was ? namesIn(was, is && typing?.rangeOf(is)).filter((name) => !shows(is, name)) : []
     return (doc: AnyDoc) => {
       const container = counterpart(doc, was)
       return gone.some((name) => shows(container, name))
@@ -38,14 +39,12 @@ export function deletedBy(before: AnyDoc, after: AnyDoc, patches: readonly Patch
 const counterpart = (doc: AnyDoc, container: Container | undefined): Target | undefined =>
   container && (follow(doc.find([]) as Container, addressOf(container)) as Target | undefined)
 
-/** Returns the keys or ids that the patches may have deleted. A keystroke does not take time for the whole text. */
-function namesIn(container: Target, [first, second]: readonly Patch[]): string[] {
+/** Returns the keys or ids that the edit may have deleted. A keystroke does not take time for the whole text. */
+function namesIn(container: Target, range: EditedRange | undefined): string[] {
   const tag = container[$.tag]
   if (tag === tags.ormap) return container.keys().filter((key) => container[$.find](key)?.[$.tag] !== tags.lww)
   if (tag !== tags.rga && tag !== tags.text) return []
-  return first?.type === 'delete' && !second
-    ? idsOf(container, first.index, first.index + first.count)
-    : container.ids()
+  return range ? idsOf(container, range.from, range.end - range.growth) : container.ids()
 }
 
 function shows(container: Target | undefined, name: string): boolean {
