@@ -22,17 +22,21 @@ export function judge(ledger: Ledger, document: readonly Content[], tolerated: r
     }
   }
   for (const [mark, intention] of ledger.intentions) {
-    // If the mark's record is gone, or ought to be, the record's own mark decides whether that is right.
+    // If the mark's record is gone, the record's own mark decides whether that is right.
     const content = document.find((each) => nameOf(each) === nameOf(intention.target))
-    if (content !== undefined && !found.has(mark) && mustStay(intention) && !isInRemovedRecord(ledger, content)) {
-      throw new Violation('lost', `${mark} of ${intention.edit.author} from ${format(content)}`)
+    if (content !== undefined && !found.has(mark) && mustStay(intention)) {
+      const kind = lossIn(ledger, content)
+      const message = `${mark} of ${intention.edit.author} is missing from ${format(content)}`
+      if (!tolerated.includes(kind)) throw new Violation(kind, message)
     }
   }
 }
 
-function isInRemovedRecord(ledger: Ledger, { path: [, record = ''] }: Content): boolean {
-  const intention = ledger.intentions.get(record)
-  return intention !== undefined && bindingRemovals(ledger, intention).length > 0
+/** A removed record that is back without its content counts as revived. */
+function lossIn({ intentions }: Ledger, { path: [, name = ''] }: Content): string {
+  const record = intentions.get(name)
+  const last = record?.events.findLast(({ effect }) => effect === 'remove' || effect === 'restore')
+  return record && last?.effect === 'remove' ? qualified('revived', record.edit, [last.edit]) : 'lost'
 }
 
 function faultOf(ledger: Ledger, mark: Mark, content: Content): string | undefined {
