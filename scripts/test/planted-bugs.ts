@@ -41,7 +41,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   'edit-precedes-the-first-sync': {
     file: `${client}/recovery/own-on-top.ts`,
-    find: 'forIncarnation(copy.state.pending, there.incarnation).filter(isLacking)',
+    find: 'forIncarnation(copy.state.pending, there.incarnation)',
     replace: '[]',
   },
   'edit-waits-for-a-lost-change': {
