@@ -261,7 +261,8 @@ export class Deletions {
   }
 
   writeState(out: Encoder): void {
-    writeRows(out, toRows(out, this.#order(), this.#table().all()), true)
+    const { idCount, length } = this.#host[$.sequence]
+    writeRows(out, toRows(out, this.#order(), this.#marks.spans(idCount - length) ?? this.#table().all()), true)
   }
 }
 

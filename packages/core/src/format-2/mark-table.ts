@@ -1,4 +1,5 @@
 /** Disjoint runs of marked ids in ascending order. An operation costs O(log n) plus the runs that it covers. */
+import { dotActor } from '../causality/dot.ts'
 import { firstWhere } from '../lists.ts'
 import { clip, deletedOnce, endOf, isSameMark, type Mark, type MarkedRun, type Range } from './marks.ts'
 
@@ -64,6 +65,27 @@ export class MarkTable {
     const runs: MarkedRun[] = []
     for (const chunk of this.#chunks) runs.push(...chunk)
     return runs
+  }
+
+  /** Avoids sorting if one actor has deleted all `hidden` ids: returns a run that spans those of each author. */
+  spans(hidden: number): MarkedRun[] | undefined {
+    const [only, other] = this.#unsorted
+    if (!only || other || this.#chunks.length > 0) return undefined
+    const [deleter, { starts, ends }] = only
+    const byAuthor: { first: number; end: number }[] = []
+    let total = 0
+    for (let i = 0; i < starts.length; i += 1) {
+      const first = starts[i] as number
+      const end = ends[i] as number
+      const span = byAuthor[dotActor(first)] ?? { first, end }
+      span.first = Math.min(span.first, first)
+      span.end = Math.max(span.end, end)
+      byAuthor[dotActor(first)] = span
+      total += end - first
+    }
+    if (total !== hidden) return undefined
+    const mark = deletedOnce(deleter)
+    return Object.values(byAuthor).map(({ first, end }) => ({ first, count: end - first, mark, content: undefined }))
   }
 
   /** The ranges are disjoint, so their starts and ends can be sorted separately. */
