@@ -45,6 +45,7 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
     withOneOf: ['webrtc', 'relay'],
     tolerates: 'revived-by-repetition',
   },
+  'damaged-device-starts-a-private-epoch': { features: ['encryption', 'deviceDamage', 'turnover'] },
   'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: 'doubled' },
   'unwritten-edits-have-two-incarnations': { features: ['jointCreation', 'failingDisks'] },
 }

@@ -67,7 +67,7 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
   /** Provides an edit's patches before the run in `#after` has ended. */
   readonly #ahead: SchemaDoc<S>
   #patches: readonly Patch[] = []
-  /** Edits that are repeated as one change: of one register, at one position of a text, or from a deletion to its undo. */
+  /** Edits to repeat as one change: of one register, at one position of a text, or from a deletion to its undo. */
   readonly #run: Made<E>[] = []
   /** What the run has deleted, and a later edit will restore. */
   #awaited: Deleted[] = []
