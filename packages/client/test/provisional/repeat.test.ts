@@ -14,12 +14,14 @@ import {
   Text,
   text,
 } from '@joinery/core'
+import { enableFormat2, upgradeFormat } from '@joinery/core/format-2'
 import { newActor } from '@joinery/core/system'
 import { seededRandom } from '@joinery/testing'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { localChange } from '../../src/local/pending-changes.ts'
 import { repeatEdits } from '../../src/provisional/repeat.ts'
 
+enableFormat2()
 const schema = defineSchema({
   body: text(),
   title: lww(),
@@ -141,4 +143,28 @@ it('parks an edit of a lost record that came with typing, but not the typing aft
   const both: Edit = ({ cards, body }) => [cards.at(2)?.name.set('his'), body.insert(0, 'a')]
   const { parked, value } = repeated(({ cards }) => cards.create(), [both, ({ body }) => body.insert(1, 'b')])
   expect([parked.length, value.body]).toEqual([1, 'ab'])
+})
+
+it('restores a repeated word in format 2, although a lost change lies between its deletion and the undo', () => {
+  const anna = new Doc({ schema, actor: newActor('anna'), incarnation: 'one', copies: true })
+  upgradeFormat(anna)
+  anna.change(({ body }) => body.append('Buy '))
+  const history = [anna.snapshot()]
+  const [ben, target] = [loader.load(history, newActor('ben')), loader.load(history, newActor('ben'))]
+  const undo = ben.undoManager()
+  const steps = [
+    () => ben.change(({ body }) => body.append('milk')),
+    () => ben.change(({ body }) => body.delete(4, 4)),
+    () => undo.undo(),
+  ]
+  const edits = steps.map((step, i) => {
+    const lost = anna.change(({ title }) => title.set(i)) as Uint8Array
+    ben.apply(lost)
+    undo.stopGrouping()
+    const bytes = step() as Uint8Array
+    history.push(lost, bytes)
+    return localChange(bytes, i, 'written')
+  })
+  const { parked } = repeatEdits(loader, history, edits, target)
+  expect([parked, target.toJSON().body]).toEqual([[], 'Buy milk'])
 })

@@ -8,6 +8,7 @@ import { editedPlace } from '../document/edited-place.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import { CoreError } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
+import { blockFormat } from '../kernel/frame.ts'
 import type { Patch } from '../kernel/patch.ts'
 import type { Difference, RepeatedEdits } from './edits.ts'
 import { stepsIn } from './steps.ts'
@@ -90,7 +91,9 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
     const [last, made] = [this.#run.at(-1), { edit, change, place: editedPlace(change), patches: this.#patches }]
     const awaitsUndo = this.#awaited.length > 0 && last !== undefined && nodeOf(last) === nodeOf(made)
     if (last && !awaitsUndo && !continues(last, made)) this.flush()
-    const undone = deletedBy(this.#after, this.#ahead, made.patches).filter((shows) => shows(this.#options.final))
+    // In format 1, undo makes a copy anyway.
+    const deleted = blockFormat(edit.bytes) === 2 ? deletedBy(this.#after, this.#ahead, made.patches) : []
+    const undone = deleted.filter((shows) => shows(this.#options.final))
     this.#awaited = [...this.#awaited.filter((shows) => !shows(this.#ahead)), ...undone]
     this.#after.apply(edit.bytes)
     this.#run.push(made)

@@ -67,7 +67,10 @@ function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }:
     const index = kept.has(id) ? undefined : indexInText(to, id, ids)
     if (index !== undefined) to.deleteById(to.idAt(index))
   }
-  const isMissing = (id: string): boolean => !known.has(id) && !ids.isWritten(id)
+  // In format 2, undo shows an id again whose copy may have been deleted.
+  const isPresent = (id: string): boolean =>
+    is[$.place].site.format === 2 ? indexInText(to, id, ids) !== undefined : ids.isWritten(id)
+  const isMissing = (id: string): boolean => !known.has(id) && !isPresent(id)
   for (let at = 0; at < now.length; at += 1) {
     const first = at
     while (at < now.length && isMissing(now[at] as string)) at += 1
