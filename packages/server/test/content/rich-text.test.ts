@@ -14,13 +14,14 @@ import {
   type Struct,
   specOf,
 } from '@joinery/core'
-import { upgradeFormat } from '@joinery/core/format-2'
+import { enableFormat2, upgradeFormat } from '@joinery/core/format-2'
 import { suggest, suggestions } from '@joinery/core/suggestions'
 import { fromMarkdown, toMarkdown } from '@joinery/prosemirror/markdown'
 import { expect, test } from 'vitest'
 import { FORMATS, type Format } from '../../src/rich-text/content.ts'
 import { readRichText, writeRichText } from '../../src/rich-text/converters.ts'
 
+enableFormat2()
 const schema = defineSchema({ body: richText() })
 const actor = (name: string) => ({ id: actorId(replicaId(name), new Uint8Array(12)), clock: new HybridClock(() => 0) })
 const stored = (doc: Pick<Doc, 'field'>) => doc.field('body', specOf<Struct>('struct'))
