@@ -41,6 +41,25 @@ async function go(page: Page, key: 'Home' | 'End', other: Page): Promise<void> {
   )
 }
 
+/** Like `go`, within a paragraph. @param text what precedes the caret in the end. */
+async function goBehind(page: Page, keys: readonly string[], other: Page, text: string): Promise<void> {
+  const beforeCaret = () =>
+    other.locator('.ProseMirror .joinery-caret').evaluate((caret) => {
+      const range = document.createRange()
+      range.setStart(caret.closest('p') as Node, 0)
+      range.setEndBefore(caret)
+      return range.toString()
+    })
+  await vi.waitFor(
+    async () => {
+      for (const key of keys) await page.keyboard.press(key)
+      // Timed: ends one attempt, which is then repeated.
+      await expect.poll(beforeCaret, { timeout: 2000 }).toBe(text)
+    },
+    { timeout: patienceMs },
+  )
+}
+
 const plain = (page: Page): Promise<string> =>
   paper(page).evaluate((element) => {
     const copy = element.cloneNode(true) as HTMLElement
@@ -52,13 +71,12 @@ test('one person suggests, and another accepts and rejects', async () => {
   const [ann, ben] = await begin('Voyage', 'The boat leaves at noon.')
   await ben.getByRole('button', { name: 'Suggest', exact: true }).click()
   await paper(ben).click()
-  await ben.keyboard.press('Control+End')
-  await ben.keyboard.press('ArrowLeft')
+  await goBehind(ben, ['Control+End', 'ArrowLeft'], ann, 'The boat leaves at noon')
   for (const _ of 'noon') await ben.keyboard.press('Backspace')
   await ben.keyboard.type('dusk')
   await expect.poll(() => ann.locator('.ProseMirror del').allInnerTexts()).toEqual(['noon'])
   await expect.poll(() => ann.locator('.ProseMirror ins').allInnerTexts()).toEqual(['dusk'])
-  await ben.keyboard.press('Control+Home')
+  await goBehind(ben, ['Control+Home'], ann, '')
   await ben.keyboard.type('Ahoy! ')
   const list = ann.getByRole('region', { name: 'Suggestions' })
   await expect.poll(() => list.locator('article').count()).toBe(2)
