@@ -110,14 +110,6 @@ export class History {
     if (!includes(this.#past.version(), version)) refuse('CORE_PRECONDITION_FAILED', 'unknown version')
     return this.log.select((actor, last) => last <= version.get(this.#actors.id(actor)))
   }
-
-  /** Returns `changesUpTo(to)`, after checking that `from` precedes or equals `to`. */
-  changesBetween(from: VersionVector, to: VersionVector): Uint8Array[] {
-    if (!includes(to, from)) {
-      refuse('CORE_PRECONDITION_FAILED', 'the versions are out of order')
-    }
-    return this.changesUpTo(to)
-  }
 }
 
 /** Applies changes to a document. Throws `CORE_PRECONDITION_FAILED` if a dependency is missing. */
@@ -136,7 +128,8 @@ export function patchesOf(past: Replayed, changes: readonly Uint8Array[]): Patch
   return patches
 }
 
-function includes(version: VersionVector, other: VersionVector): boolean {
+/** Whether `version` has every change of `other`. */
+export function includes(version: VersionVector, other: VersionVector): boolean {
   for (const [actor, counter] of other.entries()) if (version.get(actor) < counter) return false
   return true
 }

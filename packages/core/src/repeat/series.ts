@@ -1,9 +1,9 @@
 /** Walks through a history, and applies the difference that each edit made there to another document. */
 import { type ActorId, replicaOf } from '../causality/actor.ts'
 import type { Dot } from '../causality/dot.ts'
+import type { BareDoc } from '../document/bare-doc.ts'
 import { type Change, openChange } from '../document/change.ts'
 import { writtenFields } from '../document/change-fields.ts'
-import type { SchemaDoc } from '../document/doc.ts'
 import { editedPlace } from '../document/edited-place.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import { CoreError } from '../errors.ts'
@@ -18,14 +18,14 @@ import { WritesSince } from './writes.ts'
 
 export interface SeriesOptions<S extends FieldSpecs> {
   /** Loads the document as it was before the first edit. */
-  readonly load: () => SchemaDoc<S>
+  readonly load: () => BareDoc<S>
   /** The document after the last edit. */
-  readonly final: SchemaDoc<S>
+  readonly final: BareDoc<S>
   readonly again: RepeatedEdits
   /** The document to change. Without one, every edit fails. */
-  readonly target: SchemaDoc<S> | undefined
+  readonly target: BareDoc<S> | undefined
   /** Copies of the target, one for each other node among the authors. Their incomplete edits are not reported. */
-  readonly peers?: readonly SchemaDoc<S>[]
+  readonly peers?: readonly BareDoc<S>[]
   /** Selects actors of the target whose writes stand for ones that the authors saw. Default: those of their nodes. */
   readonly isSeen?: (actor: ActorId) => boolean
 }
@@ -63,10 +63,10 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
   readonly changes: { readonly bytes: Uint8Array; readonly edit: E }[] = []
   readonly incomplete: (Made<E> & { readonly outcome: Outcome })[] = []
   readonly #options: SeriesOptions<S>
-  readonly #before: SchemaDoc<S>
-  readonly #after: SchemaDoc<S>
+  readonly #before: BareDoc<S>
+  readonly #after: BareDoc<S>
   /** Provides an edit's patches before the run in `#after` has ended. */
-  readonly #ahead: SchemaDoc<S>
+  readonly #ahead: BareDoc<S>
   #patches: readonly Patch[] = []
   /** Edits to repeat as one change: of one register, at one position of a text, or from a deletion to its undo. */
   readonly #run: Made<E>[] = []
@@ -130,7 +130,7 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
     return { before, after, fields, steps, writes, typing: typingIn(after, patches, isOnePlace) }
   }
 
-  #apply(target: SchemaDoc<S>, copies: readonly SchemaDoc<S>[], run: readonly Made<E>[]): Outcome {
+  #apply(target: BareDoc<S>, copies: readonly BareDoc<S>[], run: readonly Made<E>[]): Outcome {
     const { again, isSeen } = this.#options
     const { timeMicros, message } = (run.at(-1) as Made<E>).change.header
     // Keep the original timestamp, which decides conflicts.

@@ -3,7 +3,8 @@
  * stores its changes first, and owns the list of unacknowledged changes.
  */
 
-import { applyRecords, CoreError, encodeBundle, SchemaDoc } from '@joinery/core'
+import { applyRecords, CoreError, encodeBundle } from '@joinery/core'
+import { BareDoc } from '@joinery/core/internal'
 import type { EventFrame } from '../wire/event-frames.ts'
 import type { AuthorName, Chunk, From, Known, Peers, Refused, Subscribe, Subscribed, Update } from '../wire/frames.ts'
 import { encodeHistory } from '../wire/history-payload.ts'
@@ -287,7 +288,7 @@ export class RemoteDocument {
   #apply({ payload, records }: Restored, version: number): void {
     const doc = this.#doc
     // Use the decoded records only if `apply` is not overridden, because an override must see every update.
-    const takesRecords = doc instanceof SchemaDoc && doc.apply === SchemaDoc.prototype.apply
+    const takesRecords = doc instanceof BareDoc && doc.apply === BareDoc.prototype.apply
     const { waiting = 0 } = (records && takesRecords ? applyRecords(doc, records) : doc?.apply(payload)) ?? {}
     const before = this.position?.version
     // An update was lost in transit. Throwing forces a reconnect, which resumes after the last complete update.
