@@ -4,12 +4,15 @@
  */
 import type { Store, StoreIdentity } from '@joinery/sync'
 import { openDatabase } from '../../src/indexeddb/database.ts'
+import { openPageStore } from '../../src/indexeddb/pages/store.ts'
 import { type IndexedDbStore, type IndexedDbStoreOptions, openIndexedDbStore } from '../../src/indexeddb.ts'
 import { writeForever } from '../crash/steps.mjs'
 
 export type OpenOptions = Pick<IndexedDbStoreOptions, 'name' | 'whenLocked' | 'persist' | 'limits' | 'compress'> & {
   /** Gives up waiting after this. */
   readonly giveUpMs?: number
+  /** Opens the store of clients, which has only some of the methods. */
+  readonly isShared?: boolean
 }
 
 /** Refusals keep their code on the way out. */
@@ -33,9 +36,9 @@ async function answer<T>(run: () => Promise<T>): Promise<Answer<T>> {
   }
 }
 
-async function open({ giveUpMs, ...options }: OpenOptions): Promise<OpenedStore> {
+async function open({ giveUpMs, isShared, ...options }: OpenOptions): Promise<OpenedStore> {
   const signal = giveUpMs === undefined ? {} : { signal: AbortSignal.timeout(giveUpMs) }
-  const store = await openIndexedDbStore({ ...options, ...signal })
+  const store = (await (isShared ? openPageStore : openIndexedDbStore)({ ...options, ...signal })) as IndexedDbStore
   return { handle: stores.push(store) - 1, identity: store.identity }
 }
 

@@ -56,15 +56,18 @@ function connectionTo(database: IDBDatabase, answerMsMax: number): Omit<Database
   const stopWatching = abortOnPageExit(() => running.keys())
   let ended: StoreError | undefined
   let answers = 0
-  const end = (reason: StoreError): StoreError => {
+  const end = async (reason: StoreError): Promise<void> => {
     ended ??= reason
     database.close()
-    void Promise.allSettled(running.values()).then(stopWatching)
-    return ended
+    // biome-ignore lint/plugin: each transaction reports its failure to its caller.
+    await Promise.allSettled(running.values())
+    stopWatching()
   }
   // Closing the connection lets another page delete or upgrade the database.
-  database.onclose = database.onversionchange = () =>
-    lose(end(new StoreError('STORE_GONE', 'the database was deleted, replaced or closed by the browser')))
+  database.onclose = database.onversionchange = () => {
+    void end(new StoreError('STORE_GONE', 'the database was deleted, replaced or closed by the browser'))
+    lose(ended!)
+  }
   return {
     lost,
     async run(mode, work) {
@@ -103,9 +106,6 @@ function connectionTo(database: IDBDatabase, answerMsMax: number): Omit<Database
         running.delete(transaction!)
       }
     },
-    async close() {
-      end(new StoreError('STORE_CLOSED', 'the store is closed'))
-      await Promise.allSettled(running.values())
-    },
+    close: () => end(new StoreError('STORE_CLOSED', 'the store is closed')),
   }
 }
