@@ -28,7 +28,7 @@ function choices({ catalog, used }, server, nowMs) {
   return {
     LRU: recent,
     LFU: descending(own, 'count'),
-    'LRU, filled up': [...new Set([...recent, ...descending(server, 'atMs')])],
+    'LRU, filled up': [...new Set([...recent, ...descending(server, 'changedAtMs')])],
     'keepOffline without learning': rank(initialWeights, catalog.entries, nowMs),
     keepOffline: rank(catalog.summary.weights, catalog.entries, nowMs),
   }
@@ -56,7 +56,7 @@ function open(device, events, random) {
 function commit(server, events) {
   for (const { id, action, atMs } of events) {
     if (action === 'delete') server.delete(id)
-    else server.set(id, { atMs, version: (server.get(id)?.version ?? 0) + 1 })
+    else server.set(id, { changedAtMs: atMs, version: (server.get(id)?.version ?? 0) + 1 })
   }
 }
 

@@ -8,7 +8,7 @@ import type { ReplicaOptions } from '../client/context.ts'
 import type { DocReplica } from '../client/storage-provider.ts'
 
 export interface DocumentParts extends Pick<ReplicaOptions<FieldSpecs>, 'schema' | 'types' | 'context'> {
-  readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'broadcast' | 'state'>
+  readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'refusal' | 'broadcast' | 'state'>
   isClosed?: true
   /** The event handler set by `documentEvents`. Called without a frame when the document closes. */
   onEvent?: (frame?: EventFrame) => void

@@ -1,14 +1,26 @@
-/** A local cache of the rows that a collection's lists last showed, used to serve lists offline. */
+/** A local cache of the rows that a collection's lists last showed or that were prefetched, used to serve lists offline. */
 
+import type { ListQuery } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import { listName } from '../local/records.ts'
 import { usableStorage } from '../local/storage-error.ts'
-import type { Shown } from './shown-fields.ts'
+import { fetchedRows } from './fetched-rows.ts'
+import { type Shown, shownRow } from './shown-fields.ts'
 
 export interface KnownRowsOptions {
   readonly context: ClientContext
   /** The collection's name in the storage. */
   readonly name: string
+  readonly prefix: string
+  readonly fields: ListQuery['fields']
+}
+
+interface Known {
+  /** Undefined if the document has left the lists. */
+  readonly row: Shown | undefined
+  readonly atMs: number
+  /** Whether no list has received the row, which then goes when its document is evicted. */
+  readonly isFetched?: boolean
 }
 
 /** Minimum interval between writes, because each one rewrites all rows. */
@@ -16,13 +28,12 @@ const WRITE_MS = 1_000
 
 export class KnownRows {
   readonly #options: KnownRowsOptions
-  #rows = new Map<string, Shown>()
+  #rows = new Map<string, Known>()
   /** The storage scope of the user who owns these rows. */
   #scope: string
   /** Set while a write is scheduled. */
   #cancelWrite: (() => void) | undefined
-  /** Ids removed while the stored rows were still loading. Undefined afterwards. */
-  #gone: Set<string> | undefined = new Set()
+  #isLoaded = false
   #writtenMs = -Infinity
   /** Resolves when the stored rows have been loaded. */
   readonly ready: Promise<void>
@@ -35,12 +46,12 @@ export class KnownRows {
         // Ignore read errors: the stored rows are only a cache, which the next connection refills.
       })
       .then(() => {
-        this.#gone = undefined
+        this.#isLoaded = true
       })
   }
 
   /** The current user's rows. */
-  get #own(): Map<string, Shown> {
+  get #own(): Map<string, Known> {
     const { scope } = this.#options.context
     if (scope !== this.#scope) this.#rows = new Map()
     this.#scope = scope
@@ -48,21 +59,33 @@ export class KnownRows {
   }
 
   get(id: string): Shown | undefined {
-    return this.#own.get(id)
+    return this.#own.get(id)?.row
   }
 
-  entries(): Iterable<readonly [id: string, row: Shown]> {
-    return this.#own
+  *entries(): Iterable<readonly [id: string, row: Shown]> {
+    for (const [id, { row }] of this.#own) if (row) yield [id, row]
+  }
+
+  /** Adds the rows of prefetched documents, where they are more recent. */
+  async addFetched(): Promise<void> {
+    const { context, prefix, fields } = this.#options
+    await this.ready
+    const [store, { scope }] = [(await usableStorage(context))?.store, context]
+    const fetched = store ? await fetchedRows(store, scope, prefix) : []
+    if (scope !== context.scope) return
+    const [rows, names] = [this.#own, Object.keys(fields)]
+    for (const [id, { isFetched }] of rows) if (isFetched) rows.delete(id)
+    for (const [id, all, atMs] of fetched) {
+      const values = names.map((name) => all[name] ?? fields[name] ?? null)
+      const known = rows.get(id)
+      if (atMs > (known?.atMs ?? 0)) rows.set(id, { row: shownRow(names, values), atMs, isFetched: !known?.row })
+    }
   }
 
   set(id: string, row: Shown | undefined): void {
-    if (row !== undefined) this.#own.set(id, row)
-    else {
-      this.#own.delete(id)
-      this.#gone?.add(id)
-    }
-    if (this.#cancelWrite !== undefined) return
     const { host } = this.#options.context
+    this.#own.set(id, { row, atMs: host.nowMs() })
+    if (this.#cancelWrite !== undefined) return
     const waitMs = Math.max(0, this.#writtenMs + WRITE_MS - host.nowMs())
     this.#cancelWrite = host.setTimer(waitMs, () => this.flush())
   }
@@ -78,9 +101,11 @@ export class KnownRows {
   async #write(): Promise<void> {
     const { context, name } = this.#options
     this.#writtenMs = context.host.nowMs()
-    if (this.#gone !== undefined) await this.ready
+    if (!this.#isLoaded) await this.ready
     const storage = await usableStorage(context)
-    const text = JSON.stringify([...this.#own])
+    const text = JSON.stringify(
+      [...this.#own].flatMap(([id, { row, atMs, isFetched }]) => (row && !isFetched ? [[id, row, atMs]] : [])),
+    )
     await storage?.store.setValue(listName(this.#scope, name), text).catch(() => {
       // Ignore write errors: the stored rows are only a cache, which the next connection refills.
     })
@@ -92,8 +117,11 @@ export class KnownRows {
     const { scope } = context
     const text = await storage?.store.value(listName(scope, name))
     if (scope !== context.scope) return this.#resume()
-    const stored = JSON.parse(text ?? '[]') as [string, Shown][]
+    const stored = JSON.parse(text ?? '[]') as [id: string, row: Shown, atMs?: number][]
     // Rows received from the server during the read are newer, so they override the stored rows.
-    this.#rows = new Map([...stored.filter(([id]) => !this.#gone?.has(id)), ...this.#own])
+    this.#rows = new Map<string, Known>([
+      ...stored.map(([id, row, atMs = 0]) => [id, { row, atMs }] as const),
+      ...this.#own,
+    ])
   }
 }

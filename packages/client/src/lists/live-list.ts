@@ -64,6 +64,8 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     source.lists.add(this.#open)
     this.#showAll()
     void source.known.ready.then(() => this.#rows === undefined && this.#showAll())
+    // Even if the client seems to be online, since the list may never be answered.
+    this.#showFetched()
     source.context.session.add(this.#remote)
   }
 
@@ -130,10 +132,20 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
       this.#remember()
       // Defer, so that other lists that lost the connection can cache their rows first.
       void Promise.resolve().then(() => this.#showAll())
+      this.#showFetched()
     }
     // Notify listeners before `loaded` resolves.
     this.#watched.touch()
     if (state !== 'connecting') this.#load()
+  }
+
+  #showFetched(): void {
+    this.#source.known
+      .addFetched()
+      .then(() => this.#rows === undefined && this.#showAll())
+      .catch(() => {
+        // Ignore read errors: the list keeps showing its cached rows.
+      })
   }
 
   /** Recomputes all rows. Unchanged items keep their identity. */

@@ -4,6 +4,7 @@ import { isUnwritten } from '@joinery/core/internal'
 import type { ListQuery } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import type { Document, Documents } from '../document/documents.ts'
+import { partsOfDocument } from '../document/parts.ts'
 import { type Shown, shownDocument } from './shown-fields.ts'
 import { merged, mergingFields, uneditedRow } from './stale-copy.ts'
 
@@ -112,6 +113,10 @@ export class OwnRows {
     if (changed === undefined || !isReady) return
     const { context, fields, onChange, onStored, onCurrent } = this.#options
     const before = this.#of(id)
+    if (partsOfDocument(document.facade).replica.refusal?.code === 'deleted') {
+      this.#drop(id)
+      return
+    }
     if (status.pending === 0) {
       const isStored = before !== undefined && status.storedAtMs !== undefined && status.refused === 0
       if (isStored && writtenIn(root, fields).length > 0) onStored(id, shownDocument(fields, root))

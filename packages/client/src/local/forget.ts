@@ -7,7 +7,7 @@ import type { OpenStorage } from '../client/storage-provider.ts'
 import type { ForgetOptions } from '../client/types.ts'
 import { type LoadedReplica, loadReplica } from './load.ts'
 import { documentOf, recordPrefix, scopeOf, scopePrefix } from './record-listing.ts'
-import { documentKey, parkedPrefix, readRecord, recordName, undoName, writeRecord } from './records.ts'
+import { documentKey, parkedPrefix, readRecord, recordName, rowName, undoName, writeRecord } from './records.ts'
 import { storeCode } from './storage-error.ts'
 import { endGeneration } from './stored-document.ts'
 import { freeGeneration } from './stored-log.ts'
@@ -101,7 +101,7 @@ async function remove({ store, epoch }: OpenStorage, context: ClientContext, id:
   await store.setValue(name, undefined)
   const parked = await withoutDamaged(store, () => store.values(parkedPrefix(scope, id)))
   for (const edit of parked) await store.setValue(edit.name, undefined)
-  await store.setValue(undoName(scope, id), undefined)
+  for (const nameOf of [undoName, rowName]) await store.setValue(nameOf(scope, id), undefined)
   try {
     const keyOf = (each: number) => documentKey(scope, id, each)
     await endGeneration(store, keyOf(generation))

@@ -30,14 +30,16 @@ export interface Entry extends Usage {
   /** Set from a sign of a restore until the server has confirmed that it has all of the copy. */
   isUnconfirmed?: true | undefined
   isPrefetched?: true
+  /** Whether the fields of a `current` copy are stored for lists. */
+  hasRow?: boolean
   error?: string | undefined
 }
 
 export interface Summary {
   weights: readonly number[]
   listedAtMs?: number
-  /** When the last refresh without errors ended, and on which connection. */
-  completed?: { readonly atMs: number; readonly session: string | undefined } | undefined
+  /** When the last refresh without errors ended. */
+  completed?: { readonly atMs: number } | undefined
 }
 
 function bucketOf(id: string): number {

@@ -5,6 +5,7 @@ import { supports } from '@joinery/sync/internal'
 import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import { keepRow } from '../lists/fetched-rows.ts'
 import { refusedError } from '../recovery/refused-error.ts'
 import type { Catalog } from './catalog.ts'
 import type { Fetched } from './fetch.ts'
@@ -45,11 +46,20 @@ export class Copies {
   /** Fetches a document unless its copy is current. */
   async update(id: string): Promise<void> {
     const entry = this.#options.catalog.entry(id)
-    if (entry.copy === 'current') return
+    if (entry.copy === 'current' && entry.hasRow) return
     const copy = await this.measure(id)
     const isConfirmed = !entry.isUnconfirmed && !copy.isLacking
-    if (isConfirmed && isSameRevision(copy.revision, entry.listed)) entry.copy = 'current'
+    if (isConfirmed && isSameRevision(copy.revision, entry.listed)) await this.#markCurrent(id, copy)
     else await this.#sync(id, copy)
+  }
+
+  /** Also stores the copy's plain fields, for offline lists. Encrypted documents have none. */
+  async #markCurrent(id: string, { parts, hasPending }: StoredCopy): Promise<void> {
+    const { client, context, catalog, settings } = this.#options
+    if (!hasPending && !partsOf(client).cipher?.(id)) {
+      await keepRow(catalog.store, context, { id, parts, schema: requireCollection(settings, id).schema })
+    }
+    Object.assign(catalog.entry(id), { copy: 'current', hasRow: !hasPending })
   }
 
   /** Fetches a pinned document and its files, unless they are current and were recently renewed. */
@@ -104,11 +114,12 @@ export class Copies {
       await this.#refused(id, fetched.refusal)
       return undefined
     }
-    const { bytes } = await this.measure(id)
-    if (bytes === 0) return fetched
+    const after = await this.measure(id)
+    if (after.bytes === 0) return fetched
     if (before.bytes === 0) entry.isPrefetched = true
     entry.isUnconfirmed = fetched.isLacking || undefined
-    entry.copy = entry.listed ? 'current' : 'stale'
+    if (entry.listed) await this.#markCurrent(id, after)
+    else entry.copy = 'stale'
     entry.asOfMs = atMs
     return fetched
   }

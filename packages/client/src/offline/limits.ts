@@ -1,6 +1,6 @@
 /** Default limits for `keepOffline`. */
 export const defaultOfflineLimits = {
-  /** Interval between refreshes while online. Each costs one request per 1,000 documents. */
+  /** Maximum interval between refreshes while online. After a change on the server, it is a tenth of this. */
   refreshMs: 300_000,
   /** Initial delay before repeating a refresh that had an error. It doubles up to `refreshMs`. */
   retryMsMin: 5_000,

@@ -3,6 +3,7 @@ import { ClientError } from '@joinery/http-client/common'
 import { send } from '@joinery/http-client/internal/send'
 import type { ClientContext } from '../client/context.ts'
 import type { Catalog, Entry, Revision } from './catalog.ts'
+import { type Listed, LiveRevisions } from './revisions.ts'
 import { increment } from './score.ts'
 import { collectionOf, type Settings } from './settings.ts'
 
@@ -11,13 +12,13 @@ const PAGE_SIZE = 1_000
 const SIZE_MS_MAX = 86_400_000
 
 interface Page {
-  readonly documents: readonly (Revision & { readonly id: string; readonly type: string })[]
+  readonly documents: readonly Listed[]
   readonly cursor?: string
 }
 
 export interface Listing {
   readonly atMs: number
-  readonly revisions: Map<string, Revision>
+  readonly revisions: Map<string, Revision & Pick<Listed, 'changedAtMs'>>
   /** Documents whose type is not that of their collection. */
   readonly otherTypes: Map<string, Revision>
   /** Why the listing is incomplete. */
@@ -35,14 +36,50 @@ function isRefusal(error: unknown): boolean {
   return problem?.status === 403 || problem?.code === 'LIMIT_EXCEEDED'
 }
 
-/** Returns a partial listing after a refusal. Throws other errors. */
-export async function listDocuments(context: ClientContext, settings: Settings): Promise<Listing> {
+/** Keeps a live list open for each collection. */
+export class Listings {
+  readonly #settings: Settings
+  readonly #onChange: () => void
+  #lists: readonly LiveRevisions[] = []
+
+  constructor(settings: Settings, onChange: () => void) {
+    this.#settings = settings
+    this.#onChange = onChange
+  }
+
+  /** @param isRequested whether the listing must include the very last commits, which a live list sends in batches. */
+  async read(context: ClientContext, catalog: Catalog, isRequested: boolean): Promise<Listing> {
+    const before = this.#lists
+    if (before.length > 0 && !isRequested) {
+      const listing = await listDocuments(context, this.#settings, before)
+      // Another tab may have recorded a later listing, which must not be mistaken for a restore.
+      if (before !== this.#lists || !isBehind(listing, catalog)) return listing
+    }
+    this.#lists = this.#settings.collections.map(({ prefix }) => new LiveRevisions(context, prefix, this.#onChange))
+    // Closing them last lets the server keep its index.
+    for (const list of before) list.close()
+    return listDocuments(context, this.#settings, this.#lists)
+  }
+
+  close(): void {
+    for (const list of this.#lists) list.close()
+    this.#lists = []
+  }
+}
+
+/** Uses HTTP where a live list is refused. Returns a partial listing if that is refused too. Throws other errors. */
+async function listDocuments(
+  context: ClientContext,
+  settings: Settings,
+  lists: readonly LiveRevisions[],
+): Promise<Listing> {
   const listing: Listing = { atMs: context.host.nowMs(), revisions: new Map(), otherTypes: new Map() }
-  const { listedDocumentsMax } = settings.limits
-  for (const collection of settings.collections) {
+  const { listedDocumentsMax, fetchTimeoutMs } = settings.limits
+  for (const [i, collection] of settings.collections.entries()) {
     let count = 0
     try {
-      for await (const { id, type, storeId, incarnation, version } of documentsOf(context, collection.prefix)) {
+      for await (const { id, type, ...revision } of (await lists[i]?.read(fetchTimeoutMs)) ??
+        documentsOf(context, collection.prefix)) {
         count += 1
         if (count > listedDocumentsMax) {
           const message = `more than ${listedDocumentsMax} documents start with "${collection.prefix}"`
@@ -50,7 +87,7 @@ export async function listDocuments(context: ClientContext, settings: Settings):
           break
         }
         const revisions = type === (collection.type ?? 'doc') ? listing.revisions : listing.otherTypes
-        if (collectionOf(settings, id) === collection) revisions.set(id, { storeId, incarnation, version })
+        if (collectionOf(settings, id) === collection) revisions.set(id, revision)
       }
     } catch (error) {
       if (!isRefusal(error)) throw error
@@ -60,7 +97,7 @@ export async function listDocuments(context: ClientContext, settings: Settings):
   return listing
 }
 
-async function* documentsOf(context: ClientContext, prefix: string): AsyncGenerator<Page['documents'][number]> {
+async function* documentsOf(context: ClientContext, prefix: string): AsyncGenerator<Listed> {
   let limit = `&limit=${PAGE_SIZE}`
   const read = async (after = ''): Promise<Page> => {
     const path = `/docs?prefix=${encodeURIComponent(prefix)}${limit}${after}`
@@ -92,17 +129,22 @@ function expireSize(entry: Entry, listed: Revision | undefined, atMs: number): v
   if (isExpired) Object.assign(entry, { bytes: undefined, resizedAtMs: undefined })
 }
 
-export function applyListing(catalog: Catalog, { atMs, revisions, otherTypes }: Listing): void {
+function isBehind({ revisions, otherTypes }: Listing, { entries }: Catalog): boolean {
+  return [...revisions, ...otherTypes].some(([id, { version }]) => version < (entries.get(id)?.listed?.version ?? 0))
+}
+
+export function applyListing(catalog: Catalog, listing: Listing): void {
   const { entries, summary } = catalog
+  const { atMs, revisions, otherTypes } = listing
+  const seenAtMs = summary.listedAtMs === undefined ? undefined : atMs
   // Versions only grow. A lower one reveals a restore, even if the store has kept its id.
-  const isRestored = [...revisions, ...otherTypes].some(
-    ([id, { version }]) => version < (entries.get(id)?.listed?.version ?? 0),
-  )
+  const isRestored = isBehind(listing, catalog)
   for (const id of new Set([...entries.keys(), ...revisions.keys()])) {
     const [entry, listed] = [catalog.entry(id), revisions.get(id)]
-    if (listed && summary.listedAtMs !== undefined && listed.version !== entry.listed?.version) {
-      entry.changed = increment(entry.changed, atMs)
-      if (!entry.listed) entry.appearedAtMs ??= atMs
+    const changedAtMs = listed?.changedAtMs ?? seenAtMs
+    if (listed && changedAtMs !== undefined && listed.version !== entry.listed?.version) {
+      entry.changed = increment(entry.changed, changedAtMs)
+      if (!entry.listed && seenAtMs !== undefined) entry.appearedAtMs ??= changedAtMs
     }
     if (entry.copy && (isRestored || !isSameRevision(listed, entry.listed))) {
       entry.asOfMs = catalog.asOfMs(entry)
@@ -110,7 +152,7 @@ export function applyListing(catalog: Catalog, { atMs, revisions, otherTypes }: 
       if (isRestored) entry.isUnconfirmed = true
     }
     expireSize(entry, listed, atMs)
-    entry.listed = listed
+    entry.listed = listed && { storeId: listed.storeId, incarnation: listed.incarnation, version: listed.version }
     entry.otherType = otherTypes.get(id)
   }
   summary.listedAtMs = atMs

@@ -1,13 +1,12 @@
-/** One refresh: learns from openings, lists the server's documents, and spends the budget in order of rank. */
+/** One refresh: learns from openings, records the server's listing, and spends the budget in order of rank. */
 import { ClientError } from '@joinery/http-client/common'
 import type { Entry } from './catalog.ts'
 import { Copies, type RefreshOptions } from './copies.ts'
-import { applyListing, listDocuments } from './listing.ts'
+import { applyListing, type Listing } from './listing.ts'
 import { PinnedFiles } from './pinned-files.ts'
 import { countOpening, rank } from './score.ts'
 import { collectionOf } from './settings.ts'
 import { storedIds } from './stored-copy.ts'
-import { abortable } from './watchdog.ts'
 
 /** The budget counts as spent once this many documents in a row do not fit. */
 const MISFITS_MAX = 4
@@ -34,9 +33,8 @@ export class Refresh {
   }
 
   /** Returns the first error that did not stop the refresh. */
-  async run(): Promise<Error | undefined> {
-    const { context, settings, catalog, signal } = this.#options
-    const listing = await abortable(listDocuments(context, settings), signal)
+  async run(listing: Listing): Promise<Error | undefined> {
+    const { context, catalog } = this.#options
     this.#error = listing.error
     catalog.summary.completed = undefined
     await this.#findCopies()
@@ -46,8 +44,7 @@ export class Refresh {
     await catalog.save()
     try {
       await this.#spend(listing.error === undefined)
-      const completed = { atMs: context.host.nowMs(), session: context.session.welcome?.session }
-      if (!this.#error) catalog.summary.completed = completed
+      if (!this.#error) catalog.summary.completed = { atMs: context.host.nowMs() }
     } finally {
       await catalog.save()
     }

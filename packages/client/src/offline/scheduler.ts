@@ -1,9 +1,10 @@
-/** Decides when to refresh: on each connection, at intervals and on request, in one tab at a time. */
+/** Decides when to refresh: on each connection, after changes and on request, in one tab at a time. */
 import { ClientError } from '@joinery/http-client/common'
 import { type ClientContext, ofPresentPerson } from '../client/context.ts'
 import { Watched } from '../client/listeners.ts'
 import { Catalog } from './catalog.ts'
 import type { RefreshOptions } from './copies.ts'
+import { Listings } from './listing.ts'
 import { Refresh } from './refresh.ts'
 import { requireStorage } from './stored-copy.ts'
 import { totalsOf } from './totals.ts'
@@ -13,6 +14,9 @@ import { abortable } from './watchdog.ts'
 type SchedulerOptions = Omit<RefreshOptions, 'catalog' | 'signal'>
 
 const INITIAL: OfflineStatus = { isRefreshing: false, documents: 0, bytes: 0, error: undefined }
+
+/** Changes on the server start at most this many refreshes per `refreshMs`. */
+const REFRESHES_MAX = 10
 
 export const closedError = (): ClientError => new ClientError('CLIENT_CLOSED', 'keepOffline() was closed')
 
@@ -31,10 +35,18 @@ export class Scheduler {
   #running: Promise<void> | undefined
   #cancelTimer: (() => void) | undefined
   #failures = 0
+  readonly #listings: Listings
+  /** Whether the server has reported a change since the last refresh began. */
+  #hasNews = false
+  #endedAtMs = 0
 
   constructor(options: SchedulerOptions) {
     this.#options = options
     this.#turn = options.context.turn
+    this.#listings = new Listings(options.settings, () => {
+      this.#hasNews = true
+      if (!this.#running) this.#startLater()
+    })
     void this.#count()
   }
 
@@ -43,6 +55,7 @@ export class Scheduler {
     const { session, turn } = this.#options.context
     const current = session.online ? session.welcome?.session : undefined
     if (current === this.#session && turn === this.#turn) return
+    if (current === undefined || turn !== this.#turn) this.#listings.close()
     if (turn !== this.#turn) {
       this.report(INITIAL)
       void this.#count()
@@ -71,6 +84,7 @@ export class Scheduler {
     this.#counting.abort()
     this.#cancelTimer?.()
     this.#connection.abort()
+    this.#listings.close()
     await this.#running
     for (const done of this.#waiting.splice(0)) done(closedError())
   }
@@ -100,6 +114,7 @@ export class Scheduler {
 
   async #run(signal: AbortSignal): Promise<void> {
     const waiting = this.#waiting.splice(0)
+    this.#hasNews = false
     this.report({ isRefreshing: true })
     let failure: Error | undefined
     const outcome = await this.#refreshLocked(signal, waiting.length > 0).catch((error: Error) => {
@@ -107,19 +122,24 @@ export class Scheduler {
       return { error }
     })
     this.#running = undefined
+    this.#endedAtMs = this.#options.context.host.nowMs()
+    if (!signal.aborted) this.#failures = outcome.error ? this.#failures + 1 : 0
     this.report({ ...(!signal.aborted && outcome), isRefreshing: false })
     if (signal.aborted) this.#waiting.push(...waiting)
     else for (const done of waiting) done(failure)
     if (signal.aborted || this.#waiting.length > 0) this.#start()
-    else this.#startLater(outcome.error !== undefined)
+    else this.#startLater()
   }
 
-  #startLater(hasFailed: boolean): void {
+  /** Without news, a refresh only renews pins and learns from openings: its listing is already in memory. */
+  #startLater(): void {
     const { context, settings } = this.#options
     const { refreshMs, retryMsMin } = settings.limits
-    const delayMs = hasFailed ? Math.min(refreshMs, retryMsMin * 2 ** this.#failures) : refreshMs
-    this.#failures = hasFailed ? this.#failures + 1 : 0
-    this.#cancelTimer = context.host.setTimer(delayMs, () => this.#start())
+    const retryMs = this.#failures > 0 ? retryMsMin * 2 ** (this.#failures - 1) : refreshMs
+    const delayMs = Math.min(retryMs, this.#hasNews ? refreshMs / REFRESHES_MAX : refreshMs)
+    const passedMs = Math.abs(context.host.nowMs() - this.#endedAtMs)
+    this.#cancelTimer?.()
+    this.#cancelTimer = context.host.setTimer(Math.max(0, delayMs - passedMs), () => this.#start())
   }
 
   async #refreshLocked(signal: AbortSignal, isRequested: boolean): Promise<Partial<OfflineStatus>> {
@@ -130,9 +150,10 @@ export class Scheduler {
       await abortable(lock, signal)
       const catalog = new Catalog(store, context.scope)
       await catalog.load()
-      const isDue = isRequested || !this.#isRecent(catalog)
+      signal.throwIfAborted()
+      const listing = await abortable(this.#listings.read(context, catalog, isRequested), signal)
       const options = { ...this.#options, context, catalog, signal }
-      const error = isDue ? await new Refresh(options).run() : undefined
+      const error = await new Refresh(options).run(listing)
       const totals = await totalsOf(options)
       if (!signal.aborted) this.#counting.abort()
       return { ...totals, error }
@@ -143,12 +164,5 @@ export class Scheduler {
           // The lock was not acquired, which is reported above.
         })
     }
-  }
-
-  /** Whether another tab has just refreshed over the same connection. */
-  #isRecent({ summary: { completed } }: Catalog): boolean {
-    const { context, settings } = this.#options
-    if (!context.tabs || !completed || completed.session !== this.#session) return false
-    return Math.abs(context.host.nowMs() - completed.atMs) < settings.limits.refreshMs / 2
   }
 }

@@ -11,6 +11,7 @@ import { collectionOf, type Settings } from './settings.ts'
 export interface StoredCopy {
   /** 0 if the device has no copy. */
   readonly bytes: number
+  readonly parts: readonly Uint8Array[]
   readonly revision: Revision | undefined
   /** The server store that last had the document. */
   readonly storeId: string | undefined
@@ -34,6 +35,7 @@ export async function readCopy(context: ClientContext, id: string): Promise<Stor
   )
   return {
     bytes: [...parts, ...leftBehind].reduce((sum, { length }) => sum + length, 0),
+    parts,
     revision: position,
     storeId: found?.storeId ?? position?.storeId,
     openedAtMs: found?.openedAtMs,

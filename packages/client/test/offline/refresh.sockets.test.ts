@@ -27,7 +27,9 @@ test('closed and new documents become current, and others are left alone', async
 })
 
 test(`a reconnect with ${COUNT} unchanged documents subscribes to none`, { timeout: 600_000 }, async () => {
-  const world = await startWorld(COUNT < 1_000 ? { limits: { pageSizeMax: 100 } } : {})
+  const world = await startWorld(
+    COUNT < 1_000 ? { limits: { pageSizeMax: 100 }, serviceLimits: { listedDocumentsMax: 100 } } : {},
+  )
   for (let from = 0; from < COUNT; from += 40) {
     await Promise.all(Array.from({ length: 40 }, (_, i) => append(world.writer, `n${from + i}`, 'text')))
   }
@@ -49,7 +51,7 @@ test(`a reconnect with ${COUNT} unchanged documents subscribes to none`, { timeo
 
 test('the budget goes to pins, opened and changed documents, and then stays as it is', async () => {
   const world = await startWorld()
-  for (let i = 10; i < 30; i += 1) await world.share(`n${i}`, 'x'.repeat(1_000))
+  for (let i = 29; i >= 10; i -= 1) await world.share(`n${i}`, 'x'.repeat(1_000))
   const storage = memoryStore()
   const ann = world.start({ storage })
   const sizing = keep(ann, { bytesMax: 0, pinned: ['n29'] })
@@ -158,7 +160,7 @@ test('invalid options and a missing storage are reported', async () => {
 })
 
 test('pins are fetched although a proxy refuses the listing', async () => {
-  const world = await startWorld()
+  const world = await startWorld({ policy: ({ action }) => action !== 'list' })
   await world.share('n1')
   const proxy = vi.spyOn(globalThis, 'fetch').mockImplementation(async () => new Response('<html>', { status: 403 }))
   onTestFinished(() => proxy.mockRestore())

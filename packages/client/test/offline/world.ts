@@ -41,7 +41,7 @@ export const reasons = (offline: Offline, ...ids: string[]) =>
 /** Returns a function that lists the documents subscribed to since this call. */
 export function subscriptions(device: Client): () => string[] {
   const add = vi.spyOn(partsOf(device).context.session, 'add')
-  return () => add.mock.calls.map(([remote]) => (remote as { options: { id: string } }).options.id)
+  return () => add.mock.calls.flatMap(([{ options }]) => (typeof options.id === 'string' ? options.id : []))
 }
 
 export function overriding(store: Store, members: Partial<Store>): Store {

@@ -26,6 +26,11 @@ export interface ListQuery {
   readonly locale?: string
   /** Maximum number of documents. Default: no limit. */
   readonly limit?: number
+  /**
+   * Asks for each document's type, incarnation, version and time of change instead of fields. Only `dated` makes the
+   * server look up the times.
+   */
+  readonly revisions?: 'dated' | 'undated'
 }
 
 /** Values of one document, in the order of the query's fields. */

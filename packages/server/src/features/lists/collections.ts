@@ -8,6 +8,7 @@ import type { DocumentCollections, ListAnswer, ListRequest } from '../../session
 import type { PolicyDoor } from '../../types.ts'
 import { Collection, type CollectionOptions } from './collection.ts'
 import { LiveList, type LiveListOptions } from './live-list.ts'
+import { Revisions, revisionsQuery } from './revisions.ts'
 
 export interface CollectionsOptions
   extends Omit<CollectionOptions, 'tenant' | 'prefix'>,
@@ -20,7 +21,8 @@ export class Collections implements DocumentCollections {
   readonly #options: CollectionsOptions
   /** Collections by tenant and prefix, with the most recently used prefix last. */
   readonly #tenants = new Map<string, Map<string, Collection>>()
-
+  /** The revisions that clients follow, by tenant and prefix. They have their own limit, to leave room for lists. */
+  readonly #revisions = new Map<string, Map<string, Revisions>>()
   readonly #unwatch: () => void
 
   constructor(options: CollectionsOptions) {
@@ -36,7 +38,9 @@ export class Collections implements DocumentCollections {
 
   async open(principal: Principal, request: ListRequest): Promise<Opened> {
     try {
-      const document = await this.#list(principal, request, 'session')
+      const document = await (request.query.revisions
+        ? this.#listRevisions(principal, request)
+        : this.#list(principal, request, 'session'))
       return { document, known: 0, knownCheck: 0, isLacking: false }
     } catch (error) {
       throw asSessionRefusal(error, this.#options.sessionLimits)
@@ -55,6 +59,42 @@ export class Collections implements DocumentCollections {
     const { shared, directory } = await collection.join(query)
     const release = (): void => collection.leave(shared)
     return new LiveList(shared, { ...options, directory, principal, query, door, release, handle: newHandle() })
+  }
+
+  async #listRevisions(principal: Principal, { prefix, query }: ListRequest): Promise<LiveList> {
+    const options = this.#options
+    const { tenant } = principal
+    const refusal = await options.gate.refusal({ action: 'list', principal, prefix })
+    if (refusal) throw refusal
+    const all = this.#revisions.get(tenant) ?? new Map<string, Revisions>()
+    if (!all.has(prefix) && all.size >= options.limits.collectionsTenantMax) throw this.#tooManyPrefixes()
+    const revisions = all.get(prefix) ?? new Revisions({ ...options, tenant, prefix })
+    this.#revisions.set(tenant, all.set(prefix, revisions))
+    const { shared, directory } = revisions
+    shared.holders += 1
+    const release = (): void => {
+      shared.holders -= 1
+      if (shared.holders > 0) return
+      revisions.close()
+      all.delete(prefix)
+      if (all.size === 0) this.#revisions.delete(tenant)
+    }
+    try {
+      await revisions.complete(query.revisions === 'dated')
+    } catch (error) {
+      release()
+      throw error
+    }
+    const handle = options.newHandle()
+    return new LiveList(shared, {
+      ...options,
+      directory,
+      principal,
+      query: revisionsQuery,
+      door: 'session',
+      release,
+      handle,
+    })
   }
 
   /** Throws `SessionRefusal` if the tenant's open lists already match too many documents. */
@@ -76,13 +116,18 @@ export class Collections implements DocumentCollections {
     const unused = [...all.values()].find((each) => !each.isUsed && each !== collection)
     all.delete(unused?.prefix ?? prefix)
     if (unused !== undefined) return collection
+    throw this.#tooManyPrefixes()
+  }
+
+  #tooManyPrefixes(): SessionRefusal {
+    const { collectionsTenantMax } = this.#options.limits
     const message = `a tenant can have open lists for at most ${collectionsTenantMax} prefixes: close unused lists first`
-    throw new SessionRefusal('payload_too_large', message)
+    return new SessionRefusal('payload_too_large', message)
   }
 
   /** Rechecks access to open lists after a permission change outside any document, such as a new rule. */
   review(tenant?: string): void {
-    for (const [name, all] of this.#tenants) {
+    for (const [name, all] of [...this.#tenants, ...this.#revisions]) {
       if (tenant === undefined || tenant === name) for (const collection of all.values()) collection.review()
     }
   }

@@ -26,14 +26,18 @@ export interface DirectoryOptions {
 }
 
 /** A document's directory entry. `version` is that of the last commit that changed the entry. */
-export interface Known extends Pick<DocumentHead, 'version' | 'deleted' | 'attributes'> {
+export interface Known extends Pick<DocumentHead, 'version' | 'incarnation' | 'deleted' | 'attributes'> {
   readonly described: DocumentAttributes
+  /** The version of the last commit. */
+  latest: number
 }
 
 /** Called when a document's entry changes. `isListing` is true if only its list fields changed. */
 type DirectoryWatcher = (id: string, isListing: boolean) => void
 
 export class Directory {
+  /** Called for a commit that changes only the `latest` version of an entry. */
+  onEdit: ((id: string) => void) | undefined
   readonly #options: DirectoryOptions
   readonly #documents = new Map<string, Known>()
   /** For each grantee, the ids of the documents that grant it a role. */
@@ -95,13 +99,18 @@ export class Directory {
   }
 
   /** Records a document's current head. Called for every commit, though few commits change the entry. */
-  note({ key: { id }, version, deleted, attributes }: DocumentHead): void {
+  note({ key: { id }, version, incarnation, deleted, attributes }: DocumentHead): void {
     if (!id.startsWith(this.#options.prefix)) return
     const before = this.#documents.get(id)
     if (before === undefined ? deleted && this.#isLoaded : before.version > version) return
     const isSame = before?.deleted === deleted && before.attributes === attributes
-    if (isSame && !isOutdated({ version, attributes })) return
-    const now = { version, deleted, attributes, described: documentAttributes({ attributes }) }
+    if (isSame && !isOutdated({ version, attributes })) {
+      if (version > before.latest) this.onEdit?.(id)
+      before.latest = Math.max(before.latest, version)
+      return
+    }
+    const described = documentAttributes({ attributes })
+    const now = { version, latest: version, incarnation, deleted, attributes, described }
     const isListing = before?.deleted === deleted && isSameButListing(before, now)
     if (!isListing) this.#index(id, before, now)
     // Keep a tombstone during the initial load, because a page in flight may still contain the document.

@@ -1,0 +1,32 @@
+/** The plain fields of prefetched documents. Prefetching stores them, and lists show them offline. */
+import { HybridClock, type Schema, SchemaDoc } from '@joinery/core'
+import { plainValueOf, type Store } from '@joinery/sync'
+import type { ClientContext } from '../client/context.ts'
+import { documentOf } from '../local/record-listing.ts'
+import { rowName } from '../local/records.ts'
+import { type Shown, shownRow } from './shown-fields.ts'
+
+/** A row, and when it was known to be current. */
+type DatedRow = readonly [row: Shown, atMs: number]
+
+interface Fetched {
+  readonly id: string
+  readonly schema: Schema
+  readonly parts: readonly Uint8Array[]
+}
+
+export function keepRow(store: Store, context: ClientContext, { id, schema, parts }: Fetched): Promise<void> {
+  const actor = { id: context.drawActorId(), clock: new HybridClock(context.clock.nowMs) }
+  const doc = SchemaDoc.load(parts, { schema, actor, keepUnknownTypes: true })
+  const names = Object.keys(schema.fields)
+  const row = shownRow(
+    names,
+    names.map((name) => plainValueOf(doc.find([name]))),
+  )
+  return store.setValue(rowName(context.scope, id), JSON.stringify([row, context.host.nowMs()] satisfies DatedRow))
+}
+
+export async function fetchedRows(store: Store, scope: string, prefix: string): Promise<[string, ...DatedRow][]> {
+  const values = await store.values(rowName(scope, prefix).slice(0, -'"]'.length))
+  return values.map(({ name, value }) => [documentOf(name), ...(JSON.parse(value) as DatedRow)])
+}

@@ -1,0 +1,77 @@
+/** Tracks the revisions of the documents with an id prefix, for devices that keep copies of them up to date. */
+import type { ListQuery } from '@joinery/sync'
+import { authorOf } from '../../documents/attributes.ts'
+import { askAll } from '../../policy/ask-all.ts'
+import type { CollectionOptions } from './collection.ts'
+import type { Directory } from './directory.ts'
+import { SharedQuery } from './shared-query.ts'
+
+export const revisionsQuery: ListQuery = { fields: { type: null, incarnation: null, version: null, time: null } }
+
+/** Commits are collected for this long, so that typing does not send every device a row per keystroke. */
+const BATCH_MS = 1_000
+
+export class Revisions {
+  readonly shared: SharedQuery = new SharedQuery(revisionsQuery)
+  readonly directory: Directory
+  readonly #options: CollectionOptions
+  readonly #changed = new Set<string>()
+  readonly #unwatch: () => void
+  #cancelBatch: (() => void) | undefined
+  #dating: Promise<unknown> = Promise.resolve()
+
+  constructor(options: CollectionOptions) {
+    this.#options = options
+    this.directory = options.directories.of(options.tenant, options.prefix)
+    this.directory.onEdit = (id) => {
+      this.#changed.add(id)
+      this.#cancelBatch ??= options.scheduler.after(BATCH_MS, () => this.#flush())
+    }
+    this.#unwatch = this.directory.watch(this.directory.onEdit)
+    for (const id of this.directory.within(undefined)) this.#changed.add(id)
+  }
+
+  /** Resolves when the rows include every commit so far. Times cost a read per document, and are then kept. */
+  async complete(isDated: boolean): Promise<void> {
+    await this.directory.loaded
+    this.#flush()
+    if (!isDated) return
+    this.#dating = this.#dating.then(() => askAll(this.shared.items, ({ id }) => this.#date(id)))
+    await this.#dating
+  }
+
+  review(): void {
+    for (const listener of this.shared.listeners) listener.review()
+  }
+
+  close(): void {
+    this.#cancelBatch?.()
+    this.#unwatch()
+    this.directory.onEdit = undefined
+    this.#options.directories.release(this.#options.tenant, this.directory)
+  }
+
+  #flush(): void {
+    this.#cancelBatch?.()
+    this.#cancelBatch = undefined
+    for (const id of this.#changed) {
+      const known = this.directory.find(id)
+      const fields = known && { type: known.described.type, incarnation: known.incarnation, version: known.latest }
+      this.shared.put(id, fields && { id, fields })
+      for (const listener of this.shared.listeners) listener.look(id)
+    }
+    this.#changed.clear()
+  }
+
+  async #date(id: string): Promise<void> {
+    const { store, tenant } = this.#options
+    const fields = this.shared.get(id)
+    if (!fields || 'time' in fields) return
+    const [last] = await store.log({ tenant, id }, { after: Number(fields.version) - 1, limit: 1 }).catch(() => {
+      // The time only affects the order of prefetching. Opening the document reports the failure.
+      return []
+    })
+    const time = last ? Date.parse(authorOf(last).time) : 0
+    if (this.shared.get(id) === fields) this.shared.put(id, { id, fields: { time, ...fields } })
+  }
+}
