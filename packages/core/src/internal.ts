@@ -39,7 +39,6 @@ export {
   containersIn,
   deletedNodesIn,
   fieldsOf,
-  idRunsOf,
   isEditedElsewhereAfter,
   isUnwritten,
   keepPresent,
@@ -61,6 +60,7 @@ export { siftDown, siftUp } from './heap.ts'
 export { unrecorded } from './kernel/container.ts'
 export { KIND_BUNDLE } from './kernel/frame.ts'
 export type { FormatChoice } from './kernel/later-format.ts'
+export { idRuns as idRunsOf } from './kernel/lists/local-edits.ts'
 export { matchElements, type Origin } from './kernel/lists/match-elements.ts'
 export { arrangeElements } from './kernel/lists/write-elements.ts'
 export { anchoringIn } from './kernel/spec.ts'

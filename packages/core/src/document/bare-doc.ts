@@ -21,7 +21,6 @@ import type { Patch, Path } from '../kernel/patch.ts'
 import { SELF } from '../kernel/site.ts'
 import { jsonBy, type Spec } from '../kernel/spec.ts'
 import type { TypeName } from '../types/tags.ts'
-import type { MissingRange } from './causal-buffer.ts'
 import { type ChangeRecord, checkIncarnation, checkNote, copyOf } from './change.ts'
 import { ChangeWriter, NO_NOTE } from './change-writer.ts'
 import type { ApplyOptions, ApplyResult, ChangeOptions, DocEvent, NewDocOptions, Observed } from './doc-types.ts'
@@ -194,11 +193,6 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
   /** Returns the checksum of an actor's last change, or 0. Reveals forks that have equal counters. O(1). */
   checkOf(actor: ActorId): number {
     return this.#replica.past.checkOf(actor)
-  }
-
-  /** Returns the ranges to request from peers so that the buffered changes can be applied. */
-  missing(): readonly MissingRange[] {
-    return this.#replica.buffer.missing((actor) => this.#replica.past.known(actor))
   }
 
   /**

@@ -26,8 +26,7 @@ const SPREAD = 0.25
 /** The part of a document that `replay` needs. */
 interface Replayed {
   subscribe(listener: (event: DocEvent) => void): unknown
-  apply(bytes: Uint8Array): unknown
-  missing(): readonly unknown[]
+  apply(bytes: Uint8Array): { readonly waiting: number }
 }
 
 export class History {
@@ -114,8 +113,9 @@ export class History {
 
 /** Applies changes to a document. Throws `CORE_PRECONDITION_FAILED` if a dependency is missing. */
 export function replay(past: Replayed, changes: readonly Uint8Array[]): void {
-  for (const bytes of changes) past.apply(bytes)
-  if (past.missing().length > 0) refuse('CORE_PRECONDITION_FAILED', 'the version has missing changes')
+  let waiting = 0
+  for (const bytes of changes) waiting = past.apply(bytes).waiting
+  if (waiting > 0) refuse('CORE_PRECONDITION_FAILED', 'the version has missing changes')
 }
 
 /** Applies changes to a document and returns the resulting patches. */

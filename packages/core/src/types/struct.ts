@@ -16,7 +16,7 @@ import { LazyContainer, passPart } from '../kernel/lazy-container.ts'
 import * as $ from '../kernel/members.ts'
 import { beginPart, emptyPart, endPart, ListOrder, readPart, skipPart } from '../kernel/parts.ts'
 import type { Path } from '../kernel/patch.ts'
-import { jsonBy, type Spec, specIn } from '../kernel/spec.ts'
+import { jsonBy, type Spec } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
 import type { LwwRegister } from './lww-register.ts'
@@ -149,18 +149,6 @@ export class Struct extends LazyContainer implements Parent {
 
   *#containers(): Iterable<Container> {
     for (const fields of this.#fields.values()) for (const { container } of fields) yield container
-  }
-
-  /** @internal */
-  [$.copy](): JsonValue {
-    return this[$.parts]().map(({ name, container }) => [name, container[$.tag], container[$.copy]()])
-  }
-
-  /** @internal */
-  [$.paste](copied: JsonValue): void {
-    for (const [name, tag, value] of copied as [string, number, JsonValue][]) {
-      this.field(name, specIn(this[$.place].site.types, tag))[$.paste](value)
-    }
   }
 
   /** @internal */

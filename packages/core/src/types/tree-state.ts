@@ -161,12 +161,12 @@ export abstract class TreeState extends TreeOperations implements Parent {
   }
 
   /** @internal */
-  [$.copy](): JsonValue {
+  override [$.copy](): JsonValue {
     return copyNodes(this[$.nodes], this[$.place].site, this[$.nodes].shape.all())
   }
 
   /** @internal */
-  [$.paste](copied: JsonValue): void {
+  override [$.paste](copied: JsonValue): void {
     pasteNodes(this, this[$.nodes], copied)
   }
 

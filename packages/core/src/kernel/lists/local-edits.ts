@@ -69,44 +69,13 @@ export abstract class LocalEdits<C> extends ElementIds {
       const { actor, counter } = this[$.sequence].idAt(at)
       const slot = packDot(actor, counter)
       const element = this[$.elementOf](slot)
-      const size =
-        element === slot ? this.#unmoved(slot, Math.min(this[$.sequence].stretchAt(at), position + count - at)) : 1
+      const size = runSizeAt(this, at, position + count)
       const run = [formatElementId(site, slot), size, at, this[$.copyContent](at, size)] as const
       runs.push(element === slot ? run : [...run, formatElementId(site, element)])
       at += size
     }
     // Bypass `noteInverse`, because spreading many runs could exceed the engine's argument limit.
     site.inverses.push([this, ['insert', ...(runs as unknown as JsonValue[])]])
-  }
-
-  /**
-   * Returns the ids of `count` elements starting at `position`, as runs of consecutive ids. O(runs), or O(count) if the
-   * list has moves.
-   * @internal
-   */
-  [$.idRuns](position = 0, count: number = this.length - position): (readonly [first: string, count: number])[] {
-    this[$.checkRange](position, count)
-    const runs: [first: string, count: number][] = []
-    let next = -1
-    for (let at = position; at < position + count; ) {
-      const element = this[$.dotAt](at)
-      const { actor, counter } = this[$.sequence].idAt(at)
-      const stretch = Math.min(this[$.sequence].stretchAt(at), position + count - at)
-      const size = element === packDot(actor, counter) ? this.#unmoved(element, stretch) : 1
-      if (element === next) (runs.at(-1) as [string, number])[1] += size
-      else runs.push([formatElementId(this[$.place].site, element), size])
-      next = element + size
-      at += size
-    }
-    return runs
-  }
-
-  /** Counts the consecutive ids starting at `first` that are original elements, not positions created by a move. */
-  #unmoved(first: number, count: number): number {
-    if (!this[$.hasMoves]) return count
-    let size = 1
-    while (size < count && this[$.elementOf](first + size) === first + size) size += 1
-    return size
   }
 
   /** Serializes a range of content as JSON, for `pasteContent`. @internal */
@@ -203,4 +172,31 @@ export abstract class LocalEdits<C> extends ElementIds {
   deleteById(id: string): boolean {
     return this[$.deleteElement](this[$.known](id))
   }
+}
+
+/** Counts the elements from a position to `end` that have consecutive ids. A moved element is a run of its own. */
+function runSizeAt(list: LocalEdits<unknown>, at: number, end: number): number {
+  const count = Math.min(list[$.sequence].stretchAt(at), end - at)
+  if (!list[$.hasMoves]) return count
+  const { actor, counter } = list[$.sequence].idAt(at)
+  const first = packDot(actor, counter)
+  let size = 0
+  while (size < count && list[$.elementOf](first + size) === first + size) size += 1
+  return size || 1
+}
+
+/** Returns the ids of a range of elements, by default of all, as runs. O(runs), or O(count) if the list has moves. */
+export function idRuns(list: LocalEdits<unknown>, position = 0, count: number = list.length - position): IdRun[] {
+  list[$.checkRange](position, count)
+  const runs: [first: string, count: number][] = []
+  let next = -1
+  for (let at = position; at < position + count; ) {
+    const element = list[$.dotAt](at)
+    const size = runSizeAt(list, at, position + count)
+    if (element === next) (runs.at(-1) as [string, number])[1] += size
+    else runs.push([formatElementId(list[$.place].site, element), size])
+    next = element + size
+    at += size
+  }
+  return runs
 }
