@@ -36,7 +36,6 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
   readonly #actor: Actor
   readonly #schema: (Schema<S> & Partial<FormatChoice>) | undefined
   readonly #isNew: IsNew | undefined
-  readonly #copies: boolean
   readonly #replica: Replica
   readonly #site: ContainerSite
   #writer: ChangeWriter | undefined
@@ -49,7 +48,6 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     this.#actor = actor
     this.#schema = schema
     this.#isNew = options.isNew
-    this.#copies = options.copies === true
     this.#replica = new Replica(options, types, schema)
     this.#site = this.#replica.site
   }
@@ -150,7 +148,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     }
     if (record) {
       if (effects && options.undo !== false) this.#replica.undo?.note(effects)
-      if (this.#copies) record = copyOf(record)
+      if (this.#replica.copies) record = copyOf(record)
       this.#commit(record, patches)
     } else {
       site.format = format

@@ -130,7 +130,7 @@ export class Struct extends LazyContainer implements Parent {
 
   /** @internal */
   [$.childPath](name: string | number): Path {
-    return [...this.path(), name]
+    return this[$.place].parent ? [...this.path(), name] : [name]
   }
 
   toJSON(): JsonValue {
