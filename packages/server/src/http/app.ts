@@ -2,7 +2,6 @@
 import {
   addHealthRoutes,
   bodyReader,
-  type DescribeRoute,
   type GuardedApp,
   type HostAppOptions,
   type Load,
@@ -14,7 +13,7 @@ import { asServerError } from '../as-server-error.ts'
 import { isTagged } from '../entity-tag.ts'
 import type { HttpOptions, ResolvedOptions } from './context.ts'
 import { CredentialWatch } from './credential-watch.ts'
-import type { HttpHooks } from './endpoint.ts'
+import type { AddedEndpoint, HttpHooks } from './endpoint.ts'
 import { readinessFailure } from './readiness.ts'
 import { addDocumentRoutes } from './routes/documents.ts'
 import { addEventRoutes } from './routes/events.ts'
@@ -60,7 +59,7 @@ const HEADERS = [
 export interface AppHost<Routed extends RoutedApp> {
   create(options: HostAppOptions): GuardedApp<Routed>
   /** Adds the routes outside the API. */
-  addRoutes(app: Routed, options: ResolvedOptions, descriptions: readonly DescribeRoute[]): void
+  addRoutes(app: Routed, options: ResolvedOptions, endpoints: readonly AddedEndpoint[]): void
 }
 
 export function createAppWith<Routed extends RoutedApp>(
@@ -90,7 +89,7 @@ export function createAppWith<Routed extends RoutedApp>(
   const streams = new Streams()
   const sessions = liveSessions({ ...options, load, grants, hooks })
   const bodies = bodyReader(limits)
-  const endpoints = { app, descriptions: [], options, hooks, sessions, errors: {}, load, grants, streams, bodies }
+  const endpoints = { app, added: [], options, hooks, sessions, errors: {}, load, grants, streams, bodies }
   addDocumentRoutes(endpoints)
   addOperationRoutes(endpoints)
   addRichTextRoute(endpoints)
@@ -101,7 +100,7 @@ export function createAppWith<Routed extends RoutedApp>(
   const links = httpLinks(options, sessions)
   addLinkRoutes(endpoints, links)
   addHealthRoutes(app, load, () => readinessFailure(options))
-  host.addRoutes(app, options, endpoints.descriptions)
+  host.addRoutes(app, options, endpoints.added)
   const nameOf: (path: string) => string = routeNames(app.routes)
   seal()
   return { fetch: app.fetch, load, grants, streams, sessions, links }

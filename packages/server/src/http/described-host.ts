@@ -1,11 +1,13 @@
 import { addDescription, addFrontPage, addMetricsRoute, type HostApp, hostApp } from '@joinery/http'
 import type { AppHost } from './app.ts'
+import { describe } from './describe.ts'
 
 /** Serves static files, `/openapi.json`, `/metrics` and the front page beside the API. */
 export function describedHost(version: string): AppHost<HostApp['app']> {
   return {
     create: hostApp,
-    addRoutes(app, { access, keys, metrics, mountPath, site }, descriptions) {
+    addRoutes(app, options, endpoints) {
+      const { access, keys, metrics, mountPath, site } = options
       const required = (): boolean => !access.isOpen()
       const info = {
         title: 'Joinery',
@@ -15,6 +17,7 @@ export function describedHost(version: string): AppHost<HostApp['app']> {
         keyDescription: 'An API key for the tenant; required once the server has keys.',
         mountPath,
       }
+      const descriptions = endpoints.map((endpoint) => () => describe(endpoint, options))
       addDescription(app, info, descriptions)
       if (mountPath === undefined) {
         if (metrics !== undefined) addMetricsRoute(app, { required, isValid: (key) => keys.isValid(key) }, metrics)

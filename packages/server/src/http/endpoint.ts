@@ -11,29 +11,27 @@ import {
   checkQuery,
   checkValue,
   conditionsOf,
-  type DescribeRoute,
-  describeEndpoint,
   discard,
   type EndpointDescription,
   type HttpEnv,
   HttpError,
   type Load,
   parseJson,
-  pathParameters,
   type RoutedApp,
   type Visit,
 } from '@joinery/http'
 import type { Context } from 'hono'
-import * as z from 'zod'
+import type * as z from 'zod'
 import { keepUnderReview, requireAdmitted, whileAdmitted } from '../access/admission.ts'
-import { ServerError, type ServerErrorCode } from '../errors.ts'
-import { type RefusalCode, refusalTable } from '../refusals.ts'
+import { ServerError } from '../errors.ts'
+import type { RefusalCode } from '../refusals.ts'
 import type { Caller, Idempotency } from '../types.ts'
 import { type Accepted, acceptedBy, withEachId } from './accepted.ts'
 import { callerOf, idempotencyOf, operatorOf } from './caller.ts'
 import type { HttpOptions, ResolvedOptions } from './context.ts'
 import type { CredentialWatch } from './credential-watch.ts'
-import { documentOf, hashOf, pathMeanings, whoOf } from './path-values.ts'
+import { documentOf, hashOf, whoOf } from './path-values.ts'
+import type * as answers from './schemas/answers.ts'
 import { documentTypes } from './schemas/operations.ts'
 import type { SessionHooks, Sessions } from './sessions.ts'
 import type { Streams } from './streams.ts'
@@ -74,7 +72,12 @@ export interface Answer {
   readonly headers?: Readonly<Record<string, string>>
 }
 
-export interface Endpoint<Query, Body, Code extends string = string> extends EndpointDescription<Query, Body> {
+export interface Endpoint<Query, Body, Code extends string = string>
+  extends Omit<EndpointDescription<Query, Body>, 'answers'> {
+  /** Responses by status code. A schema of `schemas/answers.ts` is given by name, so that a Worker can omit it. */
+  readonly answers: Readonly<
+    Record<number, { readonly description: string; readonly schema: z.ZodType | keyof typeof answers }>
+  >
   /** Restricts the endpoint to operators, who select the tenant with `X-Tenant-ID`. */
   readonly isForOperators?: boolean
   /** Overrides the server's `bodyBytesMax` limit for this endpoint. */
@@ -82,6 +85,12 @@ export interface Endpoint<Query, Body, Code extends string = string> extends End
   /** The endpoint's error codes, in addition to the common ones. */
   readonly refusals: readonly (RefusalCode | Code)[]
   readonly handle: (input: Input<Query, Body>) => Promise<Answer>
+}
+
+/** An endpoint with the error table of its feature, for `/openapi.json`. */
+export interface AddedEndpoint {
+  readonly endpoint: Omit<Endpoint<unknown, unknown>, 'handle'>
+  readonly errors: Readonly<Record<string, ErrorEntry>>
 }
 
 /** Hooks through which a feature adds routes and takes part in request handling. */
@@ -103,7 +112,7 @@ export interface Endpoints<Code extends string = never> {
   readonly hooks: readonly HttpHooks[]
   readonly sessions: Sessions
   readonly app: RoutedApp
-  readonly descriptions: DescribeRoute[]
+  readonly added: AddedEndpoint[]
   readonly options: ResolvedOptions
   readonly bodies: BodyReader
   readonly load: Load
@@ -116,7 +125,7 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
   endpoint: Endpoint<Query, Body, NoInfer<Code>>,
 ): void {
   const { app, hooks } = to
-  to.descriptions.push(() => describe(endpoint, to))
+  to.added.push({ endpoint, errors: to.errors })
   app.on([endpoint.method.toUpperCase()], [endpoint.path.replaceAll(/\{(\w+)\}/g, ':$1')], async (c) => {
     const caller = await admit(c, to, endpoint.isForOperators)
     if (!endpoint.isForOperators) for (const each of hooks) each.beforeRequest?.(c, caller)
@@ -245,61 +254,3 @@ function checkBeforehand(sent: JsonValue, opsMax: number): void {
 
 /** Maximum members per operation: more than any valid one has, but few enough to list in an error. */
 const OP_MEMBERS_MAX = 32
-
-const common: readonly ServerErrorCode[] = [
-  'HEADER_MISSING',
-  'ID_INVALID',
-  'BODY_INVALID',
-  'UNAUTHENTICATED',
-  'FORBIDDEN',
-  'ORIGIN_FORBIDDEN',
-  'PERMISSION_DENIED',
-  'RATE_LIMITED',
-  'OVERLOADED',
-  'POLICY_UNAVAILABLE',
-  'SHUTTING_DOWN',
-  'INTERNAL',
-]
-const bodyRefusals: readonly RefusalCode[] = ['MEDIA_TYPE', 'BODY_TOO_LARGE', 'QUOTA_EXCEEDED']
-
-function describe<Query, Body>(
-  endpoint: Endpoint<Query, Body>,
-  { options, errors }: Endpoints,
-): ReturnType<typeof describeEndpoint> {
-  const { path, body, refusals } = endpoint
-  const params = pathParameters(path, pathMeanings(options))
-  return describeEndpoint(endpoint, {
-    headers: headersOf(endpoint, options),
-    ...(params !== undefined && { params }),
-    refusals: [...refusals, ...common, ...(body === undefined ? [] : bodyRefusals)],
-    table: { ...refusalTable, ...errors } as Record<string, ErrorEntry>,
-  })
-}
-
-function headersOf(
-  { method, path, takesBytes }: EndpointDescription<unknown, unknown>,
-  { limits }: HttpOptions,
-): z.ZodObject {
-  const isWrite = method !== 'get'
-  const name = (bytesMax: number, description: string): z.ZodString =>
-    z.string().meta({ description: `${description} 1 to ${bytesMax} bytes of UTF-8, no control characters.` })
-  const key = name(
-    limits.idempotencyKeyBytesMax,
-    'Makes retries safe, except where the HTTP API guide says otherwise: `NODE:SEQ` with an increasing SEQ, or any other text.',
-  )
-  return z.object({
-    'X-Tenant-ID': name(limits.tenantIdBytesMax, 'The tenant that owns the documents.'),
-    'X-Node-ID': name(limits.nodeIdBytesMax, 'The replica making the request; recorded with every operation.'),
-    ...((isWrite || path === DOCUMENT_PATH) && conditionHeaders),
-    ...(isWrite && { 'Idempotency-Key': key.optional() }),
-    ...(takesBytes && { 'Content-Range': condition('The byte range of the body, such as `bytes 0-999/5000`.') }),
-  })
-}
-
-const DOCUMENT_PATH = '/v1/docs/{docID}'
-
-const condition = (description: string): z.ZodOptional => z.string().optional().meta({ description })
-const conditionHeaders = {
-  'If-Match': condition('`*`, or an `ETag` that the document must match.'),
-  'If-None-Match': condition('`*` if the document must not exist yet, or an `ETag` that it must not match.'),
-}

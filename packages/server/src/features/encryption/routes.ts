@@ -1,8 +1,8 @@
 /** Endpoints for identities and key logs. */
 import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
-import { stateShape } from '../../http/schemas/answers.ts'
 import { noQuery } from '../../http/schemas/requests.ts'
+import { stateShape } from '../../http/schemas/shapes.ts'
 import type { Identities, KeyLogs } from './types.ts'
 
 const IDENTITY = '/v1/identities/{who}'

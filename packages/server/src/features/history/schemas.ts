@@ -1,8 +1,8 @@
 /** Schemas for a document's history. */
 import { component } from '@joinery/http'
 import * as z from 'zod'
-import { stateShape } from '../../http/schemas/answers.ts'
 import { jsonValue } from '../../http/schemas/operations.ts'
+import { stateShape } from '../../http/schemas/shapes.ts'
 
 const time = z.string().meta({ format: 'date-time' })
 

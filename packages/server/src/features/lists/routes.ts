@@ -4,7 +4,6 @@ import { readListQuery, SessionRefusal } from '@joinery/sync'
 import * as z from 'zod'
 import { ServerError } from '../../errors.ts'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
-import { fieldList } from '../../http/schemas/answers.ts'
 import { pageLimit } from '../../http/schemas/requests.ts'
 import type { DocumentCollections } from '../../session-documents.ts'
 
@@ -34,7 +33,7 @@ export function addListRoute(to: Endpoints, collections: DocumentCollections): v
     summary: 'List documents with some of their fields',
     description: 'Returns the matching documents that the caller may read. Fields without a value are omitted.',
     query: z.strictObject({ ...query, limit: pageLimit(to.options.limits) }),
-    answers: { 200: { description: 'One page, in order.', schema: fieldList } },
+    answers: { 200: { description: 'One page, in order.', schema: 'fieldList' } },
     refusals: ['LIMIT_EXCEEDED'],
     async handle({ caller, query: { prefix = '', fields = '', where, sort, locale, limit, cursor } }) {
       const names = fields === '' ? [] : fields.split(',')

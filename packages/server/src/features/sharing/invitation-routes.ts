@@ -3,7 +3,6 @@ import { component } from '@joinery/http'
 import { roles } from '@joinery/sync'
 import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
-import { documentState, grantAnswer, invitationList, newInvitation } from '../../http/schemas/answers.ts'
 import { noQuery } from '../../http/schemas/requests.ts'
 import { ownNameOf } from '../../permissions/who.ts'
 import { grantIn } from './access-routes.ts'
@@ -25,7 +24,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     summary: 'List the open invitations of a document',
     description: 'For owners. The tokens are not stored, so they are not shown.',
     query: noQuery,
-    answers: { 200: { description: 'The invitations that can still be accepted.', schema: invitationList } },
+    answers: { 200: { description: 'The invitations that can still be accepted.', schema: 'invitationList' } },
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document }) => ({ status: 200, body: await invitations.list(caller, document) }),
   })
@@ -55,7 +54,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
           .meta({ description: 'Seconds until the invitation expires.' }),
       })
       .meta(component('InvitationRequest', { example: { role: 'writer' } })),
-    answers: { 201: { description: 'The invitation, with its token.', schema: newInvitation } },
+    answers: { 201: { description: 'The invitation, with its token.', schema: 'newInvitation' } },
     refusals: ['NOT_FOUND', 'GONE', 'LIMIT_EXCEEDED'],
     handle: async ({ caller, document, body }) => ({
       status: 201,
@@ -69,7 +68,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     summary: 'Revoke an invitation',
     description: 'For owners. Users who have already accepted the invitation keep their roles.',
     query: z.strictObject({ id: z.string().meta({ description: 'The id of the invitation.' }) }),
-    answers: { 200: { description: 'The invitation was revoked.', schema: documentState } },
+    answers: { 200: { description: 'The invitation was revoked.', schema: 'documentState' } },
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document, query }) => ({
       status: 200,
@@ -86,7 +85,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     body: z
       .strictObject({ invitation: z.string().min(1).max(TOKEN_UNITS_MAX) })
       .meta(component('AcceptRequest', { description: 'The token of the invitation.' })),
-    answers: { 200: { description: 'The role of the caller.', schema: grantAnswer } },
+    answers: { 200: { description: 'The role of the caller.', schema: 'grantAnswer' } },
     refusals: ['LIMIT_EXCEEDED'],
     async handle({ caller, document, body, once }) {
       const who = ownNameOf(caller)

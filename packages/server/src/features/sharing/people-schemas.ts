@@ -2,8 +2,8 @@
 import { component } from '@joinery/http'
 import { roles } from '@joinery/sync'
 import * as z from 'zod'
-import { ruleShape } from '../../http/schemas/answers.ts'
 import { documentType } from '../../http/schemas/operations.ts'
+import { ruleShape } from '../../http/schemas/shapes.ts'
 
 const who = z.string().meta({ description: '`user:ID`, `node:NAME` or `key:ID`.' })
 const time = z.string().meta({ format: 'date-time' })

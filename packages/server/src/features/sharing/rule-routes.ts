@@ -2,7 +2,6 @@
 import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { pageOf } from '../../http/page-of.ts'
-import { closedList, explanation, ruleList } from '../../http/schemas/answers.ts'
 import { noQuery, pattern } from '../../http/schemas/requests.ts'
 import { rule, who } from './rule-schemas.ts'
 import type { TenantAccess } from './types.ts'
@@ -11,7 +10,7 @@ const RULES = '/v1/access/rules'
 
 export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
   const { limits } = to.options
-  const answers = { 200: { description: 'The current rules.', schema: ruleList } }
+  const answers = { 200: { description: 'The current rules.', schema: 'ruleList' } } as const
   addEndpoint(to, {
     method: 'get',
     path: RULES,
@@ -60,7 +59,7 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     summary: 'List the documents that were closed when a device recovered them after a restore',
     description: 'For owners of all documents. Follow `cursor` to the end, even after an empty page.',
     query: z.strictObject({ documents: pattern(limits).optional(), cursor: z.string().optional() }),
-    answers: { 200: { description: 'The documents with their remaining and suspended roles.', schema: closedList } },
+    answers: { 200: { description: 'The documents with their remaining and suspended roles.', schema: 'closedList' } },
     refusals: [],
     handle: async ({ caller, query }) => ({ status: 200, body: await pageOf(() => access.closed(caller, query)) }),
   })
@@ -78,7 +77,7 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
       action: z.enum(['read', 'write', 'grant', 'delete', 'recover']),
       field: z.string().optional().meta({ description: 'For a write, the root field to check.' }),
     }),
-    answers: { 200: { description: 'The answer.', schema: explanation } },
+    answers: { 200: { description: 'The answer.', schema: 'explanation' } },
     refusals: [],
     handle: async ({ caller, query: { groups, ...query } }) => ({
       status: 200,

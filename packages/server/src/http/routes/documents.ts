@@ -4,7 +4,6 @@ import * as z from 'zod'
 import { entityTag, isKnown, preconditionOf } from '../../entity-tag.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { pageOf } from '../page-of.ts'
-import { documentList, documentState, documentValue } from '../schemas/answers.ts'
 import { documentType, jsonValue } from '../schemas/operations.ts'
 import { atVersion, bytes, format, ids, message, noQuery, pageLimit, recordIds } from '../schemas/requests.ts'
 
@@ -34,8 +33,8 @@ function addPut(to: Endpoints): void {
       }),
     ),
     answers: {
-      200: { description: 'Overwritten.', schema: documentValue },
-      201: { description: 'Created.', schema: documentValue },
+      200: { description: 'Overwritten.', schema: 'documentValue' },
+      201: { description: 'Created.', schema: 'documentValue' },
     },
     refusals: [
       'DOCUMENT_ENCRYPTED',
@@ -67,7 +66,7 @@ function addGet(to: Endpoints): void {
     summary: 'Read a document',
     description: 'Returns the current value, or the value at an earlier version.',
     query: z.strictObject({ ids, recordIds, bytes, version: atVersion }),
-    answers: { 200: { description: 'The document.', schema: documentValue } },
+    answers: { 200: { description: 'The document.', schema: 'documentValue' } },
     refusals: ['DOCUMENT_ENCRYPTED', 'NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'CONDITION_FAILED'],
     async handle({ caller, document, query, conditions }) {
       const found = await service.get(caller, document, query)
@@ -88,7 +87,7 @@ function addDelete(to: Endpoints): void {
     summary: 'Delete a document',
     description: 'Permanently ends this incarnation. A later PUT starts a new one; version numbers keep increasing.',
     query: noQuery,
-    answers: { 200: { description: 'Deleted; the version is that of the deletion.', schema: documentState } },
+    answers: { 200: { description: 'Deleted; the version is that of the deletion.', schema: 'documentState' } },
     refusals: ['NOT_FOUND', 'GONE', 'CONDITION_FAILED', 'IDEMPOTENCY_STALE', 'IDEMPOTENCY_MISMATCH'],
     handle: async ({ caller, document, idempotency, conditions }) => ({
       status: 200,
@@ -106,7 +105,7 @@ function addList(to: Endpoints): void {
     summary: 'List documents',
     description: 'Lists the documents of the tenant, except deleted ones, in ascending byte order of id.',
     query: z.strictObject({ prefix: z.string().optional(), cursor: z.string().optional(), limit: pageLimit(limits) }),
-    answers: { 200: { description: 'One page.', schema: documentList } },
+    answers: { 200: { description: 'One page.', schema: 'documentList' } },
     refusals: ['LIMIT_EXCEEDED'],
     handle: async ({ caller, query }) => ({ status: 200, body: await pageOf(() => service.list(caller, query)) }),
   })

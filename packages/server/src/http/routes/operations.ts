@@ -6,7 +6,6 @@ import { entityTag, preconditionOf } from '../../entity-tag.ts'
 import { ServerError } from '../../errors.ts'
 import type { Caller, LogAnswer } from '../../types.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
-import { logAnswer, opsAnswer, tenantLogAnswer } from '../schemas/answers.ts'
 import { nestedOperations } from '../schemas/operations.ts'
 import { ids, opsBody, pageLimit, since, snapshot, wait } from '../schemas/requests.ts'
 
@@ -30,7 +29,7 @@ function addApply(to: Endpoints): void {
       'Operations are stored atomically. Creates the document if it does not exist and `since` is 0 or absent.',
     query: z.strictObject({ snapshot, ids }),
     body: opsBody(limits),
-    answers: { 200: { description: 'Stored durably.', schema: opsAnswer } },
+    answers: { 200: { description: 'Stored durably.', schema: 'opsAnswer' } },
     refusals: [
       'DOCUMENT_ENCRYPTED',
       'TYPE_UNKNOWN',
@@ -84,7 +83,7 @@ function addLog(to: Endpoints): void {
       incarnation: z.string().optional(),
       wait: wait(limits),
     }),
-    answers: { 200: { description: 'One page.', schema: logAnswer } },
+    answers: { 200: { description: 'One page.', schema: 'logAnswer' } },
     refusals: ['NOT_FOUND', 'GONE', 'STORE_MISMATCH', 'INCARNATION_MISMATCH', 'SINCE_COMPACTED', 'SINCE_UNKNOWN'],
     async handle({ caller, document, query: { since: version, limit, storeId, incarnation, wait }, gone, visit }) {
       const since = { version, storeId, incarnation }
@@ -129,7 +128,7 @@ function addTenantLog(to: Endpoints): void {
     description:
       'Returns operations on all documents after position `since`, in order of arrival. Compacted history is omitted.',
     query: z.strictObject({ since, limit: pageLimit(limits), storeId: z.string().optional() }),
-    answers: { 200: { description: 'One page.', schema: tenantLogAnswer } },
+    answers: { 200: { description: 'One page.', schema: 'tenantLogAnswer' } },
     refusals: ['STORE_MISMATCH'],
     async handle({ caller, query: { since, limit, storeId } }) {
       const answer = await service.tenantLog(caller, { since, limit })

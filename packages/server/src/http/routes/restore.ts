@@ -3,7 +3,6 @@ import { component } from '@joinery/http'
 import * as z from 'zod'
 import { entityTag, preconditionOf } from '../../entity-tag.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
-import { documentValue } from '../schemas/answers.ts'
 import { message, noQuery } from '../schemas/requests.ts'
 
 export function addRestoreRoute(to: Endpoints): void {
@@ -18,7 +17,7 @@ export function addRestoreRoute(to: Endpoints): void {
     body: z
       .strictObject({ version: z.number().int().min(1).max(Number.MAX_SAFE_INTEGER), message })
       .meta(component('RestoreRequest', { example: { version: 1 } })),
-    answers: { 200: { description: 'Stored durably.', schema: documentValue } },
+    answers: { 200: { description: 'Stored durably.', schema: 'documentValue' } },
     refusals: [
       'DOCUMENT_ENCRYPTED',
       'NOT_FOUND',

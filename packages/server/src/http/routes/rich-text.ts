@@ -3,7 +3,6 @@ import * as z from 'zod'
 import { entityTag } from '../../entity-tag.ts'
 import { FORMATS } from '../../rich-text/content.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
-import { richTextValue } from '../schemas/answers.ts'
 import { atVersion } from '../schemas/requests.ts'
 
 const steps = z.array(z.union([z.string(), z.number().int().min(0)])).min(1)
@@ -35,7 +34,7 @@ export function addRichTextRoute(to: Endpoints): void {
     summary: 'Read a rich text field of a document',
     description: 'To write it, send a SetRichTextOperation with the `version` of this response as `since`.',
     query: z.strictObject({ path, format: z.enum(FORMATS).default('markdown'), version: atVersion }),
-    answers: { 200: { description: 'The text; empty if the field was never written.', schema: richTextValue } },
+    answers: { 200: { description: 'The text; empty if the field was never written.', schema: 'richTextValue' } },
     refusals: [
       'DOCUMENT_ENCRYPTED',
       'NOT_FOUND',

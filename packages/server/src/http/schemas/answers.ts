@@ -1,12 +1,11 @@
 /** Response schemas. The tests validate the service's actual responses against them. */
+
 import { component } from '@joinery/http'
 import { roles } from '@joinery/sync'
 import * as z from 'zod'
-import { documentType, jsonValue } from './operations.ts'
+import { jsonValue } from './operations.ts'
+import { incarnation, ruleShape, stateShape, storeId, version } from './shapes.ts'
 
-const version = z.number().int().min(0).meta({ description: 'Incremented for each stored change to the document.' })
-const incarnation = z.string().meta({ description: 'Identifies one document lifetime, from creation to deletion.' })
-const storeId = z.string().meta({ description: 'The store that all versions and positions refer to.' })
 const operation = z.looseObject({}).meta(component('Operation', { description: 'An operation, as it was sent.' }))
 const ids = z
   .array(z.string())
@@ -44,9 +43,6 @@ const bytes = z
   .optional()
   .meta({ format: 'byte', description: 'The whole document for `Doc.load`, base64; with `?bytes=true` only.' })
 
-const state = { id: z.string(), type: documentType, version, incarnation, storeId }
-
-export const stateShape: z.ZodObject = z.strictObject(state)
 export const documentState: z.ZodType<unknown> = stateShape.meta(component('DocumentState'))
 
 export const documentValue: z.ZodType<unknown> = stateShape
@@ -101,13 +97,6 @@ export const invitationList: z.ZodType<unknown> = stateShape
 export const newInvitation: z.ZodType<unknown> = stateShape
   .extend({ invitation, token: z.string().meta({ description: 'The token for accepting it. Shown only once.' }) })
   .meta(component('NewInvitation'))
-
-export const ruleShape: z.ZodType<unknown> = z.strictObject({
-  documents: z.string(),
-  who: z.string(),
-  role: z.enum(roles),
-  fields: z.record(z.string(), z.enum(roles)).optional(),
-})
 
 export const ruleList: z.ZodType<unknown> = z.strictObject({ rules: z.array(ruleShape) }).meta(component('RuleList'))
 

@@ -1,0 +1,70 @@
+/** Describes endpoints for `/openapi.json`. A Worker does not serve that, and so omits this module and its schemas. */
+import { describeEndpoint, type ErrorEntry, pathParameters } from '@joinery/http'
+import * as z from 'zod'
+import type { ServerErrorCode } from '../errors.ts'
+import { type RefusalCode, refusalTable } from '../refusals.ts'
+import type { HttpOptions } from './context.ts'
+import type { AddedEndpoint } from './endpoint.ts'
+import { pathMeanings } from './path-values.ts'
+import * as schemas from './schemas/answers.ts'
+
+const common: readonly ServerErrorCode[] = [
+  'HEADER_MISSING',
+  'ID_INVALID',
+  'BODY_INVALID',
+  'UNAUTHENTICATED',
+  'FORBIDDEN',
+  'ORIGIN_FORBIDDEN',
+  'PERMISSION_DENIED',
+  'RATE_LIMITED',
+  'OVERLOADED',
+  'POLICY_UNAVAILABLE',
+  'SHUTTING_DOWN',
+  'INTERNAL',
+]
+const bodyRefusals: readonly RefusalCode[] = ['MEDIA_TYPE', 'BODY_TOO_LARGE', 'QUOTA_EXCEEDED']
+
+export function describe(
+  { endpoint, errors }: AddedEndpoint,
+  options: HttpOptions,
+): ReturnType<typeof describeEndpoint> {
+  const { path, body, refusals } = endpoint
+  const params = pathParameters(path, pathMeanings(options))
+  const answers = Object.entries(endpoint.answers).map(([status, { description, schema }]) => [
+    status,
+    // biome-ignore lint/performance/noDynamicNamespaceImportAccess: the description needs every schema of the module.
+    { description, schema: typeof schema === 'string' ? schemas[schema] : schema },
+  ])
+  const described = { ...endpoint, answers: Object.fromEntries(answers) }
+  return describeEndpoint(described, {
+    headers: headersOf(endpoint, options),
+    ...(params !== undefined && { params }),
+    refusals: [...refusals, ...common, ...(body === undefined ? [] : bodyRefusals)],
+    table: { ...refusalTable, ...errors } as Record<string, ErrorEntry>,
+  })
+}
+
+function headersOf({ method, path, takesBytes }: AddedEndpoint['endpoint'], { limits }: HttpOptions): z.ZodObject {
+  const isWrite = method !== 'get'
+  const name = (bytesMax: number, description: string): z.ZodString =>
+    z.string().meta({ description: `${description} 1 to ${bytesMax} bytes of UTF-8, no control characters.` })
+  const key = name(
+    limits.idempotencyKeyBytesMax,
+    'Makes retries safe, except where the HTTP API guide says otherwise: `NODE:SEQ` with an increasing SEQ, or any other text.',
+  )
+  return z.object({
+    'X-Tenant-ID': name(limits.tenantIdBytesMax, 'The tenant that owns the documents.'),
+    'X-Node-ID': name(limits.nodeIdBytesMax, 'The replica making the request; recorded with every operation.'),
+    ...((isWrite || path === DOCUMENT_PATH) && conditionHeaders),
+    ...(isWrite && { 'Idempotency-Key': key.optional() }),
+    ...(takesBytes && { 'Content-Range': condition('The byte range of the body, such as `bytes 0-999/5000`.') }),
+  })
+}
+
+const DOCUMENT_PATH = '/v1/docs/{docID}'
+
+const condition = (description: string): z.ZodOptional => z.string().optional().meta({ description })
+const conditionHeaders = {
+  'If-Match': condition('`*`, or an `ETag` that the document must match.'),
+  'If-None-Match': condition('`*` if the document must not exist yet, or an `ETag` that it must not match.'),
+}
