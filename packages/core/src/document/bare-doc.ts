@@ -33,7 +33,6 @@ import { encodeSnapshot } from './snapshot.ts'
 /** The base class of `SchemaDoc`: a document that can be edited, merged and stored, without undo. */
 export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends Handle {
   // Copied from the options object, whose hidden class can vary between documents and would deoptimize `change`.
-  readonly #actor: Actor
   readonly #schema: (Schema<S> & Partial<FormatChoice>) | undefined
   readonly #isNew: IsNew | undefined
   readonly #replica: Replica
@@ -43,9 +42,8 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
 
   constructor(options: NewDocOptions<S>) {
     super()
-    const { actor, schema, incarnation, types = typesIn(schema) } = options
+    const { schema, incarnation, types = typesIn(schema) } = options
     checkIncarnation(incarnation)
-    this.#actor = actor
     this.#schema = schema
     this.#isNew = options.isNew
     this.#replica = new Replica(options, types, schema)
@@ -74,7 +72,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
 
   /** The identity and clock with which local changes are made. */
   get actor(): Actor {
-    return this.#actor
+    return this.#replica.actor
   }
 
   /** The root fields. They can be read at any time, and modified only inside `change`. */

@@ -86,14 +86,9 @@ export class Struct extends LazyContainer implements Parent {
   }
 
   /** Returns the existing field with the given name and type tag, or the visible one if `tag` is omitted. @internal */
-  protected [$.findChild](name: string | number, tag?: number): Container | undefined {
+  override [$.find](name: string | number, tag?: number): Container | undefined {
     if (tag !== undefined) return this.#field(`${name}`, tag)?.container
     return shownOf(this.#fields.get(`${name}`) ?? [], undefined)?.container
-  }
-
-  /** @internal */
-  override [$.find](name: string | number, tag?: number): Container | undefined {
-    return this[$.findChild](name, tag)
   }
 
   /** Returns a field, creating it if necessary. @internal */

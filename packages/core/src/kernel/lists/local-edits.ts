@@ -1,4 +1,5 @@
 /** Local edits to a list or text, by position or id, and their undo records. */
+
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
@@ -8,14 +9,13 @@ import { isPrivate } from '../seen.ts'
 import { SELF } from '../site.ts'
 import { formatElementId } from './element-id.ts'
 import { ElementIds } from './element-ids.ts'
+import { runSizeAt } from './id-runs.ts'
 import type { Ids } from './runs.ts'
 
 /** A deleted run: its first id, length, index and content, and the element id if the element had been moved. */
 export type Deleted = readonly [first: string, size: number, at: number, copied: JsonValue, element?: string]
 /** Content saved for undo: a string for text, or an array of list elements. */
 export type Content = string | readonly JsonValue[]
-/** Ids with consecutive counters. */
-export type IdRun = readonly [first: string, size: number]
 
 export abstract class LocalEdits<C> extends ElementIds {
   /** Deleted ids to include in the next delta. @internal */
@@ -38,10 +38,6 @@ export abstract class LocalEdits<C> extends ElementIds {
   protected abstract [$.insertContent](position: number, content: C, offset: number, count: number): void
   /** @internal */
   protected abstract [$.deleteContent](position: number, count: number): void
-  /** Whether any element was moved. @internal */
-  protected get [$.hasMoves](): boolean {
-    return false
-  }
 
   /** Inserts new ids at a visible position. @internal */
   protected [$.insertIds](position: number, count: number): void {
@@ -120,14 +116,6 @@ export abstract class LocalEdits<C> extends ElementIds {
     this[$.cut](position, count)
   }
 
-  /** Deletes an element if it is visible. Returns whether it was deleted. @internal */
-  protected [$.deleteElement](element: number): boolean {
-    if (this[$.shownAt](element) === undefined) return false
-    this[$.touch]()
-    this[$.removeElement](element)
-    return true
-  }
-
   /**
    * Deletes a visible element. Does not mark the enclosing map keys as present, because those keys may be removed next.
    * @internal
@@ -170,33 +158,10 @@ export abstract class LocalEdits<C> extends ElementIds {
 
   /** Deletes an element by id. Returns false if already deleted. Throws `CORE_POSITION_INVALID` for an unknown id. */
   deleteById(id: string): boolean {
-    return this[$.deleteElement](this[$.known](id))
+    const element = this[$.known](id)
+    if (this[$.shownAt](element) === undefined) return false
+    this[$.touch]()
+    this[$.removeElement](element)
+    return true
   }
-}
-
-/** Counts the elements from a position to `end` that have consecutive ids. A moved element is a run of its own. */
-function runSizeAt(list: LocalEdits<unknown>, at: number, end: number): number {
-  const count = Math.min(list[$.sequence].stretchAt(at), end - at)
-  if (!list[$.hasMoves]) return count
-  const { actor, counter } = list[$.sequence].idAt(at)
-  const first = packDot(actor, counter)
-  let size = 0
-  while (size < count && list[$.elementOf](first + size) === first + size) size += 1
-  return size || 1
-}
-
-/** Returns the ids of a range of elements, by default of all, as runs. O(runs), or O(count) if the list has moves. */
-export function idRuns(list: LocalEdits<unknown>, position = 0, count: number = list.length - position): IdRun[] {
-  list[$.checkRange](position, count)
-  const runs: [first: string, count: number][] = []
-  let next = -1
-  for (let at = position; at < position + count; ) {
-    const element = list[$.dotAt](at)
-    const size = runSizeAt(list, at, position + count)
-    if (element === next) (runs.at(-1) as [string, number])[1] += size
-    else runs.push([formatElementId(list[$.place].site, element), size])
-    next = element + size
-    at += size
-  }
-  return runs
 }

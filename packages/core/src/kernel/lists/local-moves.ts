@@ -48,13 +48,9 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   #leave(element: number, from: number): void {
     this[$.touch]()
     this.#noteMoved(element, from)
-    this[$.takeOut](from)
-  }
-
-  /** Removes an element from its old position for a move, without recording a deletion. @internal */
-  protected [$.takeOut](position: number): void {
-    this[$.sequence].delete(position, 1, () => {})
-    this[$.cut](position, 1)
+    // Leave the old position without recording a deletion.
+    this[$.sequence].delete(from, 1, () => {})
+    this[$.cut](from, 1)
   }
 
   #arrive(element: number, item: Item, slot: number, to: number): void {

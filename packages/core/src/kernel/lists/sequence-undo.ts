@@ -1,4 +1,5 @@
 /** Undo for lists and texts: deletes inserted content and inserts copies of deleted content (see `restored.ts`). */
+
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { type Container, type Inverse, isOwn } from '../container.ts'
@@ -6,7 +7,8 @@ import { Copies } from '../copies.ts'
 import * as $ from '../members.ts'
 import { isSelfIn, markSharedEdit } from '../shared-edit-marks.ts'
 import { findElementId, formatElementId } from './element-id.ts'
-import { type Content, type Deleted, type IdRun, idRuns } from './local-edits.ts'
+import { type IdRun, idRuns } from './id-runs.ts'
+import type { Content, Deleted } from './local-edits.ts'
 import { announceCopy } from './restored.ts'
 import type { Undoable } from './undoable.ts'
 

@@ -6,7 +6,7 @@
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isArray, isObject } from '../../codec/json-shapes.ts'
-import { idRuns } from '../../kernel/lists/local-edits.ts'
+import { idRuns } from '../../kernel/lists/id-runs.ts'
 import * as $ from '../../kernel/members.ts'
 import { SELF } from '../../kernel/site.ts'
 import { pushTo } from '../../lists.ts'
