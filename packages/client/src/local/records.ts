@@ -87,6 +87,10 @@ export function parkedName(tenant: string, id: string, generation: number): stri
   return `${parkedPrefix(tenant, id)}${generation}`
 }
 
+export function signaturesPrefix(tenant: string, id: string): string {
+  return `client/signatures/${JSON.stringify([tenant, id])}/`
+}
+
 export function undoName(tenant: string, id: string): string {
   return `client/undo/${JSON.stringify([tenant, id])}`
 }

@@ -53,7 +53,7 @@ export function carryOver<S extends FieldSpecs>(
 /** Continues the leader's repetition in a scratch document, and then makes the result again under this tab's actor. */
 function repeatInFlight<S extends FieldSpecs>(
   copy: LocalCopy<S>,
-  { history, start, edits, actor, peers }: Recipe,
+  { history, start, edits, actor }: Recipe,
   inFlight: readonly LocalChange[],
   target: SchemaDoc<S>,
 ): Repeated | undefined {
@@ -64,9 +64,8 @@ function repeatInFlight<S extends FieldSpecs>(
     if (inFlight.some((edit) => whole.known(edit.actor) < edit.last)) return undefined
     const all = [...edits.map((bytes) => localChange(bytes, -1, 'written')), ...inFlight]
     const scratch = copy.load(start, copy.drawActor(edits.length > 0 ? actor : undefined))
-    const others = peers.map((id) => copy.load(start, copy.drawActor(id)))
     // The empty bundle keeps this tab's edits out of the leader's last change.
-    const drafts = repeatEdits(copy, [...history, encodeBundle([]), ...bytesOf(inFlight)], all, scratch, others)
+    const drafts = repeatEdits(copy, [...history, encodeBundle([]), ...bytesOf(inFlight)], all, scratch)
     const own = drafts.changes.filter(({ order }) => order >= 0)
     const { changes, parked } = repeatEdits(copy, [...start, ...bytesOf(drafts.changes)], own, target)
     const ids = new Set(inFlight.map(editIdOf))

@@ -1,5 +1,5 @@
 /** Adds provisional changes to a document's pending list, and confirms or removes them. */
-import { type ActorId, type ChangeRecord, CoreError, type FieldSpecs, isSnapshot, openChange } from '@joinery/core'
+import { type ActorId, type ChangeRecord, CoreError, type FieldSpecs, isSnapshot } from '@joinery/core'
 import type { Outgoing } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
@@ -8,10 +8,9 @@ import { isSame } from '../local/stored-document.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { refusedError } from '../recovery/refused-error.ts'
 import type { Refused } from '../recovery/settle.ts'
-import { changesIn, nameOfPart, reachOf, withDependents } from './changes.ts'
+import { changesIn, nameOfPart, reachOf } from './changes.ts'
 import { compare, repeatedIn } from './compare.ts'
 import type { CarrierOptions, Content } from './content.ts'
-import { type JointPlan, planJointly } from './joint.ts'
 import { Journal } from './journal.ts'
 import { provisionalLimits } from './limits.ts'
 import { forServer } from './own-changes.ts'
@@ -23,7 +22,7 @@ import type { Verdict } from './types.ts'
 export class Ledger<S extends FieldSpecs> {
   /** The provisional changes that the server has relayed on the current subscription. */
   readonly relayed: Set<LocalChange> = new Set()
-  /** Set until the next catch-up if own changes behind provisional ones may have been sent. */
+  /** Set until the next catch-up if own changes behind provisional ones may have been sent or delivered. */
   isUnsure = false
   /** The actors whose changes their author has repeated under another actor, so that they show twice. */
   readonly repeated: Set<ActorId> = new Set()
@@ -56,12 +55,18 @@ export class Ledger<S extends FieldSpecs> {
     return this.pending.provisional.length === 0
   }
 
+  /** The provisional changes before the first own one. */
+  get leading(): readonly LocalChange[] {
+    const { own, provisional } = this.pending
+    return own[0] ? provisional.slice(0, this.#copy.state.pending.indexOf(own[0])) : provisional
+  }
+
   get sendable(): readonly LocalChange[] {
     const { pending } = this.#copy.state
     return this.isEmpty ? pending : forServer(pending, this.#context.nodeId, this.relayed)
   }
 
-  /** The oldest pending change, if only its author can bring it to the server. */
+  /** The oldest pending change, if it is provisional and the server may lack it. */
   get awaited(): LocalChange | undefined {
     const [first] = this.pending.provisional
     return first && first === this.#copy.state.pending[0] && !this.relayed.has(first) ? first : undefined
@@ -101,7 +106,6 @@ export class Ledger<S extends FieldSpecs> {
     const { changesMax, bytesMax, aheadMsMax } = provisionalLimits
     const { provisional, provisionalBytes } = this.pending
     if (provisional.length >= changesMax || provisionalBytes + bytes.length > bytesMax) return 'early'
-    if (header.first === 1 && this.givenUpBy([header.actor]).length > 0) return 'early'
     // The first pending change would queue the seed as an edit of this device.
     if (this.#copy.state.seed !== undefined) return 'early'
     // A steady stream would keep the journal and the stored log from being compacted, so let the server catch up.
@@ -125,7 +129,6 @@ export class Ledger<S extends FieldSpecs> {
       if (isSnapshot(update)) this.#keep(undefined)
       return true
     }
-    if (this.#followsRepetition(update)) return false
     const journal = this.#currentJournal()
     const { confirmed, contradicted } = compare(this.#copy, journal, this.pending.provisional, update)
     if (contradicted.length > 0) {
@@ -136,29 +139,6 @@ export class Ledger<S extends FieldSpecs> {
     this.#confirming = confirmed
     for (const actor of repeatedIn(update, this.#copy.state.doc, this.pending.provisional)) this.repeated.add(actor)
     return true
-  }
-
-  /** Joins a repetition that begins in the update. The new subscription then receives that update again. */
-  #followsRepetition(update: Uint8Array): boolean {
-    if (this.awaited === undefined) return false
-    const headers = changesIn(update).map((bytes) => openChange(bytes).header)
-    const lost = this.givenUpBy(headers.flatMap(({ actor, first }) => (first === 1 ? actor : [])))
-    if (lost.length > 0) this.giveUp(lost)
-    return lost.length > 0
-  }
-
-  /** Returns the awaited change if one of these new actors shows that another device has given it up. */
-  givenUpBy(actors: readonly ActorId[]): readonly LocalChange[] {
-    const lost = this.awaited && actors.length > 0 ? [this.awaited] : []
-    return [...(this.#jointPlan(lost)?.actors.values() ?? [])].some((actor) => actors.includes(actor)) ? lost : []
-  }
-
-  /** Encrypted edits can be sealed only by their author. */
-  #jointPlan(lost: readonly LocalChange[]): JointPlan | undefined {
-    if (lost.length === 0 || this.#content || this.isUnsure) return undefined
-    const { doc, pending } = this.#copy.state
-    const plan = planJointly(lost, withDependents(pending, new Set(lost), new Set(this.pending.own)))
-    return plan && [...plan.actors.values()].every((actor) => doc.known(actor) === 0) ? plan : undefined
   }
 
   /** Called when the admitted update has been applied and queued for the storage. */
@@ -194,11 +174,6 @@ export class Ledger<S extends FieldSpecs> {
     }
     if (state.pending.length > 0) state.remote?.send()
     else this.#parts.onStatus()
-  }
-
-  /** Removes changes that the other devices are losing too. */
-  giveUp(lost: readonly LocalChange[]): void {
-    this.remove({ lost, isUnsure: this.isUnsure, joint: this.#jointPlan(lost) })
   }
 
   remove(removal: Removal): void {

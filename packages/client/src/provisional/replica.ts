@@ -12,16 +12,17 @@ import { actionFor, type RefusalAction } from '../recovery/refusal-policy.ts'
 import type { Refused } from '../recovery/settle.ts'
 import type { StateMessage } from '../tabs/tab-messages.ts'
 import { beginningsOf } from './changes.ts'
-import { Deadline } from './deadline.ts'
+import { LateChanges } from './late-changes.ts'
 import { Ledger } from './ledger.ts'
 import { provisionalLimits } from './limits.ts'
 import { forPeer } from './own-changes.ts'
 import { WatchedRemote } from './remote.ts'
 import type { ProvisionalState } from './tab-messages.ts'
-import type { DocumentSource, ProvisionalDocument, Source, Verdict } from './types.ts'
+import type { Courier, DocumentSource, ProvisionalDocument, Source, Verdict } from './types.ts'
 
 export interface Settings {
   readonly sources: readonly Source[]
+  readonly courier?: ((document: ProvisionalDocument) => Courier) | undefined
   readonly waitMsMax?: number | undefined
 }
 
@@ -31,7 +32,8 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   readonly options: ReplicaOptions<FieldSpecs>
   readonly #copy: LocalCopy<S>
   readonly #ledger: Ledger<S>
-  readonly #deadline: Deadline
+  readonly #late: LateChanges
+  readonly #courier: Courier | undefined
   #sources: readonly DocumentSource[] = []
   /** Identifies the connection while the subscription has caught up. */
   #connection: object | undefined
@@ -42,12 +44,15 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   #isScheduled = false
   #isClosed = false
 
-  constructor(options: ReplicaOptions<S>, parts: Refused<S>, { sources, waitMsMax }: Settings) {
+  constructor(options: ReplicaOptions<S>, parts: Refused<S>, { sources, courier, waitMsMax }: Settings) {
     const { copy, subscription } = parts
     this.options = options as unknown as ReplicaOptions<FieldSpecs>
     this.#copy = copy
     this.#ledger = new Ledger(options, parts)
-    this.#deadline = new Deadline({
+    this.#courier = courier?.(this)
+    this.#late = new LateChanges({
+      ledger: this.#ledger,
+      courier: this.#courier,
       host: options.context.host,
       waitMs: waitMsMax ?? provisionalLimits.waitMsMax,
       resubscribe: () => this.#connection && subscription.renew(copy.state),
@@ -61,7 +66,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
       named: () => {},
       replaced: (state, before) => this.#replaced(state, before),
     })
-    this.#sources = sources.map((source) => source(this))
+    this.#sources = [this.#courier ?? {}, ...sources.map((source) => source(this))]
   }
 
   get own(): readonly LocalChange[] {
@@ -75,6 +80,10 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   get access(): AccessState | undefined {
     return this.#copy.access
+  }
+
+  get hasProvisional(): boolean {
+    return !this.#ledger.isEmpty
   }
 
   version(): VersionVector {
@@ -105,6 +114,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   }
 
   resume(parts: readonly Uint8Array[]): void {
+    if (this.hasProvisional) this.#courier?.onResumed()
     this.#ledger.resume(parts)
   }
 
@@ -137,7 +147,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   close(): void {
     this.#isClosed = true
-    this.#deadline.clear()
+    this.#late.clear()
     for (const source of this.#sources) source.close?.()
     this.#sources = []
   }
@@ -201,6 +211,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   #suspended(): void {
     this.#connection = undefined
     this.#ledger.onSuspended()
+    if (this.#courier?.isSigning) this.#ledger.isUnsure = true
     for (const source of this.#sources) source.onSuspended?.()
   }
 
@@ -211,14 +222,13 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     const isGone = (change: LocalChange): boolean =>
       doc.known(change.actor) < change.last || (kept.get(nameOf(change)) ?? change.bytes) !== change.bytes
     const gone = before.pending.filter((change) => isOfNode(change.actor, this.#node) && isGone(change))
-    this.#tellWithdrawn(gone, this.#ledger.transition?.peers.length ? [{ actor: doc.actor.id, counter: 0 }] : [])
+    this.#tellWithdrawn(gone)
     this.#schedule()
   }
 
-  /** @param successor the actor of a joint repetition, with the counter 0. */
-  #tellWithdrawn(changes: readonly LocalChange[], successor: readonly Dot[] = []): void {
+  #tellWithdrawn(changes: readonly LocalChange[]): void {
     if (changes.length === 0) return
-    for (const source of this.#sources) source.onWithdrawn?.([...beginningsOf(changes), ...successor])
+    for (const source of this.#sources) source.onWithdrawn?.(beginningsOf(changes))
   }
 
   #schedule(): void {
@@ -238,28 +248,24 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
       this.#tellWithdrawn(this.own)
     }
     const lost = this.#isRefused ? ledger.pending.provisional : [...this.#takeWithdrawn(), ...this.#overdue()]
-    if (lost.length > 0 && this.#isRefused) ledger.remove({ lost, isUnsure: ledger.isUnsure })
-    else if (lost.length > 0) ledger.giveUp(lost)
+    if (lost.length > 0) ledger.remove({ lost, isUnsure: ledger.isUnsure })
     ledger.trim()
   }
 
-  /** A withdrawal is a peer's claim. It is ignored if the server may have the change; the deadline decides then. */
+  /** A withdrawal is a peer's claim. It is ignored if the server may have the change. */
   #takeWithdrawn(): readonly LocalChange[] {
     const { isUnsure, pending, relayed, repeated } = this.#ledger
     const dots = this.#withdrawn.splice(0)
     if (isUnsure || dots.length + repeated.size === 0) return []
-    const givenUp = this.#ledger.givenUpBy(dots.flatMap(({ actor, counter }) => (counter === 0 ? actor : [])))
-    if (givenUp.length > 0) return givenUp
     for (const actor of repeated) dots.push({ actor, counter: 1 })
     repeated.clear()
-    const isWithdrawn = ({ actor, last }: LocalChange) =>
-      dots.some((dot) => dot.actor === actor && dot.counter > 0 && dot.counter <= last)
+    const isWithdrawn = ({ actor, last }: LocalChange) => dots.some((dot) => dot.actor === actor && dot.counter <= last)
     return pending.provisional.filter((change) => !relayed.has(change) && isWithdrawn(change))
   }
 
   #overdue(): readonly LocalChange[] {
     const { awaited } = this.#ledger
-    if (awaited === undefined) this.#deadline.clear()
-    return awaited && this.#connection && this.#deadline.check(awaited, this.#connection) ? [awaited] : []
+    if (awaited === undefined) this.#late.clear()
+    return awaited && this.#connection && this.#late.check(awaited, this.#connection) ? [awaited] : []
   }
 }

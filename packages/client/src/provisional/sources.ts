@@ -18,7 +18,11 @@ const TIMER_MS_MAX = 2 ** 31 - 1
 const settingsOf = new WeakMap<ClientContext, Settings>()
 
 /** Throws `CLIENT_ARGUMENT` if a document is open already. */
-export function addSource(client: Client, source: Source, { waitMsMax }: Pick<Settings, 'waitMsMax'> = {}): void {
+export function addSource(
+  client: Client,
+  source: Source,
+  { waitMsMax, courier }: Omit<Settings, 'sources'> = {},
+): void {
   const { context, documents } = partsOf(client)
   const [open] = documents.living
   if (open) refuse('CLIENT_ARGUMENT', `call this function before opening documents: "${open.id}" is open`)
@@ -29,7 +33,11 @@ export function addSource(client: Client, source: Source, { waitMsMax }: Pick<Se
     )
   }
   const before = settingsOf.get(context)
-  const settings = { sources: [...(before?.sources ?? []), source], waitMsMax: waitMsMax ?? before?.waitMsMax }
+  const settings = {
+    sources: [...(before?.sources ?? []), source],
+    waitMsMax: waitMsMax ?? before?.waitMsMax,
+    courier: courier ?? before?.courier,
+  }
   settingsOf.set(context, settings)
   Object.assign(context, {
     extend: <S extends FieldSpecs>(options: ReplicaOptions<S>, parts: unknown) =>

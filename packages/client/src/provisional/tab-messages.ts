@@ -10,8 +10,6 @@ export interface Recipe {
   readonly start: readonly Uint8Array[]
   readonly edits: readonly Uint8Array[]
   readonly actor: ActorId
-  /** The new actors of the other nodes whose edits were repeated too. */
-  readonly peers: readonly ActorId[]
 }
 
 export interface Transition extends Recipe {

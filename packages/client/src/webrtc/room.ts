@@ -13,6 +13,7 @@ import {
 } from '@joinery/sync/internal'
 import type { PeerState } from '../document/presence.ts'
 import type { DocumentSource, ProvisionalDocument } from '../provisional/types.ts'
+import type { SigningCourier } from './courier.ts'
 import { countersOf } from './inbox.ts'
 import type { WebRtcLimits } from './limits.ts'
 import { Member, type MemberOwner } from './member.ts'
@@ -22,6 +23,7 @@ import { MergedPresence } from './presence.ts'
 
 interface RoomOptions {
   readonly mesh: Mesh
+  readonly courier: SigningCourier
   /** The server derives this page's id from it. */
   readonly secret: string
   readonly onClose: () => void
@@ -29,6 +31,7 @@ interface RoomOptions {
 
 export class Room implements DocumentSource, MemberOwner {
   readonly document: ProvisionalDocument
+  readonly courier: SigningCourier
   readonly limits: WebRtcLimits
   readonly #options: RoomOptions
   readonly #members = new Map<string, Member>()
@@ -45,6 +48,7 @@ export class Room implements DocumentSource, MemberOwner {
 
   constructor(document: ProvisionalDocument, options: RoomOptions) {
     this.document = document
+    this.courier = options.courier
     this.limits = options.mesh.limits
     this.#options = options
   }

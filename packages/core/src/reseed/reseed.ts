@@ -11,6 +11,7 @@ import type { Anchoring, Container } from '../kernel/container.ts'
 import { blockFormat } from '../kernel/frame.ts'
 import { FORMAT_2_SUFFIX } from '../kernel/later-format.ts'
 import { anchoringIn } from '../kernel/spec.ts'
+import { concurrentTools } from '../repeat/concurrent.ts'
 import { RepeatedEdits } from '../repeat/edits.ts'
 import * as $ from '../repeat/keys.ts'
 import { RepeatedSeries } from '../repeat/series.ts'
@@ -40,10 +41,9 @@ export function reseed<S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Re
       : pair(reseeding, final, target)
   const series = new RepeatedSeries<S, { bytes: Uint8Array; index: number }>({
     load: () => load([seed]),
-    final,
+    tools: concurrentTools(final, isSeedActor),
     again,
     target,
-    isSeen: isSeedActor,
   })
   for (const [i, bytes] of edits.entries()) series.repeat({ bytes, index: i + 1 })
   series.flush()
