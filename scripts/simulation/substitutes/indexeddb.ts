@@ -8,4 +8,5 @@ export const versionFor = () => 0
 export const openExisting = async () => undefined
 export const valuesInOrigin = async () => []
 export const openBasicStore = async () => disk().open()
+export const openPageStore = openBasicStore
 export const readIndexedDb = <Result>(_: unknown, read: (store: Store) => Result) => read(disk().open())

@@ -1,16 +1,12 @@
 /** Browser storage, shared by all tabs of an application. */
 import type { IndexedDbStoreOptions } from '@joinery/storage/indexeddb'
-import { defaultIndexedDbLimits } from '@joinery/storage/indexeddb/limits'
-import { afterRunning } from '@joinery/storage/indexeddb/timeout'
-import { openBasicStore, versionFor } from '@joinery/storage/internal/basic-indexeddb'
-import { type Store, StoreError } from '@joinery/sync'
+import { openPageStore } from '@joinery/storage/internal/page-store'
+import type { Store } from '@joinery/sync'
 import type { StorageProvider } from '../client/storage-provider.ts'
 import { Bus, type TabsPlatform } from '../tabs/bus.ts'
-import { earlierTabs, formatOf } from '../tabs/earlier-tabs.ts'
-import { pageLocks, whenPutAside } from '../tabs/page-locks.ts'
+import { whenPutAside } from '../tabs/page-locks.ts'
 import { orNothing, sharedStorage } from '../tabs/shared-storage.ts'
 import { tabShelf } from '../tabs/tab-shelf.ts'
-import type { SharedStore } from '../tabs/tab-store.ts'
 import { tabsPlatform } from '../tabs/tabs-platform.ts'
 import { pageWriteAhead } from './page-write-ahead.ts'
 
@@ -25,8 +21,7 @@ export interface BrowserStorageOptions extends Pick<IndexedDbStoreOptions, 'limi
 }
 
 /**
- * Stores documents in IndexedDB, with one client per tab. All tabs share the storage and one connection. One tab owns
- * both; when that tab closes, another takes over.
+ * Stores documents in IndexedDB, with one client per tab. All tabs share the storage, and each has its own connection.
  *
  * If the browser denies storage, documents are kept in memory, as reported by `client.status.storage`. Without Web
  * Locks only one tab works; documents in other tabs fail with `CLIENT_STORAGE_LOCKED`.
@@ -37,44 +32,16 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
   if (shared === undefined) {
     return { name, open: () => orNothing(openIndexedDb(options)), writeAhead: pageWriteAhead(name, async () => true) }
   }
-  const own = pageLocks(shared.locks)
-  const bus = new Bus(name, { ...shared, locks: own.locks })
-  whenPutAside(() => {
-    bus.close()
-    own.letGo()
-  })
-  const { answerMsMax = defaultIndexedDbLimits.answerMsMax } = options.limits ?? {}
-  const openStore = async (): Promise<Store> => {
-    const waiting = new AbortController()
-    const stop = afterRunning(answerMsMax, () => waiting.abort())
-    const { signal } = waiting
-    try {
-      return await openIndexedDb({
-        ...options,
-        whenLocked: 'wait',
-        signal,
-        platform: { ...platform, locks: own.locks },
-      })
-    } catch (error) {
-      if (!(error instanceof StoreError) || error.code !== 'STORE_LOCKED') throw error
-      // Report a retryable error: the tab that owned the storage has closed, so its lock will be free soon.
-      throw new StoreError('STORE_IO', error.message, { cause: error })
-    } finally {
-      stop()
-    }
-  }
-  const wouldUpgrade = async () => (await formatOf(platform?.indexedDB ?? indexedDB, name)) < versionFor(options)
-  const earlier = earlierTabs(bus, wouldUpgrade, answerMsMax)
+  const bus = new Bus(name, shared)
+  whenPutAside(() => bus.close())
   return {
-    ...sharedStorage(bus, openStore, answerMsMax, earlier),
+    ...sharedStorage(bus, () => openIndexedDb(options)),
     name,
     shelf: tabShelf(name),
     writeAhead: pageWriteAhead(name, (actor) => bus.isFree(`actor/${actor}`)),
   }
 }
 
-/** Imported statically: by the time an old tab takes over the storage, a deployment may have removed its chunks. */
-async function openIndexedDb(options: IndexedDbStoreOptions): Promise<Store> {
-  const store: SharedStore = await openBasicStore(options)
-  return store as Store
+async function openIndexedDb(options: BrowserStorageOptions): Promise<Store> {
+  return (await openPageStore(options)) as unknown as Store
 }

@@ -8,19 +8,23 @@ import { restoreDeviceIds } from './device-id.ts'
 /** Larger changes skip `localStorage`: encoding one as text takes milliseconds, and only a few would fit. */
 const CHANGE_BYTES_MAX = 1_000_000
 
-/** Returns the key for `UnwrittenUpdates`. Avoids the `joinery-edits` prefix, which older releases read as edits. */
-export const updatesKey = (name: string, tenant: string, id: string): string =>
-  `joinery-updates:${name}/${JSON.stringify([tenant, id])}`
+const KINDS = ['edits', 'updates', 'ends'] as const
 
-export interface LocalWriteAhead extends WriteAhead {
+/** Returns the prefix of a document's keys. */
+export const prefixOf = (name: string, kind: (typeof KINDS)[number], tenant: string, id: string): string =>
+  `joinery-page-${kind}:${name}/${JSON.stringify([tenant, id])}/`
+
+export const keysIn = (texts: Storage, prefix: string): string[] =>
+  Object.keys(texts).filter((key) => key.startsWith(prefix))
+
+interface LocalWriteAhead extends WriteAhead {
   /** Writes a change synchronously. Returns false if it is too large or `localStorage` is full. */
   put(...args: Parameters<WriteAhead['put']>): boolean
-  has(...args: Parameters<WriteAhead['drop']>): boolean
 }
 
 /**
  * @param name the name of the storage.
- * @param isGone resolves to true if no open page uses the actor.
+ * @param isGone resolves to true if no other open page uses the actor.
  */
 export function localWriteAhead(
   name: string,
@@ -28,9 +32,9 @@ export function localWriteAhead(
 ): LocalWriteAhead | undefined {
   const texts = localTexts()
   if (texts === undefined) return undefined
-  const all = `joinery-edits:${name}/`
-  const of = (tenant: string, id: string): string => `${all}${JSON.stringify([tenant, id])}/`
-  const keys = (prefix: string): string[] => Object.keys(texts).filter((key) => key.startsWith(prefix))
+  const all = `joinery-page-edits:${name}/`
+  const of = (tenant: string, id: string): string => prefixOf(name, 'edits', tenant, id)
+  const keys = (prefix: string): string[] => keysIn(texts, prefix)
   return {
     put(tenant, id, own) {
       if (own.bytes.length > CHANGE_BYTES_MAX) return false
@@ -44,7 +48,6 @@ export function localWriteAhead(
         return false
       }
     },
-    has: (tenant, id, own) => of(tenant, id) + nameOf(own) in texts,
     drop: (tenant, id, own) => texts.removeItem(of(tenant, id) + nameOf(own)),
     async leftBehind(tenant, id) {
       const found = keys(of(tenant, id)).flatMap((key) => changeOf(texts.getItem(key)))
@@ -61,7 +64,7 @@ export function localWriteAhead(
       return [...new Set(ids)]
     },
     forget(tenant, id) {
-      for (const key of [...keys(of(tenant, id)), updatesKey(name, tenant, id)]) texts.removeItem(key)
+      for (const key of KINDS.flatMap((kind) => keys(prefixOf(name, kind, tenant, id)))) texts.removeItem(key)
     },
   }
 }

@@ -7,7 +7,7 @@ import type { Peers, SyncSession } from '@joinery/sync'
 import type { EventFrame } from '@joinery/sync/internal'
 import type { Turn } from '../connection/device-user.ts'
 import type { ServerClock } from '../connection/server-clock.ts'
-import type { ReplicaExtension, TabExtension } from '../document/extension.ts'
+import type { ReplicaExtension } from '../document/extension.ts'
 import type { LiveDocEvent } from '../document/types.ts'
 import type { DeviceLists } from '../lists/device-lists.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
@@ -45,7 +45,6 @@ export interface ClientContext {
   readonly replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) => DocReplica<S>
   /** Set by `provisional/`. `parts` is the replica's `Refused`, which cannot be imported here without a cycle. */
   readonly extend?: <S extends FieldSpecs>(options: ReplicaOptions<S>, parts: unknown) => ReplicaExtension
-  readonly provisional?: TabExtension
   /** Set by `connectPages`. Returns whether a document's presence continues without a subscription. */
   readonly keepsPresence?: (
     document: { readonly facade: object; readonly isReady: boolean; readonly turn: Turn },

@@ -9,6 +9,7 @@ import { type LoadedReplica, loadReplica } from './load.ts'
 import { documentOf, recordPrefix, scopeOf, scopePrefix } from './record-listing.ts'
 import {
   documentKey,
+  leftName,
   parkedPrefix,
   readRecord,
   recordName,
@@ -88,7 +89,7 @@ async function isFromAnotherStore(storage: OpenStorage, context: ClientContext, 
 }
 
 function inspect(storage: OpenStorage, context: ClientContext, id: string): Promise<LoadedReplica> {
-  return loadReplica(storage, { id, context, drawn: context.drawActorId(), isTakingOver: false })
+  return loadReplica(storage, { id, context })
 }
 
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
@@ -112,7 +113,7 @@ async function remove({ store, epoch }: OpenStorage, context: ClientContext, id:
     const values = await withoutDamaged(store, () => store.values(prefix(scope, id)))
     for (const value of values) await store.setValue(value.name, undefined)
   }
-  for (const nameOf of [undoName, rowName]) await store.setValue(nameOf(scope, id), undefined)
+  for (const nameOf of [undoName, rowName, leftName]) await store.setValue(nameOf(scope, id), undefined)
   try {
     const keyOf = (each: number) => documentKey(scope, id, each)
     await endGeneration(store, keyOf(generation))

@@ -16,7 +16,6 @@ import { provisionalLimits } from './limits.ts'
 import { forServer } from './own-changes.ts'
 import { Partition } from './partition.ts'
 import { type Removal, stateWithout } from './rebuild.ts'
-import type { Transition } from './tab-messages.ts'
 import type { Verdict } from './types.ts'
 
 export class Ledger<S extends FieldSpecs> {
@@ -32,8 +31,6 @@ export class Ledger<S extends FieldSpecs> {
   readonly #content: Content<S> | undefined
   #partition: Partition
   #journal: Journal<S> | undefined
-  /** How the journal's document came about, if by a removal. */
-  #transition: Transition | undefined
   /** The changes that the update being applied confirms. */
   #confirming: readonly LocalChange[] = []
 
@@ -70,10 +67,6 @@ export class Ledger<S extends FieldSpecs> {
   get awaited(): LocalChange | undefined {
     const [first] = this.pending.provisional
     return first && first === this.#copy.state.pending[0] && !this.relayed.has(first) ? first : undefined
-  }
-
-  get transition(): Transition | undefined {
-    return this.#journal?.doc === this.#copy.state.doc ? this.#transition : undefined
   }
 
   /** Continues with the provisional changes that were found in the storage. */
@@ -141,6 +134,20 @@ export class Ledger<S extends FieldSpecs> {
     return true
   }
 
+  /** Applies an update from the stored log. Returns false if it contradicts a change. */
+  receive(update: Uint8Array): boolean {
+    const journal = this.isEmpty ? undefined : this.#currentJournal()
+    const found = journal && compare(this.#copy, journal, this.pending.provisional, update)
+    if (found?.contradicted.length) return false
+    if (isSnapshot(update)) {
+      journal?.add(update)
+      this.#keep(journal)
+    }
+    this.#copy.state.doc.apply(update)
+    this.#confirm(found?.confirmed ?? [])
+    return true
+  }
+
   /** Called when the admitted update has been applied and queued for the storage. */
   onUpdate(): void {
     this.#confirm(this.#confirming)
@@ -167,11 +174,7 @@ export class Ledger<S extends FieldSpecs> {
     state.pending = state.pending.filter((change) => !done.has(change))
     for (const change of changes) this.relayed.delete(change)
     this.#copy.dropWrittenAhead(changes)
-    if (log) {
-      // These actors get no epoch, so that no tab writes under them.
-      const all = [...log.record.former, ...changes.map(({ actor, last }) => ({ actor, stored: last }))]
-      log.mark({ former: [...new Map(all.map((each) => [each.actor, each])).values()] })
-    }
+    log?.mark({}, changes)
     if (state.pending.length > 0) state.remote?.send()
     else this.#parts.onStatus()
   }
@@ -196,15 +199,8 @@ export class Ledger<S extends FieldSpecs> {
   #removeNow(removal: Removal): void {
     const { copy, parked, subscription } = this.#parts
     const rebuilt = stateWithout(copy, this.#currentJournal(), removal, this.#content)
-    const { doc, base, pending, recipe, parked: edits = [] } = rebuilt
+    const { doc, base, pending, parked: edits = [] } = rebuilt
     this.#keep(base.length > 0 ? new Journal(doc, [...base, ...pending.map(({ bytes }) => bytes)]) : undefined)
-    this.#transition = recipe && {
-      ...recipe,
-      after: copy.log?.record.removal,
-      known: new Map(copy.state.doc.version().entries()),
-      parked: edits.map(({ id }) => id),
-    }
-    copy.log?.mark({ removal: copy.drawName() })
     void parked.park(edits)
     if (edits[0]) copy.waiters.rejectParked(refusedError(edits[0]))
     copy.waiters.settle(this.#partition.of(pending).own[0]?.order)
@@ -226,7 +222,6 @@ export class Ledger<S extends FieldSpecs> {
   #keep(journal: Journal<S> | undefined): void {
     if (journal === this.#journal) return
     this.#journal?.close()
-    this.#transition = undefined
     this.#journal = journal
   }
 }

@@ -4,11 +4,10 @@ import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import { baseOf, type RebuiltState } from '../local/replica-state.ts'
 import { emptyState } from '../recovery/rebuild.ts'
-import { bytesOf, reachOf, withDependents } from './changes.ts'
+import { reachOf, withDependents } from './changes.ts'
 import type { Content, Loss } from './content.ts'
 import type { Journal } from './journal.ts'
 import { type Repeated, repeatEdits } from './repeat.ts'
-import type { Recipe } from './tab-messages.ts'
 
 export interface Removal {
   readonly lost: readonly LocalChange[]
@@ -16,10 +15,6 @@ export interface Removal {
   readonly isUnsure: boolean
   /** An update from the server that the new state includes. */
   readonly update?: Uint8Array
-}
-
-interface Rebuilt<S extends FieldSpecs> extends RebuiltState<S> {
-  readonly recipe?: Recipe
 }
 
 type Repeat<S extends FieldSpecs> = (loss: Pick<Loss<S>, 'edits' | 'removed' | 'target'>) => Repeated
@@ -30,7 +25,7 @@ export function stateWithout<S extends FieldSpecs>(
   journal: Journal<S>,
   removal: Removal,
   content: Content<S> | undefined,
-): Rebuilt<S> {
+): RebuiltState<S> {
   const repeat: Repeat<S> = (loss) => {
     const repeatOuter = (edits: readonly LocalChange[]) => repeatEdits(copy, journal.parts, edits, loss.target)
     return content?.repeat({ ...loss, repeatOuter, repeatEdits }) ?? repeatOuter(loss.edits)
@@ -52,7 +47,7 @@ function rebuild<S extends FieldSpecs>(
   journal: Journal<S>,
   { lost, isUnsure, update }: Removal,
   repeat: Repeat<S>,
-): Rebuilt<S> | undefined {
+): RebuiltState<S> | undefined {
   const { state } = copy
   const own = new Set(copy.own)
   const updates = update ? [new Uint8Array(update)] : []
@@ -70,8 +65,7 @@ function rebuild<S extends FieldSpecs>(
   const repeated = repeat({ edits, removed, target: isUnsure ? undefined : doc })
   const gone = new Set(removed)
   const kept = state.pending.filter((change) => !gone.has(change) && isUnstored(change))
-  const recipe = { history: journal.parts, start, edits: isUnsure ? [] : bytesOf(edits), actor: actor.id }
-  return { ...assemble(copy, journal, { ...repeated, doc, kept, updates }), actor, recipe }
+  return { ...assemble(copy, journal, { ...repeated, doc, kept, updates }), actor }
 }
 
 interface Outcome<S extends FieldSpecs> extends Repeated {

@@ -7,17 +7,16 @@ import type { ReplicaExtension } from '../document/extension.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
+import { isSame } from '../local/stored-document.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { actionFor, type RefusalAction } from '../recovery/refusal-policy.ts'
 import type { Refused } from '../recovery/settle.ts'
-import type { StateMessage } from '../tabs/tab-messages.ts'
 import { beginningsOf } from './changes.ts'
 import { LateChanges } from './late-changes.ts'
 import { Ledger } from './ledger.ts'
 import { provisionalLimits } from './limits.ts'
 import { forPeer } from './own-changes.ts'
 import { WatchedRemote } from './remote.ts'
-import type { ProvisionalState } from './tab-messages.ts'
 import type { Courier, DocumentSource, ProvisionalDocument, Source, Verdict } from './types.ts'
 
 export interface Settings {
@@ -59,11 +58,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     })
     const schedule = (): void => this.#schedule()
     copy.observers.add({
-      isShared: () => false,
-      written: schedule,
-      received: schedule,
-      stored: schedule,
-      named: () => {},
+      changed: schedule,
       replaced: (state, before) => this.#replaced(state, before),
     })
     this.#sources = [this.#courier ?? {}, ...sources.map((source) => source(this))]
@@ -136,9 +131,9 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     return remote
   }
 
-  forTab(state: StateMessage): ProvisionalState {
-    const transition = state.anew ? this.#ledger.transition : undefined
-    return { ...state, removal: this.#copy.log?.record.removal, transition }
+  receive(update: Uint8Array): boolean {
+    this.#schedule()
+    return this.#ledger.receive(update)
   }
 
   present(state: Uint8Array): void {
@@ -216,11 +211,9 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   }
 
   #replaced({ doc, pending }: ReplicaState<S>, before: ReplicaState<S>): void {
-    // The new state is stored. If the page closed now, the next one would recover repeated edits a second time.
-    if (pending.length > 0) this.#copy.dropWrittenAhead(before.pending)
     const kept = new Map(pending.map((change) => [nameOf(change), change.bytes]))
     const isGone = (change: LocalChange): boolean =>
-      doc.known(change.actor) < change.last || (kept.get(nameOf(change)) ?? change.bytes) !== change.bytes
+      doc.known(change.actor) < change.last || !isSame(kept.get(nameOf(change)) ?? change.bytes, change.bytes)
     const gone = before.pending.filter((change) => isOfNode(change.actor, this.#node) && isGone(change))
     this.#tellWithdrawn(gone)
     this.#schedule()

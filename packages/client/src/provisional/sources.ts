@@ -5,11 +5,7 @@ import { refuse } from '@joinery/http-client/common'
 import type { ClientContext, ReplicaOptions } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
-import { isMadeBy } from '../local/unsent.ts'
 import type { Refused } from '../recovery/settle.ts'
-import type { StateMessage } from '../tabs/tab-messages.ts'
-import type { FollowerParts } from './carry-over.ts'
-import { hasMissedRemoval, receiveState } from './follower.ts'
 import { ProvisionalReplica, type Settings } from './replica.ts'
 import type { Source } from './types.ts'
 
@@ -46,10 +42,5 @@ export function addSource(
         parts as Refused<S>,
         options.isBackground ? { ...settings, sources: [] } : settings,
       ),
-    provisional: {
-      isAmong: (changes) => changes.some((change) => !isMadeBy(change, context.nodeId)),
-      hasMissedRemoval,
-      receiveState: (parts, state) => receiveState(parts as FollowerParts<FieldSpecs>, state as StateMessage),
-    },
   } satisfies Partial<ClientContext>)
 }
