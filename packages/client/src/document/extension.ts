@@ -1,6 +1,7 @@
 /** The hooks through which `provisional/` takes part in a replica, so that other pages do not carry its code. */
 import type { FollowedEvents, RemoteDocument, RemoteOptions } from '@joinery/sync'
 import type { LocalChange } from '../local/pending-changes.ts'
+import type { ParkedEdit } from '../local/records.ts'
 
 export interface ReplicaExtension {
   /** The pending changes that were made on this device. */
@@ -11,6 +12,11 @@ export interface ReplicaExtension {
   follow(options: RemoteOptions, events: FollowedEvents): RemoteDocument
   /** Applies an update that another tab has stored. Returns false if it contradicts a provisional change. */
   receive(update: Uint8Array): boolean
+  /** Returns what takes the place of unwritten changes in the stored `parts`, if they cannot stay as they are. */
+  repeat(
+    changes: readonly LocalChange[],
+    parts: readonly Uint8Array[],
+  ): { readonly changes: LocalChange[]; readonly parked: ParkedEdit[] } | undefined
   present(state: Uint8Array): void
   close(): void
 }

@@ -55,6 +55,8 @@ export class LogWriter {
   replacement: Replacement | undefined
   /** Appended to the actor's epoch while it may have sent changes that the log lacks, so that nobody reuses it. */
   epochSuffix = ''
+  /** Runs once in the next round, when the replica has everything that is stored and no other tab can write. */
+  readonly tasks: (() => void)[] = []
   readonly #options: LogWriterOptions
   /** Entries waiting to be written, in the order applied: server updates, and local changes that were already sent. */
   #queued: NewEntry[] = []
@@ -175,6 +177,7 @@ export class LogWriter {
   }
 
   async #write(stored: StoredDocument, epoch: string): Promise<void> {
+    for (const run of this.tasks.splice(0)) run()
     const { length } = this.#onWritten
     while (this.replacement || this.#parking.length > 0) {
       if (this.replacement) await this.#replace(stored, epoch, this.replacement)

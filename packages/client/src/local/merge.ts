@@ -51,7 +51,8 @@ export function mergeStored<S extends FieldSpecs>(
   const order = logged.pending[0]?.order ?? later[0]?.order ?? copy.nextOrder()
   const left = loaded.leftBehind.map((bytes) => localChange(bytes, copy.nextOrder(), 'made'))
   const parkedIds = new Set([...loaded.parked, ...refused.parked].map(({ id }) => id))
-  const edits = [...own, ...left.filter((edit) => !parkedIds.has(editIdOf(edit)))]
+  const repeated = copy.extension?.repeat(own, loaded.parts)
+  const edits = [...(repeated?.changes ?? own), ...left.filter((edit) => !parkedIds.has(editIdOf(edit)))]
 
   const isContinued = (cause !== 'replaced' || loaded.head) && !showsOnlySeed(logged.doc)
   const origin = edits[0] && openChange(edits[0].bytes).header.incarnation
@@ -97,5 +98,11 @@ export function mergeStored<S extends FieldSpecs>(
   ]
   const parked = lost.size > 0 ? described().flatMap((edit) => (lost.has(edit.id) ? { ...edit, ...ORPHANED } : [])) : []
   const held = new Set(waiting ? orphans : [])
-  return { state, updates, parked, waiting, settled: [...own, ...left.filter((edit) => !held.has(edit))] }
+  return {
+    state,
+    updates,
+    parked: [...parked, ...(repeated?.parked ?? [])],
+    waiting,
+    settled: [...own, ...left.filter((edit) => !held.has(edit))],
+  }
 }

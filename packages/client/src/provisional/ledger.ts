@@ -1,9 +1,9 @@
 /** Adds provisional changes to a document's pending list, and confirms or removes them. */
-import { type ActorId, type ChangeRecord, CoreError, type FieldSpecs, isSnapshot } from '@joinery/core'
+import { type ChangeRecord, CoreError, type FieldSpecs, isSnapshot } from '@joinery/core'
 import type { Outgoing } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
-import type { LocalChange } from '../local/pending-changes.ts'
+import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import { isSame } from '../local/stored-document.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { refusedError } from '../recovery/refused-error.ts'
@@ -16,19 +16,24 @@ import { provisionalLimits } from './limits.ts'
 import { forServer } from './own-changes.ts'
 import { Partition } from './partition.ts'
 import { type Removal, stateWithout } from './rebuild.ts'
+import type { Repeated } from './repeat.ts'
 import type { Verdict } from './types.ts'
+import { repeatUnwritten } from './unwritten.ts'
 
 export class Ledger<S extends FieldSpecs> {
   /** The provisional changes that the server has relayed on the current subscription. */
   readonly relayed: Set<LocalChange> = new Set()
   /** Set until the next catch-up if own changes behind provisional ones may have been sent or delivered. */
-  isUnsure = false
-  /** The actors whose changes their author has repeated under another actor, so that they show twice. */
-  readonly repeated: Set<ActorId> = new Set()
+  isUnsure: boolean
+  /** The names of the changes that their author has taken back, or repeated under another actor. */
+  readonly withdrawn: Set<string> = new Set()
+  isClosed = false
   readonly #context: ClientContext
   readonly #parts: Refused<S>
   readonly #copy: LocalCopy<S>
   readonly #content: Content<S> | undefined
+  /** The number of confirmations that must be stored before own changes are sent. */
+  #unrecorded = 0
   #partition: Partition
   #journal: Journal<S> | undefined
   /** The changes that the update being applied confirms. */
@@ -40,7 +45,8 @@ export class Ledger<S extends FieldSpecs> {
     this.#copy = parts.copy
     this.#partition = new Partition(context.nodeId)
     this.#content = content
-    content?.lead(this)
+    this.isUnsure = context.tabs !== undefined
+    content?.attach(this)
   }
 
   get pending(): Partition {
@@ -60,6 +66,8 @@ export class Ledger<S extends FieldSpecs> {
 
   get sendable(): readonly LocalChange[] {
     const { pending } = this.#copy.state
+    if (this.#unrecorded > 0)
+      return this.pending.own.map((own) => (own.state === 'sent' ? own : { ...own, state: 'made' }))
     return this.isEmpty ? pending : forServer(pending, this.#context.nodeId, this.relayed)
   }
 
@@ -89,7 +97,7 @@ export class Ledger<S extends FieldSpecs> {
     const verdict = this.#copy.state.doc.known(actor) >= first ? 'applied' : this.#apply(record)
     if (isRelayed && verdict === 'applied') {
       const change = this.pending.provisional.findLast((each) => each.first === first && each.actor === actor)
-      if (change && isSame(change.bytes, bytes)) this.relayed.add(change)
+      if (change && isSame(change.bytes, bytes) && !this.#isContested(change)) this.relayed.add(change)
     }
     return verdict
   }
@@ -130,8 +138,24 @@ export class Ledger<S extends FieldSpecs> {
     }
     if (isSnapshot(update)) journal.add(update)
     this.#confirming = confirmed
-    for (const actor of repeatedIn(update, this.#copy.state.doc, this.pending.provisional)) this.repeated.add(actor)
+    this.#noteRepeated(update)
     return true
+  }
+
+  #noteRepeated(update: Uint8Array): void {
+    const { provisional } = this.pending
+    const actors = repeatedIn(update, this.#copy.state.doc, provisional)
+    for (const change of provisional) if (actors.has(change.actor)) this.withdrawn.add(nameOf(change))
+  }
+
+  repeat(changes: readonly LocalChange[], parts: readonly Uint8Array[]): Repeated | undefined {
+    if (this.isEmpty || changes.length === 0 || this.#copy.isEntering) return undefined
+    try {
+      return repeatUnwritten(this.#copy, { journal: this.#currentJournal(), content: this.#content, changes, parts })
+    } catch (error) {
+      if (error instanceof CoreError) return undefined
+      throw error
+    }
   }
 
   /** Applies an update from the stored log. Returns false if it contradicts a change. */
@@ -143,6 +167,7 @@ export class Ledger<S extends FieldSpecs> {
       journal?.add(update)
       this.#keep(journal)
     }
+    if (found) this.#noteRepeated(update)
     this.#copy.state.doc.apply(update)
     this.#confirm(found?.confirmed ?? [])
     return true
@@ -167,6 +192,20 @@ export class Ledger<S extends FieldSpecs> {
     this.relayed.clear()
   }
 
+  /** Whether a change is so late that another tab may be about to repeat the edits behind it. */
+  #isContested({ timeMicros }: LocalChange): boolean {
+    const { tabs, clock } = this.#context
+    return tabs !== undefined && clock.nowMs() - timeMicros / 1000 >= provisionalLimits.deliverAfterMs
+  }
+
+  /** Of a confirmation and a removal, the one that is stored first wins. */
+  async #record(): Promise<void> {
+    this.#unrecorded += 1
+    await this.#copy.log?.save()
+    this.#unrecorded -= 1
+    this.#copy.state.remote?.send()
+  }
+
   #confirm(changes: readonly LocalChange[]): void {
     if (changes.length === 0) return
     const { state, log } = this.#copy
@@ -175,25 +214,38 @@ export class Ledger<S extends FieldSpecs> {
     for (const change of changes) this.relayed.delete(change)
     this.#copy.dropWrittenAhead(changes)
     log?.mark({}, changes)
+    if (changes.some((change) => this.#isContested(change))) void this.#record()
     if (state.pending.length > 0) state.remote?.send()
     else this.#parts.onStatus()
   }
 
   remove(removal: Removal): void {
-    if (this.#content) this.#removeLater(removal, this.#content)
+    if (this.#content || this.#context.tabs) this.#removeLater(removal)
     else this.#removeNow(removal)
   }
 
-  /** Ends the subscription first, so that no change is confirmed, refused or offered while the content prepares. */
-  #removeLater({ update, ...rest }: Removal, content: Content<S>): void {
-    const { state } = this.#copy
+  /** Ends the subscription first, so that nothing is refused or offered while the content or another tab is busy. */
+  #removeLater({ update, ...rest }: Removal): void {
+    const { state, log } = this.#copy
     const removal = { ...rest, ...(update && { update: new Uint8Array(update) }) }
     state.position = (state.remote ?? state).position
     this.#parts.subscription.leave(state)
     state.remote = undefined
-    content.prepare(() => {
-      if (state === this.#copy.state && state.remote === undefined) this.#removeNow(removal)
-    })
+    const remove = (): void => {
+      if (this.isClosed || state !== this.#copy.state || state.remote !== undefined) return
+      const pending = new Set(state.pending)
+      // Another tab may have seen the server store them.
+      if (removal.lost.every((change) => pending.has(change))) this.#removeNow(removal)
+      else this.#parts.subscription.begin(state)
+    }
+    const exclusively = (task: () => void): void => {
+      if (log && this.#context.tabs) {
+        log.tasks.push(task)
+        void log.write()
+      } else task()
+    }
+    if (this.#content) this.#content.prepare(remove, exclusively)
+    else exclusively(remove)
   }
 
   #removeNow(removal: Removal): void {
@@ -210,6 +262,9 @@ export class Ledger<S extends FieldSpecs> {
   /** Releases a journal that is no longer needed. */
   trim(): void {
     if (this.isEmpty && (this.#journal?.isLong || this.#journal?.doc !== this.#copy.state.doc)) this.#keep(undefined)
+    if (this.isEmpty) this.relayed.clear()
+    // Another tab may log a provisional change at any time.
+    if (this.#context.tabs && this.#copy.state.synced) this.#currentJournal()
   }
 
   #currentJournal(): Journal<S> {

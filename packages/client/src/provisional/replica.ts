@@ -17,6 +17,7 @@ import { Ledger } from './ledger.ts'
 import { provisionalLimits } from './limits.ts'
 import { forPeer } from './own-changes.ts'
 import { WatchedRemote } from './remote.ts'
+import type { Repeated } from './repeat.ts'
 import type { Courier, DocumentSource, ProvisionalDocument, Source, Verdict } from './types.ts'
 
 export interface Settings {
@@ -36,12 +37,9 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   #sources: readonly DocumentSource[] = []
   /** Identifies the connection while the subscription has caught up. */
   #connection: object | undefined
-  /** Withdrawals that wait until the state can be replaced. */
-  #withdrawn: Dot[] = []
   /** Set from a refusal until the server accepts changes again. Nothing is exchanged meanwhile. */
   #wasRefused = false
   #isScheduled = false
-  #isClosed = false
 
   constructor(options: ReplicaOptions<S>, parts: Refused<S>, { sources, courier, waitMsMax }: Settings) {
     const { copy, subscription } = parts
@@ -86,7 +84,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   }
 
   offer(change: ChangeRecord, isRelayed = false): Verdict {
-    if (!this.#isExchanging || this.#withdrawn.length > 0) return 'early'
+    if (!this.#isExchanging || (this.#ledger.withdrawn.size > 0 && !this.#ledger.isUnsure)) return 'early'
     const verdict = this.#ledger.add(change, isRelayed && this.#connection !== undefined)
     // A relayed change may release own ones.
     if (isRelayed && this.own.length > 0 && verdict === 'applied') this.#copy.state.remote?.send()
@@ -95,7 +93,11 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   }
 
   withdraw(from: readonly Dot[]): void {
-    this.#withdrawn = [...this.#withdrawn, ...from]
+    const { pending, withdrawn } = this.#ledger
+    for (const change of pending.provisional) {
+      if (from.some(({ actor, counter }) => actor === change.actor && counter <= change.last))
+        withdrawn.add(nameOf(change))
+    }
     this.#schedule()
   }
 
@@ -136,12 +138,16 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     return this.#ledger.receive(update)
   }
 
+  repeat(changes: readonly LocalChange[], parts: readonly Uint8Array[]): Repeated | undefined {
+    return this.#ledger.repeat(changes, parts)
+  }
+
   present(state: Uint8Array): void {
     for (const source of this.#sources) source.onPresent?.(state)
   }
 
   close(): void {
-    this.#isClosed = true
+    this.#ledger.isClosed = true
     this.#late.clear()
     for (const source of this.#sources) source.close?.()
     this.#sources = []
@@ -159,7 +165,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   /** Whether the state is loaded and written, so that it may be changed or replaced. */
   get #isSteady(): boolean {
-    return !this.#isClosed && !this.#copy.isEntering && this.#copy.state.remote !== undefined
+    return !this.#ledger.isClosed && !this.#copy.isEntering && this.#copy.state.remote !== undefined
   }
 
   get #isExchanging(): boolean {
@@ -245,15 +251,13 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     ledger.trim()
   }
 
-  /** A withdrawal is a peer's claim. It is ignored if the server may have the change. */
+  /** A withdrawal is a peer's claim. It waits while the server may have the change. */
   #takeWithdrawn(): readonly LocalChange[] {
-    const { isUnsure, pending, relayed, repeated } = this.#ledger
-    const dots = this.#withdrawn.splice(0)
-    if (isUnsure || dots.length + repeated.size === 0) return []
-    for (const actor of repeated) dots.push({ actor, counter: 1 })
-    repeated.clear()
-    const isWithdrawn = ({ actor, last }: LocalChange) => dots.some((dot) => dot.actor === actor && dot.counter <= last)
-    return pending.provisional.filter((change) => !relayed.has(change) && isWithdrawn(change))
+    const { isUnsure, pending, relayed, withdrawn } = this.#ledger
+    if (isUnsure || withdrawn.size === 0) return []
+    const lost = pending.provisional.filter((change) => !relayed.has(change) && withdrawn.has(nameOf(change)))
+    withdrawn.clear()
+    return lost
   }
 
   #overdue(): readonly LocalChange[] {

@@ -11,7 +11,7 @@ import type { ReplicaOptions } from '../client/context.ts'
  */
 export type Verdict = 'applied' | 'early' | 'rejected'
 
-/** An open document, in the tab that leads it. For an encrypted document, this is its carrier. */
+/** An open document. For an encrypted document, this is its carrier. */
 export interface ProvisionalDocument {
   readonly options: ReplicaOptions<FieldSpecs>
   /** Undefined until the server has confirmed an incarnation. Nothing is exchanged before that. */
@@ -65,5 +65,5 @@ export interface Courier extends DocumentSource {
   revoke(): Promise<boolean>
 }
 
-/** Called for each document that this tab begins to lead. */
+/** Called for each document that this tab opens. */
 export type Source = (document: ProvisionalDocument) => DocumentSource

@@ -27,7 +27,7 @@ export interface ConnectedPage {
 export interface PageConnectionsStatus {
   /** Whether there is a WebRTC implementation. */
   readonly supported: boolean
-  /** The connected pages. Empty in a tab that gets all its documents through other tabs. */
+  /** The connected pages. Empty if other tabs make the connections for all of this tab's documents. */
   readonly pages: readonly ConnectedPage[]
   /** The last failure, for diagnosis; undefined once a connection opens. Edits still go through the server. */
   readonly lastError: Error | undefined
