@@ -66,7 +66,7 @@ export class Connections {
     this.first = this.#open()
     this.#tabs = options.tabs?.channel?.<string | undefined>(`online/${options.tenant}`, (signedIn) => {
       // Ask for a credential again if another user has signed in through that tab.
-      if (signedIn !== undefined && signedIn !== (this.subject ?? signedIn) && !options.subject)
+      if (typeof signedIn === 'string' && signedIn !== (this.subject ?? signedIn) && !options.subject)
         this.first.connection.again()
       else for (const { connection } of this.#lines) if (connection.state === 'offline') connection.now()
     })
