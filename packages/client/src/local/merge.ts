@@ -51,8 +51,12 @@ export function mergeStored<S extends FieldSpecs>(
   const order = logged.pending[0]?.order ?? later[0]?.order ?? copy.nextOrder()
   const left = loaded.leftBehind.map((bytes) => localChange(bytes, copy.nextOrder(), 'made'))
   const parkedIds = new Set([...loaded.parked, ...refused.parked].map(({ id }) => id))
+  const ownIds = new Set(own.map(editIdOf))
   const repeated = copy.extension?.repeat(own, loaded.parts)
-  const edits = [...(repeated?.changes ?? own), ...left.filter((edit) => !parkedIds.has(editIdOf(edit)))]
+  const edits = [
+    ...(repeated?.changes ?? own),
+    ...left.filter((edit) => !parkedIds.has(editIdOf(edit)) && !ownIds.has(editIdOf(edit))),
+  ]
 
   const isContinued = (cause !== 'replaced' || loaded.head) && !showsOnlySeed(logged.doc)
   const origin = edits[0] && openChange(edits[0].bytes).header.incarnation
@@ -86,7 +90,6 @@ export function mergeStored<S extends FieldSpecs>(
   state.position = loaded.position
   if (cause !== 'replaced' && state.pending.length > 0) state.refusal = logged.refusal
 
-  const ownIds = new Set(own.map(editIdOf))
   const lost = new Set(failed.map(editIdOf))
   const orphans = failed.filter((edit) => !ownIds.has(editIdOf(edit)) && !isSeedActor(edit.actor))
   // Edits that are still without their dependencies after the server has sent everything will never get them.
