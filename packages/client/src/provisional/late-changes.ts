@@ -4,7 +4,7 @@
  */
 import type { FieldSpecs } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
-import type { LocalChange } from '../local/pending-changes.ts'
+import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import { recordOf } from './changes.ts'
 import type { Ledger } from './ledger.ts'
 import { provisionalLimits } from './limits.ts'
@@ -13,7 +13,7 @@ import type { Courier } from './types.ts'
 interface LateOptions {
   readonly host: Host
   readonly waitMs: number
-  readonly ledger: Pick<Ledger<FieldSpecs>, 'pending' | 'leading'>
+  readonly ledger: Pick<Ledger<FieldSpecs>, 'pending' | 'leading' | 'overtaken'>
   readonly courier: Courier | undefined
   readonly resubscribe: () => void
 }
@@ -68,7 +68,8 @@ export class LateChanges {
     const outcome = courier && changes.length > 0 ? await courier.deliver(changes) : 'undeliverable'
     if (wait !== this.#wait) return
     wait.leftMs = Math.max(0, wait.leftMs - waitedMs)
-    const isLost = outcome === 'refused' || (outcome === 'undeliverable' && wait.leftMs === 0)
+    const isDue = wait.leftMs === 0 || ledger.overtaken.has(nameOf(wait.change))
+    const isLost = outcome === 'refused' || (outcome === 'undeliverable' && isDue)
     // Nobody must deliver the own edits behind it once they have been repeated.
     const mustRevoke = isLost && courier?.isSigning && ledger.pending.own.length > 0
     const isOver = mustRevoke ? await courier.revoke() : isLost

@@ -25,8 +25,10 @@ export class Ledger<S extends FieldSpecs> {
   readonly relayed: Set<LocalChange> = new Set()
   /** Set until the next catch-up if own changes behind provisional ones may have been sent or delivered. */
   isUnsure: boolean
-  /** The names of the changes that their author has taken back, or repeated under another actor. */
+  /** The names of the changes that their author has taken back. */
   readonly withdrawn: Set<string> = new Set()
+  /** Those that a new actor of their device has overtaken: it has repeated them, or has another user now. */
+  readonly overtaken: Set<string> = new Set()
   isClosed = false
   readonly #context: ClientContext
   readonly #parts: Refused<S>
@@ -145,7 +147,7 @@ export class Ledger<S extends FieldSpecs> {
   #noteRepeated(update: Uint8Array): void {
     const { provisional } = this.pending
     const actors = repeatedIn(update, this.#copy.state.doc, provisional)
-    for (const change of provisional) if (actors.has(change.actor)) this.withdrawn.add(nameOf(change))
+    for (const change of provisional) if (actors.has(change.actor)) this.overtaken.add(nameOf(change))
   }
 
   repeat(changes: readonly LocalChange[], parts: readonly Uint8Array[]): Repeated | undefined {
@@ -262,7 +264,7 @@ export class Ledger<S extends FieldSpecs> {
   /** Releases a journal that is no longer needed. */
   trim(): void {
     if (this.isEmpty && (this.#journal?.isLong || this.#journal?.doc !== this.#copy.state.doc)) this.#keep(undefined)
-    if (this.isEmpty) this.relayed.clear()
+    if (this.isEmpty) for (const each of [this.relayed, this.overtaken]) each.clear()
     // Another tab may log a provisional change at any time.
     if (this.#context.tabs && this.#copy.state.synced) this.#currentJournal()
   }

@@ -253,7 +253,11 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   /** A withdrawal is a peer's claim. It waits while the server may have the change. */
   #takeWithdrawn(): readonly LocalChange[] {
-    const { isUnsure, pending, relayed, withdrawn } = this.#ledger
+    const { isUnsure, pending, relayed, withdrawn, overtaken } = this.#ledger
+    if (this.#courier === undefined) {
+      for (const name of overtaken) withdrawn.add(name)
+      overtaken.clear()
+    }
     if (isUnsure || withdrawn.size === 0) return []
     const lost = pending.provisional.filter((change) => !relayed.has(change) && withdrawn.has(nameOf(change)))
     withdrawn.clear()
