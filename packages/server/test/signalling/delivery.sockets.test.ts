@@ -71,7 +71,7 @@ it("applies the author's present role, not the courier's", async () => {
   expect(await (await connect(at, 'cal')).ask(ann.sign('hers'))).toBe('refused')
 })
 
-it('takes only what the holder of the ticket has signed for this document, as its own node', async () => {
+it('takes only what the holder of the ticket has signed, as its own node', async () => {
   const { at, ann, ben } = await start()
   const [signed, other] = [ann.sign('hers'), ben.sign('his', 'ann')]
   const [[change, signature]] = signed.changes
@@ -84,16 +84,18 @@ it('takes only what the holder of the ticket has signed for this document, as it
   ]) {
     expect(await ben.ask({ ...signed, ...altered })).toBe('undeliverable')
   }
-  for (const [who, id] of [
-    ['ben', 'second'],
-    ['other:ben', 'doc'],
-  ] as const) {
-    await at.call(who, 'PUT', `docs/${id}`, { type: 'doc', value: {} })
-    expect(await (await connect(at, who, id)).ask(signed)).toBe('undeliverable')
-  }
   expect([await ben.ask(ann.sign('as Cal', 'cal')), await titleAt(at)]).toEqual(['refused', undefined])
   ben.send({ ...signed, changes: 1 })
   expect(await ben.raw.next('goodbye')).toMatchObject({ code: 'malformed' })
+})
+
+it.each([
+  ['document', 'ben', 'second'],
+  ['tenant', 'other:ben', 'doc'],
+])('takes no ticket of another %s', async (_, who, id) => {
+  const { at, ann } = await start()
+  await at.call(who, 'PUT', `docs/${id}`, { type: 'doc', value: {} })
+  expect(await (await connect(at, who, id)).ask(ann.sign('hers'))).toBe('undeliverable')
 })
 
 it('ends a ticket when its holder revokes it or is signed out', async () => {
