@@ -1,6 +1,7 @@
 /** An alias of the client with browser storage. For small pages, see `@joinery/client/lite`. */
 import { refuse } from '@joinery/http-client/common'
-import { type BrowserStorageOptions, browserStorage as openStorage } from './browser/browser-storage.ts'
+import { browserStorage as openStorage } from './browser/browser-storage.ts'
+import type { BrowserStorageOptions } from './browser/page-storage.ts'
 import { createClient as create } from './client/client.ts'
 import type { Client, ClientOptions } from './client/types.ts'
 

@@ -7,6 +7,7 @@ import { memoryStore } from '../src/memory.ts'
 import { storePages } from './indexeddb/browser.ts'
 import { type Dump, dump, restore } from './indexeddb/raw.ts'
 import { openIn } from './indexeddb/remote-store.ts'
+import type { StorePage } from './indexeddb/store-page.ts'
 
 const { newPage, newServer } = storePages()
 const key = { tenant: 'tenant', id: 'dóc' }
@@ -116,3 +117,30 @@ test('stores nothing of a commit that exceeds the quota', async () => {
   await expect(store.commit({ ...commit(0), entries })).rejects.toMatchObject({ code: 'STORE_FULL' })
   expect(await store.commit(commit(0))).toEqual(await store.log(key, all))
 })
+
+test.each([1, 2, 3, 4])(
+  'format %i is read for an import as its owner reads it, and stays unchanged',
+  async (format) => {
+    const [page, name] = [await newPage(), `format ${format}`]
+    await restore(
+      page,
+      name,
+      JSON.parse(readFileSync(new URL(`indexeddb-format-${format}.golden.json`, goldenFile), 'utf8')),
+    )
+    const before = await dump(page, name)
+    const { values, contents: found } = await page.evaluate(
+      (of) => (globalThis as unknown as { storePage: StorePage }).storePage.read(of),
+      name,
+    )
+    expect(await dump(page, name)).toEqual(before)
+    const owner = await openIn(page, { name })
+    const expected = []
+    for (const tenant of (await owner.tenants(all)).items) {
+      for (const head of (await owner.documents(tenant, all)).items) {
+        const log = await owner.log(head.key, { ...all, after: head.snapshotVersion })
+        expected.push({ head, log, snapshot: await owner.snapshot(head.key) })
+      }
+    }
+    expect([values, found]).toEqual([await owner.values(''), expected])
+  },
+)

@@ -1,5 +1,5 @@
 /** A write-ahead log in `localStorage`, so that edits survive even if the page closes before they are stored. */
-import { type ActorId, openChange } from '@joinery/core'
+import { type ActorId, type ChangeHeader, openChange } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
 import type { WriteAhead } from '../client/storage-provider.ts'
 import { nameOf } from '../local/pending-changes.ts'
@@ -70,7 +70,7 @@ export function localWriteAhead(
 }
 
 /** Returns `localStorage`, or undefined in workers and when the browser denies access. */
-function localTexts(): Storage | undefined {
+export function localTexts(): Storage | undefined {
   try {
     return globalThis.localStorage
   } catch {
@@ -80,7 +80,7 @@ function localTexts(): Storage | undefined {
 }
 
 /** Decodes a stored change. Ignores invalid values, since any script of the origin can write to `localStorage`. */
-function changeOf(text: string | null) {
+export function changeOf(text: string | null): (ChangeHeader & { readonly bytes: Uint8Array })[] {
   try {
     const bytes = fromBase64(text ?? '')
     return [{ ...openChange(bytes).header, bytes }]

@@ -10,6 +10,7 @@ import {
   leftName,
   type ParkedEdit,
   parkedPrefix,
+  readLeft,
   readParked,
   readRecord,
   recordName,
@@ -36,6 +37,7 @@ export interface LoadedReplica {
   readonly leftBehind: readonly Uint8Array[]
   /** The value under `leftName`. */
   readonly imported: string | undefined
+  readonly importedUpdates: readonly Uint8Array[]
 }
 
 export async function loadReplica({ store }: OpenStorage, { id, context }: LoadOptions): Promise<LoadedReplica> {
@@ -53,6 +55,7 @@ export async function loadReplica({ store }: OpenStorage, { id, context }: LoadO
   const isForgotten = stored?.head.deleted
   const { snapshot, log } = stored?.content ?? { snapshot: undefined, log: [] }
   const last = log.findLast(({ attributes }) => readPosition(attributes)) ?? snapshot
+  const [edits = [], importedUpdates = []] = readLeft(imported).map((list) => list.map((text) => fromBase64(text)))
   return {
     found,
     generation: isForgotten ? await freeGeneration(store, keyOf, generation + 1) : generation,
@@ -61,8 +64,9 @@ export async function loadReplica({ store }: OpenStorage, { id, context }: LoadO
     pending: log.filter((entry) => isPending(entry, found)).map(({ change }) => change),
     position: last && readPosition(last.attributes),
     parked,
-    leftBehind: [...(imported?.split(',') ?? []).map((text) => fromBase64(text)), ...writtenAhead],
+    leftBehind: [...edits, ...writtenAhead],
     imported,
+    importedUpdates,
   }
 }
 

@@ -207,7 +207,7 @@ export class Persistence<S extends FieldSpecs> {
       cause,
       claim,
       node: context.nodeId,
-      updates: remains?.updates ?? [],
+      updates: [...loaded.importedUpdates, ...(remains?.updates ?? [])],
     })
     const stored = new StoredDocument(store, scope, id, loaded)
     this.#stored = stored
@@ -220,7 +220,7 @@ export class Persistence<S extends FieldSpecs> {
     this.#report(state)
     copy.resume(state, loaded.parts)
     this.#events.onMerged(before)
-    if (settled.length === 0 && !remains) return stored
+    if (settled.length === 0 && !remains && !loaded.imported) return stored
     this.#cleanUp = async () => {
       copy.dropWrittenAhead(settled)
       remains?.clear()

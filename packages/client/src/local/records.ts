@@ -77,7 +77,12 @@ export function parkedName(tenant: string, id: string, part: string | number): s
   return parkedPrefix(tenant, id) + part
 }
 
-/** Returns the key of imported pending changes that the log may lack. They are in base64, separated by commas. */
+/** Splits the value under `leftName` into changes and updates, each in base64. */
+export function readLeft(text = ''): string[][] {
+  return text.split(';').map((list) => list.match(/[^,]+/g) ?? [])
+}
+
+/** Returns the key of imported pending changes that the log may lack, and of the updates that they may need. */
 export function leftName(tenant: string, id: string): string {
   return `client/left/${JSON.stringify([tenant, id])}`
 }

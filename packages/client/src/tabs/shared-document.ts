@@ -15,6 +15,13 @@ interface Message {
 /** Returns the name of the lock that all replicas of a document hold in shared mode. */
 export const openLock = (scope: string, id: string): string => `open/${JSON.stringify([scope, id])}`
 
+/** Makes the replicas of a document look for edits outside its log, as they do after a tab has closed. */
+export function announceLeft(bus: Bus, scope: string, id: string): void {
+  const channel = bus.channel<Message>(logLock(scope, id), () => {})
+  channel.post({ from: '' as ActorId, rank: 0, hasWritten: true })
+  channel.close()
+}
+
 export async function joinDocument(bus: Bus, scope: string, id: string, member: TabMember): Promise<DocumentTabs> {
   const { actor: self } = member
   const releases = await Promise.all([bus.hold(openLock(scope, id), { mode: 'shared' }), bus.hold(`actor/${self}`)])

@@ -9,13 +9,11 @@
  */
 import { StoreError } from '@joinery/sync/internal/store'
 import { storeFailure } from './failure.ts'
-import { format } from './format.ts'
+import { compressedFormat, format } from './format.ts'
 import { layOut, storeNames } from './layout.ts'
 import { migrateFrom1 } from './migrate-from-1.ts'
 import { afterRunning, timeoutError } from './timeout.ts'
 import { abort } from './transaction-end.ts'
-
-export const compressedFormat = 4
 
 /** Returns the version to which the database is upgraded when opened. */
 export function versionFor({ compress }: { readonly compress?: boolean }): number {

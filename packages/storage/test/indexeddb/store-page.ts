@@ -5,6 +5,7 @@
 import type { Store, StoreIdentity } from '@joinery/sync'
 import { openDatabase } from '../../src/indexeddb/database.ts'
 import { openPageStore } from '../../src/indexeddb/pages/store.ts'
+import { openReader } from '../../src/indexeddb/reader.ts'
 import { type IndexedDbStore, type IndexedDbStoreOptions, openIndexedDbStore } from '../../src/indexeddb.ts'
 import { writeForever } from '../crash/steps.mjs'
 
@@ -51,6 +52,14 @@ const storePage = {
   /** Opens the database as a later version of the package will. */
   openNewer: (name: string) =>
     answer(async () => (await openDatabase({ indexedDB, name, version: 5, answerMsMax: 1_000 })).close()),
+  /** Reads everything without opening the store. */
+  async read(name: string) {
+    const reader = (await openReader(indexedDB, name, 60_000))!
+    const { values, documents } = await reader.list()
+    const contents = await Promise.all(documents.map(({ key }) => reader.content(key)))
+    reader.close()
+    return { values, contents }
+  },
   /** Writes without end; the page reports by the function `report`, which the tests provide. */
   async write(name: string, seed: number): Promise<void> {
     const store = await openIndexedDbStore({ name })
