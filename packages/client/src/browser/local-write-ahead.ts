@@ -35,20 +35,22 @@ export function localWriteAhead(
   const all = `joinery-page-edits:${name}/`
   const of = (tenant: string, id: string): string => prefixOf(name, 'edits', tenant, id)
   const keys = (prefix: string): string[] => keysIn(texts, prefix)
+  /** The edits that are only in memory. While there are any, the browser asks before it leaves the page. */
+  const unkept = new Set<string>()
+  const ask = (event: Event): void => event.preventDefault()
   return {
     put(tenant, id, own) {
-      if (own.bytes.length > CHANGE_BYTES_MAX) return false
-      try {
-        // Keep the device id stored too: the server accepts a change only from the device that made it.
-        restoreDeviceIds()
-        texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
-        return true
-      } catch {
-        // Skip the change if `localStorage` is full: it will be written to the main storage shortly.
-        return false
-      }
+      const key = of(tenant, id) + nameOf(own)
+      if (keep(texts, key, own.bytes)) return true
+      unkept.add(key)
+      globalThis.addEventListener?.('beforeunload', ask)
+      return false
     },
-    drop: (tenant, id, own) => texts.removeItem(of(tenant, id) + nameOf(own)),
+    drop(tenant, id, own) {
+      const key = of(tenant, id) + nameOf(own)
+      texts.removeItem(key)
+      if (unkept.delete(key) && unkept.size === 0) globalThis.removeEventListener?.('beforeunload', ask)
+    },
     async leftBehind(tenant, id) {
       const found = keys(of(tenant, id)).flatMap((key) => changeOf(texts.getItem(key)))
       const gone = new Map<ActorId, boolean>()
@@ -66,6 +68,19 @@ export function localWriteAhead(
     forget(tenant, id) {
       for (const key of KINDS.flatMap((kind) => keys(prefixOf(name, kind, tenant, id)))) texts.removeItem(key)
     },
+  }
+}
+
+function keep(texts: Storage, key: string, change: Uint8Array): boolean {
+  if (change.length > CHANGE_BYTES_MAX) return false
+  try {
+    // Keep the device id stored too: the server accepts a change only from the device that made it.
+    restoreDeviceIds()
+    texts.setItem(key, toBase64(change))
+    return true
+  } catch {
+    // Skip the change if `localStorage` is full: it will be written to the main storage shortly.
+    return false
   }
 }
 

@@ -1,6 +1,6 @@
 /** State shared by all documents of a client, and the options for creating a replica. */
 
-import type { ActorId, FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
+import type { ActorId, FieldSpecs, Schema, SchemaDoc, Seed, TypeTable } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import type { DocumentRequestOptions, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { Peers, SyncSession } from '@joinery/sync'
@@ -86,8 +86,15 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly seed: Seed | undefined
   /** Appended to the incarnation id of a locally created document, to mark the migrations that it can skip. */
   readonly incarnationSuffix?: string
-  /** Set for a prefetch, of which other pages must not learn. */
+  /** Set for a replica without a handle, of which other pages must not learn. */
   readonly isBackground?: true
+  /** Whether a background replica counts as an opening, which keeps its copy from expiring. */
+  readonly isPinned?: boolean
+  /** Set if `schema` is only a stand-in. The replica then sends what is stored, and sets no edits aside. */
+  readonly schemaless?: {
+    /** Throws a `CoreError` to keep a copy that has never been synced from merging with the server's. */
+    beforeMerge(there: Pick<SchemaDoc, 'incarnation' | 'known'>, pending: readonly LocalChange[]): void
+  }
   /** The document's type name on the server. */
   readonly type: string
   readonly context: ClientContext

@@ -453,7 +453,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return this.#subscription.replace(adoptedState(this.#copy, incarnation))
   }
 
-  async #retime(state: ReplicaState<S>): Promise<boolean> {
+  async #retime(state: ReplicaState<S>): Promise<unknown> {
     const next = retimedState(this.#copy)
     if (next) return this.#subscription.replace(next)
     return this.#beginAgain(state, new SessionRefusal('clock_skew', 'the device clock was wrong'))
@@ -463,7 +463,9 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
    * Resets to an empty document under a new actor. Moves pending edits to `refused`, along with the whole local copy if
    * the server has lost the document.
    */
-  #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal): Promise<boolean> {
+  async #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal): Promise<unknown> {
+    // It takes the schema to describe edits to the user.
+    if (this.#options.schemaless) return this.#ask(state, refusal)
     const isLost = refusal.code === 'incarnation_mismatch' && state.synced && !this.#subscription.isSuperseded
     const parked = [...(isLost ? this.#parked.takeCopy() : []), ...this.#parked.take(refusal)]
     state.refusal = refusal

@@ -162,6 +162,7 @@ export class Subscription<S extends FieldSpecs> {
   #make({ doc: blank, actor, remote }: ReplicaState<S>, base: readonly Uint8Array[]): SchemaDoc<S> {
     if (base.length === 0) return blank
     const there = this.#copy.load(base, actor)
+    this.#options.schemaless?.beforeMerge(there, this.#copy.state.pending)
     // Rebase the local changes, as if they had been made concurrently with the server's content.
     const { pending: own, doc: repeated, failed } = ownOnTop(this.#copy, there, base)
     if (repeated) {

@@ -183,9 +183,9 @@ export class Persistence<S extends FieldSpecs> {
   }
 
   #hear(record: DocRecord | undefined, parked: News['parked']): void {
-    const { context, type, isBackground, onStatus } = this.#options
+    const { context, type, isBackground, isPinned, onStatus } = this.#options
     const { timed = context.clock.isKnown } = this.log.record
-    const openedAtMs = (isBackground && record?.openedAtMs) || context.host.nowMs()
+    const openedAtMs = (isBackground && !isPinned && record?.openedAtMs) || context.host.nowMs()
     this.log.heard({ type, ...(record ?? { ...this.log.record, timed }), openedAtMs })
     this.#copy.hear(this.log.record)
     if (parked) this.#parked.resume(this.log.parkedAfter(parked))

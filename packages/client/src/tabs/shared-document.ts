@@ -20,6 +20,9 @@ export function announceLeft(bus: Bus, scope: string, id: string): void {
   const channel = bus.channel<Message>(logLock(scope, id), () => {})
   channel.post({ from: '' as ActorId, rank: 0, hasWritten: true })
   channel.close()
+  const outboxes = bus.channel('outbox', () => {})
+  outboxes.post({ changed: [id] })
+  outboxes.close()
 }
 
 export async function joinDocument(bus: Bus, scope: string, id: string, member: TabMember): Promise<DocumentTabs> {

@@ -147,3 +147,13 @@ test('nothing is left in localStorage of what is durable', async () => {
   await tab.leave()
   await newTab().then((other) => other.leave())
 })
+
+test('the page asks before it is left with an edit that did not fit in localStorage', async () => {
+  const tab = await started({ nodeId: 'asks', database: 'asks', id: 'asks' })
+  const asks = `!dispatchEvent(new Event('beforeunload', { cancelable: true }))`
+  expect(await tab.page.evaluate(`sdk.edit(['kept']); ${asks}`)).toBe(false)
+  await tab.page.evaluate(`Storage.prototype.setItem = () => { throw new Error('full') }; undefined`)
+  expect(await tab.page.evaluate(`sdk.edit(['unkept']); ${asks}`)).toBe(true)
+  await tab.durable()
+  expect(await tab.page.evaluate(asks)).toBe(false)
+})
