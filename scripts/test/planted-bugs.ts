@@ -45,8 +45,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '[]',
   },
   'edit-waits-for-a-lost-change': {
-    file: `${client}/provisional/late-changes.ts`,
-    find: 'wait.isOver = isOver',
+    file: `${client}/provisional/deadline.ts`,
+    find: 'awaited.isOverdue = true',
     replace: '',
   },
   'edit-misses-a-restored-record': {

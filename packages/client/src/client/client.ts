@@ -8,9 +8,7 @@
  *     await list.saved()
  */
 
-import { outboxOf } from '../outbox/outbox.ts'
 import { LiveClient } from './live-client.ts'
-import { partsOf } from './parts.ts'
 import type { StorageProvider } from './storage-provider.ts'
 import { SyncBackend } from './sync-backend.ts'
 import type { Client, ClientOptions } from './types.ts'
@@ -21,7 +19,5 @@ import type { Client, ClientOptions } from './types.ts'
  */
 export function createClient(options: ClientOptions): Client {
   const name = (options.storage as StorageProvider | undefined)?.name
-  const { facade } = new LiveClient(options, name, (client) => new SyncBackend(options, client))
-  outboxOf(partsOf(facade))
-  return facade
+  return new LiveClient(options, name, (client) => new SyncBackend(options, client)).facade
 }

@@ -1,10 +1,10 @@
 /** A client's connection pool. Each connection carries a limited number of documents; more are opened as needed. */
 import type { Host } from '@joinery/http-client/common'
 import { type Listed, type Scheduler, SyncSession } from '@joinery/sync'
-import type { OpenWebSocket } from '@joinery/transport/websocket'
+import type { WebSocketLike } from '@joinery/transport/websocket'
 import type { Session } from '../client/context.ts'
 import type { LiveLimits } from '../client/limits.ts'
-import type { TabChannel, Tabs } from '../client/storage-provider.ts'
+import type { Tabs } from '../client/storage-provider.ts'
 import type { ClientOptions } from '../client/types.ts'
 import { Connection } from './connection.ts'
 import { Credentials } from './credentials.ts'
@@ -13,7 +13,7 @@ export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant'
   readonly host: Host
   readonly limits: LiveLimits
   /** Opens the socket for a connection. Defaults to the platform's WebSocket. */
-  readonly openSocket: OpenWebSocket | undefined
+  readonly openSocket: ((url: string, connection: number, isGuest?: boolean) => WebSocketLike) | undefined
   readonly tabs: Tabs | undefined
   /** The user that the client is restricted to, if any. */
   readonly subject: string | undefined
@@ -37,8 +37,7 @@ interface Line {
 export class Connections {
   readonly #options: ConnectionsOptions
   readonly #lines: Line[] = []
-  /** Tells the other tabs that the server is reachable, and who has signed in if that has changed. */
-  readonly #tabs: TabChannel<string | undefined> | undefined
+  readonly #tellOnline: (() => void) | undefined
   #attempted: (() => void) | undefined
   readonly first: Line
   readonly credentials: Credentials
@@ -61,14 +60,14 @@ export class Connections {
     this.#options = { ...options, onChange }
     const { auth } = options
     this.subject = options.subject
-    this.credentials = new Credentials(this.#options)
+    this.credentials = new Credentials(this.#options, () => {
+      for (const { connection } of this.#lines) connection.joinAsGuest()
+    })
     this.auth = typeof auth === 'function' ? () => this.credentials.ask(auth) : auth
     this.first = this.#open()
-    this.#tabs = options.tabs?.channel?.<string | undefined>(`online/${options.tenant}`, (signedIn) => {
-      // Ask for a credential again if another user has signed in through that tab.
-      if (typeof signedIn === 'string' && signedIn !== (this.subject ?? signedIn) && !options.subject)
-        this.first.connection.again()
-      else for (const { connection } of this.#lines) if (connection.state === 'offline') connection.now()
+    // Reconnect when another tab comes online: it may be waiting for documents that this tab syncs on its behalf.
+    this.#tellOnline = options.tabs?.onOnline?.(() => {
+      for (const { session, connection } of this.#lines) if (!session.online) connection.now()
     })
   }
 
@@ -96,7 +95,6 @@ export class Connections {
       const later = this.#options.onSubject(named)
       if (later !== undefined) return later
       this.subject = named
-      this.#tabs?.post(named)
       for (const { connection } of this.#lines.slice(1)) connection.again()
     }
     return this.subject
@@ -104,7 +102,7 @@ export class Connections {
 
   #open(): Line {
     const options = this.#options
-    const { compression, host, limits } = options
+    const { compression, host, limits, openSocket } = options
     const scheduler = schedulerOf(host)
     const number = this.#lines.length
     const session: SyncSession = new SyncSession({
@@ -120,7 +118,7 @@ export class Connections {
       onStatus: () => {
         if (session.welcome) {
           options.onTime(session.welcome.serverMicros)
-          this.#tabs?.post(undefined)
+          this.#tellOnline?.()
         }
         connection.changed()
       },
@@ -132,6 +130,7 @@ export class Connections {
       url: `${options.url.replace(/\/+$/, '').replace(/^http/, 'ws')}/v1/sync`,
       session,
       scheduler,
+      openSocket: openSocket && ((at, isGuest) => openSocket(at, number, isGuest)),
       auth: this.auth,
       key: () => this.key,
       onKey: (key) => {

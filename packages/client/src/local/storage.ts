@@ -89,7 +89,6 @@ export class StorageManager {
     })
     if (storage === undefined) await this.#provider?.close?.()
     else await storage.store.close()
-    this.tabs?.close?.()
   }
 
   async #begin(): Promise<OpenStorage | undefined> {
@@ -117,8 +116,7 @@ export class StorageManager {
     this.#isDurable = store === opened
     if (store === undefined) return undefined
     try {
-      const release = await this.tabs?.lock?.('claim')
-      const epoch = await claimStore(store, this.#options).finally(release)
+      const epoch = await claimStore(store, this.#options)
       await onOpen(store)
       // Handle the loss of the store even while idle, because previously written data is no longer durable.
       void store.lost?.then((error) => this.#closed || this.failed(error))

@@ -9,17 +9,22 @@ export function leaveOut(changes: readonly LocalChange[], leftOut: ReadonlySet<n
   )
 }
 
-interface Replay {
+export interface Replay<S extends FieldSpecs> {
+  readonly doc: SchemaDoc<S>
   /** Applies a change and returns its patches, or undefined if it refers to an actor whose changes are missing. */
   apply(bytes: Uint8Array): readonly Patch[] | undefined
+  /** Stops recording patches. */
+  end(): void
 }
 
-export function replayOn<S extends FieldSpecs>(doc: SchemaDoc<S>): Replay {
+export function replayOn<S extends FieldSpecs>(doc: SchemaDoc<S>): Replay<S> {
   let patches: readonly Patch[] = []
-  doc.subscribe((event) => {
+  const end = doc.subscribe((event) => {
     patches = event.patches
   })
   return {
+    doc,
+    end,
     apply(bytes) {
       patches = []
       try {

@@ -1,6 +1,4 @@
 /** The side of the page: the SDK on IndexedDB, as an application has it, for tests to call. */
-
-import { pageStorage } from '../../src/browser/page-storage.ts'
 import { type BrowserStorageOptions, browserStorage, deviceId } from '../../src/browser.ts'
 import { openHttp } from '../../src/fallback.ts'
 import { type Client, ClientError, createClient, type ForgetOptions, type LiveDoc } from '../../src/index.ts'
@@ -21,8 +19,6 @@ export interface StartOptions {
   readonly markDelayMs?: number
   /** As where no WebSocket gets through. */
   readonly overHttp?: boolean
-  /** Uses the storage of `client/lite`. */
-  readonly isLite?: boolean
 }
 
 export interface PageState {
@@ -57,6 +53,8 @@ export interface SdkPage {
   releaseWrites(): void
   /** What this browser is called. */
   deviceId(): Promise<string>
+  /** How many sockets this page has opened. */
+  sockets(): number
   present(state: string | undefined): void
   others(): readonly unknown[]
   undo(): boolean
@@ -67,6 +65,7 @@ export interface SdkPage {
   close(): Promise<void>
 }
 
+let sockets = 0
 let running = false
 let holding = false
 const PageSocket = globalThis.WebSocket
@@ -103,29 +102,15 @@ async function hold(name: string): Promise<void> {
 }
 
 const sdk: SdkPage = {
-  start({
-    url,
-    nodeId,
-    database,
-    id = 'shared',
-    type = 'doc',
-    lacks,
-    answerMsMax,
-    markDelayMs = 20,
-    overHttp,
-    isLite,
-  }) {
+  start({ url, nodeId, database, id = 'shared', type = 'doc', lacks, answerMsMax, markDelayMs = 20, overHttp }) {
     const platform: BrowserStorageOptions['platform'] = lacks === undefined ? {} : { [lacks]: undefined }
     client = createClient({
       url,
       tenant: 'acme',
       nodeId,
-      storage: (isLite ? pageStorage : browserStorage)({
-        name: database,
-        platform,
-        ...(answerMsMax && { limits: { answerMsMax } }),
-      }),
+      storage: browserStorage({ name: database, platform, ...(answerMsMax && { limits: { answerMsMax } }) }),
       openSocket: (to) => {
+        sockets += 1
         return overHttp ? openHttp(to) : (new PageSocket(to) as never)
       },
       limits: { connectRetryMsMin: 20, connectRetryMsMax: 200, markDelayMs },
@@ -175,6 +160,7 @@ const sdk: SdkPage = {
     holding = false
   },
   deviceId,
+  sockets: () => sockets,
   present: (state) => doc.presence.set(state),
   others: () => [...doc.presence.others.values()].map(({ state }) => state),
   undo: () => doc.undo.undo(),

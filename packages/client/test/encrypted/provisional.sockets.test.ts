@@ -155,24 +155,21 @@ it('takes only new envelopes with edits', async () => {
   expect(ben.port.offer(files)).toBe('applied')
 })
 
-it('repeats the edits of two tabs once, and parks what was not written yet', async () => {
+it('repeats the edits of two tabs once, and parks what had not reached the leader', async () => {
   const { ann, ben, witness } = await startRoom()
-  const { doc: leader, port } = ben
+  const leader = ben.doc
   await ben.browser.toggleTab()
   await show(ann, ben, 'A')
-  await expectBody(leader, '>A')
   type(leader, '1')
   await expectBody(ben.doc, '>A1')
   type(ben.doc, '2')
   await ben.doc.durable()
-  const end = leader.subscribe(({ origin }) => {
-    if (origin !== 'reset') return
-    end()
-    type(ben.doc, '3')
-    bridgeOf(ben.doc).outbox.flush()
-  })
-  ben.giveUp(port)
+  ben.isSplit = true
+  type(ben.doc, '3')
+  await bridgeOf(ben.doc).flush()
+  ben.giveUp()
   await expectBody(ben.doc, '>12')
+  ben.isSplit = false
   expect(await converge(witness, ben.browser)).toBe('>12')
   await expect.poll(() => leader.refused.list).toMatchObject([{ patches: [{ value: '3' }] }])
   await ben.browser.restart()

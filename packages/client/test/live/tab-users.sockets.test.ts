@@ -1,5 +1,6 @@
-/** Somebody else signs in while several tabs share a storage. */
+/** Somebody else signs in while several tabs share a storage and a connection. */
 import { defineSchema, orSet } from '@joinery/core'
+import { memoryStore } from '@joinery/storage/memory'
 import { afterEach, expect, it } from 'vitest'
 import { pace } from '../../../../scripts/vitest/pace.ts'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
@@ -99,7 +100,7 @@ it("gives a tab that was opened before anybody signed in no right to the first p
   origin = newOrigin(at.url)
   const { token, signIn } = laterToken()
   // Reading who was the first takes longer than subscribing and sending.
-  const store = origin.store()
+  const store = memoryStore({ medium: origin.medium })
   const value = store.value.bind(store)
   store.value = async (name) => {
     if (name === userName('acme')) await pace(100)
@@ -123,16 +124,16 @@ it("gives a tab that was opened before anybody signed in no right to the first p
 it('opens the storage after a tab was closed while it recorded who signed in', async () => {
   const at = await startPeople()
   origin = newOrigin(at.url)
-  const store = origin.store()
+  const store = memoryStore({ medium: origin.medium })
   const setValue = store.setValue.bind(store)
   let isStalled = false
   store.setValue = (name, text) => {
     isStalled ||= text?.includes('user:ben') === true
     return text?.includes('user:ben') ? new Promise(() => {}) : setValue(name, text)
   }
-  await origin.openTab({ user: 'ann', auth: 'ann' }).unsent()
+  await origin.openTab({ user: 'ann', auth: 'ann', openStore: async () => store }).unsent()
   const { token, signIn } = laterToken()
-  const tab = origin.openTab({ auth: () => token, openStore: async () => store })
+  const tab = origin.openTab({ auth: () => token })
   await tab.open('doc', schema).ready
   signIn('ben')
   await until(() => isStalled)
@@ -140,7 +141,7 @@ it('opens the storage after a tab was closed while it recorded who signed in', a
   expect(await origin.openTab({ user: 'cy', auth: 'cy' }).unsent()).toEqual([])
 })
 
-it('keeps edits that are made while a tab reads a copy that another has replaced', async () => {
+it('keeps edits that are made while a tab takes over a copy that was replaced', async () => {
   const at = await startPeople()
   const elsewhere = at.client('ben').open('doc', schema)
   await elsewhere.ready
@@ -148,24 +149,32 @@ it('keeps edits that are made while a tab reads a copy that another has replaced
   await elsewhere.saved()
   origin = newOrigin(at.url)
   const { token, signIn } = laterToken()
-  const store = origin.store()
+  const store = memoryStore({ medium: origin.medium })
   const values = store.values.bind(store)
   let onRead = (): void => {}
   store.values = (prefix) => {
     onRead()
     return values(prefix)
   }
-  const first = origin.openTab({ auth: () => token }).open('doc', schema)
-  await first.ready
-  first.change((root) => root.tags.add('first'))
-  const second = origin.openTab({ auth: () => laterToken().token, openStore: async () => store }).open('doc', schema)
-  await until(() => second.root.tags.has('first'))
-  onRead = () => {
-    onRead = () => {}
-    second.change((root) => root.tags.add('meanwhile'))
-  }
+  const options = { auth: () => token }
+  const leader = origin.openTab({ ...options, openStore: async () => store }).open('doc', schema)
+  await leader.ready
+  leader.change((root) => root.tags.add('first'))
+  let isMissing = false
+  const follower = origin.openTab({ ...options, misses: ({ is }) => isMissing && is === 'state' }).open('doc', schema)
+  await follower.ready
+  await until(() => follower.root.tags.has('first'))
+  isMissing = true
   signIn('ann')
-  for (const doc of [first, second, elsewhere]) {
-    await expect.poll(() => doc.toJSON().tags?.toSorted()).toEqual(['first', 'meanwhile', 'there'])
+  await leader.saved()
+  const made: string[] = []
+  onRead = () => {
+    made.push(`edit ${made.length}`)
+    follower.change((root) => root.tags.add(made.at(-1) as string))
   }
+  await leader.close()
+  await until(() => follower.root.tags.has('there'))
+  const kept = JSON.stringify([follower.toJSON(), follower.refused.list])
+  expect(made.length).toBeGreaterThan(1)
+  expect(made.filter((edit) => !kept.includes(edit))).toEqual([])
 })

@@ -15,7 +15,6 @@
  * create a path of length n), so `#beyond` searches from both sides at once. An insertion costs O(log n) amortised for
  * any tree shape, plus shifting the group's array.
  */
-import { firstWhere } from '../lists.ts'
 import { assert } from './assert.ts'
 import { IdIndex } from './id-index.ts'
 import { OrderTree } from './order-tree.ts'
@@ -239,10 +238,16 @@ export class FugueTree {
 
   #lowerBound(group: readonly number[], actor: number, counter: number): number {
     const { spans } = this
-    return firstWhere(group.length, (i) => {
-      const row = group[i]!
+    let low = 0
+    let high = group.length
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      const row = group[middle]!
       const by = spans.actor(row)
-      return (by === actor ? spans.counter(row) - counter : this.#compareActors(by, actor)) >= 0
-    })
+      const order = by === actor ? spans.counter(row) - counter : this.#compareActors(by, actor)
+      if (order < 0) low = middle + 1
+      else high = middle
+    }
+    return low
   }
 }

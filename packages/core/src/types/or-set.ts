@@ -157,12 +157,12 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 
   /** @internal */
-  override [$.copy](): JsonValue {
+  [$.copy](): JsonValue {
     return this.#table.rows().map((row) => [this.#table.elemAt(row), this.#isShared(row)])
   }
 
   /** @internal */
-  override [$.paste](copied: JsonValue): void {
+  [$.paste](copied: JsonValue): void {
     for (const elem of copied as unknown as CopiedElem<T>[]) this.#addCopy(elem)
   }
 

@@ -4,7 +4,6 @@
  * A move gives the element an additional id, its slot, at the new position. The id at the old position becomes a
  * tombstone; only the move records in a block distinguish this from a deletion.
  */
-
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
 import { type Encoder, type Inverse, noteInverse } from '../container.ts'
@@ -17,7 +16,6 @@ import { type Item, MOVED_ITEM } from './items.ts'
 import { writeMoves } from './move-codec.ts'
 import { type Move, Moves } from './moves.ts'
 import { Ordered } from './ordered.ts'
-import { revertSequence } from './sequence-undo.ts'
 
 /** A move's undo record: ids of the element, new position, old predecessor and (in newer records) old position. */
 type MoveNote = readonly [element: string, put: string, former: string | null, left?: string]
@@ -48,9 +46,13 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   #leave(element: number, from: number): void {
     this[$.touch]()
     this.#noteMoved(element, from)
-    // Leave the old position without recording a deletion.
-    this[$.sequence].delete(from, 1, () => {})
-    this[$.cut](from, 1)
+    this[$.takeOut](from)
+  }
+
+  /** Removes an element from its old position for a move, without recording a deletion. @internal */
+  protected [$.takeOut](position: number): void {
+    this[$.sequence].delete(position, 1, () => {})
+    this[$.cut](position, 1)
   }
 
   #arrive(element: number, item: Item, slot: number, to: number): void {
@@ -83,7 +85,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   override [$.revert](inverse: Inverse): void {
     const [does, ...needs] = inverse
     if (does === 'move') this.#moveBack(needs as unknown as MoveNote)
-    else revertSequence(this, inverse)
+    else super[$.revert](inverse)
   }
 
   #moveBack([id, put, former, left]: MoveNote): void {

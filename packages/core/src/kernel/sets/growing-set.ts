@@ -70,12 +70,12 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
   }
 
   /** @internal */
-  override [$.copy](): JsonValue {
+  [$.copy](): JsonValue {
     return [...this.values()]
   }
 
   /** @internal */
-  override [$.paste](copied: JsonValue): void {
+  [$.paste](copied: JsonValue): void {
     for (const elem of copied as readonly T[]) this.add(elem)
   }
 

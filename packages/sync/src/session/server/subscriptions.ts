@@ -249,9 +249,7 @@ export class Subscriptions implements ChannelOwner {
       serve({
         session: owner.name,
         subscription: open.channel,
-        get principal() {
-          return owner.principal ?? principal
-        },
+        principal,
         access: () => open.access?.state ?? everythingAllowed,
         isCongested: () => owner.waitingBytes > owner.limits.socketBytesMax,
         send: (message) => {
