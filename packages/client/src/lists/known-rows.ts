@@ -1,4 +1,4 @@
-/** A local cache of the rows that a collection's lists last showed or that were prefetched, used to serve lists offline. */
+/** A local cache of a collection's rows, shown or prefetched, that serves its lists offline. */
 
 import type { ListQuery } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
