@@ -2,8 +2,7 @@
 import { HybridClock, type Schema, SchemaDoc } from '@joinery/core'
 import { plainValueOf, type Store } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
-import { documentOf } from '../local/record-listing.ts'
-import { rowName } from '../local/records.ts'
+import { documentOf, rowName } from '../local/record-listing.ts'
 import { type Shown, shownRow } from './shown-fields.ts'
 
 /** A row, and when it was known to be current. */

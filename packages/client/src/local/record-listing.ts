@@ -1,4 +1,4 @@
-/** Prefixes and parsers for listing the storage keys defined in `records.ts`. */
+/** Keys, prefixes and parsers for listing what is stored. `records.ts` has the keys that opening a document needs. */
 
 /** Returns the key prefix of all document records in a tenant. */
 export function recordPrefix(tenant: string): string {
@@ -13,6 +13,11 @@ export function scopePrefix(tenant: string): string {
 /** Returns the key prefix of all parked edits in a tenant. */
 export function allParkedPrefix(tenant: string): string {
   return `client/parked/${JSON.stringify([tenant]).slice(0, -1)},`
+}
+
+/** Returns the key of the fields that offline lists show of a prefetched document. */
+export function rowName(tenant: string, id: string): string {
+  return `client/row/${JSON.stringify([tenant, id])}`
 }
 
 /** Extracts the document id from the key of a record or of parked edits. */

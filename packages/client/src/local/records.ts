@@ -106,11 +106,6 @@ export function listName(tenant: string, collection: string): string {
   return `client/list/${JSON.stringify([tenant, collection])}`
 }
 
-/** Returns the key of the fields that offline lists show of a prefetched document. */
-export function rowName(tenant: string, id: string): string {
-  return `client/row/${JSON.stringify([tenant, id])}`
-}
-
 /** Returns the store key of one generation of a document. */
 export function documentKey(tenant: string, id: string, generation: number): DocumentKey {
   return { tenant, id: `${generation}/${id}` }
