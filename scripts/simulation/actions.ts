@@ -165,6 +165,11 @@ export const actions: Readonly<Record<string, Action>> = {
     operator.revoke(device.user, choose(['reader', undefined] as const, choices[0])),
   ),
   grant: action(5, ['revocation'], ({ operator }, { device }) => operator.admit(device.user)),
+  // Only saved histories use this. It stands for an outage of over a day, which takes too long to simulate.
+  endTickets: action(0, ['webrtc'], async ({ server }) => {
+    const { store } = server.disk.contents
+    for (const { name } of await store.values('own/tickets/secret/')) await store.setValue(name, undefined)
+  }),
   expire: action(2, ['expiry'], ({ server }, { device }) => {
     server.expired.add(device.user)
     device.line.cut()

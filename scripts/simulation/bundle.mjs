@@ -15,7 +15,7 @@ const cache = join(root, 'node_modules/.cache/simulation')
 
 /** The imports that the files in `substitutes/` replace. */
 const SUBSTITUTES = {
-  indexeddb: /^@joinery\/storage\/internal\/(basic-indexeddb|indexeddb-reader)$/,
+  indexeddb: /^@joinery\/storage\/internal\/(basic-indexeddb|indexeddb-existing|indexeddb-reader|page-store)$/,
   'load-later': /client\/src\/client\/load-later\.ts$/,
   sessions: /server\/src\/http\/sessions\.ts$/,
   'worker-sockets': /server\/src\/cloudflare\/sockets\/platform\.ts$/,
@@ -45,7 +45,7 @@ const substitutes = {
     onLoad({ filter: /./, namespace: 'released' }, () => {
       return { contents: readFileSync(join(here, 'world/sdk.ts')), loader: 'ts', resolveDir: releasedSources() }
     })
-    onResolve({ filter: /indexeddb|load-later|sessions|platform/ }, ({ path, importer }) => {
+    onResolve({ filter: /indexeddb|page-store|load-later|sessions|platform/ }, ({ path, importer }) => {
       const target = path.startsWith('.') ? join(dirname(importer), path) : path
       const name = Object.keys(SUBSTITUTES).find((each) => SUBSTITUTES[each].test(target))
       return name === undefined || importer.startsWith(here)

@@ -15,9 +15,8 @@ const incompatible: readonly (readonly Feature[])[] = [
   // It has no separators for replaced words, and its `text.set` rewrites everything between two differences.
   ['format1', 'replacements'],
   ['format1', 'wholeValues'],
-  // The released client adds its seed to the stored one.
-  ['format1', 'released', 'changedSeed', 'seed', 'turnover'],
-  ['released', 'changedSeed', 'jointCreation'],
+  // The released client adds its seed to the stored one if it starts without a copy, as it does after a rollback.
+  ['released', 'changedSeed', 'seed'],
 ]
 
 interface Exclusion {

@@ -35,9 +35,11 @@ export function generate(seed: number, { only, including = [] }: Selection = {})
   const random = seededRandom(seed)
   const pick = <Item>(items: readonly Item[]) => items[random.below(items.length)]!
   const features = only ?? pickFeatures(random, including)
-  const urn = Object.entries(actions).flatMap(([action, { weight }]) =>
-    Array.from({ length: weight * pick([1, 1, 2, 3]) }, () => [{ action, offset: 0 }]),
-  )
+  const urn = Object.entries(actions)
+    .filter(([, { weight }]) => weight > 0)
+    .flatMap(([action, { weight }]) =>
+      Array.from({ length: weight * pick([1, 1, 2, 3]) }, () => [{ action, offset: 0 }]),
+    )
   const allowed = [...urn, ...PHRASES, ...PHRASES].filter((phrase) =>
     phrase.every(({ action }) => isAllowed(action, features)),
   )

@@ -5,13 +5,11 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { STORAGE_FORMAT } from '../../packages/client/src/tabs/bus.ts'
 import { type ServerProcess, startServer } from '../../packages/client/test/support/server-process.ts'
-import { compressedFormat } from '../../packages/storage/src/indexeddb/database.ts'
-import { format } from '../../packages/storage/src/indexeddb/format.ts'
 import { startBrowser, type TestBrowser } from '../browser/chromium.ts'
 import { root } from '../package/packages.mjs'
 import { RELEASES } from '../releases/history.mjs'
+import { closedUrl } from '../vitest/closed-port.ts'
 import { bundle, bundleRelease } from './bundle.ts'
 
 const PAGE = `
@@ -22,7 +20,7 @@ const PAGE = `
   globalThis.client = createClient({ url, tenant: 'home', nodeId: name, storage: browserStorage({ name, compress: compress === 'true' }),
     limits: compress === 'true' ? { journalBytesMax: 1000, markDelayMs: 10 } : {} })
   globalThis.doc = client.open(name, defineSchema({ items: list() }))`
-const [FIRST] = RELEASES as [string]
+const LAST = RELEASES.at(-1)!
 
 const scripts = new Map<string, string>()
 const site = createServer(({ url = '' }, response) => {
@@ -53,88 +51,112 @@ afterAll(async () => {
   site.close()
 })
 
-/** @param name of the database, the device and the document. */
-async function openTab(release: string, name: string, compress = false) {
+/** @param name of the storage, the device and the document. */
+async function openTab(release: string, name: string, url = closedUrl, compress = false) {
   const page = await browser.context.newPage()
-  await page.goto(`${origin()}/${release}?url=${server.url}&name=${name}&compress=${compress}`)
+  await page.goto(`${origin()}/${release}?url=${url}&name=${name}&compress=${compress}`)
   await page.evaluate('doc.ready')
+  const kept = url === closedUrl ? 'doc.durable()' : 'doc.saved().then(() => doc.durable())'
   return {
-    /** Resolves when the server has stored the item. */
-    add: (item: string) => page.evaluate(`doc.change(({ items }) => items.push('${item}')), doc.saved()`),
-    durable: () => page.evaluate('doc.durable()'),
-    items: () => page.evaluate<string[]>('doc.root.items.toJSON().toSorted()'),
-    error: () => page.evaluate('client.status.lastError?.code'),
-    format: () => page.evaluate(`indexedDB.databases().then((all) => all.find((db) => db.name === '${name}').version)`),
+    page,
+    add: (item: string) => page.evaluate(`doc.change(({ items }) => items.push('${item}')), ${kept}`),
+    shows: (...items: string[]) =>
+      expect.poll(() => page.evaluate('doc.root.items.toJSON().toSorted()')).toEqual(items),
+    /** The version of the earlier database, if there is one. */
+    format: () =>
+      page.evaluate(`indexedDB.databases().then((all) => all.find((db) => db.name === '${name}')?.version)`),
     close: () => page.close(),
   }
 }
 
-test('tabs declare the newest format that the store opens', () => {
-  expect(STORAGE_FORMAT).toBe(compressedFormat)
-})
+/** Sends what the device has, and checks it in a browser that has nothing. */
+async function expectDelivered(name: string, ...items: string[]): Promise<void> {
+  const { page } = await openTab('today', name, server.url)
+  await page.evaluate('doc.saved()')
+  expect(await page.evaluate('doc.status.refused')).toBe(0)
+  const other = await browser.browser.newPage()
+  await other.goto(page.url())
+  await expect.poll(() => other.evaluate('doc.loaded.then(() => doc.root.items.toJSON().toSorted())')).toEqual(items)
+  await other.close()
+}
 
-test.each(RELEASES)('a tab of %s and new ones keep their edits, whichever holds the storage', async (release) => {
+test.each(RELEASES)('a tab of %s edits offline beside new ones, which take over when it closes', async (release) => {
   const name = `beside-${release}`
-  const first = await openTab(release, name)
+  const first = await openTab(release, name, server.url)
   await first.add('a')
-  // These two are next in line when the first one closes.
-  const updated = [await openTab('today', name), await openTab('today', name)]
+  await first.close()
   const forgotten = await openTab(release, name)
-  await first.close()
-  await updated[0]?.add('b')
-  for (const tab of updated) await tab.close()
-  await forgotten.add('c')
-  const reloaded = await openTab('today', name)
-  await Promise.all([reloaded.add('d'), forgotten.add('e')])
-  await expect.poll(forgotten.items).toEqual(['a', 'b', 'c', 'd', 'e'])
-  await forgotten.close()
-  await reloaded.add('f')
-  expect([await reloaded.items(), await reloaded.format()]).toEqual([['a', 'b', 'c', 'd', 'e', 'f'], format])
-})
-
-test('compression waits for a tab of 0.2.0, which refuses the database afterwards', async () => {
-  const [name, last, long] = ['compressed', '6d19412f', 'c'.repeat(5_000)]
-  const first = await openTab(last, name)
-  await first.add('a')
-  const compressing = await openTab('today', name, true)
-  const forgotten = await openTab(last, name)
-  await first.close()
   await forgotten.add('b')
-  expect(await forgotten.format()).toBe(format)
-  await forgotten.close()
-  await compressing.add(long)
-  await compressing.durable()
-  expect(await compressing.format()).toBe(compressedFormat)
-  await compressing.close()
-  const plain = await openTab('today', name)
-  expect(await plain.items()).toEqual(['a', 'b', long])
-  const lockedOut = await openTab(last, name)
-  await plain.close()
-  await expect.poll(lockedOut.error).toBe('CLIENT_STORAGE_DAMAGED')
-})
-
-test('a tab that cannot open the upgraded database does not block new ones', async () => {
-  const name = 'upgraded'
-  const first = await openTab('today', name)
-  await first.add('a')
-  const lockedOut = await openTab(FIRST, name)
-  await first.close()
-  await expect.poll(lockedOut.error).toBe('CLIENT_STORAGE_DAMAGED')
+  const format = await forgotten.format()
   const [one, two] = await Promise.all([openTab('today', name), openTab('today', name)])
-  await Promise.all([one.add('b'), two.add('c')])
-  await expect.poll(two.items).toEqual(['a', 'b', 'c'])
-  await one.close()
-  await two.add('d')
-  expect([await two.items(), await two.error()]).toEqual([['a', 'b', 'c', 'd'], undefined])
+  await one.shows('a', 'b')
+  await Promise.all([one.add('c'), forgotten.add('d')])
+  expect(await one.format()).toBe(format)
+  await forgotten.close()
+  for (const tab of [one, two]) await tab.shows('a', 'b', 'c', 'd')
+  await expect.poll(one.format).toBeUndefined()
+  await expectDelivered(name, 'a', 'b', 'c', 'd')
 })
 
-test('a new tab that waits behind such a tab takes over', async () => {
-  const name = 'behind'
-  const first = await openTab('today', name)
-  await first.add('a')
-  await openTab(FIRST, name)
-  const last = await openTab('today', name)
+test.each(RELEASES)('a tab of %s that opens after the upgrade syncs, and keeps its offline edits', async (release) => {
+  const name = `later-${release}`
+  const today = await openTab('today', name, server.url)
+  await today.add('a')
+  const online = await openTab(release, name, server.url)
+  await online.shows('a')
+  await online.add('b')
+  await today.shows('a', 'b')
+  await online.close()
+  await expect.poll(today.format).toBeUndefined()
+  await today.close()
+  const offline = await openTab(release, name)
+  await offline.add('c')
+  await offline.close()
+  await (await openTab('today', name)).shows('a', 'b', 'c')
+  await expectDelivered(name, 'a', 'b', 'c')
+})
+
+test('edits made during a rollback are shown offline, with the changes on which they build', async () => {
+  const name = 'rollback'
+  const visits = [
+    ['today', server.url],
+    [LAST, server.url],
+    [LAST, closedUrl],
+  ] as const
+  for (const [i, [release, url]] of visits.entries()) {
+    const tab = await openTab(release, name, url)
+    await tab.shows(...['0', '1'].slice(0, i))
+    await tab.add(`${i}`)
+    await tab.close()
+  }
+  await (await openTab('today', name)).shows('0', '1', '2')
+  await expectDelivered(name, '0', '1', '2')
+})
+
+test('a compressed database is imported, with an edit that only localStorage has', async () => {
+  const [name, long] = ['compressed', 'b'.repeat(5_000)]
+  const first = await openTab(LAST, name, server.url, true)
+  for (const item of [long, 'a']) await first.add(item)
+  expect(await first.format()).toBe(4)
   await first.close()
-  await last.add('b')
-  expect(await last.items()).toEqual(['a', 'b'])
+  const last = await openTab(LAST, name)
+  await last.page.evaluate(`IDBDatabase.prototype.transaction = null, void doc.change(({ items }) => items.push('c'))`)
+  await last.close()
+  const today = await openTab('today', name)
+  await today.shows('a', long, 'c')
+  await expect
+    .poll(() => today.page.evaluate('Object.keys(localStorage).join()'))
+    .not.toContain(`joinery-edits:${name}`)
+  await expectDelivered(name, 'a', long, 'c')
+})
+
+test('a forgotten document does not return when the earlier tab closes', async () => {
+  const name = 'forgotten'
+  const earlier = await openTab(LAST, name)
+  await earlier.add('a')
+  const today = await openTab('today', name)
+  await today.page.evaluate(`doc.close().then(() => client.forget('${name}', { unsent: 'drop' }))`)
+  await earlier.close()
+  await expect.poll(today.format).toBeUndefined()
+  await (await openTab('today', name)).shows()
 })

@@ -45,8 +45,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '[]',
   },
   'edit-waits-for-a-lost-change': {
-    file: `${client}/provisional/deadline.ts`,
-    find: 'awaited.isOverdue = true',
+    file: `${client}/provisional/late-changes.ts`,
+    find: 'wait.isOver = isOver',
     replace: '',
   },
   'edit-misses-a-restored-record': {

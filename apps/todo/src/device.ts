@@ -4,9 +4,8 @@ import { browserStorage, deviceId as readDeviceId } from '@joinery/client/browse
 import { openFiles } from '@joinery/client/files'
 import { account, readToken } from './account.ts'
 import { COLOURS } from './model/people.ts'
-import { listSchema, type Person } from './model/schema.ts'
+import type { Person } from './model/schema.ts'
 import { randomId, remembered, settings } from './settings.ts'
-import { sendUnsent } from './unsent.ts'
 
 const NAMES = ['Otter', 'Heron', 'Maple', 'Wren', 'Badger', 'Juniper', 'Finch', 'Hazel', 'Lynx', 'Sorrel']
 const MOODS = ['Amber', 'Calm', 'Merry', 'Bright', 'Quiet', 'Swift', 'Sunny', 'Kind']
@@ -83,8 +82,5 @@ export function openClient(): Client {
   })
   // Sends pictures of earlier visits, too.
   openFiles(client)
-  sendUnsent(client, listSchema, (id) => id !== homeId).catch(() => {
-    // The open list reports errors of the storage.
-  })
   return client
 }

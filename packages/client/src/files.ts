@@ -60,13 +60,6 @@ export function openFiles(client: Client, options: FilesOptions = {}): Files {
   }
   const files = new ClientFiles(own, options)
   opened.set(own, files)
-  const { close, forget } = own
-  // Patch the client from here, so that applications without files do not bundle this code.
-  own.close = async () => {
-    await files.close()
-    await close()
-  }
-  own.forget = (id, options) => files.forgetWith(id, () => forget(id, options))
   return files.facade
 }
 
@@ -85,8 +78,7 @@ class ClientFiles implements Files {
   readonly #owner: FileOwner
   readonly #transfer: Transfer
   readonly #downloads: Downloads
-  readonly #endStatus: () => void
-  readonly #endGivingWay: () => void
+  readonly #stops: readonly (() => void)[]
   readonly #adding = new Set<Promise<FileValue>>()
   readonly #urls = new Map<string, string>()
   /** Each file's last-used time, as most recently written to the storage. */
@@ -128,10 +120,24 @@ class ClientFiles implements Files {
       known = next
       void this.#refresh()
     }
-    // Refresh the upload queue when another user signs in or the server is restored from a backup.
-    this.#endStatus = client.onStatus(watch)
+    this.#stops = [
+      // Refresh the upload queue when another user signs in or the server is restored from a backup.
+      client.onStatus(watch),
+      giveWayToDocuments(client, this.#ledger, this.#uploads),
+      this.#uploads.subscribe(this.#parts.touch),
+      this.#parts.attach({
+        status: () => this.#count(),
+        onForget: (id, forgotten) => this.#forget(id, forgotten),
+        close: () => this.close(),
+      }),
+    ]
     watch()
-    this.#endGivingWay = giveWayToDocuments(client, this.#ledger, this.#uploads)
+  }
+
+  #count(): { uploads: number; refused: number } {
+    const { list } = this.#uploads
+    const refused = list.filter(({ state }) => state === 'refused').length
+    return { uploads: list.length - refused, refused }
   }
 
   get isClosed(): boolean {
@@ -227,10 +233,9 @@ class ClientFiles implements Files {
     return this.#uploads.saved(turn)
   }
 
-  /** Runs `forget`, then removes the document's cached files. Files queued for upload are kept. */
-  async forgetWith(document: string, forget: () => Promise<void>): Promise<void> {
-    // Call `forget` synchronously to preserve its order relative to `open` calls.
-    const [scope] = await Promise.all([this.#owner.scope(), forget()])
+  /** Removes a document's cached files once it has been forgotten. Files queued for upload are kept. */
+  async #forget(document: string, forgotten: Promise<void>): Promise<void> {
+    const [scope] = await Promise.all([this.#owner.scope(), forgotten])
     if (this.isClosed) return
     try {
       const scopes = [scope, ...(await this.#owner.formerScopes(document))]
@@ -245,8 +250,7 @@ class ClientFiles implements Files {
   }
 
   async close(): Promise<void> {
-    this.#endStatus()
-    this.#endGivingWay()
+    for (const stop of this.#stops) stop()
     this.#transfer.close()
     this.#uploads.close()
     for (const url of this.#urls.values()) URL.revokeObjectURL(url)

@@ -12,9 +12,7 @@ import { SELF } from './kernel/site.ts'
 import type { RichText } from './rich/rich-text.ts'
 import type { LwwRegister } from './types/lww-register.ts'
 import type { OrMap } from './types/or-map.ts'
-import type { Rga } from './types/rga.ts'
 import type { Struct } from './types/struct.ts'
-import type { Text } from './types/text.ts'
 import type { Tree } from './types/tree.ts'
 
 /** Returns a container's type tag, as listed in `tags`. */
@@ -104,15 +102,6 @@ export function* deletedNodesIn(tree: Tree): Iterable<Struct> {
 /** Marks the map keys on the path to a container as present, as editing the container would. */
 export function keepPresent(container: Container): void {
   container[$.touch]()
-}
-
-/** Returns the element ids in a range of a list or text, as runs of consecutive ids. Defaults to all elements. */
-export function idRunsOf(
-  sequence: Rga | Text,
-  position?: number,
-  count?: number,
-): (readonly [first: string, count: number])[] {
-  return sequence[$.idRuns](position, count)
 }
 
 /** Returns the path of the plain-text field that stores a rich text's characters. */

@@ -16,10 +16,10 @@ export { ascending, unmoved } from './diff/order.ts'
 export { commonPairs, diff, type Hunk, type Pair, uniqueKeys } from './diff/sequence.ts'
 export { commonRanges, keptEnds, rewriteText, textChanges } from './diff/text.ts'
 export { isLetter, type TextChange, tokensOf, wordChanges } from './diff/words.ts'
+export { BareDoc, docAt, partsAt, readableSnapshot, wholeParts } from './document/bare-doc.ts'
 export { isChange } from './document/change.ts'
 export { writtenFields } from './document/change-fields.ts'
 export { countEntries } from './document/count-entries.ts'
-export { partsAt, readableSnapshot, wholeParts } from './document/doc.ts'
 export { fieldHash } from './document/field-hash.ts'
 export { formatPath } from './document/json/check-value.ts'
 export { sawAllInsertions, sawElement, sawValue } from './document/json/seen.ts'
@@ -29,17 +29,17 @@ export { type MapWrites, mapWritesIn } from './document/map-writes.ts'
 export { storedMigration } from './document/migration.ts'
 export { planOf } from './document/migration-plan.ts'
 export { containerSpec } from './document/registry.ts'
+export { rewriteChange } from './document/restamp.ts'
 export { reseederOf } from './document/seed.ts'
 export { standAloneField } from './document/stand-alone.ts'
 export { idRangesOf, joinPatches } from './document/summary.ts'
 export { dropLog, trimLog } from './document/trim-log.ts'
-export type { GestureUndoManager } from './document/undo-manager.ts'
+export { type GestureUndoManager, undoManagerOf } from './document/undo-manager.ts'
 export {
   childOf,
   containersIn,
   deletedNodesIn,
   fieldsOf,
-  idRunsOf,
   isEditedElsewhereAfter,
   isUnwritten,
   keepPresent,
@@ -61,6 +61,8 @@ export { siftDown, siftUp } from './heap.ts'
 export { unrecorded } from './kernel/container.ts'
 export { KIND_BUNDLE } from './kernel/frame.ts'
 export type { FormatChoice } from './kernel/later-format.ts'
+export { FORMAT_2_SUFFIX } from './kernel/later-format.ts'
+export { idRuns as idRunsOf } from './kernel/lists/id-runs.ts'
 export { matchElements, type Origin } from './kernel/lists/match-elements.ts'
 export { arrangeElements } from './kernel/lists/write-elements.ts'
 export { anchoringIn } from './kernel/spec.ts'

@@ -2,9 +2,12 @@
  * Restores content from `source`, an earlier version of the container `target`. The content is marked as restored
  * (`kernel/lists/restored.ts`, `map/restorations.ts`), so that undoing its deletion does not duplicate it.
  */
+
 import { dotActor, dotCounter } from './causality/dot.ts'
+import { copyValue, pasteValue } from './kernel/copying.ts'
 import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/lists/assign.ts'
 import { findElementId } from './kernel/lists/element-id.ts'
+import { idRuns } from './kernel/lists/id-runs.ts'
 import type { Content } from './kernel/lists/local-edits.ts'
 import { announceCopy } from './kernel/lists/restored.ts'
 import type { Range, Undoable } from './kernel/lists/undoable.ts'
@@ -27,7 +30,7 @@ interface StandIns {
 function standInsOf(target: Undoable<unknown>, source: Rga | Text): StandIns[] {
   const runs: StandIns[] = []
   let start = 0
-  for (const [id, size] of source[$.idRuns]()) {
+  for (const [id, size] of idRuns(source)) {
     const original = findElementId(target[$.place].site, id)
     if (original !== undefined) {
       target[$.restored].trace(original, size, (first, offset, count) => {
@@ -107,13 +110,13 @@ export function reinstateKey(target: OrMap, key: string, tag: number): void {
 export function reinstateList(target: Rga, source: Rga): void {
   const { site } = target[$.place]
   const { copies } = site
-  target[$.paste]({ ...(source[$.copy]() as object), content: shallowContent(source, 0, source.length) })
+  pasteValue(target, { ...(copyValue(source) as object), content: shallowContent(source, 0, source.length) })
   site.copies = copies
 }
 
 /** Restores a removed register with its original timestamp, so that newer writes still in transit win. */
 export function reinstateRegister(target: LwwRegister, source: LwwRegister): void {
-  target[$.paste](source[$.copy]())
+  pasteValue(target, copyValue(source))
 }
 
 /** Assigns `source[index]` to `target[at]`. A container is copied without its content. */

@@ -8,6 +8,7 @@ import type { BaseService } from './base-service.ts'
 import { SnapshotThread } from './compaction/snapshot-thread.ts'
 import type { ReleasedLiveDocuments } from './documents/released-live.ts'
 import type { Feature } from './feature.ts'
+import { deliveryFeature } from './features/delivery/feature.ts'
 import { earlyRelayFeature } from './features/early-relay/feature.ts'
 import { encryptionFeature } from './features/encryption/feature.ts'
 import type { Identities, KeyLogs } from './features/encryption/types.ts'
@@ -78,6 +79,8 @@ export interface DocumentService extends BaseService {
   readonly earlyRelay?: ServeExtension
   /** Introduces pages to each other. Used by sync connections. */
   readonly signalling?: ServeExtension
+  /** Accepts the signed changes that pages deliver for each other. Used by sync connections. */
+  readonly delivery?: ServeExtension
   /** Reads who changed a document, when and why. */
   readonly history?: DocumentHistory
   /** Absent if no versions are kept after log compaction. */
@@ -102,6 +105,7 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
   quotasFeature,
   earlyRelayFeature,
   signallingFeature,
+  deliveryFeature,
   tracingFeature,
   applicationSpansFeature,
 ]

@@ -55,12 +55,21 @@ describe.each(['firefox', 'webkit'] as const)('%s', (name) => {
     open: () => Promise.reject(new Error('the store is in the page')),
   })
 
-  test('a database of format 1 becomes format 2', async () => {
+  test('a database of format 1 can be imported, and becomes format 2', async () => {
     await engine.goto(stores.url)
     await restore(page(), 'old', golden(1))
     // So that it comes from the disk.
     await engine.restart()
     await engine.goto(stores.url)
+    await restore(page(), 'new', golden(2))
+    const read = (database: string) =>
+      engine
+        .evaluate(
+          (of) => (globalThis as unknown as { storePage: StorePage }).storePage.read(of).then(JSON.stringify),
+          database,
+        )
+        .then(JSON.parse)
+    expect(await read('old')).toEqual(await read('new'))
     const isOpen = await engine.evaluate(async () => {
       const { storePage } = globalThis as unknown as { storePage: StorePage }
       const opened = await storePage.open({ name: 'old' })

@@ -10,8 +10,18 @@ export { missingStepsValue } from './ports/own-values.ts'
 export { pages } from './ports/pages.ts'
 export { Timers } from './replication/timers.ts'
 export { parseRetryAfter } from './retry-after.ts'
+export { BareRemote } from './session/client/remote-document.ts'
 export type { DocumentSession } from './session/client/remote-types.ts'
+export { type ShortBundles, shortBundles } from './session/client/short-bundles.ts'
 export type { ExtensionSubscriber, Extensions, ServedExtension, ServeExtension } from './session/server/extensions.ts'
+export {
+  type DeliveryMessage,
+  type DeliveryOutcome,
+  type DeliveryRequest,
+  deliveryChannel,
+  type SigningKey,
+  signatureBytes,
+} from './session/wire/delivery.ts'
 export { decodeRelayed, earlyRelayChannel, encodeRelayed } from './session/wire/early-relay.ts'
 export type { EventFrame, SentEvent } from './session/wire/event-frames.ts'
 export { type ExtensionFrame, signallingChannel } from './session/wire/extension-frames.ts'

@@ -12,6 +12,8 @@ export class Disk {
   condition: 'healthy' | 'flaky' | 'full' = 'healthy'
   readonly writes = new Gate()
   readonly contents: DamageableStore
+  /** A browser's second database, which released pages use. */
+  earlier: Store | undefined
   #isContinuous = true
 
   constructor(storeId?: string) {
@@ -25,7 +27,7 @@ export class Disk {
     return disk
   }
 
-  open(onCommit?: (commit: Commit) => void): Store {
+  open(onCommit?: (commit: Commit) => void, contents = this.contents.store): Store {
     const continuous = this.#isContinuous
     this.#isContinuous = true
     const [reads, writes] = [new Lane(DELAY_MS_MAX), new Lane(DELAY_MS_MAX, this.writes)]
@@ -39,7 +41,7 @@ export class Disk {
       if (isWrite) this.#failAtRandom('STORE_UNKNOWN')
       return result
     }
-    return new Proxy(this.contents.store, {
+    return new Proxy(contents, {
       get(store, name) {
         if (name === 'identity') return { ...store.identity, continuous }
         if (name === 'close') return () => writes.turn()

@@ -18,6 +18,8 @@ export class Device {
   session: { readonly user: string }
   /** Whether new pages load the released SDK. */
   isReleased = false
+  /** Whether a page has loaded today's SDK. */
+  wasUpgraded = false
   readonly line: Line
   readonly clock = { skewMs: 0 }
   readonly disk = new Disk()

@@ -78,6 +78,7 @@ export class World {
   open(device: Device, sessionStorage = new WebStorage()): Promise<Page> {
     const { features, network, ledger } = this
     const sdk = device.isReleased ? releasedSdk : currentSdk
+    device.wasUpgraded ||= !device.isReleased
     const schema = schemaOf(sdk, features.has('format1') ? 1 : 2)
     const version = features.has('changedSeed') && device !== this.owner && device.name !== 'ben' ? 'later' : 'first'
     const opening = {

@@ -1,6 +1,6 @@
 /** Generates and stores the id that identifies this browser as a device. */
 import { withTimeout } from '@joinery/storage/indexeddb/timeout'
-import { valuesInOrigin } from '@joinery/storage/internal/indexeddb-reader'
+import { valuesInOrigin } from '@joinery/storage/internal/indexeddb-existing'
 import { randomName } from '../client/host.ts'
 import { NODES_PREFIX } from '../local/records.ts'
 

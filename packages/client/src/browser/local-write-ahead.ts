@@ -1,5 +1,5 @@
 /** A write-ahead log in `localStorage`, so that edits survive even if the page closes before they are stored. */
-import { type ActorId, openChange } from '@joinery/core'
+import { type ActorId, type ChangeHeader, openChange } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
 import type { WriteAhead } from '../client/storage-provider.ts'
 import { nameOf } from '../local/pending-changes.ts'
@@ -8,19 +8,23 @@ import { restoreDeviceIds } from './device-id.ts'
 /** Larger changes skip `localStorage`: encoding one as text takes milliseconds, and only a few would fit. */
 const CHANGE_BYTES_MAX = 1_000_000
 
-/** Returns the key for `UnwrittenUpdates`. Avoids the `joinery-edits` prefix, which older releases read as edits. */
-export const updatesKey = (name: string, tenant: string, id: string): string =>
-  `joinery-updates:${name}/${JSON.stringify([tenant, id])}`
+const KINDS = ['edits', 'updates', 'ends'] as const
 
-export interface LocalWriteAhead extends WriteAhead {
+/** Returns the prefix of a document's keys. */
+export const prefixOf = (name: string, kind: (typeof KINDS)[number], tenant: string, id: string): string =>
+  `joinery-page-${kind}:${name}/${JSON.stringify([tenant, id])}/`
+
+export const keysIn = (texts: Storage, prefix: string): string[] =>
+  Object.keys(texts).filter((key) => key.startsWith(prefix))
+
+interface LocalWriteAhead extends WriteAhead {
   /** Writes a change synchronously. Returns false if it is too large or `localStorage` is full. */
   put(...args: Parameters<WriteAhead['put']>): boolean
-  has(...args: Parameters<WriteAhead['drop']>): boolean
 }
 
 /**
  * @param name the name of the storage.
- * @param isGone resolves to true if no open page uses the actor.
+ * @param isGone resolves to true if no other open page uses the actor.
  */
 export function localWriteAhead(
   name: string,
@@ -28,24 +32,25 @@ export function localWriteAhead(
 ): LocalWriteAhead | undefined {
   const texts = localTexts()
   if (texts === undefined) return undefined
-  const all = `joinery-edits:${name}/`
-  const of = (tenant: string, id: string): string => `${all}${JSON.stringify([tenant, id])}/`
-  const keys = (prefix: string): string[] => Object.keys(texts).filter((key) => key.startsWith(prefix))
+  const all = `joinery-page-edits:${name}/`
+  const of = (tenant: string, id: string): string => prefixOf(name, 'edits', tenant, id)
+  const keys = (prefix: string): string[] => keysIn(texts, prefix)
+  /** The edits that are only in memory. While there are any, the browser asks before it leaves the page. */
+  const unkept = new Set<string>()
+  const ask = (event: Event): void => event.preventDefault()
   return {
     put(tenant, id, own) {
-      if (own.bytes.length > CHANGE_BYTES_MAX) return false
-      try {
-        // Keep the device id stored too: the server accepts a change only from the device that made it.
-        restoreDeviceIds()
-        texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
-        return true
-      } catch {
-        // Skip the change if `localStorage` is full: it will be written to the main storage shortly.
-        return false
-      }
+      const key = of(tenant, id) + nameOf(own)
+      if (keep(texts, key, own.bytes)) return true
+      unkept.add(key)
+      globalThis.addEventListener?.('beforeunload', ask)
+      return false
     },
-    has: (tenant, id, own) => of(tenant, id) + nameOf(own) in texts,
-    drop: (tenant, id, own) => texts.removeItem(of(tenant, id) + nameOf(own)),
+    drop(tenant, id, own) {
+      const key = of(tenant, id) + nameOf(own)
+      texts.removeItem(key)
+      if (unkept.delete(key) && unkept.size === 0) globalThis.removeEventListener?.('beforeunload', ask)
+    },
     async leftBehind(tenant, id) {
       const found = keys(of(tenant, id)).flatMap((key) => changeOf(texts.getItem(key)))
       const gone = new Map<ActorId, boolean>()
@@ -61,13 +66,26 @@ export function localWriteAhead(
       return [...new Set(ids)]
     },
     forget(tenant, id) {
-      for (const key of [...keys(of(tenant, id)), updatesKey(name, tenant, id)]) texts.removeItem(key)
+      for (const key of KINDS.flatMap((kind) => keys(prefixOf(name, kind, tenant, id)))) texts.removeItem(key)
     },
   }
 }
 
+function keep(texts: Storage, key: string, change: Uint8Array): boolean {
+  if (change.length > CHANGE_BYTES_MAX) return false
+  try {
+    // Keep the device id stored too: the server accepts a change only from the device that made it.
+    restoreDeviceIds()
+    texts.setItem(key, toBase64(change))
+    return true
+  } catch {
+    // Skip the change if `localStorage` is full: it will be written to the main storage shortly.
+    return false
+  }
+}
+
 /** Returns `localStorage`, or undefined in workers and when the browser denies access. */
-function localTexts(): Storage | undefined {
+export function localTexts(): Storage | undefined {
   try {
     return globalThis.localStorage
   } catch {
@@ -77,7 +95,7 @@ function localTexts(): Storage | undefined {
 }
 
 /** Decodes a stored change. Ignores invalid values, since any script of the origin can write to `localStorage`. */
-function changeOf(text: string | null) {
+export function changeOf(text: string | null): (ChangeHeader & { readonly bytes: Uint8Array })[] {
   try {
     const bytes = fromBase64(text ?? '')
     return [{ ...openChange(bytes).header, bytes }]

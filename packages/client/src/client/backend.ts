@@ -1,4 +1,4 @@
-/** The part of a client that stores documents and talks to the server. It can be loaded lazily (see `lazy/`). */
+/** The part of a client that stores documents and talks to the server. */
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
 import type * as Requests from '../connection/requests.ts'
 import type { ClientConnection } from '../document/status.ts'

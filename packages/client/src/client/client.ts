@@ -8,7 +8,9 @@
  *     await list.saved()
  */
 
+import { outboxOf } from '../outbox/outbox.ts'
 import { LiveClient } from './live-client.ts'
+import { partsOf } from './parts.ts'
 import type { StorageProvider } from './storage-provider.ts'
 import { SyncBackend } from './sync-backend.ts'
 import type { Client, ClientOptions } from './types.ts'
@@ -19,5 +21,7 @@ import type { Client, ClientOptions } from './types.ts'
  */
 export function createClient(options: ClientOptions): Client {
   const name = (options.storage as StorageProvider | undefined)?.name
-  return new LiveClient(options, name, (client) => new SyncBackend(options, client)).facade
+  const { facade } = new LiveClient(options, name, (client) => new SyncBackend(options, client))
+  outboxOf(partsOf(facade))
+  return facade
 }

@@ -1,13 +1,13 @@
 /** State shared by all documents of a client, and the options for creating a replica. */
 
-import type { ActorId, FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
+import type { ActorId, FieldSpecs, Schema, SchemaDoc, Seed, TypeTable } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import type { DocumentRequestOptions, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { Peers, SyncSession } from '@joinery/sync'
 import type { EventFrame } from '@joinery/sync/internal'
 import type { Turn } from '../connection/device-user.ts'
 import type { ServerClock } from '../connection/server-clock.ts'
-import type { ReplicaExtension, TabExtension } from '../document/extension.ts'
+import type { ReplicaExtension } from '../document/extension.ts'
 import type { LiveDocEvent } from '../document/types.ts'
 import type { DeviceLists } from '../lists/device-lists.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
@@ -45,7 +45,6 @@ export interface ClientContext {
   readonly replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) => DocReplica<S>
   /** Set by `provisional/`. `parts` is the replica's `Refused`, which cannot be imported here without a cycle. */
   readonly extend?: <S extends FieldSpecs>(options: ReplicaOptions<S>, parts: unknown) => ReplicaExtension
-  readonly provisional?: TabExtension
   /** Set by `connectPages`. Returns whether a document's presence continues without a subscription. */
   readonly keepsPresence?: (
     document: { readonly facade: object; readonly isReady: boolean; readonly turn: Turn },
@@ -87,8 +86,15 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly seed: Seed | undefined
   /** Appended to the incarnation id of a locally created document, to mark the migrations that it can skip. */
   readonly incarnationSuffix?: string
-  /** Set for a prefetch, of which other pages must not learn. */
+  /** Set for a replica without a handle, of which other pages must not learn. */
   readonly isBackground?: true
+  /** Whether a background replica counts as an opening, which keeps its copy from expiring. */
+  readonly isPinned?: boolean
+  /** Set if `schema` is only a stand-in. The replica then sends what is stored, and sets no edits aside. */
+  readonly schemaless?: {
+    /** Throws a `CoreError` to keep a copy that has never been synced from merging with the server's. */
+    beforeMerge(there: Pick<SchemaDoc, 'incarnation' | 'known'>, pending: readonly LocalChange[]): void
+  }
   /** The document's type name on the server. */
   readonly type: string
   readonly context: ClientContext

@@ -11,6 +11,7 @@ import type { OpenDoc, OpenOptions } from '../document/types.ts'
 import { retryUntil } from '../local/retry.ts'
 import type { Backend } from './backend.ts'
 import { type ClientContext, ofPresentPerson } from './context.ts'
+import type { ClientFeature } from './feature.ts'
 import { drawActor, onNetwork } from './host.ts'
 import { defaultLiveLimits } from './limits.ts'
 import { Listeners, Watched } from './listeners.ts'
@@ -35,6 +36,7 @@ export class LiveClient implements Client {
   readonly documents: Documents
   readonly listed: Listeners<[Listed]> = new Listeners()
   readonly #status: Watched<ClientStatus>
+  readonly #features = new Set<ClientFeature>()
   readonly #endNetwork: () => void
   backend: Backend
   closed: Promise<void> | undefined
@@ -54,7 +56,10 @@ export class LiveClient implements Client {
       subject: this.subject,
       persist: (write) => retryUntil(() => this.closed !== undefined, write, this.context),
       lock: () => this.context.tabs?.lock?.('users'),
-      onTurn: () => this.documents.changeUser(),
+      onTurn: () => {
+        this.documents.changeUser()
+        for (const feature of this.#features) feature.onConnection?.()
+      },
     })
     this.user = user
     const backend = (): Backend => this.backend
@@ -101,18 +106,29 @@ export class LiveClient implements Client {
       context: this.context,
       connection: () => backend().connection,
       onStatus: () => this.touch(false),
+      features: this.#features,
       isDurable: () => backend().storage.status.durable,
     })
     this.backend = createBackend(this)
     this.#status = new Watched(() => this.#read())
+    this.#expose()
+    this.#endNetwork = onNetwork(() => this.connectNow())
+  }
+
+  #expose(): void {
     exposeParts(this.facade, {
       context: this.context,
       listed: this.listed,
+      attach: (feature) => {
+        this.#features.add(feature)
+        return () => this.#features.delete(feature)
+      },
+      touch: () => this.touch(false),
+      isDurable: () => this.backend.storage.status.durable,
       documents: this.documents,
-      key: () => backend().key,
+      key: () => this.backend.key,
       request: this.context.request,
     })
-    this.#endNetwork = onNetwork(() => this.connectNow())
   }
 
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions = {}): OpenDoc<S> {
@@ -130,7 +146,8 @@ export class LiveClient implements Client {
 
   async forget(id: string, options?: ForgetOptions): Promise<void> {
     const context = ofPresentPerson(this.context)
-    await this.documents.remove(id, () => this.backend.forget(context, id, options))
+    const forgotten = this.documents.remove(id, () => this.backend.forget(context, id, options))
+    await Promise.all([forgotten, ...[...this.#features].map((feature) => feature.onForget?.(id, forgotten))])
   }
 
   unsent(): Promise<readonly string[]> {
@@ -157,7 +174,7 @@ export class LiveClient implements Client {
 
   async #close(): Promise<void> {
     this.#endNetwork()
-    const ended = this.documents.close()
+    const ended = Promise.all([...[...this.#features].map((feature) => feature.close?.()), this.documents.close()])
     this.backend.close()
     this.#status.clear()
     this.#abandon()
@@ -178,14 +195,23 @@ export class LiveClient implements Client {
   touch(documents: boolean): void {
     // `#status` is undefined if a part of the client reports its status during construction.
     this.#status?.touch()
-    if (documents) this.documents.touch()
+    if (!documents) return
+    this.documents.touch()
+    for (const feature of this.#features) feature.onConnection?.()
   }
 
   #read(): ClientStatus {
     const { session, storage, error } = this.backend
+    const counts: ReturnType<Required<ClientFeature>['status']>[] = [
+      ...[...this.documents.living].map(({ status }) => status),
+      ...[...this.#features].map((feature) => feature.status?.() ?? {}),
+    ]
+    const total = (name: keyof (typeof counts)[0]) => counts.reduce((sum, each) => sum + (each[name] ?? 0), 0)
     return {
       online: session.online,
-      pending: this.documents.pending,
+      pending: total('pending'),
+      refused: total('refused'),
+      uploads: total('uploads'),
       lastError: storage.error ?? error,
       storage: storage.status,
     }

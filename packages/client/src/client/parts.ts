@@ -6,6 +6,7 @@ import { unproxied } from '@joinery/http-client/internal'
 import type { Listed } from '@joinery/sync'
 import type { Documents } from '../document/documents.ts'
 import type { ClientContext } from './context.ts'
+import type { ClientFeature } from './feature.ts'
 import type { FileCipher } from './file-cipher.ts'
 import type { Listeners } from './listeners.ts'
 import type { Client } from './types.ts'
@@ -15,6 +16,11 @@ export interface ClientParts {
   /** Emitted when the server lists the documents that the client may open. */
   readonly listed: Listeners<[Listed]>
   readonly documents: Documents
+  /** Adds a feature. Returns a function that removes it. */
+  readonly attach: (feature: ClientFeature) => () => void
+  /** Says that the status may have changed. */
+  readonly touch: () => void
+  readonly isDurable: () => boolean
   /** The key or token that requests are sent with. */
   readonly key: () => string
   /** Sends an HTTP request with the client's credentials. */

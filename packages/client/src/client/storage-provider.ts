@@ -1,5 +1,5 @@
 /** The interfaces that a platform implements to store documents and, in browsers, to coordinate tabs. */
-import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
+import type { ActorId, ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import type { ParkedEdit } from '../local/records.ts'
@@ -55,20 +55,54 @@ export interface WriteAhead {
   forget(tenant: string, id: string): void
 }
 
-/** Opens a shared socket. A guest socket has no credential, and closes unless another tab has authenticated. */
-export type OpenSharedSocket = (url: string, isGuest?: boolean) => WebSocketLike
+/** Exchanges messages with the other tabs. @internal */
+export interface TabChannel<M> {
+  post(message: M): void
+  close(): void
+}
+
+/** A replica, as the other tabs of its document see it. @internal */
+export interface TabMember {
+  /** An actor that no other replica has had. */
+  readonly actor: ActorId
+  /** Reads what the log has gained, and writes what it lacks. */
+  sync(): void
+  /** Called when another replica has closed or crashed. */
+  onLeft(): void
+  /** Publishes the device's presence. */
+  present(state: Uint8Array): void
+}
+
+/** The other tabs that have a document open. @internal */
+export interface DocumentTabs {
+  /** Waits until no other tab reads or writes the stored document. Returns a function that releases the lock. */
+  lock(): Promise<() => void>
+  /** Says that the stored document has changed. */
+  announce(): void
+  /** Locks an actor until `close`. Resolves to false if it is in use. */
+  claim(actor: ActorId): Promise<boolean>
+  /** Sets this tab's presence. */
+  present(state: Uint8Array): void
+  close(): void
+}
 
 /** Coordination between the tabs of an origin. */
 export interface Tabs {
-  /** Returns a factory for sockets that are multiplexed over one connection for all tabs. */
-  shareSocket(open: OpenWebSocket, nowMs: () => number): OpenSharedSocket
-  /** Calls `listener` when another tab connects. Returns a function that announces this tab's connection. */
+  /** @deprecated Not called: each tab has its own connection. */
+  shareSocket(open: OpenWebSocket, nowMs: () => number): (url: string, isGuest?: boolean) => WebSocketLike
+  /** @deprecated Not called. */
   onOnline?(listener: () => void): () => void
+  /** @internal */
+  channel?<M>(topic: string, listener: (message: M) => void): TabChannel<M>
+  /** @internal */
+  join?(scope: string, id: string, member: TabMember): Promise<DocumentTabs>
+  /** Releases all locks and channels. @internal */
+  close?(): void
   /** Prevents all tabs from opening a document. Returns an unlock function, or `taken` if a tab has it open. */
   alone(tenant: string, id: string): Promise<(() => void) | 'taken'>
   /** Waits for a lock that all tabs share. Returns a function that releases it. */
   lock?(name: string): Promise<() => void>
-  /** Creates a replica that is shared with other tabs. `options` are the client's `ReplicaOptions`. */
+  /** @deprecated Not called: each tab has an ordinary replica. */
   replica<S extends FieldSpecs>(options: unknown): DocReplica<S>
 }
 
@@ -82,7 +116,7 @@ export interface DocReplica<S extends FieldSpecs> {
   readonly isReady: boolean
   readonly isLive: boolean
   readonly contact?: ServerContact
-  /** The incarnation id. Undefined if the document has not reached the server or the replica is shared by tabs. */
+  /** The incarnation id. Undefined if the document has not reached the server. */
   readonly incarnation?: string | undefined
   readonly doc: SchemaDoc<S, JsonValue>
   /** The document and its unsent changes. @internal */

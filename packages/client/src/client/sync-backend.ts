@@ -1,9 +1,7 @@
 /** The storage and the connections of a client. */
 import type { FieldSpecs } from '@joinery/core'
-import type { ClientError, Host } from '@joinery/http-client/common'
-import { openPlatformSocket } from '@joinery/transport/websocket'
-import { Connections, type ConnectionsOptions } from '../connection/connections.ts'
-import type { DeviceUser } from '../connection/device-user.ts'
+import type { ClientError } from '@joinery/http-client/common'
+import { Connections } from '../connection/connections.ts'
 import { Replica } from '../document/replica.ts'
 import type { ClientConnection } from '../document/status.ts'
 import { forgetDocument, forgetIdle, forgetIdleOfOthers } from '../local/forget.ts'
@@ -24,8 +22,8 @@ export class SyncBackend implements Backend {
   readonly #context: ClientContext
   readonly #connections: Connections
 
-  constructor(options: ClientOptions, client: LiveClient, user: Pick<DeviceUser, 'resume' | 'is'> = client.user) {
-    const { context, clock, subject } = client
+  constructor(options: ClientOptions, client: LiveClient) {
+    const { context, clock, subject, user } = client
     const { host, limits } = context
     this.#options = options
     this.#client = client
@@ -47,7 +45,7 @@ export class SyncBackend implements Backend {
       host,
       limits,
       tabs,
-      openSocket: this.#openSocket(host),
+      openSocket: (options.fetch && options.openSocket?.withFetch?.(options.fetch)) ?? options.openSocket,
       onTime: (micros) => clock.observe(micros),
       subject,
       onSubject: (named) => user.is(named),
@@ -88,17 +86,7 @@ export class SyncBackend implements Backend {
   }
 
   replica<S extends FieldSpecs>(options: ReplicaOptions<S>): DocReplica<S> {
-    return this.storage.tabs?.replica<S>(options) ?? new Replica(options)
-  }
-
-  /** Tabs with the same tenant and `user` share connections, which are identified by the URL fragment. */
-  #openSocket(host: Host): ConnectionsOptions['openSocket'] {
-    const { openSocket: given, fetch, tenant, user } = this.#options
-    const openSocket = (fetch && given?.withFetch?.(fetch)) ?? given
-    const name = encodeURI(user === undefined ? tenant : `${tenant}\n${user}`)
-    const shared = this.storage.tabs?.shareSocket(openSocket ?? openPlatformSocket, () => host.nowMs())
-    if (shared === undefined) return openSocket && ((url) => openSocket(url))
-    return (url, connection, isGuest) => shared(`${url}#${connection}/${name}`, isGuest)
+    return new Replica(options)
   }
 
   async request<A>(send: SendRequest<A>): Promise<A> {

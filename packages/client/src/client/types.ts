@@ -82,8 +82,7 @@ export interface Client {
    */
   forget(id: string, options?: ForgetOptions): Promise<void>
   /**
-   * Lists closed documents that have unsent edits or are unreadable. Documents closed by this client are sent in the
-   * background. To send those from an earlier process or page, open them with their schema and close them again. A
+   * Lists closed documents that have unsent edits or are unreadable. Their edits are sent in the background. A
    * document with refused edits stays listed until they are discarded: open it and check `refused`. Rejects with a
    * `CLIENT_STORAGE…` code.
    */
@@ -113,10 +112,14 @@ export interface ClientStatus {
   /** Whether the current connection has completed its handshake. */
   readonly online: boolean
   /**
-   * The number of changes not yet stored on the server, in open documents and in closed ones that are still being sent.
+   * The number of changes not yet stored on the server, in open documents and in closed ones, also of earlier runs.
    * Excludes closed documents with refused edits, which `unsent()` lists.
    */
   readonly pending: number
+  /** The number of refused edits, in open and closed documents, and of refused files. */
+  readonly refused?: number
+  /** The number of files that are waiting to be uploaded. 0 until `openFiles` has read its storage. */
+  readonly uploads?: number
   /** The last failure of the connection or the storage; undefined once it works again. */
   readonly lastError: ClientError | undefined
   /** Whether edits are safe on this device. */

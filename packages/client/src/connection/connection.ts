@@ -4,9 +4,8 @@ import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'
 import { credentialBytesMax, type Scheduler, type SyncSession, textBytesMax } from '@joinery/sync'
 import { supports } from '@joinery/sync/internal'
-import { connectWebSocket, type WebSocketConnection } from '@joinery/transport/websocket'
+import { connectWebSocket, type OpenWebSocket, type WebSocketConnection } from '@joinery/transport/websocket'
 import type { LiveLimits } from '../client/limits.ts'
-import type { OpenSharedSocket, Tabs } from '../client/storage-provider.ts'
 import type { AskKey } from '../client/types.ts'
 import { connectWaitMs } from '../local/retry.ts'
 import type { Renewal } from './renewal.ts'
@@ -15,8 +14,7 @@ export interface ConnectionOptions {
   readonly url: string
   readonly session: SyncSession
   readonly scheduler: Scheduler
-  readonly openSocket: OpenSharedSocket | undefined
-  readonly tabs: Tabs | undefined
+  readonly openSocket: OpenWebSocket | undefined
   readonly auth: string | AskKey | undefined
   readonly host: Host
   readonly limits: LiveLimits
@@ -29,8 +27,6 @@ export interface ConnectionOptions {
 export class Connection {
   readonly #options: ConnectionOptions
   #socket: WebSocketConnection | undefined
-  /** Another tab's connection, used instead of `#socket` while `auth` provides no key. */
-  #guest: WebSocketConnection | undefined
   #cancelRetry: (() => void) | undefined
   #failed = false
   #attempts = 0
@@ -39,10 +35,8 @@ export class Connection {
   /** The cause of the current connection failure, if the platform reported one. */
   #cause: unknown
   #renewal: Renewal | undefined
-  /** Users the server has reported since the last `auth` call. A shared connection may belong to another user. */
-  readonly #named = new Set<string | undefined>()
   #refusedKey: string | undefined
-  /** Why this client has no connection of its own. */
+  /** Why this client has no connection. */
   error: ClientError | undefined
 
   constructor(options: ConnectionOptions) {
@@ -57,8 +51,7 @@ export class Connection {
 
   /** Called when the session connects or disconnects. */
   changed(): void {
-    // While borrowing another tab's connection, keep the error and continue retrying `auth`.
-    if (!this.#guest) this.#react()
+    this.#react()
     this.#options.onChange()
   }
 
@@ -68,17 +61,16 @@ export class Connection {
       this.#attempts = 0
       this.error = undefined
       this.#refusedKey = undefined
-      this.#named.add(session.welcome?.subject)
       if (typeof auth === 'function') void this.#renew(auth)
     } else {
       this.#failed = true
       this.#renewal?.stop()
       const failure = this.#failure()
-      // Keep an earlier rejection of this key: when tabs share a connection attempt, only one learns why it failed.
+      // Keep an earlier rejection of this key if the attempt has ended without an answer.
       if (session.goodbye || key() !== this.#refusedKey) this.error = failure
       const isRefused = this.error?.code === 'CLIENT_UNAUTHENTICATED'
       this.#refusedKey = isRefused ? key() : undefined
-      if ((isRefused || this.#named.size > 1) && typeof auth === 'function') this.#askLater()
+      if (isRefused && typeof auth === 'function') this.#askLater()
     }
   }
 
@@ -143,27 +135,18 @@ export class Connection {
     if (this.#closed) return
     // Reset the backoff: an attempt in progress may use a stale key, and should then be retried immediately.
     this.#attempts = 0
-    if (this.#guest) this.joinAsGuest()
     const { session } = this.#options
     const isFinal = session.goodbye && session.retryInMs === undefined
     if (!this.#socket || this.#cancelRetry || isFinal) this.again()
     else this.#socket.retryNow()
   }
 
-  /** Borrows another tab's connection until `auth` returns a key, since other tabs may rely on this one to sync. */
-  joinAsGuest(): void {
-    const { tabs, session } = this.#options
-    if (tabs && !this.#socket && !this.#closed && !session.online) this.#guest = this.#open(true)
-  }
-
-  #open(isGuest?: true): WebSocketConnection {
+  #open(): WebSocketConnection {
     const { openSocket } = this.#options
-    this.#guest?.close()
-    this.#guest = undefined
     return connectWebSocket({
       ...this.#options,
       onError: (cause) => this.failed(cause),
-      ...(openSocket && { open: (url) => openSocket(url, isGuest) }),
+      ...(openSocket && { open: openSocket }),
     })
   }
 
@@ -172,7 +155,6 @@ export class Connection {
     this.#renewal?.stop()
     this.#cancelRetry?.()
     this.#socket?.close()
-    this.#guest?.close()
   }
 
   /** Closes the current connection and opens a new one. */
@@ -213,13 +195,11 @@ export class Connection {
     this.#asking = true
     try {
       this.#setKey(typeof auth === 'function' ? await auth() : (auth ?? ''))
-      this.#named.clear()
       if (!this.#closed) this.#socket = this.#open()
     } catch (cause) {
       this.#failed = true
       this.error = new ClientError('CLIENT_UNAUTHENTICATED', `no usable key or token${reasonOf(cause)}`, { cause })
       this.#askLater()
-      this.joinAsGuest()
       this.#options.onChange()
     } finally {
       this.#asking = false

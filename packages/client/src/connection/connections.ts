@@ -1,10 +1,10 @@
 /** A client's connection pool. Each connection carries a limited number of documents; more are opened as needed. */
 import type { Host } from '@joinery/http-client/common'
 import { type Listed, type Scheduler, SyncSession } from '@joinery/sync'
-import type { WebSocketLike } from '@joinery/transport/websocket'
+import type { OpenWebSocket } from '@joinery/transport/websocket'
 import type { Session } from '../client/context.ts'
 import type { LiveLimits } from '../client/limits.ts'
-import type { Tabs } from '../client/storage-provider.ts'
+import type { TabChannel, Tabs } from '../client/storage-provider.ts'
 import type { ClientOptions } from '../client/types.ts'
 import { Connection } from './connection.ts'
 import { Credentials } from './credentials.ts'
@@ -13,7 +13,7 @@ export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant'
   readonly host: Host
   readonly limits: LiveLimits
   /** Opens the socket for a connection. Defaults to the platform's WebSocket. */
-  readonly openSocket: ((url: string, connection: number, isGuest?: boolean) => WebSocketLike) | undefined
+  readonly openSocket: OpenWebSocket | undefined
   readonly tabs: Tabs | undefined
   /** The user that the client is restricted to, if any. */
   readonly subject: string | undefined
@@ -37,7 +37,8 @@ interface Line {
 export class Connections {
   readonly #options: ConnectionsOptions
   readonly #lines: Line[] = []
-  readonly #tellOnline: (() => void) | undefined
+  /** Tells the other tabs that the server is reachable, and who has signed in if that has changed. */
+  readonly #tabs: TabChannel<string | undefined> | undefined
   #attempted: (() => void) | undefined
   readonly first: Line
   readonly credentials: Credentials
@@ -60,14 +61,14 @@ export class Connections {
     this.#options = { ...options, onChange }
     const { auth } = options
     this.subject = options.subject
-    this.credentials = new Credentials(this.#options, () => {
-      for (const { connection } of this.#lines) connection.joinAsGuest()
-    })
+    this.credentials = new Credentials(this.#options)
     this.auth = typeof auth === 'function' ? () => this.credentials.ask(auth) : auth
     this.first = this.#open()
-    // Reconnect when another tab comes online: it may be waiting for documents that this tab syncs on its behalf.
-    this.#tellOnline = options.tabs?.onOnline?.(() => {
-      for (const { session, connection } of this.#lines) if (!session.online) connection.now()
+    this.#tabs = options.tabs?.channel?.<string | undefined>(`online/${options.tenant}`, (signedIn) => {
+      // Ask for a credential again if another user has signed in through that tab.
+      if (typeof signedIn === 'string' && signedIn !== (this.subject ?? signedIn) && !options.subject)
+        this.first.connection.again()
+      else for (const { connection } of this.#lines) if (connection.state === 'offline') connection.now()
     })
   }
 
@@ -95,6 +96,7 @@ export class Connections {
       const later = this.#options.onSubject(named)
       if (later !== undefined) return later
       this.subject = named
+      this.#tabs?.post(named)
       for (const { connection } of this.#lines.slice(1)) connection.again()
     }
     return this.subject
@@ -102,7 +104,7 @@ export class Connections {
 
   #open(): Line {
     const options = this.#options
-    const { compression, host, limits, openSocket } = options
+    const { compression, host, limits } = options
     const scheduler = schedulerOf(host)
     const number = this.#lines.length
     const session: SyncSession = new SyncSession({
@@ -118,7 +120,7 @@ export class Connections {
       onStatus: () => {
         if (session.welcome) {
           options.onTime(session.welcome.serverMicros)
-          this.#tellOnline?.()
+          this.#tabs?.post(undefined)
         }
         connection.changed()
       },
@@ -130,7 +132,6 @@ export class Connections {
       url: `${options.url.replace(/\/+$/, '').replace(/^http/, 'ws')}/v1/sync`,
       session,
       scheduler,
-      openSocket: openSocket && ((at, isGuest) => openSocket(at, number, isGuest)),
       auth: this.auth,
       key: () => this.key,
       onKey: (key) => {

@@ -15,7 +15,6 @@ interface CredentialsOptions extends Pick<ClientContext, 'host' | 'limits'> {
 
 export class Credentials {
   readonly #options: CredentialsOptions
-  readonly #onOverdue: () => void
   #answer: Promise<string> | undefined
   #cancel: (() => void) | undefined
   /** Retries `auth`. Set only while an `auth` call is overdue. */
@@ -23,9 +22,8 @@ export class Credentials {
   /** The timeout error, set only while an `auth` call is overdue. */
   error: ClientError | undefined
 
-  constructor(options: CredentialsOptions, onOverdue: () => void) {
+  constructor(options: CredentialsOptions) {
     this.#options = options
-    this.#onOverdue = onOverdue
   }
 
   /** Resolves with the first key from any `auth` call; rejects if the first call fails. Callers share the promise. */
@@ -44,7 +42,6 @@ export class Credentials {
           this.again = again
           wait(Math.min(2 * factor, WAIT_FACTOR_MAX))
           again()
-          this.#onOverdue()
           onChange()
         })
       }

@@ -1,9 +1,7 @@
-/**
- * A client's documents, one handle per id. A document closed with unsent edits is reopened in the background when the
- * client is online, and closed again once the server has stored them.
- */
+/** A client's documents, one handle per id. */
 import type { FieldSpecs, Schema, Seed } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
+import type { ClientFeature } from '../client/feature.ts'
 import { Listeners } from '../client/listeners.ts'
 import type { OpenStorage } from '../client/storage-provider.ts'
 import { LiveDocument, type LiveDocumentOptions } from './handle.ts'
@@ -14,21 +12,17 @@ import type { OpenDoc, OpenOptions } from './types.ts'
 export type Document = LiveDocument<FieldSpecs>
 
 export interface DocumentsOptions extends Pick<LiveDocumentOptions<FieldSpecs>, 'context' | 'connection' | 'onStatus'> {
-  /** Whether a closed document keeps its edits in storage, so that it can be reopened to send them. */
+  /** Whether a closed document keeps its edits in storage. */
   readonly isDurable: () => boolean
+  readonly features: ReadonlySet<ClientFeature>
 }
 
 interface Opened {
   readonly document: Document
   readonly schema: Schema
   options: OpenOptions
-  /** The application's open count. 0 means that the document is open only to send its edits. */
+  /** The application's open count. */
   count: number
-}
-
-/** A closed document with edits to be sent. */
-interface Unsent extends Pick<Opened, 'schema' | 'options'> {
-  readonly pending: number
 }
 
 export class Documents {
@@ -44,8 +38,6 @@ export class Documents {
   readonly removed: Listeners<[id: string, isDeleted?: true]> = new Listeners()
   /** Close and forget operations in progress, by document id. Reopening a document waits for them. */
   readonly #ending = new Map<string, Promise<void>>()
-  readonly #unsent = new Map<string, Unsent>()
-  #isClosed = false
   #tellClosing: () => void = () => {}
   /** Resolves when the client starts to close. */
   readonly closing: Promise<void> = new Promise<void>((resolve) => {
@@ -56,14 +48,6 @@ export class Documents {
     this.#options = options
   }
 
-  /** The number of changes not yet stored on the server. */
-  get pending(): number {
-    let pending = 0
-    for (const document of this.living) pending += document.status.pending
-    for (const [id, unsent] of this.#unsent) if (!this.#documents.get(id)?.document.isReady) pending += unsent.pending
-    return pending
-  }
-
   /** Throws `CLIENT_ARGUMENT` if the document is already open with another schema or seed. */
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions): OpenDoc<S> {
     const { seed } = options
@@ -72,9 +56,7 @@ export class Documents {
     if (last !== undefined && last.to !== schema) refuse('CLIENT_ARGUMENT', 'the last migration has another schema')
     let opened = this.#documents.get(id)
     if (opened !== undefined && !isOpenWith(opened, schema as Schema, seed)) {
-      if (opened.count > 0) refuse('CLIENT_ARGUMENT', `"${id}" is open with another schema or seed`)
-      void this.#end(id, opened)
-      opened = undefined
+      refuse('CLIENT_ARGUMENT', `"${id}" is open with another schema or seed`)
     }
     opened ??= this.#begin(id, schema as Schema, options)
     if (seed !== undefined && opened.options.seed === undefined) sow(opened, seed)
@@ -96,13 +78,17 @@ export class Documents {
       connection,
       onStatus,
       release: () => this.#release(id, document),
-      after: this.#ending.get(id),
+      after: this.#after(id, 'beforeOpen'),
     })
     const opened = { document, schema, options, count: 0 }
     this.#documents.set(id, opened)
     this.living.add(document)
     this.begun.emit(document)
     return opened
+  }
+
+  async #after(id: string, hook: 'beforeOpen' | 'beforeRemove'): Promise<void> {
+    await Promise.all([this.#ending.get(id), ...[...this.#options.features].map((feature) => feature[hook]?.(id))])
   }
 
   async #release(id: string, document: Document): Promise<void> {
@@ -112,17 +98,17 @@ export class Documents {
     if (opened.count === 0) await this.#end(id, opened)
   }
 
-  #end(id: string, { document, schema, options }: Opened): Promise<void> {
+  #end(id: string, { document }: Opened): Promise<void> {
     this.#documents.delete(id)
     const ended = this.#whenLoaded(document).finally(() => {
       this.living.delete(document)
       const { pending, connection } = document.status
-      const isWaiting = pending > 0 && connection !== 'refused' && this.#options.isDurable()
-      if (isWaiting) this.#unsent.set(id, { schema, options, pending })
-      else this.#unsent.delete(id)
-      this.ended.emit(document, isWaiting)
+      const isDurable = this.#options.isDurable()
+      if (pending > 0 && !isDurable) {
+        console.warn(`Joinery: "${id}" was closed without a storage, and may have lost edits: await doc.saved() first`)
+      }
+      this.ended.emit(document, pending > 0 && connection !== 'refused' && isDurable)
       this.#options.onStatus()
-      this.#send()
     })
     return this.#holdBack(id, ended)
   }
@@ -147,55 +133,25 @@ export class Documents {
     return task
   }
 
-  /** If the client is online, reopens closed documents to send their pending edits. */
-  #send(): void {
-    const { connection, context } = this.#options
-    if (this.#isClosed || connection() !== 'online') return
-    let free = context.limits.sendingDocumentsMax
-    for (const { count } of this.#documents.values()) if (count === 0) free -= 1
-    for (const [id, { schema, options }] of this.#unsent) {
-      if (free <= 0) return
-      if (this.#documents.has(id)) continue
-      free -= 1
-      void this.#endWhenSent(id, this.#begin(id, schema, options))
-    }
-  }
-
-  async #endWhenSent(id: string, opened: Opened): Promise<void> {
-    const { document } = opened
-    const look = (): void => {
-      const { pending, connection } = document.status
-      // If the application has opened the document meanwhile, it is responsible for closing it.
-      if (opened.count > 0 || this.#documents.get(id) !== opened) return
-      if (pending === 0 || connection === 'refused') void this.#end(id, opened)
-    }
-    await loadingOf(document)
-    document.onStatus(look)
-    look()
-  }
-
   /** Switches users. Unsent edits of closed documents stay in storage until their author signs in again. */
   changeUser(): void {
-    this.#unsent.clear()
     for (const document of this.living) document.changeUser()
   }
 
   isOpen(id: string): boolean {
-    return (this.#documents.get(id)?.count ?? 0) > 0
+    return this.#documents.has(id)
   }
 
   /** Removes a document by calling `run`. Throws `CLIENT_DOCUMENT_OPEN` if the document is open. */
   async remove(id: string, run: () => Promise<void>): Promise<void> {
-    const opened = this.#documents.get(id)
     if (this.isOpen(id)) refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is still open`)
-    if (opened !== undefined) void this.#end(id, opened)
-    await this.#holdBack(
-      id,
-      Promise.resolve(this.#ending.get(id))
-        .then(run)
-        .then(() => void this.#unsent.delete(id)),
-    )
+    await this.#holdBack(id, this.#after(id, 'beforeRemove').then(run))
     this.removed.emit(id)
+  }
+
+  /** Returns a promise while a document is closing or being removed. */
+  ending(id: string): Promise<void> | undefined {
+    return this.#ending.get(id)
   }
 
   /** Whether a closed document is still writing to storage, or is being removed from the device. */
@@ -206,7 +162,6 @@ export class Documents {
   /** Refreshes all documents after a possible connection change. */
   touch(): void {
     for (const { document } of this.#documents.values()) document.touch()
-    this.#send()
   }
 
   async move(storage: OpenStorage): Promise<void> {
@@ -220,7 +175,6 @@ export class Documents {
 
   /** Closes all documents and waits for their writes. */
   async close(): Promise<void> {
-    this.#isClosed = true
     this.#tellClosing()
     for (const [id, opened] of [...this.#documents]) void this.#end(id, opened)
     await Promise.all(this.#ending.values())

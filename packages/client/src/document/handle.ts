@@ -259,6 +259,10 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     return this.#replicas.context.turn
   }
 
+  get replicaOptions(): Replicas<S>['options'] {
+    return this.#replicas.options
+  }
+
   sow(seed: Seed): void {
     this.#replicas.sow(seed)
   }

@@ -2,19 +2,19 @@
  * A local replica of a document: loaded from storage, edited locally, and subscribed to on the server. Refusals that
  * need no decision (a wrong clock, concurrent creation) are resolved automatically; others go to the application.
  */
-import type { Actor, ChangeNote, FieldSpecs, SchemaDoc, Seed } from '@joinery/core'
+import type { ChangeNote, FieldSpecs, SchemaDoc, Seed } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { type AccessState, quotaExceeded, type RemoteDocument, SessionRefusal } from '@joinery/sync'
 import type { ReplicaOptions } from '../client/context.ts'
 import { loadLater } from '../client/load-later.ts'
 import type { DocReplica, OpenStorage, ServerContact } from '../client/storage-provider.ts'
-import { type LoadedReplica, loadReplica } from '../local/load.ts'
 import { LocalCopy } from '../local/local-copy.ts'
-import { LogWriter } from '../local/log-writer.ts'
-import { countEdits, countForPeople, editIdOf } from '../local/pending-changes.ts'
+import { countEdits, countForPeople } from '../local/pending-changes.ts'
+import { Persistence } from '../local/persistence.ts'
 import type { ParkedEdit } from '../local/records.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
-import { connectWaitMs, retryUntil } from '../local/retry.ts'
+import { connectWaitMs } from '../local/retry.ts'
+import { storageError } from '../local/storage-error.ts'
 import { ParkedEdits } from '../recovery/parked-edits.ts'
 import { adoptedState, emptyState, retimedState } from '../recovery/rebuild.ts'
 import { actionFor } from '../recovery/refusal-policy.ts'
@@ -24,17 +24,6 @@ import { settleTools } from '../recovery/settle-tools.ts'
 import { mayWrite } from './access.ts'
 import { Subscription } from './subscription.ts'
 
-/** The in-memory state that a tab already has when it takes over writing a document to the storage. */
-export interface Handover<S extends FieldSpecs> {
-  readonly copy: LocalCopy<S>
-  /** True if `copy` already holds the document's content, false if it has yet to be loaded. */
-  readonly isTakingOver: boolean
-  /** Whether storage has only just become available, so no local change has been written yet. */
-  readonly isLate?: boolean
-  /** Tries to claim the previous actor for reuse. Resolves to true on success. */
-  readonly claim?: (actor: Actor['id']) => Promise<boolean>
-}
-
 const UNCONFIRMED = 'the server was restored or migrated and may have lost edits'
 
 export class Replica<S extends FieldSpecs> implements DocReplica<S> {
@@ -43,6 +32,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #parked: ParkedEdits<S>
   readonly #subscription: Subscription<S>
   readonly #refused: Refused<S>
+  #persistence: Persistence<S> | undefined
   /** The most recently handled refusal. */
   #seen: SessionRefusal | undefined
   /** The id of the server store that issued the last permanent refusal. */
@@ -58,17 +48,19 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   #closed = false
   readonly loaded: Promise<void>
 
-  constructor(
-    options: ReplicaOptions<S>,
-    handover: Handover<S> = { copy: new LocalCopy(options), isTakingOver: false },
-  ) {
+  constructor(options: ReplicaOptions<S>) {
     this.#options = options
-    this.#copy = handover.copy
-    this.#copy.LogWriter = LogWriter
-    this.#parked = new ParkedEdits(handover.copy)
-    this.#subscription = new Subscription(options, handover.copy, {
+    this.#copy = new LocalCopy({
+      ...options,
+      onChange: (event, gone) => {
+        if (event.origin === 'reset') this.#persistence?.lockActor()
+        options.onChange(event, gone)
+      },
+    })
+    this.#parked = new ParkedEdits(this.#copy)
+    this.#subscription = new Subscription(options, this.#copy, {
       onStatus: () => {
-        this.#copy.waiters.wake()
+        if (this.isLive) this.#recover()
         this.#checkRefusal()
       },
       onStored: () => {
@@ -92,7 +84,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       tools: settleTools,
     }
     this.#copy.extension = options.context.extend?.(options, this.#refused)
-    this.loaded = this.#load(handover)
+    this.loaded = this.#load()
   }
 
   get isReady(): boolean {
@@ -159,6 +151,12 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   present(state: Uint8Array): void {
+    const tabs = this.#persistence?.tabs
+    if (tabs) tabs.present(state)
+    else this.#publish(state)
+  }
+
+  #publish(state: Uint8Array): void {
     this.state.remote?.present(state)
     this.#copy.extension?.present(state)
   }
@@ -175,7 +173,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   async saved(): Promise<void> {
-    if (this.#copy.left.length > 0) await this.#takeLeftBehind()
+    if (this.#persistence?.leftBehind) await this.#takeLeftBehind()
     if (this.#closed) throw closedError()
     const { behind, log } = this.#copy
     behind?.endBurst()
@@ -184,12 +182,17 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#copy.waiters.report(this.#parked.parked[0])
   }
 
-  /** Waits for the initial sync, then applies edits from the write-ahead log that depend on the server's changes. */
+  /** Waits until the edits that closed pages have left behind are pending or parked. */
   async #takeLeftBehind(): Promise<void> {
-    const copy = this.#copy
-    while (!this.isLive && !this.refusal && !this.#closed) await copy.waiters.untilWoken()
-    if (copy.isEntering) await copy.log?.flush()
-    if (!this.#closed) copy.takeLeftBehind()
+    const { waiters, log } = this.#copy
+    while (this.#persistence?.leftBehind === 'waiting' && !this.#closed) await waiters.untilWoken()
+    await log?.flush()
+  }
+
+  /** Called when the server has nothing more to send. */
+  #recover(): void {
+    if (this.#persistence?.leftBehind === 'waiting') void this.#persistence.recover()
+    this.#copy.waiters.wake()
   }
 
   async durable(): Promise<void> {
@@ -233,7 +236,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     await this.loaded.catch(() => {
       // Ignore load errors: `doc.ready` reports them, and there is nothing to write.
     })
-    await (this.#copy.behind ?? this.#copy.log)?.close()
+    await (this.#copy.behind ?? this.#persistence?.log)?.close()
+    this.#persistence?.tabs?.close()
   }
 
   async move(storage: OpenStorage): Promise<void> {
@@ -242,25 +246,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     })
     if (!this.#isReady) return
     // Move the document even if it is closed, since it may still have unwritten changes.
-    if (this.#copy.log !== undefined) await this.#copy.move(storage, this.#parked.parked)
-    else if (!this.#closed) await this.#join()
-  }
-
-  /** Merges in-memory edits into a storage that has just become available and may already have the document. */
-  async #join(): Promise<void> {
-    const before = this.state
-    const handover = { copy: this.#copy, isTakingOver: true, isLate: true }
-    await retryUntil(
-      () => this.#closed,
-      () => this.#read(handover),
-      this.#options.context,
-    )
-    const { state, log } = this.#copy
-    if (this.#closed) return
-    if (state === before) this.#subscription.renew(state)
-    else this.#subscription.begin(state)
-    this.#options.onStatus()
-    await log?.flush()
+    if (!this.#closed) this.#persistence ??= this.#persist(storage)
+    await this.#persistence?.move(storage)
   }
 
   changeUser(): void {
@@ -268,52 +255,40 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   unkept(): readonly ParkedEdit[] {
-    if (this.#copy.log ?? this.#copy.delegate) return []
+    if (this.#copy.log) return []
     const reason = { code: 'permission_denied', message: 'not sent before another user signed in' } as const
     return [...this.#parked.parked, ...this.#parked.describe(reason)]
   }
 
   abandon(): void {
-    this.#copy.log?.abandon()
+    this.#persistence?.log.loop.end('abandoned')
   }
 
-  async #load(handover: Handover<S>): Promise<void> {
+  async #load(): Promise<void> {
     const { context, after } = this.#options
     await after
-    // Keep retrying during a takeover: edits made as a follower may exist only in this tab.
-    const isOver = (): boolean => !handover.isTakingOver || (this.#closed && this.#copy.undurable === 0)
-    await retryUntil(isOver, () => this.#read(handover), context)
+    const storage = await context.storage()
+    this.#persistence = storage && this.#persist(storage)
+    await this.#persistence?.load().catch((error: unknown) => Promise.reject(storageError(error)))
     this.#isReady = true
+    this.#subscribe()
+  }
+
+  #subscribe(): void {
+    this.#isTimed = false
     if (!this.#closed && !this.#correctTimes()) this.#subscription.begin(this.state)
     this.#options.onStatus()
   }
 
-  async #read({ isTakingOver, claim, isLate = false }: Handover<S>): Promise<void> {
-    const { id, context } = this.#options
-    const storage = await context.storage()
-    if (storage === undefined) return
-    const copy = this.#copy
-    const load = (drawn: Actor['id'], isOther: boolean): Promise<LoadedReplica> =>
-      loadReplica(storage, { id, context, drawn, claim, isTakingOver: isOther })
-    const loaded = await load(copy.state.actor.id, isTakingOver)
-    this.#parked.resume(loaded.parked)
-    if (!isTakingOver) return copy.resume(loaded)
-    const { pending } = copy.state
-    if (isLate) for (const change of pending) change.state = 'made'
-    if (!context.provisional?.hasMissedRemoval(copy, loaded.log.record) && copy.takeOver(loaded)) return
-    // Reload, because the previous leader tab replaced the stored state without notifying this tab.
-    if (isLate) this.#subscription.leave(copy.state)
-    const again = await load(copy.drawActor().id, true)
-    // Do not `await` below this point: an edit made in the meantime would be missed.
-    const unwritten = this.#parked.describeUnwritten()
-    const leftBehind = isLate ? [...again.leftBehind, ...pending.map(({ bytes }) => bytes)] : again.leftBehind
-    copy.resume({ ...again, leftBehind })
-    const { doc } = copy.state
-    const lost = pending.filter(({ actor, last }) => doc.known(actor) < last)
-    const ids = new Set(lost.map(editIdOf))
-    const parked = unwritten.filter((edit) => ids.has(edit.id))
-    if (parked[0] !== undefined) copy.waiters.rejectParked(refusedError(parked[0]))
-    void this.park(parked).then(() => copy.dropWrittenAhead(lost))
+  #persist(storage: OpenStorage): Persistence<S> {
+    return new Persistence(this.#options, storage, this.#refused, {
+      onMerged: (before) => {
+        this.#subscription.leave(before)
+        if (this.#isReady) this.#subscribe()
+      },
+      onDelivered: () => this.state.remote?.refusal && this.#retrySoon(),
+      present: (state) => this.#publish(state),
+    })
   }
 
   /** Moves edits from a replaced document state to the `refused` list. Resolves once they are stored. */
@@ -450,6 +425,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       // Ignore errors in this prefetch for offline use: `retry` and `discard` import again and report failures.
     })
     this.#copy.waiters.reject(refusedError(refusal))
+    this.#recover()
     this.#options.onStatus()
   }
 
@@ -473,11 +449,11 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#subscription.renew(state)
   }
 
-  async #adopt(incarnation: string): Promise<void> {
+  async #adopt(incarnation: string): Promise<boolean> {
     return this.#subscription.replace(adoptedState(this.#copy, incarnation))
   }
 
-  async #retime(state: ReplicaState<S>): Promise<void> {
+  async #retime(state: ReplicaState<S>): Promise<unknown> {
     const next = retimedState(this.#copy)
     if (next) return this.#subscription.replace(next)
     return this.#beginAgain(state, new SessionRefusal('clock_skew', 'the device clock was wrong'))
@@ -487,7 +463,9 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
    * Resets to an empty document under a new actor. Moves pending edits to `refused`, along with the whole local copy if
    * the server has lost the document.
    */
-  #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal): Promise<void> {
+  async #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal): Promise<unknown> {
+    // It takes the schema to describe edits to the user.
+    if (this.#options.schemaless) return this.#ask(state, refusal)
     const isLost = refusal.code === 'incarnation_mismatch' && state.synced && !this.#subscription.isSuperseded
     const parked = [...(isLost ? this.#parked.takeCopy() : []), ...this.#parked.take(refusal)]
     state.refusal = refusal

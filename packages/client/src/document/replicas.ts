@@ -30,6 +30,10 @@ export class Replicas<S extends FieldSpecs> {
     this.#switched = failureOf(this.shown)
   }
 
+  get options(): ReplicaOptions<S> {
+    return this.#options
+  }
+
   /** Resolves when the current user's replica is loaded. */
   async loaded(): Promise<void> {
     for (let awaited: unknown; awaited !== this.#switched; await awaited) awaited = this.#switched

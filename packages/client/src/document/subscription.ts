@@ -124,7 +124,8 @@ export class Subscription<S extends FieldSpecs> {
         ...(position && { position }),
       },
       {
-        onPeers,
+        // The other tabs of this device are not peers.
+        onPeers: (peers) => onPeers(context.tabs ? peers.filter(({ node }) => node !== context.nodeId) : peers),
         onEvent,
         onAuthors: (authors) => this.#copy.onAuthors(authors),
         onAccess: (access) => {
@@ -161,6 +162,7 @@ export class Subscription<S extends FieldSpecs> {
   #make({ doc: blank, actor, remote }: ReplicaState<S>, base: readonly Uint8Array[]): SchemaDoc<S> {
     if (base.length === 0) return blank
     const there = this.#copy.load(base, actor)
+    this.#options.schemaless?.beforeMerge(there, this.#copy.state.pending)
     // Rebase the local changes, as if they had been made concurrently with the server's content.
     const { pending: own, doc: repeated, failed } = ownOnTop(this.#copy, there, base)
     if (repeated) {
@@ -170,17 +172,18 @@ export class Subscription<S extends FieldSpecs> {
       void this.replace({ doc: repeated, actor: repeated.actor, base, pending: own, position: remote?.position })
       return there
     }
-    if (own.length === 0) {
+    if (this.#copy.state.pending.length === 0) {
       this.#copy.enter(Object.assign(this.#copy.begin(there, actor, []), { remote, synced: true }))
       return there
     }
     const rebuilt = stateOf(this.#copy, actor, base, own)
+    this.#copy.waiters.settle(own[0]?.order)
     void this.#copy.replace(rebuilt, remote)
     return rebuilt.doc
   }
 
-  /** Replaces the state, and resubscribes once the new state has been stored. */
-  async replace(rebuilt: RebuiltState<S>): Promise<void> {
+  /** Replaces the state, and resubscribes once the new state has been stored. See `LocalCopy.replace`. */
+  async replace(rebuilt: RebuiltState<S>): Promise<boolean> {
     const before = this.#copy.state
     this.leave(before)
     const written = this.#copy.replace(rebuilt)
@@ -188,5 +191,6 @@ export class Subscription<S extends FieldSpecs> {
     if (rebuilt.pending.length === 0) this.#copy.waiters.reject(refusedError(before.refusal))
     await written
     if (state === this.#copy.state && !this.#hasEnded) this.begin(state)
+    return written
   }
 }

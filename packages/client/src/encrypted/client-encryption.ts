@@ -101,7 +101,7 @@ export class ClientEncryption {
     Object.assign(context, {
       replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) =>
         // The lazy client opens the carrier again once its code has loaded.
-        isEncrypted(options.id) && !Object.is(options.schema, carrierSchema)
+        isEncrypted(options.id) && !options.schemaless && !Object.is(options.schema, carrierSchema)
           ? new EncryptedReplica(
               { ...options, repairerOf: (bridge) => new Repairer(bridge, migrate) },
               this.#keyringOf(options.context),

@@ -4,8 +4,7 @@
  */
 import type { ClientError } from '@joinery/http-client/common'
 import type { ClientParts } from '../client/parts.ts'
-import { usableStorage } from '../local/storage-error.ts'
-import { unsentIn } from '../local/unsent.ts'
+import { outboxOf } from '../outbox/outbox.ts'
 import { openDocument } from './origin.ts'
 import type { KeptFile } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'
@@ -26,17 +25,13 @@ export async function missingDocument(
   const reason = await askServer(transfer, file)
   if (reason === undefined) return undefined
   if (open === undefined || isSettled) {
-    if (open === undefined && (await hasUnsentEdits(parts, file.document))) return reason
-    if (needsDocument) throw reason
+    const edits = open ? undefined : await outboxOf(parts).editsOf(file.document)
+    if (edits === 'waiting') return reason
+    if (edits === 'refused' || needsDocument) throw reason
     return undefined
   }
   if (open.status.connection === 'refused' || (open.status.pending === 0 && open.refused.list.length > 0)) throw reason
   return reason
-}
-
-async function hasUnsentEdits({ context }: ClientParts, id: string): Promise<boolean> {
-  const storage = await usableStorage(context)
-  return storage !== undefined && (await unsentIn(storage, context)).includes(id)
 }
 
 /** Returns the server's error if the file's document is unknown to the server or was deleted. */

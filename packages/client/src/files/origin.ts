@@ -45,7 +45,7 @@ export async function presentOrigin(parts: ClientParts, id: string): Promise<Ori
   const { context } = parts
   const isForeign = ([actor]: Dot): boolean => replicaOf(actor) !== context.nodeId
   // What an open document shows of other devices may be provisional.
-  const isCertain = (dot: Dot): boolean => !context.provisional || !isForeign(dot) || replicaOf(dot[0]) === 'server'
+  const isCertain = (dot: Dot): boolean => !context.extend || !isForeign(dot) || replicaOf(dot[0]) === 'server'
   const record = await storedRecord(context, id)
   const open = syncedDocument(parts, id)
   if (open?.incarnation !== undefined) {

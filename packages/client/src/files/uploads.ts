@@ -8,6 +8,7 @@ import type { ClientParts } from '../client/parts.ts'
 import type { Turn } from '../connection/device-user.ts'
 import type { Document } from '../document/documents.ts'
 import { storageError } from '../local/storage-error.ts'
+import { outboxOf } from '../outbox/outbox.ts'
 import { Attempt, type Pending, type Wait } from './attempt.ts'
 import { Holds } from './holds.ts'
 import type { FileLedger } from './ledger.ts'
@@ -60,7 +61,7 @@ export class UploadQueue implements Uploads {
   /** Why the last attempt to send a file failed. */
   readonly #errors = new Map<string, ClientError>()
   readonly #holds: Holds
-  readonly #unwatch: () => void
+  readonly #unwatch: readonly (() => void)[]
   readonly #waiters = new Set<() => void>()
   #pending: readonly Pending[] = []
   #list: readonly Upload[] = []
@@ -76,7 +77,10 @@ export class UploadQueue implements Uploads {
     this.#options = options
     this.#watched = new Watched(() => ({ list: this.#list }))
     this.#holds = new Holds(transfer, () => void this.#send())
-    this.#unwatch = watchDocuments(parts, (document) => void this.#follow(document))
+    this.#unwatch = [
+      watchDocuments(parts, (document) => void this.#follow(document.id, document)),
+      outboxOf(parts).settled.add((id) => void this.#follow(id)),
+    ]
     tabs?.listen((note) => this.#hear(note))
   }
 
@@ -132,18 +136,18 @@ export class UploadQueue implements Uploads {
   }
 
   /** Re-evaluates a document's files after its sync state or permissions have changed. */
-  async #follow(document: Document): Promise<void> {
+  async #follow(id: string, document?: Document): Promise<void> {
     const { owner, parts, transfer } = this.#options
     try {
-      const files = await this.#filesOf(await owner.scope(), document.id)
+      const files = await this.#filesOf(await owner.scope(), id)
       if (files.length === 0) return
       // If tabs share the document, its incarnation is read from the storage, so wait until it has been written.
-      if (document.incarnation === undefined && document.isReady) await document.durable()
+      if (document?.isReady && document.incarnation === undefined) await document.durable()
       await bindFiles(this.#options, files)
       await this.changed()
       // If an upload in flight is refused after this call, `#try` sees the new release count and rechecks permissions.
-      this.#holds.release(document.id)
-      await requeuePermitted(this.#options, await this.#filesOf(await owner.scope(), document.id))
+      this.#holds.release(id)
+      await requeuePermitted(this.#options, await this.#filesOf(await owner.scope(), id))
     } catch (error) {
       if (transfer.isClosed) return
       this.#isUnreadable = true
@@ -234,7 +238,7 @@ export class UploadQueue implements Uploads {
   }
 
   close(): void {
-    this.#unwatch()
+    for (const stop of this.#unwatch) stop()
     this.#watched.clear()
     this.#wake()
   }

@@ -13,6 +13,7 @@ import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
+import { outboxOf } from '../outbox/outbox.ts'
 import type { Collection, CollectionOptions, DocumentList, PlainField } from './collection-types.ts'
 import { KeptDocuments } from './kept-documents.ts'
 import { ListSource, type ListSourceOptions } from './list-source.ts'
@@ -40,7 +41,7 @@ export function collection<S extends FieldSpecs, K extends PlainField<S>>(
   }
 }
 
-type Open = (id: string) => Pick<OpenDoc, 'saved' | 'close'>
+type Open = (id: string) => Pick<OpenDoc, 'close'>
 
 interface Known {
   readonly schema: unknown
@@ -60,26 +61,17 @@ function sourceFor<S extends FieldSpecs>(
   const known = all.get(key)
   if (known?.schema === schema) return known.source
   const { context, documents } = partsOf(client)
-  const source = new ListSource({ context, documents, prefix, fields, name: key })
+  const outbox = outboxOf(partsOf(client))
+  const source = new ListSource({ context, documents, outbox, prefix, fields, name: key })
   sources.set(client, all.set(key, { schema, source }))
-  void sendUnsent(client, prefix, open).catch(() => {
-    // Ignore errors: the edits stay in the storage, and are sent when their document is opened.
-  })
+  // Lists learn of edits from handles, so those of an earlier run are shown by loading their documents once.
+  outbox
+    .waiting()
+    .then((ids) => Promise.all(ids.map(async (id) => id.startsWith(prefix) && open(id).close())))
+    .catch(() => {
+      // The client is closed, or the application has the document open with another schema.
+    })
   return source
-}
-
-/** Keeps documents with unsent edits from an earlier run open until they are saved, so that lists show the edits. */
-async function sendUnsent(client: Client, prefix: string, open: Open): Promise<void> {
-  const ids = (await client.unsent()).filter((id) => id.startsWith(prefix))
-  await Promise.all(
-    ids.map(async (id) => {
-      const document = open(id)
-      await document.saved().catch(() => {
-        // Ignore refusals: the edits stay in the storage, and `client.unsent()` lists the document.
-      })
-      await document.close()
-    }),
-  )
 }
 
 /** Returns the value that each field has when unset, such as 0 for a counter and null for a register. */

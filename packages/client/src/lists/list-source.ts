@@ -14,7 +14,7 @@ export interface OpenList {
   expect(id: string, row: Shown | undefined): void
 }
 
-export interface ListSourceOptions extends Pick<OwnRowsOptions, 'documents' | 'prefix' | 'fields'> {
+export interface ListSourceOptions extends Pick<OwnRowsOptions, 'documents' | 'outbox' | 'prefix' | 'fields'> {
   readonly context: ClientContext
   /** The collection's name in the storage. */
   readonly name: string

@@ -5,12 +5,14 @@ import type { ListQuery } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import type { Document, Documents } from '../document/documents.ts'
 import { partsOfDocument } from '../document/parts.ts'
+import type { Outbox } from '../outbox/outbox.ts'
 import { type Shown, shownDocument } from './shown-fields.ts'
 import { merged, mergingFields, uneditedRow } from './stale-copy.ts'
 
 export interface OwnRowsOptions {
   readonly context: Pick<ClientContext, 'scope' | 'lists'>
   readonly documents: Documents
+  readonly outbox: Outbox
   readonly prefix: string
   readonly fields: ListQuery['fields']
   /** Called when a document's unsent edits change or are cleared. */
@@ -43,7 +45,13 @@ export class OwnRows {
 
   constructor(options: OwnRowsOptions) {
     this.#options = options
-    const { documents } = options
+    const { documents, outbox, fields, onStored } = options
+    outbox.saved.add((id, root) => {
+      if (this.#of(id) && writtenIn(root, fields).length > 0) onStored(id, shownDocument(fields, root))
+      this.#drop(id)
+    })
+    // Deferred, so that the last look at a closing handle comes first.
+    outbox.settled.add((id) => queueMicrotask(() => documents.isOpen(id) || this.#drop(id)))
     documents.begun.add((document) => this.#watch(document))
     documents.ended.add((document, isWaiting) => {
       this.#look(document)

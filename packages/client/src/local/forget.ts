@@ -7,7 +7,16 @@ import type { OpenStorage } from '../client/storage-provider.ts'
 import type { ForgetOptions } from '../client/types.ts'
 import { type LoadedReplica, loadReplica } from './load.ts'
 import { documentOf, recordPrefix, rowName, scopeOf, scopePrefix } from './record-listing.ts'
-import { documentKey, parkedPrefix, readRecord, recordName, undoName, writeRecord } from './records.ts'
+import {
+  documentKey,
+  leftName,
+  parkedPrefix,
+  readRecord,
+  recordName,
+  signaturesPrefix,
+  undoName,
+  writeRecord,
+} from './records.ts'
 import { storeCode } from './storage-error.ts'
 import { endGeneration } from './stored-document.ts'
 import { freeGeneration } from './stored-log.ts'
@@ -79,7 +88,7 @@ async function isFromAnotherStore(storage: OpenStorage, context: ClientContext, 
 }
 
 function inspect(storage: OpenStorage, context: ClientContext, id: string): Promise<LoadedReplica> {
-  return loadReplica(storage, { id, context, drawn: context.drawActorId(), isTakingOver: false })
+  return loadReplica(storage, { id, context })
 }
 
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
@@ -99,9 +108,11 @@ async function remove({ store, epoch }: OpenStorage, context: ClientContext, id:
   context.writeAhead?.forget(scope, id)
   // Remove the record first, so that after an interruption the document loads under a new actor.
   await store.setValue(name, undefined)
-  const parked = await withoutDamaged(store, () => store.values(parkedPrefix(scope, id)))
-  for (const edit of parked) await store.setValue(edit.name, undefined)
-  for (const nameOf of [undoName, rowName]) await store.setValue(nameOf(scope, id), undefined)
+  for (const prefix of [parkedPrefix, signaturesPrefix]) {
+    const values = await withoutDamaged(store, () => store.values(prefix(scope, id)))
+    for (const value of values) await store.setValue(value.name, undefined)
+  }
+  for (const nameOf of [undoName, rowName, leftName]) await store.setValue(nameOf(scope, id), undefined)
   try {
     const keyOf = (each: number) => documentKey(scope, id, each)
     await endGeneration(store, keyOf(generation))

@@ -7,45 +7,32 @@ import {
   type ApplyOptions,
   applyRecords,
   type ChangeRecord,
-  CoreError,
   type DocOptions,
   type FieldSpecs,
   readChangeRecord,
   type Schema,
   SchemaDoc,
   type Seed,
-  VersionVector,
 } from '@joinery/core'
-import { type FormatChoice, wholeParts } from '@joinery/core/internal'
+import type { FormatChoice } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import type { AccessState, AuthorName, Position, RemoteDocument } from '@joinery/sync'
 import type { ReplicaOptions } from '../client/context.ts'
 import { drawActor, randomName } from '../client/host.ts'
-import type { OpenStorage } from '../client/storage-provider.ts'
 import { mayWrite } from '../document/access.ts'
 import { ChangeAuthors } from '../document/change-authors.ts'
 import type { ReplicaExtension } from '../document/extension.ts'
 import type { LiveDocEvent } from '../document/types.ts'
 import { refusedError } from '../recovery/refused-error.ts'
+import { isReadyFor } from './carry.ts'
 import type { CopyObserver } from './copy-observer.ts'
-import { lackingIn, withLeft } from './left-behind.ts'
-import { isSynced, type LoadedReplica, noteOpening } from './load.ts'
-import type { LogWriter } from './log-writer.ts'
+import type { LogSource, LogWriter } from './log-writer.ts'
 import { type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
-import { type ParkedEdit, withStored } from './records.ts'
-import { baseOf, baseSnapshotOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
+import type { DocFacts } from './records.ts'
+import { baseSnapshotOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
 import { SaveWaiters } from './save-waiters.ts'
-import type { LogSource } from './stored-document.ts'
 import { writePosition } from './stored-log.ts'
-import { joinPending, unstoredUpdates } from './take-over.ts'
 import type { WriteBehind } from './write-behind.ts'
-
-/** Persists changes when another tab is the document leader. */
-export interface PersistenceDelegate {
-  /** The number of edits from a replaced state that are not written yet. */
-  readonly parkedCount: number
-  write(change: LocalChange): void
-}
 
 const RESET: LiveDocEvent = { origin: 'reset', patches: [] }
 
@@ -55,24 +42,19 @@ export class LocalCopy<S extends FieldSpecs> {
   readonly #options: ReplicaOptions<S>
   #seed: Seed | undefined
   #state: ReplicaState<S>
-  #source: LogSource
+  source: LogSource
   #log: LogWriter | undefined
   /** The storage scope that the document was loaded from. */
   #found: string | undefined
-  /** The previous state, kept until the current one is written. */
-  #before: ReplicaState<S> | undefined
-  /** Recovered write-ahead changes that are waiting for dependencies from another tab or the server. */
-  left: readonly Uint8Array[] = []
-  /** Whether the change that is being applied was made in another tab. */
-  #isTaking = false
+  /** The state that the stored log describes. It is an earlier one while a replacement is being written. */
+  logged: ReplicaState<S>
+  /** Set while a change that was made elsewhere is being added to the pending ones. */
+  #taking: LocalChange['state'] | undefined
   #made = 0
-  delegate: PersistenceDelegate | undefined
   declare extension?: ReplicaExtension | undefined
   /** Decides when the log is written. Set only in browsers. */
   behind: WriteBehind<S> | undefined
   readonly observers: Set<CopyObserver<S>> = new Set()
-  /** The log writer class. The replica injects it, so that a page can show this copy before the class has loaded. */
-  LogWriter: typeof LogWriter | undefined
   storedAtMs: number | undefined
   /** Whether this device has ever received the server's copy, or learned that there is none. */
   hasSeenServer = false
@@ -83,7 +65,8 @@ export class LocalCopy<S extends FieldSpecs> {
     this.#seed = options.seed
     const actor = this.drawActor()
     this.#state = this.begin(this.blank(actor), actor, [])
-    this.#source = this.#sourceOf(this.#state)
+    this.logged = this.#state
+    this.source = this.#sourceOf(this.#state)
   }
 
   get state(): ReplicaState<S> {
@@ -121,14 +104,14 @@ export class LocalCopy<S extends FieldSpecs> {
     return this.#found ?? this.#options.context.scope
   }
 
-  /** The log writer. Undefined if there is no storage, or if another tab writes the document. */
+  /** The log writer. Undefined if there is no storage. */
   get log(): LogWriter | undefined {
     return this.#log
   }
 
   /** The number of local changes that would be lost if this process ended. */
   get undurable(): number {
-    return unwritten(this.own).length + (this.delegate?.parkedCount ?? 0) + (this.behind?.ahead.size ?? 0)
+    return unwritten(this.own).length + (this.behind?.ahead.size ?? 0)
   }
 
   drawActor(id?: Actor['id']): Actor {
@@ -145,13 +128,18 @@ export class LocalCopy<S extends FieldSpecs> {
     return randomName(this.#options.context.randomBytes)
   }
 
-  /** Creates a document that is empty except for the seed. The incarnation is random by default. */
-  blank(
+  /** Creates an empty document. The incarnation is random by default. */
+  empty(
     actor: Actor,
     incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '') + (this.schema.suffix ?? ''),
   ): SchemaDoc<S> {
-    const doc = new SchemaDoc<S>({ ...this.#docOptions(actor), incarnation })
-    if (this.#seed) doc.apply(this.#seed.change(incarnation))
+    return new SchemaDoc<S>({ ...this.#docOptions(actor), incarnation })
+  }
+
+  /** Creates a document that is empty except for the seed. */
+  blank(actor: Actor, incarnation?: string): SchemaDoc<S> {
+    const doc = this.empty(actor, incarnation)
+    if (this.#seed) doc.apply(this.#seed.change(doc.incarnation))
     return doc
   }
 
@@ -168,78 +156,35 @@ export class LocalCopy<S extends FieldSpecs> {
     return { actor, schema, isNew, copies: true, keepUnknownTypes: true, ...(types && { types }) }
   }
 
-  /** Replaces the state with the one loaded from storage. */
-  resume(loaded: LoadedReplica): void {
-    const { log, parts, pending, leftBehind } = loaded
-    const actor = this.drawActor(log.record.actor)
-    const there = parts.length === 0 ? undefined : this.load(parts, actor)
-    const lacking = lackingIn(there, leftBehind)
-    const joined = withLeft(there, lacking, (left) => this.load([...parts, ...left], actor))
-    const written = pending.map((bytes) => localChange(bytes, this.#nextOrder(), 'written'))
-    const late = joined?.changes.map(({ bytes }) => localChange(bytes, this.#nextOrder(), 'made')) ?? []
-    const state = this.begin(joined?.doc ?? there ?? this.blank(actor), actor, [...written, ...late])
-    state.synced = isSynced(loaded)
-    this.hasSeenServer = state.synced
-    state.position = loaded.position
-    this.storedAtMs = log.record.storedAtMs
-    this.#access = log.record.access
-    this.enter(state)
-    this.#open(loaded)
-    for (const change of late) this.#write(change)
-    this.left = []
-    this.takeLeftBehind(leftBehind)
-    this.behind?.recover()
-    const stored = lackingIn(undefined, leftBehind).filter(({ bytes }) => !lacking.some((each) => each.bytes === bytes))
-    this.dropWrittenAhead(stored)
-  }
-
-  /**
-   * Merges the stored state into the current one when this tab becomes the document leader. Returns false if they are
-   * incompatible, in which case the stored state must replace the current one.
-   * @param version the stored version, if this copy is known to contain all of it.
-   */
-  takeOver(loaded: LoadedReplica, version?: VersionVector): boolean {
-    const { parts, pending, leftBehind } = loaded
-    const state = this.#state
-    try {
-      if (!version) for (const part of parts) state.doc.apply(part)
-    } catch (error) {
-      if (error instanceof CoreError) return false
-      throw error
-    }
-    const known = version ?? (parts.length === 0 ? new VersionVector() : this.load(parts, this.drawActor()).version())
-    const updates = state.seed ? [] : unstoredUpdates(state, known)
-    if (updates.length > 0 || isSynced(loaded)) state.synced = true
-    this.hasSeenServer ||= state.synced
-    const made = unwritten(state.pending)
-    state.pending = joinPending(state, pending)
-    this.#open(loaded)
-    for (const update of updates) this.#writeUpdate(update, undefined)
-    this.#written(
-      state,
-      made.filter((change) => change.state !== 'made'),
-    )
-    this.takeLeftBehind(leftBehind)
-    this.behind?.recover()
-    void this.#log?.write()
-    return true
-  }
-
-  #open({ log, found, scope, parts }: LoadedReplica): void {
-    this.#found = scope
-    if (!this.LogWriter) return
+  /** Starts writing to a storage. */
+  attach(log: LogWriter, scope: string): void {
     const { id, context, onStatus } = this.#options
-    const { host, limits, onStorageError: onError } = context
-    this.delegate = undefined
-    this.#log = new this.LogWriter({ tenant: scope, id, host, limits, onError, source: () => this.#source }, log)
-    this.behind = context.writeAhead?.writeBehind?.(scope, id, { copy: this, log: this.#log, context, onStatus })
-    noteOpening(this.#log, found)
+    this.#found = scope
+    this.#log = log
+    this.behind ??= context.writeAhead?.writeBehind?.(scope, id, { copy: this, log, context, onStatus })
+  }
+
+  /** Takes over what an earlier page or another tab has learned from the server. */
+  hear({ storedAtMs = this.storedAtMs, access }: DocFacts): void {
+    this.storedAtMs = storedAtMs
+    const isOwnNewer = this.#state.remote?.handle || this.#state.refusal
+    if (access && !isOwnNewer && JSON.stringify(access) !== JSON.stringify(this.#access)) this.#access = access
+  }
+
+  /** Switches to a state that was built from the stored `parts`. */
+  resume(state: ReplicaState<S>, parts: readonly Uint8Array[]): void {
+    const { id, context } = this.#options
+    this.hasSeenServer ||= state.synced
+    for (const change of unwritten(state.pending)) context.writeAhead?.put(this.#scope, id, change)
+    this.enter(state)
     this.extension?.resume(parts)
+    this.waiters.settle(this.own[0]?.order)
   }
 
   #sourceOf(state: ReplicaState<S>): LogSource {
     return {
       incarnation: state.doc.incarnation,
+      actor: state.actor.id,
       get pending() {
         return state.pending
       },
@@ -247,14 +192,11 @@ export class LocalCopy<S extends FieldSpecs> {
         const [change] = baseSnapshotOf(state) ?? []
         return change && { change, attributes: writePosition((state.remote ?? state).position) }
       },
-      written: (changes) => {
-        this.#written(state, changes)
-        this.takeLeftBehind()
-      },
+      written: (changes) => this.#written(state, changes),
     }
   }
 
-  #nextOrder(): number {
+  nextOrder(): number {
     this.#made += 1
     return this.#made
   }
@@ -271,8 +213,10 @@ export class LocalCopy<S extends FieldSpecs> {
       refusal: undefined,
       unsubscribe: doc.subscribe(({ origin, header, record, patches }) => {
         // Queue the change before notifying listeners, since their own changes would depend on it.
-        if ((origin === 'local' || this.#isTaking) && record) this.#add(state, record)
-        this.#isTaking = false
+        const taking = this.#taking
+        this.#taking = undefined
+        if (record && taking === 'written') this.#addWritten(state, record)
+        else if (record && (taking || origin === 'local')) this.#add(state, record)
         // Clear the seed, which the author of this change is responsible for sending.
         state.seed = undefined
         this.#options.onChange({ origin, patches, ...(header && { change: this.authors.describe(header) }) })
@@ -297,45 +241,40 @@ export class LocalCopy<S extends FieldSpecs> {
     state.seed = this.#seedOf(state.doc)
   }
 
-  /** Queues the seed as an ordinary pending change. */
-  queueSeed(state: ReplicaState<S> = this.#state): void {
+  #add(state: ReplicaState<S>, record: ChangeRecord): void {
+    const { id, context } = this.#options
     const { seed } = state
     state.seed = undefined
+    // The seed becomes an ordinary pending change with the first edit.
     if (seed) this.#add(state, readChangeRecord(seed))
-  }
-
-  #add(state: ReplicaState<S>, record: ChangeRecord): void {
-    if (state.seed) this.queueSeed(state)
-    const change = localChange(record, this.#nextOrder(), 'made')
+    const change = localChange(record, this.nextOrder(), 'made')
     state.pending.push(change)
-    this.#write(change)
+    if (this.behind) this.behind.write(change)
+    else if (this.#log) {
+      context.writeAhead?.put(this.#scope, id, change)
+      void this.#log.write()
+    } else this.#written(state, [change])
   }
 
-  #write(change: LocalChange): void {
-    const { id, context } = this.#options
-    const writer = this.behind ?? this.#log ?? this.delegate
-    if (!writer) {
-      this.#written(this.#state, [change])
-      return
-    }
-    if (writer !== this.behind) context.writeAhead?.put(this.#scope, id, change)
-    void writer.write(change)
-  }
-
-  /** Marks changes as written by the document leader. */
-  confirm(changes: readonly LocalChange[]): void {
-    this.#written(this.#state, changes)
+  /** Adds a change from the log. It goes before the unwritten ones, as it does there. */
+  #addWritten(state: ReplicaState<S>, record: ChangeRecord): void {
+    const made = unwritten(state.pending)
+    const change = localChange(record, made[0]?.order ?? this.nextOrder(), 'written')
+    if (made.length === 0) state.pending.push(change)
+    else state.pending = state.pending.toSpliced(-made.length, 0, change)
+    this.#written(state, [])
   }
 
   #written(state: ReplicaState<S>, changes: readonly LocalChange[]): void {
     this.dropWrittenAhead(changes)
     for (const change of changes) if (change.state === 'made') change.state = 'written'
-    if (state === this.#state) {
-      if (this.isEntering) this.#emitReplaced()
-      else if (changes.length > 0) for (const observer of this.observers) observer.written(changes)
-      state.remote?.send()
-    }
+    this.#tellChanged()
+    if (state === this.#state) state.remote?.send()
     this.#options.onStatus()
+  }
+
+  #tellChanged(): void {
+    for (const observer of this.observers) observer.changed()
   }
 
   dropWrittenAhead(changes: readonly LocalChange[]): void {
@@ -344,39 +283,22 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /**
-   * Applies a change from another tab as if it were local. Returns false, without changing anything, if a dependency is
-   * missing. Throws `CoreError`.
+   * Applies a change that was made elsewhere, and adds it to the pending ones. Returns false, without changing
+   * anything, if a dependency is missing. Throws `CoreError`.
    */
-  take(bytes: Uint8Array, options?: ApplyOptions): boolean {
+  take(bytes: Uint8Array, options?: ApplyOptions, state: LocalChange['state'] = 'made'): boolean {
     const { doc } = this.#state
     const record = readChangeRecord(bytes)
-    const { actor, first, length, deps } = record.header
-    const isKnown = (): boolean => doc.known(actor) >= first + length - 1
-    if (isKnown()) return true
+    const { actor, first, length } = record.header
     // Check dependencies first: a change that is buffered and applied later would never be queued for sending.
-    if (doc.known(actor) < first - 1 || deps.some((dep) => doc.known(dep.actor) < dep.counter)) return false
-    this.#isTaking = true
+    if (!isReadyFor(doc, record.header)) return false
+    this.#taking = state
     try {
       applyRecords(doc, [record], options)
     } finally {
-      this.#isTaking = false
+      this.#taking = undefined
     }
-    return isKnown()
-  }
-
-  /** Applies write-ahead changes left by closed pages. Those with missing dependencies are retried after each write. */
-  takeLeftBehind(left: readonly Uint8Array[] = []): void {
-    const all = [...this.left, ...left]
-    this.left = all.filter((bytes) => {
-      try {
-        return this.isEntering || !this.take(bytes)
-      } catch (error) {
-        // Drop the change: it was made on a document state that has since been replaced.
-        if (error instanceof CoreError) return false
-        throw error
-      }
-    })
-    if (this.left.length < all.length) this.takeLeftBehind()
+    return doc.known(actor) >= first + length - 1
   }
 
   /** Checks that another change is allowed. Throws `CLIENT_READ_ONLY` or `CLIENT_QUEUE_FULL`. */
@@ -402,48 +324,48 @@ export class LocalCopy<S extends FieldSpecs> {
     const names = new Set(state.pending.map(nameOf))
     before.unsubscribe()
     this.#state = state
-    this.#source = this.#sourceOf(state)
-    this.#before = before
+    this.source = this.#sourceOf(state)
+    if (isWritten) this.#onLogged(state)
     this.#options.onChange(
       RESET,
       before.pending.filter((change) => !names.has(nameOf(change))),
     )
     this.#options.onStatus()
-    if (isWritten || names.size === 0) this.#emitReplaced()
   }
 
-  #emitReplaced(): void {
-    const before = this.#before
-    this.#before = undefined
-    if (before) for (const observer of this.observers) observer.replaced(this.#state, before)
+  #onLogged(state: ReplicaState<S>): void {
+    const before = this.logged
+    this.logged = state
+    for (const observer of this.observers) observer.replaced(state, before)
   }
 
-  /** Whether a replacement state is still being written. Other tabs are notified only afterwards. */
+  /** Whether a replacement state is still being written. */
   get isEntering(): boolean {
-    return this.#before !== undefined
+    return this.logged !== this.#state
   }
 
   /**
-   * Replaces the state in memory immediately. Resolves once it is stored; none of its changes are sent before that.
+   * Replaces the state in memory immediately. None of its changes are sent before it is stored. Resolves to true then,
+   * or to false if it was given up because another tab had changed the document first.
    * @param remote the server subscription, if it carries over to the new state.
    */
-  async replace(rebuilt: RebuiltState<S>, remote?: RemoteDocument): Promise<void> {
+  async replace(rebuilt: RebuiltState<S>, remote?: RemoteDocument): Promise<boolean> {
     const { doc, actor, base, pending, position, parked } = rebuilt
     const before = this.#state.pending
     const state = Object.assign(this.begin(doc, actor, pending), { synced: base.length > 0, position, remote })
     const log = this.#log
-    this.enter(state, false)
-    const record = { actor: actor.id, stored: 0, former: [], timed: true }
-    if (!log) this.#written(state, state.pending)
-    else await log.replace({ base, pending: [...state.pending], position, record, parked })
-    this.dropWrittenAhead(before)
-  }
-
-  /** Rewrites the document and all its parked edits to a new storage, after the previous one was lost. */
-  async move(storage: OpenStorage, parked: readonly ParkedEdit[]): Promise<void> {
-    const { doc, pending, remote } = this.#state
-    const base = baseOf(this.#state) ?? wholeParts(doc)
-    await this.#log?.move(storage, { base, pending: [...pending], position: remote?.position, parked })
+    let isWritten = !log
+    const onWritten = (): void => {
+      isWritten = true
+      // If the page closed now, the next one would recover the replaced edits.
+      this.dropWrittenAhead([...this.logged.pending, ...before])
+      this.#onLogged(state)
+    }
+    log?.restart({ base, pending: [...pending], position, parked, onWritten })
+    this.enter(state, isWritten)
+    if (log) await log.write()
+    else this.#written(state, state.pending)
+    return isWritten
   }
 
   /** Called on each new connection. `last` is the highest counter that the server has stored for this actor. */
@@ -459,7 +381,6 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Records author names reported by the server. */
   onAuthors(authors: readonly AuthorName[]): void {
     this.authors.add(authors)
-    for (const observer of this.observers) observer.named(authors)
   }
 
   /** Removes changes that the server has acknowledged from the pending list. */
@@ -482,9 +403,9 @@ export class LocalCopy<S extends FieldSpecs> {
     const storedAtMs = this.#options.context.host.nowMs()
     this.storedAtMs = storedAtMs
     this.waiters.settle(this.own[0]?.order)
-    for (const observer of this.observers) observer.stored(new Set(stored.map(nameOf)))
+    this.#tellChanged()
     const log = this.#log
-    log?.mark({ storedAtMs, ...withStored(log.record, state.actor.id, stored) })
+    log?.mark({ storedAtMs }, stored)
     // Save the record right after the first sync, or the changes could be replayed into a later incarnation as unsent.
     if (isFirst) void log?.save()
     this.#options.onStatus()
@@ -493,12 +414,8 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Stores an update from the server after it has been applied. */
   onUpdate(payload: Uint8Array, position: Position): void {
     this.#state.synced = true
-    for (const observer of this.observers) observer.received(payload)
-    this.#writeUpdate(payload.slice(), position)
-  }
-
-  #writeUpdate(update: Uint8Array, position: Position | undefined): void {
+    this.#tellChanged()
     const writer = this.behind ?? this.#log
-    writer?.receive(update, position)
+    writer?.receive(payload.slice(), position)
   }
 }

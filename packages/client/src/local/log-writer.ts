@@ -1,94 +1,90 @@
 /**
- * Persists a document as a log of local changes and server updates (periodically compacted into a snapshot)
- * and a record of what the server has acknowledged. Reads the document's pending changes and marks them as written. A
- * failed step is retried until it succeeds or is abandoned.
- *
- * A replacement state is written as a new generation before the record is switched to it, so a crash leaves either the
- * old or the new state intact.
+ * Collects what a replica has to store, and writes it in rounds: parked edits, a replacement state, log entries, the
+ * record, and a snapshot once the log is long.
  */
-
-import type { Host } from '@joinery/http-client/common'
+import type { ActorId } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { NewEntry, Position } from '@joinery/sync'
-import type { LiveLimits } from '../client/limits.ts'
-import type { OpenStorage } from '../client/storage-provider.ts'
-import { unwritten } from './pending-changes.ts'
-import type { DocRecord, ParkedEdit } from './records.ts'
-import { storageWaitMs } from './retry.ts'
+import { type LocalChange, unwritten } from './pending-changes.ts'
+import { actorsOf, type DocFacts, type DocRecord, type ParkedEdit } from './records.ts'
+import type { Timing } from './retry.ts'
 import { storageError } from './storage-error.ts'
-import { type LogSource, type LogStart, type Replacement, StoredDocument } from './stored-document.ts'
+import type { StoredDocument } from './stored-document.ts'
 import { OWN, writePosition } from './stored-log.ts'
+import { WriteLoop } from './write-loop.ts'
 
-export interface LogWriterOptions {
-  readonly tenant: string
-  readonly id: string
-  readonly host: Host
-  readonly limits: LiveLimits
+/** A live view of one state of the document. */
+export interface LogSource {
+  readonly incarnation: string
+  readonly actor: ActorId
+  readonly pending: readonly LocalChange[]
+  /** Returns a snapshot, or undefined if the document has unknown types, which prevents log compaction. */
+  snapshot(): NewEntry | undefined
+  /** Called when these changes have become durable. */
+  written(changes: readonly LocalChange[]): void
+}
+
+/** A replacement state, split into its base content and its pending changes. */
+interface Replacement {
+  readonly base: readonly Uint8Array[]
+  readonly pending: readonly LocalChange[]
+  readonly position: Position | undefined
+  readonly parked?: readonly ParkedEdit[] | undefined
+  readonly onWritten: () => void
+}
+
+interface Parking {
+  apply(edits: readonly ParkedEdit[]): readonly ParkedEdit[]
+  write(stored: StoredDocument): Promise<void>
+}
+
+interface LogWriterOptions extends Timing {
   readonly source: () => LogSource
-  /** Called when a step fails, and with undefined once it succeeds. */
+  readonly drawName: () => string
+  /** Calls `write` while no other tab can, once the replica has everything that is stored. */
+  readonly exclusively: (write: (stored: StoredDocument, epoch: string) => Promise<void>) => Promise<void>
   readonly onError: (error: unknown) => void
 }
 
-interface Step {
-  /** Whether local edits would be lost without this step. */
-  readonly isOwn: boolean
-  readonly replaces?: true
-  run(): Promise<unknown>
-}
-
-const isOwnEntry = ({ attributes }: NewEntry): boolean => attributes === OWN
+const entryOf = ({ bytes }: LocalChange): NewEntry => ({ change: bytes, attributes: OWN })
 
 export class LogWriter {
+  readonly loop: WriteLoop
+  /** The stored facts, and those that are about to be stored. */
+  record: DocFacts = {}
+  replacement: Replacement | undefined
+  /** Appended to the actor's epoch while it may have sent changes that the log lacks, so that nobody reuses it. */
+  epochSuffix = ''
+  /** Runs once in the next round, when the replica has everything that is stored and no other tab can write. */
+  readonly tasks: (() => void)[] = []
   readonly #options: LogWriterOptions
-  readonly #stored: StoredDocument
   /** Entries waiting to be written, in the order applied: server updates, and local changes that were already sent. */
   #queued: NewEntry[] = []
-  /** Callers waiting for `#queued` to be written. */
-  #waitingForQueued: (() => void)[] = []
-  /** Set while the write of `#queued` is being deferred. */
+  readonly #onWritten: (() => void)[] = []
+  readonly #parking: Parking[] = []
+  #marks: DocFacts = {}
+  /** The last counter that the server has acknowledged, by actor. */
+  readonly #stored = new Map<ActorId, number>()
+  #saves = 0
   #cancelDelay: (() => void) | undefined
-  #replacement: Replacement | undefined
-  /** Additional storage operations, which run before changes are written. */
-  #tasks: Step[] = []
-  /** The steps of the current batch, which run sequentially. */
-  #steps: Step[] = []
-  /** Callers waiting for the current batch. */
-  #waitingForSteps: (() => void)[] = []
-  /** Callers waiting for the next batch. */
-  #waiting: (() => void)[] = []
-  #running: Promise<void> | undefined
   #cancelMark: (() => void) | undefined
-  #isClosing = false
-  #isAbandoned = false
-  #wakeUp: (() => void) | undefined
 
-  constructor(options: LogWriterOptions, start: LogStart) {
+  constructor(options: LogWriterOptions) {
     this.#options = options
-    this.#stored = new StoredDocument(options.tenant, options.id, start)
-  }
-
-  get record(): DocRecord {
-    return this.#stored.record
+    const round = () => options.exclusively((stored, epoch) => this.#write(stored, epoch))
+    this.loop = new WriteLoop({ ...options, round, hasEdits: () => this.#hasEdits })
   }
 
   /** Whether the storage holds a prefix of the current state's log and is accepting writes. */
   get isSteady(): boolean {
-    return !(this.#stored.isEmpty || this.#stored.isUnsure || this.#replacement || this.#steps[0]?.replaces)
+    return !(this.loop.failures || this.replacement)
   }
 
   /** Writes everything outstanding, and resolves when that is done. */
   write(): Promise<void> {
     this.#cancelDelay?.()
     this.#cancelDelay = undefined
-    return new Promise((resolve) => {
-      this.#waiting.push(resolve)
-      this.#running ??= this.#run()
-    })
-  }
-
-  #do(isOwn: boolean, run: () => Promise<unknown>): Promise<void> {
-    this.#tasks.push({ isOwn, run })
-    return this.write()
+    return this.loop.request()
   }
 
   /** Writes an update from the server. */
@@ -100,198 +96,163 @@ export class LogWriter {
   /** Queues an entry for the next write, which happens within `markDelayMs`. */
   defer(entry: NewEntry, onWritten: () => void): void {
     const { host, limits } = this.#options
-    // Start a timer only if no write is scheduled yet.
-    if (this.#queued.length === 0 && this.#waiting.length === 0) {
-      this.#cancelDelay = host.setTimer(limits.markDelayMs, () => void this.write())
-    }
+    this.#cancelDelay ??= host.setTimer(limits.markDelayMs, () => void this.write())
     this.#queued.push(entry)
-    this.#waitingForQueued.push(onWritten)
+    this.#onWritten.push(onWritten)
   }
 
-  /** Records whether the actor may send changes before they are written. */
-  setAhead(isAhead: boolean): Promise<void> {
-    this.#stored.isAhead = isAhead
-    return this.save()
-  }
-
-  /** Updates the record in memory and schedules a delayed write. */
-  mark(record: Partial<DocRecord>): void {
-    this.#stored.record = { ...this.#stored.record, ...record }
-    this.#cancelMark ??= this.#options.host.setTimer(this.#options.limits.markDelayMs, () => void this.save())
+  /** Schedules a delayed write of the record. @param stored changes that the server has acknowledged. */
+  mark(facts: DocFacts, stored: readonly Pick<LocalChange, 'actor' | 'last'>[] = []): void {
+    const { host, limits } = this.#options
+    this.#marks = Object.assign({}, this.#marks, facts)
+    Object.assign(this.record, facts)
+    for (const { actor, last } of stored) this.#stored.set(actor, last)
+    this.#cancelMark ??= host.setTimer(limits.markDelayMs, () => void this.save())
   }
 
   /** Writes the record now. */
   save(): Promise<void> {
     this.#cancelMark?.()
     this.#cancelMark = undefined
-    return this.#do(false, () => this.#stored.writeRecord())
-  }
-
-  /** Replaces the stored state of the document. Resolves once the new state is written. */
-  replace(replacement: Replacement): Promise<void> {
-    this.#queued = []
-    this.#waiting.push(...this.#waitingForQueued.splice(0))
-    this.#replacement = replacement
+    this.#saves += 1
     return this.write()
   }
 
-  /** Switches to a new store and writes the whole document to it. */
-  move({ store, epoch }: OpenStorage, whole: Omit<Replacement, 'record'>): Promise<void> {
-    // Nothing to do: an earlier handle moved the document to this store before this handle was opened.
-    if (store === this.#stored.store) return Promise.resolve()
-    this.#steps = []
-    this.#tasks = []
-    this.#waiting.push(...this.#waitingForSteps.splice(0))
-    this.#stored.move(store)
-    const moved = this.replace({ ...whole, record: { epoch } })
-    this.#wakeUp?.()
-    return moved
+  /** Takes note of the stored record, which another tab may have written. */
+  heard(facts: DocFacts): void {
+    this.record = { ...facts, ...this.#marks }
+  }
+
+  /** Drops what was to be written for the previous state. @param replacement the new state, unless it is stored. */
+  restart(replacement?: Replacement): void {
+    const parked = [...(this.replacement?.parked ?? []), ...(replacement?.parked ?? [])]
+    this.#queued = []
+    this.#stored.clear()
+    this.replacement = replacement && { ...replacement, parked }
   }
 
   /** Stores refused edits that were taken out of the document ("parked"). Resolves once they are written. */
-  park(name: string, edits: readonly ParkedEdit[]): Promise<void> {
-    return this.#do(true, () => this.#stored.park(name, edits))
+  park(edits: readonly ParkedEdit[]): Promise<void> {
+    const name = this.#options.drawName()
+    this.#parking.push({ apply: (all) => [...all, ...edits], write: (stored) => stored.park(name, edits) })
+    return this.write()
   }
 
-  /** Removes all parked edits except `kept`. */
-  dropParked(name: string, kept: readonly ParkedEdit[]): Promise<void> {
-    const run = () => this.#stored.dropParked(name, kept)
+  unpark(edits: readonly ParkedEdit[]): Promise<void> {
+    const ids = new Set(edits.map(({ id }) => id))
+    const isKept = ({ id }: ParkedEdit): boolean => !ids.has(id)
+    const write = (stored: StoredDocument) => stored.filterParked(isKept)
     // A closed document may have lost its store for good, so a failure is then reported instead of retried.
-    return this.#isClosing ? run().catch((error) => Promise.reject(storageError(error))) : this.#do(true, run)
+    if (this.loop.state !== 'open')
+      return this.#options.exclusively(write).catch((e) => Promise.reject(storageError(e)))
+    this.#parking.push({ apply: (all) => all.filter(isKept), write })
+    return this.write()
   }
 
-  /** Flushes, then reads the stored document as loadable parts. Undefined if the storage was lost meanwhile. */
-  async parts(): Promise<readonly Uint8Array[] | undefined> {
-    await this.write()
-    let parts: readonly Uint8Array[] | undefined
-    await this.#do(false, async () => {
-      parts = await this.#stored.parts()
-    })
-    return parts
+  /** Returns the parked edits as they will be after the outstanding writes. */
+  parkedAfter(stored: readonly ParkedEdit[]): readonly ParkedEdit[] {
+    const edits: readonly ParkedEdit[] = [...stored, ...(this.replacement?.parked ?? [])]
+    return this.#parking.reduce((all, { apply }) => apply(all), edits)
   }
 
   /** Resolves when everything so far is written. Rejects with `CLIENT_STORAGE` if an edit was abandoned. */
   async flush(): Promise<void> {
-    if (this.#cancelMark !== undefined) void this.save()
-    if (this.#cancelDelay !== undefined) void this.write()
-    while (this.#running !== undefined) await this.#running
-    if (this.#hasOwn) refuse('CLIENT_STORAGE', 'the document was closed with unsaved edits')
+    if (this.#cancelMark) void this.save()
+    if (this.#cancelDelay) void this.write()
+    while (this.loop.running) await this.loop.running
+    if (this.loop.failures && this.#hasEdits) refuse('CLIENT_STORAGE', 'the document was closed with unsaved edits')
   }
 
   /** Like `flush`, but retries only writes of local edits, since the server has all other data. Never rejects. */
   close(): Promise<void> {
-    this.#isClosing = true
-    this.#wakeUp?.()
+    this.loop.end('closing')
     return this.flush().catch(() => {
       // Ignore the error: `onError` has reported it, and closing must succeed even if the storage fails.
     })
   }
 
-  /** Retries failed writes one last time, then gives up. */
-  abandon(): void {
-    this.#isAbandoned = true
-    this.#wakeUp?.()
+  get #hasEdits(): boolean {
+    const hasAhead = this.#queued.some(({ attributes }) => attributes === OWN)
+    return hasAhead || !!this.replacement || this.#parking.length + unwritten(this.#options.source().pending).length > 0
   }
 
-  get #hasOwn(): boolean {
-    const isStep = [...this.#steps, ...this.#tasks].some(({ isOwn }) => isOwn) || this.#queued.some(isOwnEntry)
-    return isStep || this.#replacement !== undefined || unwritten(this.#options.source().pending).length > 0
-  }
-
-  async #run(): Promise<void> {
-    // Wait a microtask, so that changes made synchronously are written in one commit.
-    await Promise.resolve()
-    let failures = 0
-    while (this.#steps.length > 0 || this.#gather()) {
-      const [step] = this.#steps as [Step]
-      const store = this.#stored.store
-      const isLast = this.#isAbandoned
-      try {
-        await step.run()
-        // Ignore the result if the store was replaced during this step, since everything is being rewritten.
-        if (store !== this.#stored.store) continue
-        this.#steps.shift()
-        if (this.#steps.length === 0) for (const resolve of this.#waitingForSteps.splice(0)) resolve()
-        if (failures > 0) this.#options.onError(undefined)
-        failures = 0
-        this.#stored.isUnsure = false
-      } catch (error) {
-        if (store !== this.#stored.store) continue
-        this.#stored.isUnsure = true
-        this.#options.onError(error)
-        if (isLast) break
-        if (this.#isClosing && !this.#hasOwn) {
-          this.#steps = []
-          this.#options.onError(undefined)
-          break
-        }
-        // After `abandon`, retry without backoff: the failure is transient if another tab has just taken over.
-        if (!this.#isAbandoned) await this.#pause(failures)
-        failures += 1
+  async #write(stored: StoredDocument, epoch: string): Promise<void> {
+    for (const run of this.tasks.splice(0)) run()
+    const { length } = this.#onWritten
+    while (this.replacement || this.#parking.length > 0) {
+      if (this.replacement) await this.#replace(stored, epoch, this.replacement)
+      else {
+        // The record goes first, so that other tabs read the edits again even if this page ends in between.
+        await stored.writeRecord({ ...(stored.record ?? this.#compose(stored, '')), parked: this.#options.drawName() })
+        await this.#parking[0]?.write(stored)
+        this.#parking.shift()
       }
     }
-    this.#running = undefined
+    const source = this.#options.source()
+    const isAppended = await this.#append(stored, source)
+    // The state was replaced meanwhile. Callers expect this round to make their edits durable.
+    if (source !== this.#options.source()) return this.#write(stored, epoch)
+    for (const run of this.#onWritten.splice(0, length)) run()
+    // Compact only if nothing is pending: a change that may be refused must stay removable.
+    const snapshot = stored.isLong(this.#options.limits) && source.pending.length === 0 && source.snapshot()
+    const own = epoch + this.epochSuffix
+    const isListed = actorsOf(stored.record).some((each) => each.actor === source.actor && each.epoch === own)
+    const [marks, saves] = [this.#marks, this.#saves]
+    if (saves > 0 || snapshot || (isAppended && !isListed)) {
+      await stored.writeRecord(this.#compose(stored, own))
+      if (marks === this.#marks) this.#marks = {}
+      this.#saves -= saves
+    }
+    if (snapshot) await stored.fold(source.incarnation, snapshot)
   }
 
-  #pause(failures: number): Promise<void> {
-    const { host, limits } = this.#options
-    return new Promise((resolve) => {
-      const cancel = host.setTimer(storageWaitMs(limits, failures), resolve)
-      this.#wakeUp = () => {
-        cancel()
-        resolve()
-      }
+  /** Returns whether there was anything to append. */
+  async #append(stored: StoredDocument, source: LogSource): Promise<boolean> {
+    const queued = this.#queued
+    const made = [...unwritten(source.pending)]
+    // Queued entries go first: unsent changes may depend on them, but never the reverse.
+    const entries = [...queued, ...made.map(entryOf)]
+    if (entries.length === 0) return false
+    // Documents are found by their records. The actor becomes reusable only once the log has all its changes.
+    if (stored.record?.generation !== stored.generation) await stored.writeRecord(this.#compose(stored, ''))
+    while (entries.length > 0) {
+      const part = entries.splice(0, this.#options.limits.stepEntriesMax)
+      await stored.append(source.incarnation, part)
+      const changes = made.splice(0, made.length - entries.length)
+      queued.splice(0, part.length - changes.length)
+      source.written(changes)
+    }
+    return true
+  }
+
+  async #replace(stored: StoredDocument, epoch: string, replacement: Replacement): Promise<void> {
+    const { base, pending, position, parked } = replacement
+    const source = this.#options.source()
+    const entries = [
+      ...base.map((change) => ({ change, attributes: writePosition(position) })),
+      ...pending.map(entryOf),
+    ]
+    const record = { ...this.#compose(stored, epoch + this.epochSuffix), stored: 0, former: [], timed: true }
+    if (parked?.length) await stored.park(stored.generation, parked)
+    await stored.replace(source.incarnation, entries, record, () => {
+      if (this.replacement === replacement) this.replacement = undefined
+      this.heard(record)
+      replacement.onWritten()
+      source.written(pending)
     })
   }
 
-  /** Collects all due writes into steps. Returns whether there are any. */
-  #gather(): boolean {
-    if (this.#cancelDelay !== undefined) return false
-    this.#waitingForSteps = this.#waiting.splice(0)
-    this.#gatherSteps()
-    if (this.#steps.length > 0) return true
-    for (const resolve of this.#waitingForSteps.splice(0)) resolve()
-    return false
-  }
-
-  #gatherSteps(): void {
-    const source = this.#options.source()
-    const replacement = this.#replacement
-    if (replacement !== undefined) {
-      this.#replacement = undefined
-      this.#steps.push({ isOwn: true, replaces: true, run: () => this.#stored.replace(source, replacement) })
-      return
+  /** Adds what this replica knows to the stored record. */
+  #compose({ record, generation }: StoredDocument, epoch: string): DocRecord {
+    const { actor } = this.#options.source()
+    const actors = new Map(actorsOf(record).map((each) => [each.actor, each]))
+    for (const [id, last] of this.#stored) {
+      const known = actors.get(id)
+      actors.set(id, { actor: id, ...known, stored: Math.max(last, known?.stored ?? 0) })
     }
-    this.#steps.push(...this.#tasks.splice(0))
-    // Queued entries go first: unsent changes may depend on them, but never the reverse.
-    const queued = this.#queued.splice(0)
-    this.#waitingForSteps = [...this.#waitingForQueued.splice(0), ...this.#waitingForSteps]
-    const made = unwritten(source.pending)
-    const entries = [...queued, ...made.map(({ bytes }) => ({ change: bytes, attributes: OWN }))]
-    const { stepEntriesMax } = this.#options.limits
-    for (let from = 0; from < entries.length; from += stepEntriesMax) {
-      const to = Math.min(entries.length, from + stepEntriesMax)
-      const part = entries.slice(from, to)
-      const changes = made.slice(Math.max(0, from - queued.length), Math.max(0, to - queued.length))
-      this.#steps.push({
-        isOwn: part.some(isOwnEntry),
-        run: async () => {
-          await this.#stored.append(source.incarnation, part)
-          source.written(changes)
-        },
-      })
-    }
-    this.#stored.count(entries)
-    this.#fold(source)
-  }
-
-  /** Compacts a long log, but only if nothing is pending: a change that may be refused must stay removable. */
-  #fold(source: LogSource): void {
-    const { incarnation, pending } = source
-    const isLong = this.#stored.isLong(this.#options.limits)
-    const snapshot = isLong && pending.length === 0 ? source.snapshot() : undefined
-    if (snapshot === undefined) return
-    this.#stored.countAnew()
-    this.#steps.push({ isOwn: false, run: () => this.#stored.fold(incarnation, snapshot) })
+    const stored = actors.get(actor)?.stored ?? 0
+    actors.delete(actor)
+    const former = [...actors.values()]
+    return { ...this.record, parked: record?.parked, generation, actor, epoch, stored, former }
   }
 }

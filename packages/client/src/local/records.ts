@@ -1,25 +1,21 @@
 /** Keys and formats of the metadata that the client stores alongside its documents. */
-import { type ActorId, isSeedActor } from '@joinery/core'
+import type { ActorId } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
-import type { AccessState, DocumentKey, Outgoing } from '@joinery/sync'
+import type { AccessState, DocumentKey } from '@joinery/sync'
 import type { RefusedEdit } from '../document/types.ts'
 
-/** An actor previously used on this device, and the highest counter that the server has stored for it. */
-export interface FormerActor {
+/** An actor whose changes are in the log, and the highest counter that the server has stored for it. */
+interface StoredActor {
   readonly actor: ActorId
   readonly stored: number
-  /** For a tab's actor, the storage epoch in which it may be reused. */
+  /** The epoch of the storage in which the actor may be reused. */
   readonly epoch?: string
 }
 
-export interface DocRecord {
-  /** The generation of the stored copy, incremented when it is replaced. Other generations are obsolete. */
-  readonly generation: number
-  readonly actor: ActorId
-  /** The epoch of the storage in which the actor may write. */
-  readonly epoch: string
-  /** The highest counter that the server has acknowledged for `actor`. */
-  readonly stored: number
+/** The part of a record in which the last writer wins. */
+export interface DocFacts {
+  /** The document's type on the server. */
+  readonly type?: string
   readonly storedAtMs?: number
   /** The id of the server store that was last known to hold this incarnation of the document. */
   readonly storeId?: string
@@ -27,30 +23,26 @@ export interface DocRecord {
   readonly timed?: boolean
   /** When the document was last opened, by the device's clock. */
   readonly openedAtMs?: number
-  readonly former: readonly FormerActor[]
-  /** Changes whenever provisional changes are removed. */
-  readonly removal?: string | undefined
   /** The permissions last reported by the server. */
   readonly access?: AccessState
 }
 
-/** Returns the record's updated counters after the server has acknowledged `changes`. */
-export function withStored(
-  { stored, epoch, former }: DocRecord,
-  writer: ActorId,
-  changes: readonly Pick<Outgoing, 'actor' | 'last'>[],
-): Pick<DocRecord, 'stored' | 'former'> {
-  const latest = new Map(former.map((each) => [each.actor, each]))
-  let own = stored
-  for (const { actor, last } of changes) {
-    if (actor === writer) own = Math.max(own, last)
-    else {
-      // A seed's actor gets no epoch, so that no tab reuses it.
-      const known = latest.get(actor) ?? (isSeedActor(actor) ? {} : { epoch })
-      latest.set(actor, { ...known, actor, stored: last })
-    }
-  }
-  return { stored: own, former: [...latest.values()] }
+/** Describes a stored document. Its own actor is that of the replica that wrote it last. */
+export interface DocRecord extends DocFacts, Required<StoredActor> {
+  /** The generation of the stored copy, incremented when it is replaced. Other generations are obsolete. */
+  readonly generation: number
+  readonly former: readonly StoredActor[]
+  /** Changes whenever the parked edits do. */
+  readonly parked?: string | undefined
+}
+
+export function actorsOf(record: DocRecord | undefined): readonly StoredActor[] {
+  return record ? [{ actor: record.actor, stored: record.stored, epoch: record.epoch }, ...record.former] : []
+}
+
+/** Returns the highest counter of an actor that the server is known to have stored. */
+export function storedOf(record: DocRecord | undefined, actor: ActorId): number {
+  return (record?.actor === actor ? record : record?.former.find((each) => each.actor === actor))?.stored ?? 0
 }
 
 /** A refused edit as it is stored and exported. */
@@ -60,8 +52,6 @@ export interface ParkedEdit extends RefusedEdit {
 }
 
 export const EPOCH_NAME = 'client/epoch'
-/** A fake epoch for an actor that may have sent unwritten changes. Keeps even old releases from reusing the actor. */
-export const AHEAD_EPOCH = 'ahead'
 export const CLOCK_NAME = 'client/clock'
 /** Stored instead of a clock offset while the storage is new and nothing in it has ever been sent. */
 export const NO_CONTACT = 'no contact'
@@ -83,8 +73,22 @@ export function parkedPrefix(tenant: string, id: string): string {
   return `client/parked/${JSON.stringify([tenant, id])}/`
 }
 
-export function parkedName(tenant: string, id: string, generation: number): string {
-  return `${parkedPrefix(tenant, id)}${generation}`
+export function parkedName(tenant: string, id: string, part: string | number): string {
+  return parkedPrefix(tenant, id) + part
+}
+
+/** Splits the value under `leftName` into changes and updates, each in base64. */
+export function readLeft(text = ''): string[][] {
+  return text.split(';').map((list) => list.match(/[^,]+/g) ?? [])
+}
+
+/** Returns the key of imported pending changes that the log may lack, and of the updates that they may need. */
+export function leftName(tenant: string, id: string): string {
+  return `client/left/${JSON.stringify([tenant, id])}`
+}
+
+export function signaturesPrefix(tenant: string, id: string): string {
+  return `client/signatures/${JSON.stringify([tenant, id])}/`
 }
 
 export function undoName(tenant: string, id: string): string {

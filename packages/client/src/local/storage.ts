@@ -89,6 +89,7 @@ export class StorageManager {
     })
     if (storage === undefined) await this.#provider?.close?.()
     else await storage.store.close()
+    this.tabs?.close?.()
   }
 
   async #begin(): Promise<OpenStorage | undefined> {
@@ -116,7 +117,8 @@ export class StorageManager {
     this.#isDurable = store === opened
     if (store === undefined) return undefined
     try {
-      const epoch = await claimStore(store, this.#options)
+      const release = await this.tabs?.lock?.('claim')
+      const epoch = await claimStore(store, this.#options).finally(release)
       await onOpen(store)
       // Handle the loss of the store even while idle, because previously written data is no longer durable.
       void store.lost?.then((error) => this.#closed || this.failed(error))

@@ -1,216 +1,167 @@
 /**
- * A document in the storage: the log of its current generation, its record, and its parked edits. Each method performs
- * one step for `LogWriter`, which retries failures.
+ * One replica's cursor in a stored document: the log of its current generation, its record, and its parked edits. The
+ * caller holds the document's lock, and reads what other tabs have written before it writes.
  */
-
-import type { DocumentKey, NewEntry, Position, Store } from '@joinery/sync'
-import { blocksOf, readLog } from '@joinery/sync/internal/device'
+import { checksum32 } from '@joinery/core/internal'
+import type { DocumentKey, NewEntry, Store, StoredContent } from '@joinery/sync'
+import { readContent, readLog } from '@joinery/sync/internal/device'
 import type { LiveLimits } from '../client/limits.ts'
-import type { LocalChange } from './pending-changes.ts'
+import { type LoadedReplica, loadParked, loadRecord } from './load.ts'
 import {
-  AHEAD_EPOCH,
   type DocRecord,
   documentKey,
   type ParkedEdit,
   parkedName,
   parkedPrefix,
+  readParked,
   recordName,
   writeRecord,
 } from './records.ts'
-import { freeGeneration, OWN, readStored, writePosition } from './stored-log.ts'
+import { freeGeneration } from './stored-log.ts'
 
-/** A live view of the document being written. */
-export interface LogSource {
-  readonly incarnation: string
-  readonly pending: readonly LocalChange[]
-  /** Returns a snapshot, or undefined if the document has unknown types, which prevents log compaction. */
-  snapshot(): NewEntry | undefined
-  /** Called when these changes have become durable. */
-  written(changes: readonly LocalChange[]): void
+/** What the storage has beyond the cursor. */
+export interface News extends StoredContent {
+  readonly record: DocRecord | undefined
+  /** Undefined while the log is empty. */
+  readonly incarnation: string | undefined
+  /** All parked edits, if they have changed. */
+  readonly parked: readonly ParkedEdit[] | undefined
 }
 
-/** The stored state from which a log writer continues. */
-export interface LogStart {
-  readonly store: Store
-  readonly record: DocRecord
-  readonly version: number
-  /** The number and size of the log entries after the snapshot. They are read when the document is opened. */
-  readonly entries: number
-  readonly bytes: number
-}
+type Start = Pick<LoadedReplica, 'found' | 'generation' | 'head' | 'parts'>
 
-/** A replacement state, split into its base content and its pending changes. */
-export interface Replacement {
-  readonly base: readonly Uint8Array[]
-  readonly pending: readonly LocalChange[]
-  readonly position: Position | undefined
-  readonly record: Partial<DocRecord>
-  readonly parked?: readonly ParkedEdit[] | undefined
-}
+const keyOfEntry = ({ change, attributes }: NewEntry): string => attributes + checksum32(change)
 
 export class StoredDocument {
-  readonly #tenant: string
+  readonly store: Store
+  /** The record as it was last read or written. */
+  record: DocRecord | undefined
+  generation: number
+  version: number
+  readonly #scope: string
   readonly #id: string
-  store: Store
-  record: DocRecord
-  #version: number
-  #entries: number
-  #bytes: number
-  /** Set after a write that failed but may still have been committed. */
-  isUnsure = false
-  /** Whether the actor may have sent changes that are not in the log yet. */
-  isAhead = false
-  /** Set if the log has entries that this tab never read, so it must not be compacted. */
-  #hasUnread = false
+  #snapshotVersion: number
+  /** The size of the entries after the snapshot. */
+  #bytes = 0
+  /** Entries that this replica may be about to write too, such as an update that every tab has received. */
+  readonly #seen = new Map<string, Uint8Array>()
+  /** Completes a switch of generations whose last write has failed, but may have taken effect. */
+  #switch: { readonly generation: number; complete(): void } | undefined
 
-  constructor(tenant: string, id: string, { store, record, version, entries, bytes }: LogStart) {
-    this.#tenant = tenant
+  constructor(store: Store, scope: string, id: string, { found, generation, head, parts }: Start) {
+    this.store = store
+    this.#scope = scope
     this.#id = id
-    this.store = store
+    this.record = found
+    this.generation = generation
+    this.version = head?.version ?? 0
+    this.#snapshotVersion = head?.snapshotVersion ?? 0
+    for (const { length } of parts.slice(this.#snapshotVersion && 1)) this.#bytes += length
+  }
+
+  readonly #key = (generation = this.generation): DocumentKey => documentKey(this.#scope, this.#id, generation)
+
+  /** Passes the news to `absorb`, and advances the cursor. Returns false if the document has to be loaded instead. */
+  async read(absorb: (news: News) => boolean): Promise<boolean> {
+    const { store } = this
+    const record = await loadRecord(store, this.#scope, this.#id)
+    if (record?.generation === this.#switch?.generation) this.#switch?.complete()
+    this.#switch = undefined
+    if (record && record.generation > this.generation) return false
+    const head = await store.head(this.#key())
+    const { version = 0, snapshotVersion = 0, incarnation } = head ?? {}
+    const content =
+      head && snapshotVersion > this.version
+        ? await readContent(store, head)
+        : { snapshot: undefined, log: head ? await readLog(store, head, { after: this.version }) : [] }
+    const parked = record?.parked === this.record?.parked ? undefined : await loadParked(store, this.#scope, this.#id)
+    const { snapshot, log } = content ?? {}
+    if (!log || !absorb({ snapshot, log, record, incarnation, parked })) return false
+    if (snapshotVersion > this.#snapshotVersion) this.#restart(snapshotVersion)
+    this.#count(log)
+    for (const entry of log) this.#seen.set(keyOfEntry(entry), entry.change)
+    this.version = version
     this.record = record
-    this.#version = version
-    this.#entries = entries
-    this.#bytes = bytes
+    return true
   }
 
-  /** Switches to a store that does not contain the document yet. */
-  move(store: Store): void {
-    this.store = store
-    this.#version = 0
-    this.isUnsure = false
+  /** Appends the entries that the log does not have yet. */
+  async append(incarnation: string, all: readonly NewEntry[]): Promise<void> {
+    const entries = all.filter((entry) => {
+      const seen = this.#seen.size > 0 && this.#seen.get(keyOfEntry(entry))
+      return !(seen && isSame(seen, entry.change))
+    })
+    if (entries.length === 0) return
+    const kind = this.version === 0 ? 'begin' : 'append'
+    await this.store.commit({ key: this.#key(), expectedVersion: this.version, kind, incarnation, entries })
+    this.#count(entries)
   }
 
-  get isEmpty(): boolean {
-    return this.#version === 0
+  /** Writes a new generation, and then the record that names it, so that a crash leaves one of the two intact. */
+  async replace(incarnation: string, entries: NewEntry[], record: DocRecord, onWritten: () => void): Promise<void> {
+    const { store } = this
+    const before = this.#key()
+    const generation = await freeGeneration(store, this.#key, this.generation + 1)
+    const key = this.#key(generation)
+    if (entries.length > 0) await store.commit({ key, expectedVersion: 0, kind: 'begin', incarnation, entries })
+    const complete = (): void => {
+      this.#switch = undefined
+      this.generation = generation
+      this.#restart(0)
+      this.#count(entries)
+      onWritten()
+    }
+    this.#switch = { generation, complete }
+    await this.writeRecord({ ...record, generation })
+    complete()
+    await endGeneration(store, before).catch(() => {
+      // Ignore the error: no record refers to the old generation, so leaving it only wastes space.
+    })
   }
 
-  #key(generation: number): DocumentKey {
-    return documentKey(this.#tenant, this.#id, generation)
-  }
-
-  parts(): Promise<Uint8Array[]> {
-    return readParts(this.store, this.#key(this.record.generation))
+  async writeRecord(record: DocRecord): Promise<void> {
+    const text = writeRecord(record)
+    if (this.record && text === writeRecord(this.record)) return
+    await this.store.setValue(recordName(this.#scope, this.#id), text)
+    this.record = record
   }
 
   /** Stores additional parked edits under `name`. */
-  park(name: string, edits: readonly ParkedEdit[]): Promise<void> {
-    return this.store.setValue(parkedPrefix(this.#tenant, this.#id) + name, JSON.stringify(edits))
+  park(name: string | number, edits: readonly ParkedEdit[]): Promise<void> {
+    return this.store.setValue(parkedName(this.#scope, this.#id, name), JSON.stringify(edits))
   }
 
-  /** Removes all parked edits except `kept`, which are rewritten under `name`. */
-  async dropParked(name: string, kept: readonly ParkedEdit[]): Promise<void> {
-    const parked = await this.store.values(parkedPrefix(this.#tenant, this.#id))
-    if (kept.length > 0) await this.park(name, kept)
-    // A failed attempt may have written `name` already.
-    for (const before of parked) if (!before.name.endsWith(name)) await this.store.setValue(before.name, undefined)
-  }
-
-  /** Adds written or queued entries to the log's size counters. */
-  count(entries: readonly NewEntry[]): void {
-    this.#entries += entries.length
-    for (const { change } of entries) this.#bytes += change.length
+  async filterParked(isKept: (edit: ParkedEdit) => boolean): Promise<void> {
+    for (const { name, value } of await this.store.values(parkedPrefix(this.#scope, this.#id))) {
+      const kept = readParked(value).filter(isKept)
+      await this.store.setValue(name, kept.length > 0 ? JSON.stringify(kept) : undefined)
+    }
   }
 
   isLong({ journalEntriesMax, journalBytesMax }: LiveLimits): boolean {
-    return this.#entries > journalEntriesMax || this.#bytes > journalBytesMax
+    return this.version - this.#snapshotVersion > journalEntriesMax || this.#bytes > journalBytesMax
   }
 
-  /** Resets the size counters before the log is compacted or replaced. */
-  countAnew(): void {
-    this.#entries = 0
-    this.#bytes = 0
-  }
-
-  /** Compacts the log into the given snapshot. Failures are ignored. */
+  /** Compacts the log into a snapshot that contains all of it. */
   async fold(incarnation: string, { change: bytes, attributes }: NewEntry): Promise<void> {
-    const version = this.#version
-    if (version === 0 || this.#hasUnread) return
-    const folded = { version, incarnation, bytes, attributes }
-    await this.store.compact(this.#key(this.record.generation), folded, version).catch(() => {
+    const { version } = this
+    this.#restart(version)
+    await this.store.compact(this.#key(), { version, incarnation, bytes, attributes }, version).catch(() => {
       // Ignore the error: the log is intact, and compaction is retried after the log has grown again.
     })
   }
 
-  async append(incarnation: string, entries: readonly NewEntry[]): Promise<void> {
-    const store = this.store
-    const key = this.#key(this.record.generation)
-    let there = 0
-    if (this.isUnsure) {
-      const { written, others } = await findWritten(store, key, this.#version, entries)
-      there = written
-      this.#hasUnread ||= others > 0
-      this.#version += others
-    }
-    const rest = entries.slice(there)
-    const expectedVersion = this.#version + there
-    // Record the actor before any of its changes, so that no later storage epoch can reuse it.
-    if (expectedVersion === 0) await this.writeRecord()
-    const kind = expectedVersion === 0 ? 'begin' : 'append'
-    if (rest.length > 0) await store.commit({ key, expectedVersion, kind, incarnation, entries: rest })
-    this.#version += entries.length
+  #restart(snapshotVersion: number): void {
+    this.version = snapshotVersion
+    this.#snapshotVersion = snapshotVersion
+    this.#bytes = 0
+    this.#seen.clear()
   }
 
-  async replace(source: LogSource, replacement: Replacement): Promise<void> {
-    const store = this.store
-    const { base, pending, position, record, parked } = replacement
-    const before = this.record.generation
-    if (parked?.length) await store.setValue(parkedName(this.#tenant, this.#id, before), JSON.stringify(parked))
-    const generation = await freeGeneration(store, (each) => this.#key(each), before + 1)
-    const entries = [
-      ...base.map((change) => ({ change, attributes: writePosition(position) })),
-      ...pending.map(({ bytes }) => ({ change: bytes, attributes: OWN })),
-    ]
-    if (entries.length > 0) {
-      const { incarnation } = source
-      const key = this.#key(generation)
-      await store.commit({ key, expectedVersion: 0, kind: 'begin', incarnation, attributes: '', entries })
-    }
-    // Start from the current record, to keep updates made while the replacement was being written.
-    const next = { ...this.record, ...record, generation }
-    await this.writeRecord(next)
-    const version = this.#version
-    this.record = next
-    this.#hasUnread = false
-    this.#version = entries.length
-    this.countAnew()
-    this.count(entries)
-    source.written(pending)
-    if (version > 0)
-      await endGeneration(store, this.#key(before)).catch(() => {
-        // Ignore the error: no record refers to the old generation, so leaving it only wastes space.
-      })
+  #count(entries: readonly NewEntry[]): void {
+    this.version += entries.length
+    for (const { change } of entries) this.#bytes += change.length
   }
-
-  writeRecord(record: DocRecord = this.record): Promise<void> {
-    const stored = this.isAhead ? { ...record, epoch: AHEAD_EPOCH } : record
-    return this.store.setValue(recordName(this.#tenant, this.#id), writeRecord(stored))
-  }
-}
-
-/** Reads the stored document as loadable parts. */
-export async function readParts(store: Store, key: DocumentKey): Promise<Uint8Array[]> {
-  const stored = await readStored(store, key)
-  return stored === undefined ? [] : blocksOf(stored.content)
-}
-
-/**
- * Returns how many of `entries` a failed write actually stored. `others` counts unexpected entries that precede them.
- * These appear if the previous leader tab wrote to the log after this tab had read it.
- */
-export async function findWritten(
-  store: Store,
-  key: DocumentKey,
-  version: number,
-  entries: readonly NewEntry[],
-): Promise<{ readonly written: number; readonly others: number }> {
-  const head = await store.head(key)
-  const found = (head && (await readLog(store, head, { after: version }))) ?? []
-  for (let written = Math.min(found.length, entries.length); written > 0; written -= 1) {
-    const last = found.slice(-written)
-    if (last.every(({ change }, i) => isSame(change, (entries[i] as NewEntry).change)))
-      return { written, others: found.length - written }
-  }
-  return { written: 0, others: found.length }
 }
 
 export function isSame(a: Uint8Array, b: Uint8Array): boolean {

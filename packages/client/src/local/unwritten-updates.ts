@@ -8,7 +8,6 @@ import { fromBase64, toBase64 } from '@joinery/core/base64'
 const BYTES_MAX = 32_768
 
 interface Texts {
-  getItem(key: string): string | null
   setItem(key: string, text: string): void
   removeItem(key: string): void
 }
@@ -44,27 +43,25 @@ export class UnwrittenUpdates {
   }
 
   /** Copies the updates to `localStorage`. Returns whether they would all survive closing the page. */
-  keep(generation: number): boolean {
+  keep(): boolean {
     this.#isKept &&= this.#updates.size === 0 || this.#key in this.#texts
     if (this.#isKept || this.isFull) return this.#isKept
     try {
-      this.#texts.setItem(this.#key, [generation, ...[...this.#updates].map((update) => toBase64(update))].join())
+      this.#texts.setItem(this.#key, [...this.#updates].map((update) => toBase64(update)).join())
       this.#isKept = true
     } catch {
       // Ignore the error if `localStorage` is full: the return value reports the failure.
     }
     return this.#isKept
   }
+}
 
-  /** Removes the updates saved by an earlier page, and returns them if they belong to `generation`. */
-  leftBehind(generation: number): Uint8Array[] {
-    const [keptFor, ...updates] = this.#texts.getItem(this.#key)?.split(',') ?? []
-    this.#texts.removeItem(this.#key)
-    try {
-      return keptFor === `${generation}` ? updates.map((text) => fromBase64(text)) : []
-    } catch {
-      // Another script corrupted the value. The server will resend the updates.
-      return []
-    }
+/** Decodes the updates that a page has saved. */
+export function readUpdates(text: string): Uint8Array[] {
+  try {
+    return text.split(',').map((update) => fromBase64(update))
+  } catch {
+    // Another script corrupted the value. The server will resend the updates.
+    return []
   }
 }

@@ -2,13 +2,12 @@
  * Lets a live document commit about once a second instead of per keystroke. `DESIGN.md` explains why this is safe.
  *
  * Writes are deferred only during a burst. The stored record then marks the actor as retired, so that its operation ids
- * are not reused if the page closes or the power fails.
+ * are not reused if the page crashes or the power fails.
  */
-import { CoreError, type FieldSpecs } from '@joinery/core'
+import type { ActorId, FieldSpecs } from '@joinery/core'
 import type { Position } from '@joinery/sync'
 import { onHide } from '../client/host.ts'
 import type { WriteAhead } from '../client/storage-provider.ts'
-import type { CopyObserver } from './copy-observer.ts'
 import type { LogWriter } from './log-writer.ts'
 import { type LocalChange, unwritten } from './pending-changes.ts'
 import type { ReplicaState } from './replica-state.ts'
@@ -22,6 +21,9 @@ const BURST_COMMITS_MIN = 3
 /** The browser's write-ahead log. It supplies `writeBehind`, so that non-browser bundles can omit this module. */
 export interface PageWriteAhead extends WriteAhead {
   writeBehind?<S extends FieldSpecs>(tenant: string, id: string, options: WriteBehindOptions<S>): WriteBehind<S>
+  /** Returns the last counter of an actor whose page was left during the burst that `suffix` identifies. */
+  endOfBurst?(tenant: string, id: string, actor: ActorId, suffix: string): number | undefined
+  updatesLeftBehind?(tenant: string, id: string): Promise<{ readonly updates: Uint8Array[]; clear(): void } | undefined>
 }
 
 interface WriteBehindOptions<S extends FieldSpecs> {
@@ -29,8 +31,7 @@ interface WriteBehindOptions<S extends FieldSpecs> {
   readonly copy: {
     readonly state: ReplicaState<S>
     readonly isEntering: boolean
-    readonly observers: ReadonlySet<CopyObserver<S>>
-    takeLeftBehind(): void
+    drawName(): string
   }
   readonly onStatus: () => void
   readonly log: LogWriter
@@ -42,6 +43,8 @@ interface Interim {
   /** Writes the change to `localStorage`. Returns false if it does not fit. */
   put(change: LocalChange): boolean
   drop(change: LocalChange): void
+  /** Stores or removes the result of `endOfBurst`. */
+  setEnd(end?: readonly [suffix: string, last: number]): void
 }
 
 export class WriteBehind<S extends FieldSpecs> {
@@ -49,8 +52,10 @@ export class WriteBehind<S extends FieldSpecs> {
   readonly ahead: Set<LocalChange> = new Set()
   readonly #options: WriteBehindOptions<S>
   readonly #interim: Interim
-  readonly #endHide = onHide(() => this.#keepAll())
+  readonly #endHide = onHide(() => this.#leave())
   #burst: { isRecorded?: true } | undefined
+  /** Identifies the latest burst, for as long as the stored record may name it. */
+  #suffix: string | undefined
   /** The number of updates and edits in the current period that would each need a commit. */
   #entries = 0
   #cancelPeriod: (() => void) | undefined
@@ -58,23 +63,6 @@ export class WriteBehind<S extends FieldSpecs> {
   constructor(options: WriteBehindOptions<S>, interim: Interim) {
     this.#options = options
     this.#interim = interim
-  }
-
-  /** Applies the updates saved by a closed page, interleaved with that page's edits, as each may need the other. */
-  recover(): void {
-    const { copy, log } = this.#options
-    for (const update of this.#interim.updates.leftBehind(log.record.generation)) {
-      try {
-        copy.state.doc.apply(update)
-      } catch (error) {
-        // The update was for a document state that has since been replaced.
-        if (error instanceof CoreError) break
-        throw error
-      }
-      this.receive(update, undefined)
-      copy.takeLeftBehind()
-    }
-    this.#keepUpdates()
   }
 
   receive(change: Uint8Array, position: Position | undefined): void {
@@ -88,9 +76,8 @@ export class WriteBehind<S extends FieldSpecs> {
   write(change: LocalChange): void {
     const { copy, log } = this.#options
     const isKept = this.#interim.put(change) && this.#keepUpdates()
-    const isNext = copy.state.pending.at(-2)?.state !== 'made' && change.actor === log.record.actor
-    const isShared = [...copy.observers].some((observer) => observer.isShared())
-    if (isKept && isNext && !isShared && this.#joinBurst()) this.#sendAhead(change)
+    const isNext = copy.state.pending.at(-2)?.state !== 'made' && change.actor === copy.state.actor.id
+    if (isKept && isNext && this.#joinBurst()) this.#sendAhead(change)
     else void log.write()
     // Save the updates in a microtask too: a listener's edit arrives here before the update that triggered it.
     queueMicrotask(() => this.#keepUpdates() || log.write())
@@ -104,7 +91,7 @@ export class WriteBehind<S extends FieldSpecs> {
     if (!this.#burst) return
     this.#burst = undefined
     void this.#options.log.write()
-    this.#reinstate()
+    void this.#reinstate()
   }
 
   async close(): Promise<void> {
@@ -113,17 +100,25 @@ export class WriteBehind<S extends FieldSpecs> {
     this.#endHide()
   }
 
-  /** Saves everything to `localStorage` again, in case the user or another script has cleared it. */
-  #keepAll(): void {
+  /** Saves everything to `localStorage` again, in case it was cleared, and lets the next page continue the actor. */
+  #leave(): void {
     const { copy } = this.#options
+    const { doc, actor, pending } = copy.state
+    const suffix = this.#suffix
+    this.endBurst()
     this.#keepUpdates()
     // Skip edits while a replacement state is being written, or the next page would find both old and new edits.
-    if (!copy.isEntering)
-      for (const change of [...this.ahead, ...unwritten(copy.state.pending)]) this.#interim.put(change)
+    if (copy.isEntering) return
+    for (const change of [...this.ahead, ...unwritten(pending)]) this.#interim.put(change)
+    try {
+      if (suffix) this.#interim.setEnd([suffix, doc.known(actor.id)])
+    } catch {
+      // If `localStorage` is full, the next page takes a new actor.
+    }
   }
 
   #keepUpdates(): boolean {
-    return this.#interim.updates.keep(this.#options.log.record.generation)
+    return this.#interim.updates.keep()
   }
 
   #sendAhead(change: LocalChange): void {
@@ -132,7 +127,7 @@ export class WriteBehind<S extends FieldSpecs> {
     log.defer({ change: change.bytes, attributes: OWN }, () => {
       this.ahead.delete(change)
       this.#interim.drop(change)
-      this.#reinstate()
+      void this.#reinstate()
       onStatus()
     })
     change.state = 'written'
@@ -160,13 +155,22 @@ export class WriteBehind<S extends FieldSpecs> {
   }
 
   async #beginBurst(): Promise<void> {
+    const { copy, log } = this.#options
     this.#burst = {}
     const burst = this.#burst
-    await this.#options.log.setAhead(true)
+    this.#suffix = `/${copy.drawName()}`
+    log.epochSuffix = this.#suffix
+    await log.save()
     burst.isRecorded = true
   }
 
-  #reinstate(): void {
-    if (!this.#burst && this.ahead.size === 0) void this.#options.log.setAhead(false)
+  async #reinstate(): Promise<void> {
+    const { log } = this.#options
+    if (this.#burst || this.ahead.size > 0 || !log.epochSuffix) return
+    log.epochSuffix = ''
+    await log.save()
+    if (log.epochSuffix) return
+    this.#suffix = undefined
+    this.#interim.setEnd()
   }
 }

@@ -8,8 +8,7 @@ import type { Client } from '../client/types.ts'
 import { keepRow } from '../lists/fetched-rows.ts'
 import { refusedError } from '../recovery/refused-error.ts'
 import type { Catalog } from './catalog.ts'
-import type { Fetched } from './fetch.ts'
-import { type Fetcher, handleOf } from './fetcher.ts'
+import { type Fetched, type Fetcher, handleOf } from './fetcher.ts'
 import { isSameRevision } from './listing.ts'
 import { filesIn, PinnedFiles } from './pinned-files.ts'
 import { requireCollection, type Settings } from './settings.ts'
@@ -72,7 +71,7 @@ export class Copies {
     const hasFiles = !files || (entry.files && (await pinned.countMissing(id, entry.files)) === 0)
     if (entry.copy === 'current' && isRecent && hasFiles) return
     entry.renewedAtMs = undefined
-    const fetched = await this.#sync(id, { ...(await this.measure(id)), openedAtMs: atMs }, true)
+    const fetched = await this.#sync(id, await this.measure(id), true)
     const { revision } = await this.measure(id)
     const content = fetched?.content ?? handleOf(partsOf(client), id)?.toJSON()
     if (content === undefined) return
@@ -101,14 +100,15 @@ export class Copies {
   }
 
   /** Returns undefined unless the copy has caught up with the server. */
-  async #sync(id: string, before: StoredCopy, needsContent = false): Promise<Fetched | undefined> {
+  async #sync(id: string, copy: StoredCopy, isPinned = false): Promise<Fetched | undefined> {
     const { context, catalog, settings, fetcher, signal } = this.#options
-    // Leave sending to the application, which has the seed and handles refusals.
+    // Leave sending to the outbox, which looks after seeds and refusals.
+    const before = copy.hasPending ? await fetcher.send(id, signal).then(() => this.measure(id)) : copy
     if (before.hasPending) return undefined
     const [entry, atMs] = [catalog.entry(id), context.host.nowMs()]
-    const [collection, { openedAtMs = atMs }] = [requireCollection(settings, id), before]
+    const collection = requireCollection(settings, id)
     if (entry.copy && (before.isLacking || before.storeId !== context.session.storeId)) entry.isUnconfirmed = true
-    const fetched = await fetcher.fetch({ id, context, collection, openedAtMs, needsContent }, signal)
+    const fetched = await fetcher.fetch({ id, context, collection, isPinned }, signal)
     if (fetched === undefined) return undefined
     if (fetched.refusal) {
       await this.#refused(id, fetched.refusal)

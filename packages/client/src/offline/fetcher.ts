@@ -1,13 +1,32 @@
-/** Runs fetches, and cancels one when the application opens or forgets its document: a copy has only one writer. */
+/** Syncs documents through replicas without a handle, and so without a seed, migrations, presence or undo. */
 import type { FieldSpecs } from '@joinery/core'
-import type { ReplicaOptions } from '../client/context.ts'
+import type { SessionRefusal } from '@joinery/sync'
+import type { ClientContext } from '../client/context.ts'
 import type { ClientParts } from '../client/parts.ts'
 import type { Document } from '../document/documents.ts'
-import { type Fetched, type FetchRequest, fetchDocument } from './fetch.ts'
+import { incarnationSuffixOf, typesOfMigrations } from '../document/migrations.ts'
+import type { EncryptedReplica } from '../encrypted/document/replica.ts'
+import type { ReplicaState } from '../local/replica-state.ts'
+import { abortable } from '../outbox/background.ts'
+import { outboxOf } from '../outbox/outbox.ts'
 import type { OfflineLimits } from './limits.ts'
+import type { OfflineCollection } from './types.ts'
 import { Watchdog } from './watchdog.ts'
 
-const CANCELED = Symbol('canceled')
+interface FetchRequest {
+  readonly id: string
+  readonly context: ClientContext
+  readonly collection: OfflineCollection
+  readonly isPinned: boolean
+}
+
+export interface Fetched {
+  readonly refusal: SessionRefusal | undefined
+  /** Whether the server has lost changes of the copy. */
+  readonly isLacking: boolean
+  /** The document as JSON, if it is pinned and can be decrypted. */
+  readonly content: unknown
+}
 
 /** Returns the application's handle of a document, if it has one. */
 export function handleOf({ documents }: ClientParts, id: string): Document | undefined {
@@ -17,50 +36,53 @@ export function handleOf({ documents }: ClientParts, id: string): Document | und
 export class Fetcher {
   readonly #parts: ClientParts
   readonly #limits: OfflineLimits
-  /** For each running fetch, a function that cancels it and waits for its writes. */
-  readonly #running = new Map<string, () => Promise<void>>()
   #pausedUntilMs = 0
 
   constructor(parts: ClientParts, limits: OfflineLimits) {
     this.#parts = parts
     this.#limits = limits
-    const { context, documents } = parts
-    const [replica, remove] = [context.replica, documents.remove.bind(documents)]
-    Object.assign(context, {
-      replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) => {
-        const canceled = this.#running.get(options.id)?.()
-        return replica(canceled ? { ...options, after: canceled.then(() => options.after) } : options)
-      },
-    })
-    documents.remove = (id, run) => remove(id, () => this.#running.get(id)?.().then(run) ?? run())
   }
 
   pause(): void {
     this.#pausedUntilMs = this.#parts.context.host.nowMs() + this.#limits.pauseMs
   }
 
+  /** Waits for the outbox to attempt a document. */
+  send(id: string, signal: AbortSignal): Promise<void> {
+    return this.#watched(signal, (watchdog) => abortable(outboxOf(this.#parts).flush(id), watchdog.signal))
+  }
+
   /** Returns undefined if the application is using the document. */
-  async fetch(request: FetchRequest, signal: AbortSignal): Promise<Fetched | undefined> {
-    const { id, context } = request
+  async fetch({ id, context, collection, isPinned }: FetchRequest, signal: AbortSignal): Promise<Fetched | undefined> {
     const pauseMs = Math.min(this.#limits.pauseMs, this.#pausedUntilMs - context.host.nowMs())
     if (pauseMs > 0) await new Promise<void>((resolve) => context.host.setTimer(pauseMs, resolve))
-    if (handleOf(this.#parts, id) || this.#parts.documents.isEnding(id)) return undefined
-    const watchdog = new Watchdog(context.host, this.#limits.fetchTimeoutMs, signal)
-    const fetching = fetchDocument(request, watchdog)
-    this.#running.set(id, async () => {
-      watchdog.abort(CANCELED)
-      await fetching.catch(() => {
-        // The error is handled below.
-      })
-    })
-    try {
-      return await fetching
-    } catch (error) {
-      if (error === CANCELED) return undefined
-      throw error
-    } finally {
-      this.#running.delete(id)
-      watchdog.abort()
-    }
+    const { schema, type = 'doc', migrations, types = migrations && typesOfMigrations(migrations) } = collection
+    const incarnationSuffix = incarnationSuffixOf(migrations)
+    const options = { id, context, schema, type, types, incarnationSuffix, seed: undefined, isPinned }
+    return this.#watched(signal, (watchdog) =>
+      outboxOf(this.#parts).background.run(options, watchdog.signal, async (replica, until) => {
+        // An encrypted replica also reports missing keys as a refusal. Only its carrier has the server's response.
+        const { bridge } = replica as Partial<EncryptedReplica<FieldSpecs>>
+        const synced = bridge?.carrier ?? replica
+        let seen: unknown
+        await until(() => {
+          const { remote } = (synced.state ?? {}) as Partial<ReplicaState<FieldSpecs>>
+          const progress = [remote?.progress?.bytes, remote?.position?.version].join()
+          if (progress !== seen) watchdog.progress()
+          seen = progress
+          // An owner stays until it has uploaded what a restored server has lost.
+          return synced.refusal || (synced.isLive && !(synced.access?.lacking && synced.access.role === 'owner'))
+        })
+        const { refusal, access } = synced
+        await bridge?.read()
+        const content = isPinned && !replica.refusal ? replica.doc.toJSON() : undefined
+        return { refusal, isLacking: Boolean(access?.lacking), content }
+      }),
+    )
+  }
+
+  #watched<T>(signal: AbortSignal, task: (watchdog: Watchdog) => Promise<T>): Promise<T> {
+    const watchdog = new Watchdog(this.#parts.context.host, this.#limits.fetchTimeoutMs, signal)
+    return task(watchdog).finally(() => watchdog.abort())
   }
 }

@@ -45,6 +45,7 @@ class ClientOffline implements Offline {
   readonly #settings: Settings
   readonly #scheduler: Scheduler
   readonly #stops: readonly (() => void)[]
+  readonly #detach: () => void
   #closed: Promise<void> | undefined
 
   constructor(client: Client, settings: Settings) {
@@ -62,9 +63,7 @@ class ClientOffline implements Offline {
         this.#inBackground(id, (catalog) => catalog.addOpening({ id, atMs: context.host.nowMs() })),
       ),
     ]
-    // The client closes its storage after its documents, so fetches must end with them.
-    const close = documents.close.bind(documents)
-    documents.close = async () => void (await Promise.all([this.close(), close()]))
+    this.#detach = this.#parts.attach({ close: () => this.close() })
     if (documents.living.size > 0) fetcher.pause()
     this.#scheduler.touch()
   }
@@ -98,7 +97,10 @@ class ClientOffline implements Offline {
 
   close(): Promise<void> {
     for (const stop of this.#stops) stop()
-    this.#closed ??= this.#scheduler.close().then(() => void running.delete(this.#parts))
+    this.#closed ??= this.#scheduler.close().then(() => {
+      running.delete(this.#parts)
+      this.#detach()
+    })
     return this.#closed
   }
 

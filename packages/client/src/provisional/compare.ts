@@ -25,7 +25,7 @@ export function compare<S extends FieldSpecs>(
   return agrees ? { confirmed: reached, contradicted: [] } : { confirmed: [], contradicted: reached }
 }
 
-function compareChanges(provisional: readonly LocalChange[], stored: readonly Uint8Array[]): Comparison {
+export function compareChanges(provisional: readonly LocalChange[], stored: readonly Uint8Array[]): Comparison {
   const reach = new Map<string, number>()
   const byName = new Map<string, Uint8Array>()
   for (const bytes of stored) {

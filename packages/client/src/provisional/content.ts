@@ -18,15 +18,14 @@ export interface Loss<S extends FieldSpecs> {
 }
 
 export interface Content<S extends FieldSpecs> {
-  /** Called when this tab begins to lead the document. */
-  lead(provisional: { readonly isEmpty: boolean }): void
+  attach(provisional: { readonly isEmpty: boolean }): void
   /** Whether the change may be provisional. Throws `CoreError`. */
   admits(change: ChangeRecord): boolean
-  /** Calls `remove` later, at a moment when `repeat` can run, unless the document is closed first. */
-  prepare(remove: () => void): void
+  /** Calls `remove` within `exclusively`, at a moment when `repeat` can run, unless the document is closed first. */
+  prepare(remove: () => void, exclusively: (task: () => void) => void): void
   repeat(loss: Loss<S>): Repeated
-  /** Called in a follower tab, before its state is replaced, with the changes that had not reached the leader. */
-  carryOver(inFlight: readonly LocalChange[]): Repeated
+  /** Called with the edits that were unwritten when another tab removed changes, before the state is replaced. */
+  carryOver(edits: readonly LocalChange[]): Repeated
 }
 
 export interface CarrierOptions<S extends FieldSpecs> extends ReplicaOptions<S> {

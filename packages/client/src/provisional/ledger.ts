@@ -1,40 +1,43 @@
 /** Adds provisional changes to a document's pending list, and confirms or removes them. */
-import { type ActorId, type ChangeRecord, CoreError, type FieldSpecs, isSnapshot, openChange } from '@joinery/core'
+import { type ChangeRecord, CoreError, type FieldSpecs, isSnapshot } from '@joinery/core'
 import type { Outgoing } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
-import type { LocalChange } from '../local/pending-changes.ts'
+import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import { isSame } from '../local/stored-document.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { refusedError } from '../recovery/refused-error.ts'
 import type { Refused } from '../recovery/settle.ts'
-import { changesIn, nameOfPart, reachOf, withDependents } from './changes.ts'
+import { changesIn, nameOfPart, reachOf } from './changes.ts'
 import { compare, repeatedIn } from './compare.ts'
 import type { CarrierOptions, Content } from './content.ts'
-import { type JointPlan, planJointly } from './joint.ts'
 import { Journal } from './journal.ts'
 import { provisionalLimits } from './limits.ts'
 import { forServer } from './own-changes.ts'
 import { Partition } from './partition.ts'
 import { type Removal, stateWithout } from './rebuild.ts'
-import type { Transition } from './tab-messages.ts'
+import type { Repeated } from './repeat.ts'
 import type { Verdict } from './types.ts'
+import { repeatUnwritten } from './unwritten.ts'
 
 export class Ledger<S extends FieldSpecs> {
   /** The provisional changes that the server has relayed on the current subscription. */
   readonly relayed: Set<LocalChange> = new Set()
-  /** Set until the next catch-up if own changes behind provisional ones may have been sent. */
-  isUnsure = false
-  /** The actors whose changes their author has repeated under another actor, so that they show twice. */
-  readonly repeated: Set<ActorId> = new Set()
+  /** Set until the next catch-up if own changes behind provisional ones may have been sent or delivered. */
+  isUnsure: boolean
+  /** The names of the changes that their author has taken back. */
+  readonly withdrawn: Set<string> = new Set()
+  /** Those that a new actor of their device has overtaken: it has repeated them, or has another user now. */
+  readonly overtaken: Set<string> = new Set()
+  isClosed = false
   readonly #context: ClientContext
   readonly #parts: Refused<S>
   readonly #copy: LocalCopy<S>
   readonly #content: Content<S> | undefined
+  /** The number of confirmations that must be stored before own changes are sent. */
+  #unrecorded = 0
   #partition: Partition
   #journal: Journal<S> | undefined
-  /** How the journal's document came about, if by a removal. */
-  #transition: Transition | undefined
   /** The changes that the update being applied confirms. */
   #confirming: readonly LocalChange[] = []
 
@@ -44,7 +47,8 @@ export class Ledger<S extends FieldSpecs> {
     this.#copy = parts.copy
     this.#partition = new Partition(context.nodeId)
     this.#content = content
-    content?.lead(this)
+    this.isUnsure = context.tabs !== undefined
+    content?.attach(this)
   }
 
   get pending(): Partition {
@@ -56,19 +60,23 @@ export class Ledger<S extends FieldSpecs> {
     return this.pending.provisional.length === 0
   }
 
+  /** The provisional changes before the first own one. */
+  get leading(): readonly LocalChange[] {
+    const { own, provisional } = this.pending
+    return own[0] ? provisional.slice(0, this.#copy.state.pending.indexOf(own[0])) : provisional
+  }
+
   get sendable(): readonly LocalChange[] {
     const { pending } = this.#copy.state
+    if (this.#unrecorded > 0)
+      return this.pending.own.map((own) => (own.state === 'sent' ? own : { ...own, state: 'made' }))
     return this.isEmpty ? pending : forServer(pending, this.#context.nodeId, this.relayed)
   }
 
-  /** The oldest pending change, if only its author can bring it to the server. */
+  /** The oldest pending change, if it is provisional and the server may lack it. */
   get awaited(): LocalChange | undefined {
     const [first] = this.pending.provisional
     return first && first === this.#copy.state.pending[0] && !this.relayed.has(first) ? first : undefined
-  }
-
-  get transition(): Transition | undefined {
-    return this.#journal?.doc === this.#copy.state.doc ? this.#transition : undefined
   }
 
   /** Continues with the provisional changes that were found in the storage. */
@@ -91,7 +99,7 @@ export class Ledger<S extends FieldSpecs> {
     const verdict = this.#copy.state.doc.known(actor) >= first ? 'applied' : this.#apply(record)
     if (isRelayed && verdict === 'applied') {
       const change = this.pending.provisional.findLast((each) => each.first === first && each.actor === actor)
-      if (change && isSame(change.bytes, bytes)) this.relayed.add(change)
+      if (change && isSame(change.bytes, bytes) && !this.#isContested(change)) this.relayed.add(change)
     }
     return verdict
   }
@@ -101,7 +109,6 @@ export class Ledger<S extends FieldSpecs> {
     const { changesMax, bytesMax, aheadMsMax } = provisionalLimits
     const { provisional, provisionalBytes } = this.pending
     if (provisional.length >= changesMax || provisionalBytes + bytes.length > bytesMax) return 'early'
-    if (header.first === 1 && this.givenUpBy([header.actor]).length > 0) return 'early'
     // The first pending change would queue the seed as an edit of this device.
     if (this.#copy.state.seed !== undefined) return 'early'
     // A steady stream would keep the journal and the stored log from being compacted, so let the server catch up.
@@ -125,7 +132,6 @@ export class Ledger<S extends FieldSpecs> {
       if (isSnapshot(update)) this.#keep(undefined)
       return true
     }
-    if (this.#followsRepetition(update)) return false
     const journal = this.#currentJournal()
     const { confirmed, contradicted } = compare(this.#copy, journal, this.pending.provisional, update)
     if (contradicted.length > 0) {
@@ -134,31 +140,39 @@ export class Ledger<S extends FieldSpecs> {
     }
     if (isSnapshot(update)) journal.add(update)
     this.#confirming = confirmed
-    for (const actor of repeatedIn(update, this.#copy.state.doc, this.pending.provisional)) this.repeated.add(actor)
+    this.#noteRepeated(update)
     return true
   }
 
-  /** Joins a repetition that begins in the update. The new subscription then receives that update again. */
-  #followsRepetition(update: Uint8Array): boolean {
-    if (this.awaited === undefined) return false
-    const headers = changesIn(update).map((bytes) => openChange(bytes).header)
-    const lost = this.givenUpBy(headers.flatMap(({ actor, first }) => (first === 1 ? actor : [])))
-    if (lost.length > 0) this.giveUp(lost)
-    return lost.length > 0
+  #noteRepeated(update: Uint8Array): void {
+    const { provisional } = this.pending
+    const actors = repeatedIn(update, this.#copy.state.doc, provisional)
+    for (const change of provisional) if (actors.has(change.actor)) this.overtaken.add(nameOf(change))
   }
 
-  /** Returns the awaited change if one of these new actors shows that another device has given it up. */
-  givenUpBy(actors: readonly ActorId[]): readonly LocalChange[] {
-    const lost = this.awaited && actors.length > 0 ? [this.awaited] : []
-    return [...(this.#jointPlan(lost)?.actors.values() ?? [])].some((actor) => actors.includes(actor)) ? lost : []
+  repeat(changes: readonly LocalChange[], parts: readonly Uint8Array[]): Repeated | undefined {
+    if (this.isEmpty || changes.length === 0 || this.#copy.isEntering) return undefined
+    try {
+      return repeatUnwritten(this.#copy, { journal: this.#currentJournal(), content: this.#content, changes, parts })
+    } catch (error) {
+      if (error instanceof CoreError) return undefined
+      throw error
+    }
   }
 
-  /** Encrypted edits can be sealed only by their author. */
-  #jointPlan(lost: readonly LocalChange[]): JointPlan | undefined {
-    if (lost.length === 0 || this.#content || this.isUnsure) return undefined
-    const { doc, pending } = this.#copy.state
-    const plan = planJointly(lost, withDependents(pending, new Set(lost), new Set(this.pending.own)))
-    return plan && [...plan.actors.values()].every((actor) => doc.known(actor) === 0) ? plan : undefined
+  /** Applies an update from the stored log. Returns false if it contradicts a change. */
+  receive(update: Uint8Array): boolean {
+    const journal = this.isEmpty ? undefined : this.#currentJournal()
+    const found = journal && compare(this.#copy, journal, this.pending.provisional, update)
+    if (found?.contradicted.length) return false
+    if (isSnapshot(update)) {
+      journal?.add(update)
+      this.#keep(journal)
+    }
+    if (found) this.#noteRepeated(update)
+    this.#copy.state.doc.apply(update)
+    this.#confirm(found?.confirmed ?? [])
+    return true
   }
 
   /** Called when the admitted update has been applied and queued for the storage. */
@@ -180,6 +194,20 @@ export class Ledger<S extends FieldSpecs> {
     this.relayed.clear()
   }
 
+  /** Whether a change is so late that another tab may be about to repeat the edits behind it. */
+  #isContested({ timeMicros }: LocalChange): boolean {
+    const { tabs, clock } = this.#context
+    return tabs !== undefined && clock.nowMs() - timeMicros / 1000 >= provisionalLimits.deliverAfterMs
+  }
+
+  /** Of a confirmation and a removal, the one that is stored first wins. */
+  async #record(): Promise<void> {
+    this.#unrecorded += 1
+    await this.#copy.log?.save()
+    this.#unrecorded -= 1
+    this.#copy.state.remote?.send()
+  }
+
   #confirm(changes: readonly LocalChange[]): void {
     if (changes.length === 0) return
     const { state, log } = this.#copy
@@ -187,49 +215,46 @@ export class Ledger<S extends FieldSpecs> {
     state.pending = state.pending.filter((change) => !done.has(change))
     for (const change of changes) this.relayed.delete(change)
     this.#copy.dropWrittenAhead(changes)
-    if (log) {
-      // These actors get no epoch, so that no tab writes under them.
-      const all = [...log.record.former, ...changes.map(({ actor, last }) => ({ actor, stored: last }))]
-      log.mark({ former: [...new Map(all.map((each) => [each.actor, each])).values()] })
-    }
+    log?.mark({}, changes)
+    if (changes.some((change) => this.#isContested(change))) void this.#record()
     if (state.pending.length > 0) state.remote?.send()
     else this.#parts.onStatus()
   }
 
-  /** Removes changes that the other devices are losing too. */
-  giveUp(lost: readonly LocalChange[]): void {
-    this.remove({ lost, isUnsure: this.isUnsure, joint: this.#jointPlan(lost) })
-  }
-
   remove(removal: Removal): void {
-    if (this.#content) this.#removeLater(removal, this.#content)
+    if (this.#content || this.#context.tabs) this.#removeLater(removal)
     else this.#removeNow(removal)
   }
 
-  /** Ends the subscription first, so that no change is confirmed, refused or offered while the content prepares. */
-  #removeLater({ update, ...rest }: Removal, content: Content<S>): void {
-    const { state } = this.#copy
+  /** Ends the subscription first, so that nothing is refused or offered while the content or another tab is busy. */
+  #removeLater({ update, ...rest }: Removal): void {
+    const { state, log } = this.#copy
     const removal = { ...rest, ...(update && { update: new Uint8Array(update) }) }
     state.position = (state.remote ?? state).position
     this.#parts.subscription.leave(state)
     state.remote = undefined
-    content.prepare(() => {
-      if (state === this.#copy.state && state.remote === undefined) this.#removeNow(removal)
-    })
+    const remove = (): void => {
+      if (this.isClosed || state !== this.#copy.state || state.remote !== undefined) return
+      const pending = new Set(state.pending)
+      // Another tab may have seen the server store them.
+      if (removal.lost.every((change) => pending.has(change))) this.#removeNow(removal)
+      else this.#parts.subscription.begin(state)
+    }
+    const exclusively = (task: () => void): void => {
+      if (log && this.#context.tabs) {
+        log.tasks.push(task)
+        void log.write()
+      } else task()
+    }
+    if (this.#content) this.#content.prepare(remove, exclusively)
+    else exclusively(remove)
   }
 
   #removeNow(removal: Removal): void {
     const { copy, parked, subscription } = this.#parts
     const rebuilt = stateWithout(copy, this.#currentJournal(), removal, this.#content)
-    const { doc, base, pending, recipe, parked: edits = [] } = rebuilt
+    const { doc, base, pending, parked: edits = [] } = rebuilt
     this.#keep(base.length > 0 ? new Journal(doc, [...base, ...pending.map(({ bytes }) => bytes)]) : undefined)
-    this.#transition = recipe && {
-      ...recipe,
-      after: copy.log?.record.removal,
-      known: new Map(copy.state.doc.version().entries()),
-      parked: edits.map(({ id }) => id),
-    }
-    copy.log?.mark({ removal: copy.drawName() })
     void parked.park(edits)
     if (edits[0]) copy.waiters.rejectParked(refusedError(edits[0]))
     copy.waiters.settle(this.#partition.of(pending).own[0]?.order)
@@ -239,6 +264,9 @@ export class Ledger<S extends FieldSpecs> {
   /** Releases a journal that is no longer needed. */
   trim(): void {
     if (this.isEmpty && (this.#journal?.isLong || this.#journal?.doc !== this.#copy.state.doc)) this.#keep(undefined)
+    if (this.isEmpty) for (const each of [this.relayed, this.overtaken]) each.clear()
+    // Another tab may log a provisional change at any time.
+    if (this.#context.tabs && this.#copy.state.synced) this.#currentJournal()
   }
 
   #currentJournal(): Journal<S> {
@@ -251,7 +279,6 @@ export class Ledger<S extends FieldSpecs> {
   #keep(journal: Journal<S> | undefined): void {
     if (journal === this.#journal) return
     this.#journal?.close()
-    this.#transition = undefined
     this.#journal = journal
   }
 }

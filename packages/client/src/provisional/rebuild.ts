@@ -1,15 +1,13 @@
 /** Builds a document's state without provisional changes that the server will not store. */
-import { type ActorId, CoreError, type FieldSpecs, replicaOf, type SchemaDoc, VersionVector } from '@joinery/core'
+import { CoreError, type FieldSpecs, type SchemaDoc, VersionVector } from '@joinery/core'
 import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import { baseOf, type RebuiltState } from '../local/replica-state.ts'
 import { emptyState } from '../recovery/rebuild.ts'
-import { bytesOf, reachOf, withDependents } from './changes.ts'
+import { reachOf, withDependents } from './changes.ts'
 import type { Content, Loss } from './content.ts'
-import { inOrder, type JointPlan } from './joint.ts'
 import type { Journal } from './journal.ts'
 import { type Repeated, repeatEdits } from './repeat.ts'
-import type { Recipe } from './tab-messages.ts'
 
 export interface Removal {
   readonly lost: readonly LocalChange[]
@@ -17,12 +15,6 @@ export interface Removal {
   readonly isUnsure: boolean
   /** An update from the server that the new state includes. */
   readonly update?: Uint8Array
-  /** Set if other devices' edits behind them are repeated too. */
-  readonly joint?: JointPlan | undefined
-}
-
-interface Rebuilt<S extends FieldSpecs> extends RebuiltState<S> {
-  readonly recipe?: Recipe
 }
 
 type Repeat<S extends FieldSpecs> = (loss: Pick<Loss<S>, 'edits' | 'removed' | 'target'>) => Repeated
@@ -33,14 +25,13 @@ export function stateWithout<S extends FieldSpecs>(
   journal: Journal<S>,
   removal: Removal,
   content: Content<S> | undefined,
-): Rebuilt<S> {
+): RebuiltState<S> {
   const repeat: Repeat<S> = (loss) => {
     const repeatOuter = (edits: readonly LocalChange[]) => repeatEdits(copy, journal.parts, edits, loss.target)
     return content?.repeat({ ...loss, repeatOuter, repeatEdits }) ?? repeatOuter(loss.edits)
   }
   try {
-    const rebuilt =
-      (removal.joint && rebuildJointly(copy, journal, removal.joint)) ?? rebuild(copy, journal, removal, repeat)
+    const rebuilt = rebuild(copy, journal, removal, repeat)
     if (rebuilt) return rebuilt
   } catch (error) {
     if (!(error instanceof CoreError)) throw error
@@ -56,7 +47,7 @@ function rebuild<S extends FieldSpecs>(
   journal: Journal<S>,
   { lost, isUnsure, update }: Removal,
   repeat: Repeat<S>,
-): Rebuilt<S> | undefined {
+): RebuiltState<S> | undefined {
   const { state } = copy
   const own = new Set(copy.own)
   const updates = update ? [new Uint8Array(update)] : []
@@ -74,37 +65,7 @@ function rebuild<S extends FieldSpecs>(
   const repeated = repeat({ edits, removed, target: isUnsure ? undefined : doc })
   const gone = new Set(removed)
   const kept = state.pending.filter((change) => !gone.has(change) && isUnstored(change))
-  const recipe = { history: journal.parts, start, edits: isUnsure ? [] : bytesOf(edits), actor: actor.id, peers: [] }
-  return { ...assemble(copy, journal, { ...repeated, doc, kept, updates }), actor, recipe }
-}
-
-/** Returns undefined if the journal cannot be loaded without the changes. */
-function rebuildJointly<S extends FieldSpecs>(
-  copy: LocalCopy<S>,
-  journal: Journal<S>,
-  { ordered, edits, actors }: JointPlan,
-): Rebuilt<S> | undefined {
-  const { state } = copy
-  const parts = journal.without(ordered)
-  const stored = copy.load(parts, copy.drawActor())
-  if (ordered.some(({ actor, first }) => stored.known(actor) >= first)) return undefined
-  // A snapshot is the same on all devices, whatever the order in which its changes arrived.
-  const start = [stored.snapshot()]
-  const id = actors.get(replicaOf(state.actor.id)) ?? state.actor.id
-  const peers = [...actors.values()].filter((each) => each !== id)
-  const load = (as: ActorId): SchemaDoc<S> => copy.load(start, copy.drawActor(as))
-  const history = [...start, ...bytesOf(ordered)]
-  const repeated = repeatEdits(copy, history, edits, load(id), peers.map(load))
-  const actor = copy.drawActor(id)
-  const doc = copy.load([...parts, ...bytesOf(repeated.changes)], actor)
-  const gone = new Set(ordered)
-  const kept = state.pending.filter((change) => !gone.has(change))
-  const recipe = { history, start, edits: bytesOf(edits), actor: id, peers }
-  return {
-    ...assemble(copy, journal, { ...repeated, changes: inOrder(repeated.changes, id), doc, kept, updates: [] }),
-    actor,
-    recipe,
-  }
+  return { ...assemble(copy, journal, { ...repeated, doc, kept, updates }), actor }
 }
 
 interface Outcome<S extends FieldSpecs> extends Repeated {

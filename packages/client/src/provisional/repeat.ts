@@ -2,12 +2,12 @@
 import type { FieldSpecs, Patch, SchemaDoc } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import { anchoringIn } from '@joinery/core/internal'
+import { concurrentTools } from '@joinery/core/internal/repeat-concurrent'
 import { sameMeaning } from '@joinery/core/internal/repeat-guard'
-import { RepeatedSeries } from '@joinery/core/internal/repeat-series'
-import { RepeatedEdits } from '@joinery/core/repeat'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
+import { rebase } from '../recovery/rebase.ts'
 import { nameOfPart } from './changes.ts'
 
 type Loader<S extends FieldSpecs> = Pick<LocalCopy<S>, 'load' | 'drawActor' | 'schema'>
@@ -21,36 +21,32 @@ export interface Repeated {
 /**
  * @param history the parts of the document in which the edits were made, including each edit as a part of its own.
  * @param target the document to change. Without one, all edits are parked.
- * @param peers copies of the target, one for each other node among the edits. Only own edits are parked.
  */
 export function repeatEdits<S extends FieldSpecs>(
   loader: Loader<S>,
   history: readonly Uint8Array[],
   edits: readonly LocalChange[],
   target: SchemaDoc<S> | undefined,
-  peers: readonly SchemaDoc<S>[] = [],
 ): Repeated {
   const left = new Map(edits.map((edit) => [nameOf(edit), edit]))
   const start = edits.length === 0 ? -1 : history.findIndex((part) => left.has(nameOfPart(part)))
   if (start < 1) return { changes: [], parked: edits.map((edit) => describe(edit, [])) }
-  const series = new RepeatedSeries<S, LocalChange>({
-    load: () => loader.load(history.slice(0, start), loader.drawActor()),
-    final: loader.load(history, loader.drawActor()),
-    again: new RepeatedEdits({ anchoring: anchoringIn(loader.schema), guard: sameMeaning }),
-    target,
-    peers,
-  })
-  for (const part of history.slice(start)) {
-    const name = nameOfPart(part)
+  const steps = history.slice(start).map((bytes) => {
+    const name = nameOfPart(bytes)
     const edit = left.get(name)
     left.delete(name)
-    if (edit) series.repeat(edit)
-    else if (left.size > 0) series.pass(part)
-  }
-  series.flush()
-  const parked = series.incomplete.map(({ edit, patches }) => describe(edit, patches))
+    return { bytes, edit }
+  })
+  const { changes, incomplete } = rebase({
+    load: () => loader.load(history.slice(0, start), loader.drawActor()),
+    passes: [steps],
+    target,
+    tools: concurrentTools(loader.load(history, loader.drawActor())),
+    rules: { anchoring: anchoringIn(loader.schema), guard: sameMeaning },
+  })
+  const parked = incomplete.map(({ edit, patches }) => describe(edit, patches))
   for (const edit of left.values()) parked.push(describe(edit, []))
-  return { changes: series.changes.map(({ bytes, edit }) => localChange(bytes, edit.order, 'made')), parked }
+  return { changes: changes.map(({ bytes, edit }) => localChange(bytes, edit.order, 'made')), parked }
 }
 
 function describe(edit: LocalChange, patches: readonly Patch[]): ParkedEdit {

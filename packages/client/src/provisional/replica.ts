@@ -7,21 +7,22 @@ import type { ReplicaExtension } from '../document/extension.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
+import { isSame } from '../local/stored-document.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { actionFor, type RefusalAction } from '../recovery/refusal-policy.ts'
 import type { Refused } from '../recovery/settle.ts'
-import type { StateMessage } from '../tabs/tab-messages.ts'
 import { beginningsOf } from './changes.ts'
-import { Deadline } from './deadline.ts'
+import { LateChanges } from './late-changes.ts'
 import { Ledger } from './ledger.ts'
 import { provisionalLimits } from './limits.ts'
 import { forPeer } from './own-changes.ts'
 import { WatchedRemote } from './remote.ts'
-import type { ProvisionalState } from './tab-messages.ts'
-import type { DocumentSource, ProvisionalDocument, Source, Verdict } from './types.ts'
+import type { Repeated } from './repeat.ts'
+import type { Courier, DocumentSource, ProvisionalDocument, Source, Verdict } from './types.ts'
 
 export interface Settings {
   readonly sources: readonly Source[]
+  readonly courier?: ((document: ProvisionalDocument) => Courier) | undefined
   readonly waitMsMax?: number | undefined
 }
 
@@ -31,37 +32,34 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   readonly options: ReplicaOptions<FieldSpecs>
   readonly #copy: LocalCopy<S>
   readonly #ledger: Ledger<S>
-  readonly #deadline: Deadline
+  readonly #late: LateChanges
+  readonly #courier: Courier | undefined
   #sources: readonly DocumentSource[] = []
   /** Identifies the connection while the subscription has caught up. */
   #connection: object | undefined
-  /** Withdrawals that wait until the state can be replaced. */
-  #withdrawn: Dot[] = []
   /** Set from a refusal until the server accepts changes again. Nothing is exchanged meanwhile. */
   #wasRefused = false
   #isScheduled = false
-  #isClosed = false
 
-  constructor(options: ReplicaOptions<S>, parts: Refused<S>, { sources, waitMsMax }: Settings) {
+  constructor(options: ReplicaOptions<S>, parts: Refused<S>, { sources, courier, waitMsMax }: Settings) {
     const { copy, subscription } = parts
     this.options = options as unknown as ReplicaOptions<FieldSpecs>
     this.#copy = copy
     this.#ledger = new Ledger(options, parts)
-    this.#deadline = new Deadline({
+    this.#courier = courier?.(this)
+    this.#late = new LateChanges({
+      ledger: this.#ledger,
+      courier: this.#courier,
       host: options.context.host,
       waitMs: waitMsMax ?? provisionalLimits.waitMsMax,
       resubscribe: () => this.#connection && subscription.renew(copy.state),
     })
     const schedule = (): void => this.#schedule()
     copy.observers.add({
-      isShared: () => false,
-      written: schedule,
-      received: schedule,
-      stored: schedule,
-      named: () => {},
+      changed: schedule,
       replaced: (state, before) => this.#replaced(state, before),
     })
-    this.#sources = sources.map((source) => source(this))
+    this.#sources = [this.#courier ?? {}, ...sources.map((source) => source(this))]
   }
 
   get own(): readonly LocalChange[] {
@@ -77,12 +75,16 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     return this.#copy.access
   }
 
+  get hasProvisional(): boolean {
+    return !this.#ledger.isEmpty
+  }
+
   version(): VersionVector {
     return this.#copy.state.doc.version()
   }
 
   offer(change: ChangeRecord, isRelayed = false): Verdict {
-    if (!this.#isExchanging || this.#withdrawn.length > 0) return 'early'
+    if (!this.#isExchanging || (this.#ledger.withdrawn.size > 0 && !this.#ledger.isUnsure)) return 'early'
     const verdict = this.#ledger.add(change, isRelayed && this.#connection !== undefined)
     // A relayed change may release own ones.
     if (isRelayed && this.own.length > 0 && verdict === 'applied') this.#copy.state.remote?.send()
@@ -91,7 +93,11 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   }
 
   withdraw(from: readonly Dot[]): void {
-    this.#withdrawn = [...this.#withdrawn, ...from]
+    const { pending, withdrawn } = this.#ledger
+    for (const change of pending.provisional) {
+      if (from.some(({ actor, counter }) => actor === change.actor && counter <= change.last))
+        withdrawn.add(nameOf(change))
+    }
     this.#schedule()
   }
 
@@ -105,6 +111,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   }
 
   resume(parts: readonly Uint8Array[]): void {
+    if (this.hasProvisional) this.#courier?.onResumed()
     this.#ledger.resume(parts)
   }
 
@@ -126,9 +133,13 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     return remote
   }
 
-  forTab(state: StateMessage): ProvisionalState {
-    const transition = state.anew ? this.#ledger.transition : undefined
-    return { ...state, removal: this.#copy.log?.record.removal, transition }
+  receive(update: Uint8Array): boolean {
+    this.#schedule()
+    return this.#ledger.receive(update)
+  }
+
+  repeat(changes: readonly LocalChange[], parts: readonly Uint8Array[]): Repeated | undefined {
+    return this.#ledger.repeat(changes, parts)
   }
 
   present(state: Uint8Array): void {
@@ -136,8 +147,8 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   }
 
   close(): void {
-    this.#isClosed = true
-    this.#deadline.clear()
+    this.#ledger.isClosed = true
+    this.#late.clear()
     for (const source of this.#sources) source.close?.()
     this.#sources = []
   }
@@ -154,7 +165,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   /** Whether the state is loaded and written, so that it may be changed or replaced. */
   get #isSteady(): boolean {
-    return !this.#isClosed && !this.#copy.isEntering && this.#copy.state.remote !== undefined
+    return !this.#ledger.isClosed && !this.#copy.isEntering && this.#copy.state.remote !== undefined
   }
 
   get #isExchanging(): boolean {
@@ -201,24 +212,22 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   #suspended(): void {
     this.#connection = undefined
     this.#ledger.onSuspended()
+    if (this.#courier?.isSigning) this.#ledger.isUnsure = true
     for (const source of this.#sources) source.onSuspended?.()
   }
 
   #replaced({ doc, pending }: ReplicaState<S>, before: ReplicaState<S>): void {
-    // The new state is stored. If the page closed now, the next one would recover repeated edits a second time.
-    if (pending.length > 0) this.#copy.dropWrittenAhead(before.pending)
     const kept = new Map(pending.map((change) => [nameOf(change), change.bytes]))
     const isGone = (change: LocalChange): boolean =>
-      doc.known(change.actor) < change.last || (kept.get(nameOf(change)) ?? change.bytes) !== change.bytes
+      doc.known(change.actor) < change.last || !isSame(kept.get(nameOf(change)) ?? change.bytes, change.bytes)
     const gone = before.pending.filter((change) => isOfNode(change.actor, this.#node) && isGone(change))
-    this.#tellWithdrawn(gone, this.#ledger.transition?.peers.length ? [{ actor: doc.actor.id, counter: 0 }] : [])
+    this.#tellWithdrawn(gone)
     this.#schedule()
   }
 
-  /** @param successor the actor of a joint repetition, with the counter 0. */
-  #tellWithdrawn(changes: readonly LocalChange[], successor: readonly Dot[] = []): void {
+  #tellWithdrawn(changes: readonly LocalChange[]): void {
     if (changes.length === 0) return
-    for (const source of this.#sources) source.onWithdrawn?.([...beginningsOf(changes), ...successor])
+    for (const source of this.#sources) source.onWithdrawn?.(beginningsOf(changes))
   }
 
   #schedule(): void {
@@ -238,28 +247,26 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
       this.#tellWithdrawn(this.own)
     }
     const lost = this.#isRefused ? ledger.pending.provisional : [...this.#takeWithdrawn(), ...this.#overdue()]
-    if (lost.length > 0 && this.#isRefused) ledger.remove({ lost, isUnsure: ledger.isUnsure })
-    else if (lost.length > 0) ledger.giveUp(lost)
+    if (lost.length > 0) ledger.remove({ lost, isUnsure: ledger.isUnsure })
     ledger.trim()
   }
 
-  /** A withdrawal is a peer's claim. It is ignored if the server may have the change; the deadline decides then. */
+  /** A withdrawal is a peer's claim. It waits while the server may have the change. */
   #takeWithdrawn(): readonly LocalChange[] {
-    const { isUnsure, pending, relayed, repeated } = this.#ledger
-    const dots = this.#withdrawn.splice(0)
-    if (isUnsure || dots.length + repeated.size === 0) return []
-    const givenUp = this.#ledger.givenUpBy(dots.flatMap(({ actor, counter }) => (counter === 0 ? actor : [])))
-    if (givenUp.length > 0) return givenUp
-    for (const actor of repeated) dots.push({ actor, counter: 1 })
-    repeated.clear()
-    const isWithdrawn = ({ actor, last }: LocalChange) =>
-      dots.some((dot) => dot.actor === actor && dot.counter > 0 && dot.counter <= last)
-    return pending.provisional.filter((change) => !relayed.has(change) && isWithdrawn(change))
+    const { isUnsure, pending, relayed, withdrawn, overtaken } = this.#ledger
+    if (this.#courier === undefined) {
+      for (const name of overtaken) withdrawn.add(name)
+      overtaken.clear()
+    }
+    if (isUnsure || withdrawn.size === 0) return []
+    const lost = pending.provisional.filter((change) => !relayed.has(change) && withdrawn.has(nameOf(change)))
+    withdrawn.clear()
+    return lost
   }
 
   #overdue(): readonly LocalChange[] {
     const { awaited } = this.#ledger
-    if (awaited === undefined) this.#deadline.clear()
-    return awaited && this.#connection && this.#deadline.check(awaited, this.#connection) ? [awaited] : []
+    if (awaited === undefined) this.#late.clear()
+    return awaited && this.#connection && this.#late.check(awaited, this.#connection) ? [awaited] : []
   }
 }

@@ -5,11 +5,7 @@ import { refuse } from '@joinery/http-client/common'
 import type { ClientContext, ReplicaOptions } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
-import { isMadeBy } from '../local/unsent.ts'
 import type { Refused } from '../recovery/settle.ts'
-import type { StateMessage } from '../tabs/tab-messages.ts'
-import type { FollowerParts } from './carry-over.ts'
-import { hasMissedRemoval, receiveState } from './follower.ts'
 import { ProvisionalReplica, type Settings } from './replica.ts'
 import type { Source } from './types.ts'
 
@@ -18,7 +14,11 @@ const TIMER_MS_MAX = 2 ** 31 - 1
 const settingsOf = new WeakMap<ClientContext, Settings>()
 
 /** Throws `CLIENT_ARGUMENT` if a document is open already. */
-export function addSource(client: Client, source: Source, { waitMsMax }: Pick<Settings, 'waitMsMax'> = {}): void {
+export function addSource(
+  client: Client,
+  source: Source,
+  { waitMsMax, courier }: Omit<Settings, 'sources'> = {},
+): void {
   const { context, documents } = partsOf(client)
   const [open] = documents.living
   if (open) refuse('CLIENT_ARGUMENT', `call this function before opening documents: "${open.id}" is open`)
@@ -29,7 +29,11 @@ export function addSource(client: Client, source: Source, { waitMsMax }: Pick<Se
     )
   }
   const before = settingsOf.get(context)
-  const settings = { sources: [...(before?.sources ?? []), source], waitMsMax: waitMsMax ?? before?.waitMsMax }
+  const settings = {
+    sources: [...(before?.sources ?? []), source],
+    waitMsMax: waitMsMax ?? before?.waitMsMax,
+    courier: courier ?? before?.courier,
+  }
   settingsOf.set(context, settings)
   Object.assign(context, {
     extend: <S extends FieldSpecs>(options: ReplicaOptions<S>, parts: unknown) =>
@@ -38,10 +42,5 @@ export function addSource(client: Client, source: Source, { waitMsMax }: Pick<Se
         parts as Refused<S>,
         options.isBackground ? { ...settings, sources: [] } : settings,
       ),
-    provisional: {
-      isAmong: (changes) => changes.some((change) => !isMadeBy(change, context.nodeId)),
-      hasMissedRemoval,
-      receiveState: (parts, state) => receiveState(parts as FollowerParts<FieldSpecs>, state as StateMessage),
-    },
   } satisfies Partial<ClientContext>)
 }

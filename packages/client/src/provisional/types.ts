@@ -1,7 +1,7 @@
 /** The interface between provisional changes and their sources: other pages, and the server before its flush. */
 import type { ChangeRecord, Dot, FieldSpecs, VersionVector } from '@joinery/core'
 import type { AccessState, AuthorName, Peers } from '@joinery/sync'
-import type { DocumentSession, ExtensionFrame } from '@joinery/sync/internal'
+import type { DeliveryOutcome, DocumentSession, ExtensionFrame } from '@joinery/sync/internal'
 import type { ReplicaOptions } from '../client/context.ts'
 
 /**
@@ -11,12 +11,13 @@ import type { ReplicaOptions } from '../client/context.ts'
  */
 export type Verdict = 'applied' | 'early' | 'rejected'
 
-/** An open document, in the tab that leads it. For an encrypted document, this is its carrier. */
+/** An open document. For an encrypted document, this is its carrier. */
 export interface ProvisionalDocument {
   readonly options: ReplicaOptions<FieldSpecs>
   /** Undefined until the server has confirmed an incarnation. Nothing is exchanged before that. */
   readonly incarnation: string | undefined
   readonly access: AccessState | undefined
+  readonly hasProvisional: boolean
   /** Includes pending and provisional changes. */
   version(): VersionVector
   /**
@@ -52,5 +53,17 @@ export interface DocumentSource {
   close?(): void
 }
 
-/** Called for each document that this tab begins to lead. */
+/** Brings the changes of other devices to the server. */
+export interface Courier extends DocumentSource {
+  /** Whether others may be able to deliver this device's changes. */
+  readonly isSigning: boolean
+  /** Called if the stored document has provisional changes. */
+  onResumed(): void
+  /** Delivers the first change, and as many of the others as can go with it. */
+  deliver(changes: readonly ChangeRecord[]): Promise<DeliveryOutcome>
+  /** Keeps others from delivering the changes that this device has signed so far. Resolves to false if that fails. */
+  revoke(): Promise<boolean>
+}
+
+/** Called for each document that this tab opens. */
 export type Source = (document: ProvisionalDocument) => DocumentSource

@@ -2,8 +2,9 @@
 import type { FieldSpecs, JsonValue } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { countEdits, type LocalChange, splitSeed } from '../local/pending-changes.ts'
+import { countEdits, splitSeed } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
+import type { Contents } from '../local/replica-state.ts'
 import { describeEdits, type Reason } from './describe-edits.ts'
 import { earliestBaseOf } from './earliest-base.ts'
 import { refusedError } from './refused-error.ts'
@@ -36,7 +37,7 @@ export class ParkedEdits<S extends FieldSpecs> {
   /** The parked edits, followed by the refused pending ones. Cached until its content changes. */
   get list(): readonly ParkedEdit[] {
     const { refusal, pending } = this.#copy.state
-    const of = [this.#parked, refusal, refusal && pending.length]
+    const of = [this.#parked, refusal, refusal && pending, refusal && pending.length]
     if (this.#shown === undefined || of.some((each, i) => each !== this.#shown?.of[i])) {
       this.#shown = { of, list: [...this.#parked, ...(refusal === undefined ? [] : this.describe(refusal))] }
     }
@@ -48,11 +49,10 @@ export class ParkedEdits<S extends FieldSpecs> {
     return this.#parked.length + (refusal === undefined ? 0 : countEdits(pending))
   }
 
-  /** Describes changes as refused for `reason`. Defaults to all pending changes. */
-  describe(reason: Reason, pending: LocalChange[] = this.#copy.state.pending): readonly ParkedEdit[] {
+  /** Describes the pending changes of a state as refused for `reason`. */
+  describe(reason: Reason, { doc, pending }: Contents<S> = this.#copy.state): readonly ParkedEdit[] {
     const [seed, edits] = splitSeed(pending)
     if (edits.length === 0) return []
-    const { doc } = this.#copy.state
     const base = [...earliestBaseOf({ doc, pending }), ...seed.map(({ bytes }) => bytes)]
     return describeEdits(this.#copy.load(base, this.#copy.drawActor(), doc.incarnation), edits, reason)
   }
@@ -84,23 +84,11 @@ export class ParkedEdits<S extends FieldSpecs> {
     return [copy]
   }
 
-  /** Describes the changes that only this tab has. Must be called before their state is replaced. */
-  describeUnwritten(): readonly ParkedEdit[] {
-    const reason = {
-      code: 'incarnation_mismatch',
-      message: 'depends on state that another tab discarded',
-    } as const
-    return this.describe(
-      reason,
-      this.#copy.state.pending.filter(({ state }) => state === 'made'),
-    )
-  }
-
   /** Parks edits returned by `describe`. Resolves when they are written. */
   async park(edits: readonly ParkedEdit[]): Promise<void> {
     if (edits.length === 0) return
     this.#add(edits)
-    await this.#copy.log?.park(this.#copy.drawName(), edits)
+    await this.#copy.log?.park(edits)
   }
 
   /** Parks pending edits that could not be repeated on the server's content. The seed has index 0. */
@@ -111,10 +99,10 @@ export class ParkedEdits<S extends FieldSpecs> {
     )
   }
 
-  /** Removes one or all parked edits from memory. Returns whether any were removed. */
-  remove(id?: string): boolean {
+  /** Removes one or all parked edits from memory. Returns them. */
+  remove(id?: string): readonly ParkedEdit[] {
     const before = this.#parked
     this.#parked = id === undefined ? [] : before.filter((edit) => edit.id !== id)
-    return this.#parked.length < before.length
+    return before.filter((edit) => (id ?? edit.id) === edit.id)
   }
 }

@@ -9,22 +9,17 @@ export function leaveOut(changes: readonly LocalChange[], leftOut: ReadonlySet<n
   )
 }
 
-export interface Replay<S extends FieldSpecs> {
-  readonly doc: SchemaDoc<S>
+interface Replay {
   /** Applies a change and returns its patches, or undefined if it refers to an actor whose changes are missing. */
   apply(bytes: Uint8Array): readonly Patch[] | undefined
-  /** Stops recording patches. */
-  end(): void
 }
 
-export function replayOn<S extends FieldSpecs>(doc: SchemaDoc<S>): Replay<S> {
+export function replayOn<S extends FieldSpecs>(doc: SchemaDoc<S>): Replay {
   let patches: readonly Patch[] = []
-  const end = doc.subscribe((event) => {
+  doc.subscribe((event) => {
     patches = event.patches
   })
   return {
-    doc,
-    end,
     apply(bytes) {
       patches = []
       try {

@@ -7,7 +7,7 @@ import { anchoringIn, writtenFields } from '@joinery/core/internal'
 import { editIdOf, localChange, splitSeed } from '../local/pending-changes.ts'
 import { storedVersion } from '../local/replica-state.ts'
 import { storedState } from './rebuild.ts'
-import { leaveOut, replayOn } from './replay.ts'
+import { leaveOut } from './replay.ts'
 
 export interface SettleTools {
   readonly CoreError: typeof CoreError
@@ -16,7 +16,6 @@ export interface SettleTools {
   readonly leaveOut: typeof leaveOut
   readonly localChange: typeof localChange
   readonly openChange: typeof openChange
-  readonly replayOn: typeof replayOn
   readonly replicaOf: typeof replicaOf
   readonly splitSeed: typeof splitSeed
   readonly storedState: typeof storedState
@@ -31,7 +30,6 @@ export const settleTools: SettleTools = {
   leaveOut,
   localChange,
   openChange,
-  replayOn,
   replicaOf,
   splitSeed,
   storedState,

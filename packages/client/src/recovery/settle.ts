@@ -22,14 +22,16 @@ export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?:
   const { copy, parked, subscription, onStatus } = refused
   const { refusal } = copy.state
   const id = which === 'all' ? undefined : which
-  const hadParked = parked.remove(id)
+  const removed = parked.remove(id)
+  const hadParked = removed.length > 0
   const index = id === undefined ? 0 : placeOf(refused, id)
   const isWaiting = refusal !== undefined && copy.state.pending.length > 0 && index >= 0
   if (id !== undefined && !hadParked && !isWaiting) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
   const replaced = isWaiting ? subscription.replace(without(refused, index, refusal, which)) : undefined
   onStatus()
-  await replaced
-  if (hadParked) await copy.log?.dropParked(copy.drawName(), parked.parked)
+  const [isWritten] = await Promise.all([replaced, hadParked && copy.log?.unpark(removed)])
+  // Another tab has made an edit at the same moment, which the next attempt takes into account.
+  if (isWritten === false && copy.state.refusal === refusal) await discard(refused, which)
 }
 
 function without<S extends FieldSpecs>(

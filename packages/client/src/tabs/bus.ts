@@ -1,106 +1,84 @@
-/** Communication between the tabs of an origin: direct and broadcast messages, locks, and close detection. */
-import { randomName } from '../client/host.ts'
-import { TabLocks } from './tab-locks.ts'
+/** The locks and channels that the tabs of one storage share. Their names must never change. */
+import type { TabChannel } from '../client/storage-provider.ts'
 
+/** The browser APIs through which tabs coordinate. */
 export interface TabsPlatform {
-  /** The Web Locks API, used to elect the tab that owns the storage. */
+  /** The Web Locks API, which orders the writes of tabs. */
   readonly locks: LockManager
   /** The constructor of the channel over which tabs exchange messages. */
   readonly BroadcastChannel: typeof BroadcastChannel
 }
 
-interface Message {
-  readonly from: string
-  /** The recipient tab, or undefined for a broadcast. */
-  readonly to: string | undefined
-  readonly topic: string
-  readonly body: unknown
-}
+type Release = () => void
 
-type Listener = (body: never, from: string) => void
+/** Returns the name of the lock under which one user's copy of a document is read and written. */
+export const logLock = (scope: string, id: string): string => `log/${JSON.stringify([scope, id])}`
 
-/** The newest database format that this release can open. Each tab advertises its format by holding a named lock. */
-export const STORAGE_FORMAT = 4
+export class Bus {
+  readonly #prefix: string
+  readonly #platform: TabsPlatform
+  /** The locks, lock requests and channels that end with this object. */
+  readonly #resources = new Set<Release>()
+  readonly #held = new Set<string>()
+  #isClosed = false
 
-export class Bus extends TabLocks {
-  /** Unique id of this tab. */
-  readonly id: string = randomName()
-  /** Tabs that cannot open the database: their claims to lead are ignored. */
-  readonly displaced: Set<string> = new Set()
-  /** The leader locks that this tab is waiting for, each with a function that steals the lock. */
-  readonly candidacies: Map<string, () => Promise<void>> = new Map()
-  readonly #channel: BroadcastChannel
-  readonly #listeners = new Map<string, Listener>()
-  readonly #alive: Promise<void>
-  readonly #end = new AbortController()
+  /** @param name the name of the storage. */
+  constructor(name: string, platform: TabsPlatform) {
+    this.#prefix = `joinery-pages:${name}/`
+    this.#platform = platform
+  }
 
-  constructor(name: string, { locks, BroadcastChannel: Channel }: TabsPlatform) {
-    super(name, locks)
-    this.#channel = new Channel(this.name)
-    this.#channel.onmessage = ({ data }) => this.#take(data as Message)
-    const tab = `tab/${this.id}`
-    this.#alive = Promise.all([this.hold(`format/${STORAGE_FORMAT}/${tab}`), this.hold(tab)]).then((releases) => {
-      for (const release of releases.toReversed()) this.#end.signal.addEventListener('abort', release)
+  /** Acquires a lock. With `ifAvailable`, a busy lock yields undefined. Rejects if the bus is closed first. */
+  hold(name: string, options?: { readonly mode: LockMode }): Promise<Release>
+  hold(name: string, options: LockOptions): Promise<Release | undefined>
+  hold(name: string, options: LockOptions = {}): Promise<Release | undefined> {
+    return new Promise((resolve, reject) => {
+      const request = new AbortController()
+      const { signal } = request
+      const end = this.#own(() => request.abort())
+      const keep = async (lock: Lock | null): Promise<void> => {
+        signal.throwIfAborted()
+        if (lock === null) return resolve(undefined)
+        if (lock.mode === 'exclusive') this.#held.add(name)
+        resolve(end)
+        await new Promise((released) => signal.addEventListener('abort', released))
+        this.#held.delete(name)
+      }
+      // A request that never waits must not have a signal.
+      const { locks } = this.#platform
+      locks
+        .request(this.#prefix + name, options.ifAvailable ? options : { signal, ...options }, keep)
+        .catch(reject)
+        .then(end)
     })
   }
 
-  /** Resolves when other tabs can see that this one is open. Rejects if the page is not allowed to use locks. */
-  get alive(): Promise<void> {
-    return this.#alive
+  /** Returns whether no other tab holds a lock. Probes in shared mode, so that other probes do not count. */
+  async isFree(name: string): Promise<boolean> {
+    if (this.#held.has(name)) return true
+    const release = await this.hold(name, { ifAvailable: true, mode: 'shared' })
+    release?.()
+    return release !== undefined
   }
 
-  /** Sets the listener for a topic, replacing any previous one. Returns a function that removes it. */
-  on<B>(topic: string, listener: (body: B, from: string) => void): () => void {
-    this.#listeners.set(topic, listener as Listener)
-    return () => {
-      if (this.#listeners.get(topic) === listener) this.#listeners.delete(topic)
-    }
-  }
-
-  /** Sends a message to the tab `to`, or to all other tabs if `to` is omitted. */
-  post(topic: string, body: unknown, to?: string): void {
-    if (this.#end.signal.aborted) return
-    const message: Message = { from: this.id, to, topic, body }
-    this.#channel.postMessage(message)
-  }
-
-  /** Acquires a lock that `close()` releases if it is still held, since calls to other tabs hang once closed. */
-  async holdWhileOpen(name: string): Promise<() => void> {
-    const { signal } = this.#end
-    const release = await this.hold(name, { signal })
-    if (signal.aborted) release()
-    signal.addEventListener('abort', release)
-    return release
-  }
-
-  /** Returns a map from the name of each held exclusive lock to the id of the page that holds it. */
-  async held(): Promise<Map<string, string | undefined>> {
-    const prefix = `${this.name}/`
-    const pages = new Map<string, string | undefined>()
-    for (const { name, mode, clientId } of (await this.locks.query()).held ?? []) {
-      if (mode === 'exclusive' && name?.startsWith(prefix)) pages.set(name.slice(prefix.length), clientId)
-    }
-    return pages
-  }
-
-  /** Calls `run` when another tab has closed or crashed. */
-  whenGone(tab: string, run: () => void): void {
-    this.whenFree(`tab/${tab}`, run)
-  }
-
-  whenFree(lock: string, run: () => void): void {
-    const options = { mode: 'shared', signal: this.#end.signal } as const
-    this.locks.request(`${this.name}/${lock}`, options, run).catch(() => {
-      // Closing this tab aborts the wait.
-    })
+  channel<M>(topic: string, listener: (message: M) => void): TabChannel<M> {
+    const channel = new this.#platform.BroadcastChannel(this.#prefix + topic)
+    channel.onmessage = ({ data }) => listener(data)
+    const close = this.#own(() => channel.close())
+    return { post: (message) => this.#resources.has(close) && channel.postMessage(message), close }
   }
 
   close(): void {
-    this.#end.abort()
-    this.#channel.close()
+    this.#isClosed = true
+    for (const release of this.#resources) release()
   }
 
-  #take({ to, topic, body, from }: Message): void {
-    if (to === undefined || to === this.id) this.#listeners.get(topic)?.(body as never, from)
+  #own(end: Release): Release {
+    const release = (): void => {
+      if (this.#resources.delete(release)) end()
+    }
+    this.#resources.add(release)
+    if (this.#isClosed) release()
+    return release
   }
 }

@@ -1,42 +1,23 @@
-/** Storage shared by an origin's tabs. One tab owns the store and the connection until it closes and is replaced. */
+/** A storage that all tabs of an origin read and write. None of them owns it. */
 import type { FieldSpecs } from '@joinery/core'
 import { type Store, StoreError } from '@joinery/sync'
+import type { ReplicaOptions } from '../client/context.ts'
 import type { StorageProvider } from '../client/storage-provider.ts'
+import { Replica } from '../document/replica.ts'
 import type { Bus } from './bus.ts'
-import type { EarlierTabs } from './earlier-tabs.ts'
-import { topicOf } from './tab-locks.ts'
-import { TabReplica, type TabReplicaOptions } from './tab-replica.ts'
-import { TabSockets } from './tab-socket.ts'
-import { TabStore } from './tab-store.ts'
+import { joinDocument, openLock } from './shared-document.ts'
 
-/**
- * @param openStore opens the store once the previous storage tab has closed it.
- * @param answerMsMax timeout for responses from another tab.
- */
-export function sharedStorage(
-  bus: Bus,
-  openStore: () => Promise<Store>,
-  answerMsMax: number,
-  earlier?: EarlierTabs,
-): StorageProvider {
-  const sockets = new TabSockets(bus)
-  const store = new TabStore({ bus, openStore, answerMsMax, earlier, onLeader: (leader) => sockets.moved(leader) })
+export function sharedStorage(bus: Bus, openStore: () => Promise<Store>): StorageProvider {
   return {
-    open: () => orNothing(store.open()),
-    close: () => store.close(),
+    open: () => orNothing(openStore()),
     tabs: {
-      shareSocket: (open, nowMs) => sockets.share(open, nowMs),
-      onOnline(listener) {
-        bus.on('online', listener)
-        return () => bus.post('online', {})
-      },
-      async alone(tenant, id) {
-        const topic = topicOf(tenant, id)
-        const isFree = await bus.isFree(`early/${topic}`)
-        return (isFree && (await bus.hold(`seat/${topic}`, { ifAvailable: true }))) || 'taken'
-      },
-      lock: (name) => bus.holdWhileOpen(name),
-      replica: <S extends FieldSpecs>(options: unknown) => new TabReplica(bus, options as TabReplicaOptions<S>),
+      alone: async (scope, id) => (await bus.hold(openLock(scope, id), { ifAvailable: true })) ?? 'taken',
+      lock: (name) => bus.hold(name),
+      channel: (topic, listener) => bus.channel(topic, listener),
+      join: (scope, id, member) => joinDocument(bus, scope, id, member),
+      close: () => bus.close(),
+      shareSocket: (open) => open,
+      replica: <S extends FieldSpecs>(options: unknown) => new Replica(options as ReplicaOptions<S>),
     },
   }
 }

@@ -5,7 +5,8 @@ import { Watched } from '../client/listeners.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { addSource } from '../provisional/sources.ts'
-import type { DocumentSource, ProvisionalDocument } from '../provisional/types.ts'
+import type { DocumentSource, ProvisionalDocument, Source } from '../provisional/types.ts'
+import { SigningCourier } from './courier.ts'
 import { type WebRtcLimits, webRtcLimits } from './limits.ts'
 import { Mesh } from './mesh.ts'
 import { keepPresence } from './presence.ts'
@@ -39,8 +40,15 @@ export function connectPages(client: Client, options: PageConnectionsOptions = {
   })
   const status = new Watched<PageConnectionsStatus>(() => ({ supported, pages: mesh.pages, lastError: mesh.lastError }))
   const rooms = new Rooms(mesh, randomName(context.randomBytes))
+  const couriers = new WeakMap<ProvisionalDocument, SigningCourier>()
+  const courier = (document: ProvisionalDocument): SigningCourier => {
+    const found = couriers.get(document) ?? new SigningCourier(document)
+    couriers.set(document, found)
+    return found
+  }
+  const source: Source = (document) => (supported ? rooms.open(document, courier(document)) : {})
   // Also without WebRTC, because the storage may hold provisional changes.
-  addSource(client, (document) => (supported ? rooms.open(document) : {}), options)
+  addSource(client, source, { courier, waitMsMax: options.waitMsMax })
   keepPresence(context)
   return {
     get status() {
@@ -62,13 +70,13 @@ class Rooms {
     this.#secret = secret
   }
 
-  open(document: ProvisionalDocument): DocumentSource {
+  open(document: ProvisionalDocument, courier: SigningCourier): DocumentSource {
     if (this.#isClosed) return {}
     const onClose = (): void => {
       this.#open.delete(room)
       if (this.#open.size === 0) this.#mesh.disconnectAll()
     }
-    const room = new Room(document, { mesh: this.#mesh, secret: this.#secret, onClose })
+    const room = new Room(document, { mesh: this.#mesh, secret: this.#secret, courier, onClose })
     this.#open.add(room)
     return room
   }

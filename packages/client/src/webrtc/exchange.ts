@@ -2,15 +2,22 @@
 import { type ActorId, type ChangeRecord, type Dot, VersionVector } from '@joinery/core'
 import type { ListedPage } from '@joinery/sync/internal'
 import type { ProvisionalDocument } from '../provisional/types.ts'
+import type { SigningCourier } from './courier.ts'
 import { countersOf, Inbox } from './inbox.ts'
 import type { WebRtcLimits } from './limits.ts'
-import type { Have, Message } from './messages.ts'
+import type { Have, Message, SignatureList } from './messages.ts'
 
 export interface Channel {
   readonly isCongested: boolean
   /** Returns a number that this channel has not returned before. */
   nextRound(): number
   send(document: string, message: Message): void
+}
+
+export interface ExchangeOwner {
+  readonly document: ProvisionalDocument
+  readonly courier: SigningCourier
+  readonly limits: WebRtcLimits
 }
 
 /** Small enough for a short bundle in one piece. */
@@ -23,18 +30,22 @@ export class Exchange {
   /** Whether the page has said that it no longer shares the document. */
   hasLeft = false
   readonly #document: ProvisionalDocument
+  readonly #courier: SigningCourier
   readonly #inbox: Inbox
   /** What this page has asked for. */
   #ours: Pick<Have, 'round' | 'incarnation'> | undefined
   /** What the other page has asked for, and what it has or was sent. */
   #theirs: (Pick<Have, 'round' | 'incarnation'> & { readonly known: Map<ActorId, number> }) | undefined
+  #signatures: SignatureList | undefined
+  #sentTicket: string | undefined
   #owesReply = false
   #sentPresence: Uint8Array | undefined
 
-  constructor(document: ProvisionalDocument, channel: Channel, limits: WebRtcLimits) {
+  constructor({ document, courier, limits }: ExchangeOwner, channel: Channel) {
+    this.#courier = courier
     this.#document = document
     this.channel = channel
-    this.#inbox = new Inbox(document, limits)
+    this.#inbox = new Inbox(document, limits, courier)
   }
 
   /** Records a message. Nothing is applied or answered before `advance`. */
@@ -43,8 +54,11 @@ export class Exchange {
       case 'have':
         this.#have(message)
         break
+      case 'signatures':
+        this.#signatures = { ...message, ticket: message.ticket || (this.#signatures?.ticket ?? '') }
+        break
       case 'changes':
-        if (message.round === this.#ours?.round) this.#inbox.add(message.changes)
+        if (message.round === this.#ours?.round) this.#inbox.add(message.changes, this.#signatures)
         break
       case 'withdrawn':
         this.#inbox.withdraw(message.from, page)
@@ -83,7 +97,7 @@ export class Exchange {
   withdraw(from: readonly Dot[]): void {
     const known = this.#theirs?.known
     for (const { actor, counter } of from) {
-      if (counter > 0) known?.set(actor, Math.min(known.get(actor) ?? 0, counter - 1))
+      known?.set(actor, Math.min(known.get(actor) ?? 0, counter - 1))
     }
     this.#send({ kind: 'withdrawn', from: from.map(({ actor, counter }) => [actor, counter]) })
   }
@@ -103,6 +117,7 @@ export class Exchange {
     this.#theirs = { round, incarnation, known: new Map(version) }
     this.#owesReply ||= !isReply
     this.#sentPresence = undefined
+    this.#sentTicket = undefined
   }
 
   #sendHave({ node }: ListedPage): void {
@@ -122,6 +137,9 @@ export class Exchange {
     for (const changes of batchesOf(this.#document.ownSince(new VersionVector(known)))) {
       if (this.channel.isCongested) return
       for (const { header } of changes) known.set(header.actor, header.first + header.length - 1)
+      const signed = this.#courier.sign(changes)
+      if (signed) this.#send(signed.ticket === this.#sentTicket ? { ...signed, ticket: '' } : signed)
+      this.#sentTicket = signed?.ticket
       this.#send({ kind: 'changes', round, changes })
     }
   }

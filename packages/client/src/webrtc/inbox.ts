@@ -3,18 +3,23 @@ import { type ActorId, type ChangeRecord, CoreError, changedFields, isReservedAc
 import type { ListedPage } from '@joinery/sync/internal'
 import { mayWrite } from '../document/access.ts'
 import type { ProvisionalDocument } from '../provisional/types.ts'
+import type { SigningCourier } from './courier.ts'
 import type { WebRtcLimits } from './limits.ts'
-import type { Counters } from './messages.ts'
+import type { Counters, SignatureList } from './messages.ts'
+import type { Signed } from './signatures.ts'
 
 export class Inbox {
   readonly #document: ProvisionalDocument
   readonly #limits: WebRtcLimits
+  readonly #courier: SigningCourier | undefined
+  readonly #signed = new WeakMap<ChangeRecord, Signed>()
   #queue: ChangeRecord[] = []
   #bytes = 0
   #hasDropped = false
   #named: ActorId | undefined
 
-  constructor(document: ProvisionalDocument, limits: WebRtcLimits) {
+  constructor(document: ProvisionalDocument, limits: WebRtcLimits, courier?: SigningCourier) {
+    this.#courier = courier
     this.#document = document
     this.#limits = limits
   }
@@ -24,11 +29,13 @@ export class Inbox {
     return this.#hasDropped && this.#queue.length === 0
   }
 
-  add(changes: readonly ChangeRecord[]): void {
+  add(changes: readonly ChangeRecord[], list?: SignatureList): void {
     const { earlyChangesMax, earlyBytesMax } = this.#limits
-    for (const change of changes) {
+    for (const [at, change] of changes.entries()) {
       this.#hasDropped ||= this.#queue.length >= earlyChangesMax || this.#bytes >= earlyBytesMax
       if (this.#hasDropped) return
+      const signature = list?.signatures[at]
+      if (signature) this.#signed.set(change, { ticket: list.ticket, signature })
       this.#queue.push(change)
       this.#bytes += change.bytes.length
     }
@@ -41,12 +48,13 @@ export class Inbox {
   }
 
   withdraw(from: Counters, { node }: ListedPage): void {
-    const own = new Map(from.filter(([actor]) => isActorOf(node, actor)))
-    const isKept = ({ header }: ChangeRecord): boolean => header.first < (own.get(header.actor) || Infinity)
+    // Earlier releases also name a new actor, with the counter 0.
+    const own = new Map(from.filter(([actor, counter]) => counter > 0 && isActorOf(node, actor)))
+    const isKept = ({ header }: ChangeRecord): boolean => header.first < (own.get(header.actor) ?? Infinity)
     this.#keep(this.#queue.filter(isKept))
     const version = this.#document.version()
     const dots = Array.from(own, ([actor, counter]) => ({ actor, counter }))
-    this.#document.withdraw(dots.filter((dot) => dot.counter === 0 || version.contains(dot)))
+    this.#document.withdraw(dots.filter((dot) => version.contains(dot)))
   }
 
   clear(): void {
@@ -59,7 +67,9 @@ export class Inbox {
     // Counter 0 lets any name from the server take precedence.
     if (subject && actor !== this.#named) this.#document.name([{ actor, first: 0, who: subject }])
     this.#named = actor
-    return this.#document.offer(change) === 'early'
+    const [verdict, signed] = [this.#document.offer(change), this.#signed.get(change)]
+    if (verdict === 'applied' && signed) this.#courier?.keep(change, signed)
+    return verdict === 'early'
   }
 
   #keep(changes: ChangeRecord[]): void {

@@ -3,16 +3,12 @@ import type { Dot, VersionVector } from '@joinery/core'
 import type { ListedPage } from '@joinery/sync/internal'
 import { includesRole } from '@joinery/sync/internal/device'
 import type { PeerState } from '../document/presence.ts'
-import type { ProvisionalDocument } from '../provisional/types.ts'
-import { Exchange } from './exchange.ts'
-import type { WebRtcLimits } from './limits.ts'
+import { Exchange, type ExchangeOwner } from './exchange.ts'
 import type { Message } from './messages.ts'
 import type { Peer, PeerDocument, Route } from './peer.ts'
 import { ABSENT } from './presence.ts'
 
-export interface MemberOwner {
-  readonly document: ProvisionalDocument
-  readonly limits: WebRtcLimits
+export interface MemberOwner extends ExchangeOwner {
   routeTo(page: string): Route | undefined
   schedule(): void
   /** Whether the document has later changes by anybody but its pages. A change of its grants is one. */
@@ -136,9 +132,8 @@ export class Member implements PeerDocument {
   }
 
   #currentExchange(): Exchange | undefined {
-    const { document, limits } = this.#owner
     const link = this.peer.link?.isOpen ? this.peer.link : undefined
-    if (this.#exchange?.channel !== link) this.#exchange = link && new Exchange(document, link, limits)
+    if (this.#exchange?.channel !== link) this.#exchange = link && new Exchange(this.#owner, link)
     return this.#exchange
   }
 

@@ -9,6 +9,8 @@ import {
   ShortBundleWriter,
   Writer,
 } from '@joinery/core'
+import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { signatureBytes } from '@joinery/sync/internal'
 
 export type Counters = readonly (readonly [ActorId, number])[]
 
@@ -21,15 +23,25 @@ export interface Have {
   readonly version: Counters
 }
 
+/** The signatures of the next `changes`, in base64. */
+export interface SignatureList {
+  readonly kind: 'signatures'
+  /** Empty if unchanged. */
+  readonly ticket: string
+  readonly signatures: readonly string[]
+}
+
 export type Message =
   | Have
+  | SignatureList
   | { readonly kind: 'changes'; readonly round: number; readonly changes: readonly ChangeRecord[] }
   | { readonly kind: 'withdrawn'; readonly from: Counters }
   | { readonly kind: 'presence'; readonly state: Uint8Array }
   | { readonly kind: 'leave' | 'online' }
 
-const KINDS = ['have', 'changes', 'withdrawn', 'presence', 'leave', 'online'] as const
+const KINDS = ['have', 'changes', 'withdrawn', 'presence', 'leave', 'online', 'signatures'] as const
 const TEXT_BYTES_MAX = 512
+const TICKET_BYTES_MAX = 262_144
 const COUNTERS_MAX = 65_536
 
 /** Changes are compressed against earlier ones, so every message of a connection must pass through one codec. */
@@ -57,6 +69,11 @@ export class MessageCodec {
         break
       case 'presence':
         writer.append(message.state)
+        break
+      case 'signatures':
+        writer.string(message.ticket)
+        writer.varint(message.signatures.length)
+        for (const signature of message.signatures) writer.append(fromBase64(signature))
         break
       case 'leave':
       case 'online':
@@ -87,6 +104,12 @@ export class MessageCodec {
         return { kind, from: readCounters(reader) }
       case 'presence':
         return { kind, state: reader.view(reader.remaining) }
+      case 'signatures': {
+        // Normalized, so that the size of a delivery can be computed.
+        const ticket = toBase64(fromBase64(reader.string(TICKET_BYTES_MAX)))
+        const length = reader.varint(COUNTERS_MAX)
+        return { kind, ticket, signatures: Array.from({ length }, () => toBase64(reader.view(signatureBytes))) }
+      }
       default:
         return { kind }
     }

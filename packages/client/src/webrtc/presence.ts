@@ -1,6 +1,5 @@
 /** Merges the presence from the server with that from direct connections, so that each device appears once. */
-import type { FieldSpecs } from '@joinery/core'
-import type { ClientContext, ReplicaOptions } from '../client/context.ts'
+import type { ClientContext } from '../client/context.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { PeerState } from '../document/presence.ts'
 
@@ -35,7 +34,6 @@ export class MergedPresence {
 
 /** Makes the documents of a client send presence, and keep direct states, while the server is unreachable. */
 export function keepPresence(context: ClientContext): void {
-  const { replica } = context
   let hasTried = false
   Object.assign(context, {
     // During the first attempt to connect, it is not yet known to which user the presence belongs.
@@ -43,27 +41,7 @@ export function keepPresence(context: ClientContext): void {
       hasTried ||= connection !== 'connecting'
       return hasTried && isReady && !turn.isOver && !partsOfDocument(facade).isClosed
     },
-    replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) =>
-      replica({ ...options, onPeers: replacingStale(options.onPeers) }),
   } satisfies Partial<ClientContext>)
-}
-
-type OnPeers = (peers: readonly PeerState[]) => void
-
-/** A leading tab that is closed leaves its direct states in the other tabs. A device's next session replaces them. */
-function replacingStale(onPeers: OnPeers): OnPeers {
-  const direct = new Map<string, PeerState>()
-  return (peers) => {
-    const stale: PeerState[] = []
-    for (const peer of peers) {
-      const before = direct.get(peer.node)
-      const isPresent = peer.state.length > 0
-      if (before && isPresent && before.session !== peer.session) stale.push(absent(before))
-      if (isPresent && peer.isDirect) direct.set(peer.node, peer)
-      else if (isPresent || before?.session === peer.session) direct.delete(peer.node)
-    }
-    onPeers([...stale, ...peers])
-  }
 }
 
 function absent(peer: PeerState): PeerState {

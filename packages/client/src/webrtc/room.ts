@@ -13,6 +13,8 @@ import {
 } from '@joinery/sync/internal'
 import type { PeerState } from '../document/presence.ts'
 import type { DocumentSource, ProvisionalDocument } from '../provisional/types.ts'
+import type { SigningCourier } from './courier.ts'
+import { Device } from './device.ts'
 import { countersOf } from './inbox.ts'
 import type { WebRtcLimits } from './limits.ts'
 import { Member, type MemberOwner } from './member.ts'
@@ -22,6 +24,7 @@ import { MergedPresence } from './presence.ts'
 
 interface RoomOptions {
   readonly mesh: Mesh
+  readonly courier: SigningCourier
   /** The server derives this page's id from it. */
   readonly secret: string
   readonly onClose: () => void
@@ -29,15 +32,17 @@ interface RoomOptions {
 
 export class Room implements DocumentSource, MemberOwner {
   readonly document: ProvisionalDocument
+  readonly courier: SigningCourier
   readonly limits: WebRtcLimits
   readonly #options: RoomOptions
   readonly #members = new Map<string, Member>()
   readonly #presence = new MergedPresence()
-  #ownPresence: Uint8Array | undefined
+  readonly #device: Device
   /** The session of the latest subscription, until its connection is lost. */
   #session: DocumentSession | undefined
   /** Set while the subscription lasts, if the server has extension channels. */
   #handle: number | undefined
+  #hasJoined = false
   #self = ''
   #iceServers: IceServer[] = []
   #isScheduled = false
@@ -45,23 +50,26 @@ export class Room implements DocumentSource, MemberOwner {
 
   constructor(document: ProvisionalDocument, options: RoomOptions) {
     this.document = document
+    this.courier = options.courier
     this.limits = options.mesh.limits
     this.#options = options
+    this.#device = new Device(document.options, () => this.schedule())
   }
 
   onSynced(session: DocumentSession, handle: number): void {
-    const { mesh, secret } = this.#options
+    const { mesh } = this.#options
     if (this.#isClosed || this.#handle !== undefined || session.welcome === undefined) return
     this.#session = session
     if (supports(session.welcome, 'extensions')) this.#handle = handle
     else mesh.onError(new Error('the server is too old for direct connections'))
     for (const member of this.#members.values()) member.pause()
-    this.#request({ kind: 'join', secret })
+    this.#join()
     mesh.announce(session.welcome)
   }
 
   onSuspended(): void {
     this.#handle = undefined
+    this.#hasJoined = false
     this.#presence.clearFromServer()
     for (const member of this.#members.values()) member.unconfirm()
     this.schedule()
@@ -82,9 +90,7 @@ export class Room implements DocumentSource, MemberOwner {
   }
 
   onPresent(state: Uint8Array): void {
-    // A copy, so that a renewal counts as a new state.
-    this.#ownPresence = state.slice()
-    this.schedule()
+    this.#device.present(state)
   }
 
   mergePeers(peers: readonly PeerState[]): readonly PeerState[] {
@@ -119,7 +125,14 @@ export class Room implements DocumentSource, MemberOwner {
     this.#request({ kind: 'leave' })
     this.#removeAll()
     this.schedule()
+    this.#device.close()
     this.#options.onClose()
+  }
+
+  #join(): void {
+    if (this.#hasJoined || this.#isClosed || this.#handle === undefined || !this.#device.connects) return
+    this.#hasJoined = true
+    this.#request({ kind: 'join', secret: this.#options.secret })
   }
 
   #receive(message: SignallingMessage): void {
@@ -163,6 +176,7 @@ export class Room implements DocumentSource, MemberOwner {
   }
 
   #advance(): void {
+    this.#join()
     if (this.#session && this.#session.welcome === undefined) {
       this.#session = undefined
       for (const member of this.#members.values()) member.onOffline()
@@ -170,14 +184,15 @@ export class Room implements DocumentSource, MemberOwner {
     const role = this.document.access?.role
     for (const member of this.#members.values()) {
       if (member.isOver || role === 'none') this.#remove(member)
-      else member.advance(role === 'reader' ? undefined : this.#ownPresence)
+      else member.advance(role === 'reader' ? undefined : this.#device.presence)
     }
     const updates = this.#presenceUpdates()
     if (updates.length > 0) this.document.options.onPeers(updates)
   }
 
   #presenceUpdates(): readonly PeerState[] {
-    return this.#presence.update([...this.#members.values()].flatMap(({ presence }) => presence ?? []))
+    const direct = [...this.#members.values()].flatMap(({ presence }) => presence ?? [])
+    return this.#presence.update(this.#device.share(direct))
   }
 
   #remove(member: Member): void {
@@ -190,7 +205,7 @@ export class Room implements DocumentSource, MemberOwner {
   }
 
   #request(request: SignallingRequest): void {
-    if (this.#handle === undefined) return
+    if (this.#handle === undefined || !this.#hasJoined) return
     const payload = encodeUtf8(JSON.stringify(request))
     this.#session?.send({ kind: 'request-extension', handle: this.#handle, channel: signallingChannel, payload })
   }

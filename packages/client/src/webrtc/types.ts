@@ -5,7 +5,7 @@ import type { WebRtcLimits } from './limits.ts'
 export interface PageConnectionsOptions {
   /** With `relay`, connects only through a TURN server, which hides this device's addresses. Default: `all`. */
   readonly iceTransportPolicy?: 'all' | 'relay'
-  /** How long a connected device shows another page's change that the server does not have. Default: 30 seconds. */
+  /** How long a connected device waits for the author of a change that it cannot deliver. Default: 30 seconds. */
   readonly waitMsMax?: number
   /** The WebRTC implementation. Defaults to the global one. Without any, the client uses only the server. */
   readonly RTCPeerConnection?: new (
@@ -27,7 +27,7 @@ export interface ConnectedPage {
 export interface PageConnectionsStatus {
   /** Whether there is a WebRTC implementation. */
   readonly supported: boolean
-  /** The connected pages. Empty in a tab that gets all its documents through other tabs. */
+  /** The connected pages. Empty if other tabs make the connections for all of this tab's documents. */
   readonly pages: readonly ConnectedPage[]
   /** The last failure, for diagnosis; undefined once a connection opens. Edits still go through the server. */
   readonly lastError: Error | undefined

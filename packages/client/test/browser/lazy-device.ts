@@ -1,4 +1,4 @@
-/** Tabs of `lazy-page.ts` whose backend arrives when a test says so, and a server with people. */
+/** Tabs of `lazy-page.ts`, and a server with people. */
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../../scripts/browser/chromium.ts'
@@ -7,10 +7,6 @@ import { startPeople } from '../../../server/test/live/people.ts'
 import { startProxy } from '../support/proxy.ts'
 import type { App, AppOptions } from './lazy-page.ts'
 import { nextSchema } from './lazy-schema.ts'
-
-type Chunk = 'served' | 'held' | 'missing'
-
-export type Tab = Awaited<ReturnType<typeof openTab>>
 
 let browser: TestBrowser
 let pages: PageServer
@@ -25,7 +21,7 @@ afterAll(async () => {
   await pages?.close()
 })
 
-async function openTab(chunk: Chunk, options: AppOptions) {
+async function openTab(options: AppOptions) {
   const page = await browser.context.newPage()
   const errors: Error[] = []
   page.on('pageerror', (error) => errors.push(error))
@@ -33,24 +29,13 @@ async function openTab(chunk: Chunk, options: AppOptions) {
     await page.close()
     expect(errors).toEqual([])
   })
-  let serve!: () => void
-  const served = new Promise<void>((resolve) => {
-    serve = resolve
-  })
-  let isMissing = chunk === 'missing'
-  void served.then(() => {
-    isMissing = false
-  })
-  if (chunk === 'served') serve()
-  await page.route('**/start-backend-*', (route) =>
-    isMissing ? route.fulfill({ status: 404 }) : served.then(() => route.continue()),
-  )
   await page.goto(pages.url)
   const app = await page.evaluateHandle((its) => new (globalThis as unknown as { App: typeof App }).App(its), options)
   const state = () => app.evaluate((it) => it.state())
   return {
     app,
-    serve,
+    stall: () => app.evaluate((it) => it.stall()),
+    resume: () => app.evaluate((it) => it.resume()),
     state,
     ready: () => app.evaluate((it) => it.failure(() => it.doc.ready)),
     add: (item: string) => app.evaluate((it, text) => it.doc.ready.then(() => it.add(text)), item),
@@ -70,7 +55,7 @@ async function openTab(chunk: Chunk, options: AppOptions) {
 }
 
 /** A browser that has not seen the application yet. */
-export async function newDevice() {
+async function newDevice() {
   const server = await startPeople({ allowOrigins: [new URL(pages.url).origin] })
   const line = await startProxy(Number(new URL(server.url).port))
   onTestFinished(() => line.close())
@@ -79,7 +64,7 @@ export async function newDevice() {
     server,
     line,
     database,
-    open: (chunk: Chunk, more?: Partial<AppOptions>) => openTab(chunk, { url: line.url, database, ...more }),
+    open: (more?: Partial<AppOptions>) => openTab({ url: line.url, database, ...more }),
     async atServer() {
       const doc = server.client('backend', { nodeId: randomUUID() }).open('notes/1', nextSchema)
       await doc.loaded
@@ -95,7 +80,7 @@ export async function newDevice() {
 /** One where Ann has saved the item `stored`. */
 export async function usedDevice(options?: Partial<AppOptions>) {
   const device = await newDevice()
-  const tab = await device.open('served', options)
+  const tab = await device.open(options)
   await tab.add('stored')
   await tab.saved()
   await tab.close()

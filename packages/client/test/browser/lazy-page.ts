@@ -19,6 +19,8 @@ export interface AppOptions {
   readonly markDelayMs?: number
 }
 
+const { transaction } = IDBDatabase.prototype
+
 export class App {
   readonly deviceId = deviceId
   readonly client: Client
@@ -46,6 +48,17 @@ export class App {
 
   add(item: string): void {
     this.doc.change(({ items }) => items.push(item))
+  }
+
+  /** Makes IndexedDB fail, so that later edits are only in `localStorage`. */
+  async stall(): Promise<void> {
+    await this.doc.loaded
+    await this.doc.durable()
+    Object.assign(IDBDatabase.prototype, { transaction: null })
+  }
+
+  resume(): void {
+    Object.assign(IDBDatabase.prototype, { transaction })
   }
 
   list() {

@@ -59,41 +59,41 @@ test.each(['reload', 'navigate', 'close', 'kill'] as const)(
   },
 )
 
-test.each(['reload', 'close'] as const)('the same in a tab beside the one that has the storage: %s', async (how) => {
+test.each(['reload', 'close'] as const)('the same in a tab beside another one: %s', async (how) => {
   const options = { nodeId: `beside-${how}`, database: `beside-${how}`, id: `beside-${how}` }
   line().cut()
   try {
-    const leader = await started(options)
-    leader.edit(['first'])
-    await leader.durable()
+    const first = await started(options)
+    first.edit(['first'])
+    await first.durable()
     const tab = await started(options)
-    // The tab that has the storage stands still.
-    await leader.holdWrites()
+    // The storage stands still.
+    await first.holdWrites()
     await editAndLeave(tab, how === 'reload' ? 'reload' : 'stay')
     await tab.leave()
-    await leader.leave()
+    await first.leave()
     expect(await itemsOf(await started(options))).toEqual(['first', ...labels])
   } finally {
     line().restore()
   }
 })
 
-test('a tab that is loaded anew goes on beside the one that has the storage', async () => {
+test('a tab that is loaded anew goes on beside another one', async () => {
   const options = { nodeId: 'anew', database: 'anew', id: 'anew' }
-  const leader = await started(options)
-  leader.edit(['first'])
-  await leader.durable()
+  const first = await started(options)
+  first.edit(['first'])
+  await first.durable()
   const tab = await started(options)
   await editAndLeave(tab, 'reload')
   await tab.leave()
   const next = await started(options)
   expect(await itemsOf(next)).toEqual(['first', ...labels])
-  expect(await itemsOf(leader)).toEqual(['first', ...labels])
+  expect(await itemsOf(first)).toEqual(['first', ...labels])
   next.edit(['after'])
   expect(await next.saved()).toBeUndefined()
-  await leader.until(({ items, pending }) => items.includes('after') && pending === 0, 'the edit after')
+  await first.until(({ items, pending }) => items.includes('after') && pending === 0, 'the edit after')
   await next.leave()
-  await leader.leave()
+  await first.leave()
 })
 
 /** Edits until the server has edits that IndexedDB lacks. */
@@ -146,4 +146,14 @@ test('nothing is left in localStorage of what is durable', async () => {
   expect(await tab.page.evaluate(() => Object.keys(localStorage).filter((key) => key.includes('tidy')))).toEqual([])
   await tab.leave()
   await newTab().then((other) => other.leave())
+})
+
+test('the page asks before it is left with an edit that did not fit in localStorage', async () => {
+  const tab = await started({ nodeId: 'asks', database: 'asks', id: 'asks' })
+  const asks = `!dispatchEvent(new Event('beforeunload', { cancelable: true }))`
+  expect(await tab.page.evaluate(`sdk.edit(['kept']); ${asks}`)).toBe(false)
+  await tab.page.evaluate(`Storage.prototype.setItem = () => { throw new Error('full') }; undefined`)
+  expect(await tab.page.evaluate(`sdk.edit(['unkept']); ${asks}`)).toBe(true)
+  await tab.durable()
+  expect(await tab.page.evaluate(asks)).toBe(false)
 })

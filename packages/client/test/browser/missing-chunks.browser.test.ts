@@ -29,7 +29,7 @@ it('keeps offline edits for the next visit, and sends them when the network retu
   expect((await stored('alone')).items).toEqual(['offline'])
 })
 
-it('takes over from the storage tab', async () => {
+it('continues when the first tab closes', async () => {
   const first = await started(named('deployed'))
   const second = await started(named('deployed'))
   await removeChunks(second)
@@ -39,7 +39,7 @@ it('takes over from the storage tab', async () => {
   expect((await stored('deployed')).items).toEqual(['after'])
 })
 
-it('shares the storage and the connection with a newer tab', async () => {
+it('shares the storage with a newer tab', async () => {
   line().cut()
   const stale = await startedWithoutChunks('beside')
   await stale.edit(['stale'])
@@ -57,4 +57,16 @@ it('rejects a call that needs a chunk, and continues to sync', async () => {
   await tab.edit(['kept'])
   expect(await tab.saved()).toBeUndefined()
   expect((await stored('rejected')).items).toEqual(['kept'])
+})
+
+it.each([
+  [false, 'CLIENT_OFFLINE'],
+  [true, 'CLIENT_STORAGE'],
+])('fails instead of hiding the data of an earlier release (lite: %s)', async (isLite, code) => {
+  const options = { url: line().url, ...named(code) }
+  const tab = await startedWithoutChunks(`${code}-source`)
+  await tab.page.evaluate((name) => localStorage.setItem(`joinery-edits:${name}/["acme","${name}"]/1`, ''), code)
+  expect(await tab.start({ ...options, isLite })).toBe(code)
+  await started(options)
+  expect(await tab.start({ ...options, isLite })).toBeUndefined()
 })

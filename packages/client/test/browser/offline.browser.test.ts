@@ -121,7 +121,7 @@ describe('what a browser does to the storage', () => {
     await tab.page.evaluate(
       () =>
         new Promise<void>((resolve) => {
-          indexedDB.deleteDatabase('evicted').onsuccess = () => resolve()
+          indexedDB.deleteDatabase('joinery-pages:evicted').onsuccess = () => resolve()
         }),
     )
     await tab.edit(['later'])
@@ -147,15 +147,16 @@ describe('what a browser does to the storage', () => {
     await tab.page.evaluate(
       ([database, name]) =>
         new Promise<void>((resolve) => {
-          indexedDB.open(database as string).onsuccess = ({ target }) => {
+          indexedDB.open(`joinery-pages:${database}`).onsuccess = ({ target }) => {
             const opened = (target as IDBOpenDBRequest).result
             const transaction = opened.transaction(name as string, 'readwrite')
             transaction.objectStore(name as string).openCursor().onsuccess = (event) => {
               const cursor = (event.target as IDBRequest<IDBCursorWithValue | null>).result
               if (cursor === null) return
               const { value } = cursor
-              if (value.change instanceof Uint8Array) value.change[value.change.length >> 1] ^= 0x55
-              else value.version = 'spoilt'
+              const [change] = value[1]
+              if (change instanceof Uint8Array) change[change.length >> 1]! ^= 0x55
+              else if (Array.isArray(value)) value[0] = 'spoilt'
               cursor.update(value)
               cursor.continue()
             }

@@ -1,4 +1,6 @@
 /** The side of the page: the SDK on IndexedDB, as an application has it, for tests to call. */
+
+import { pageStorage } from '../../src/browser/page-storage.ts'
 import { type BrowserStorageOptions, browserStorage, deviceId } from '../../src/browser.ts'
 import { openHttp } from '../../src/fallback.ts'
 import { type Client, ClientError, createClient, type ForgetOptions, type LiveDoc } from '../../src/index.ts'
@@ -19,6 +21,8 @@ export interface StartOptions {
   readonly markDelayMs?: number
   /** As where no WebSocket gets through. */
   readonly overHttp?: boolean
+  /** Uses the storage of `client/lite`. */
+  readonly isLite?: boolean
 }
 
 export interface PageState {
@@ -53,8 +57,6 @@ export interface SdkPage {
   releaseWrites(): void
   /** What this browser is called. */
   deviceId(): Promise<string>
-  /** How many sockets this page has opened. */
-  sockets(): number
   present(state: string | undefined): void
   others(): readonly unknown[]
   undo(): boolean
@@ -65,7 +67,6 @@ export interface SdkPage {
   close(): Promise<void>
 }
 
-let sockets = 0
 let running = false
 let holding = false
 const PageSocket = globalThis.WebSocket
@@ -102,15 +103,29 @@ async function hold(name: string): Promise<void> {
 }
 
 const sdk: SdkPage = {
-  start({ url, nodeId, database, id = 'shared', type = 'doc', lacks, answerMsMax, markDelayMs = 20, overHttp }) {
+  start({
+    url,
+    nodeId,
+    database,
+    id = 'shared',
+    type = 'doc',
+    lacks,
+    answerMsMax,
+    markDelayMs = 20,
+    overHttp,
+    isLite,
+  }) {
     const platform: BrowserStorageOptions['platform'] = lacks === undefined ? {} : { [lacks]: undefined }
     client = createClient({
       url,
       tenant: 'acme',
       nodeId,
-      storage: browserStorage({ name: database, platform, ...(answerMsMax && { limits: { answerMsMax } }) }),
+      storage: (isLite ? pageStorage : browserStorage)({
+        name: database,
+        platform,
+        ...(answerMsMax && { limits: { answerMsMax } }),
+      }),
       openSocket: (to) => {
-        sockets += 1
         return overHttp ? openHttp(to) : (new PageSocket(to) as never)
       },
       limits: { connectRetryMsMin: 20, connectRetryMsMax: 200, markDelayMs },
@@ -160,7 +175,6 @@ const sdk: SdkPage = {
     holding = false
   },
   deviceId,
-  sockets: () => sockets,
   present: (state) => doc.presence.set(state),
   others: () => [...doc.presence.others.values()].map(({ state }) => state),
   undo: () => doc.undo.undo(),

@@ -74,17 +74,17 @@ it('works in memory while no lock is granted', async () => {
   await tab.leave()
 })
 
-it('works in memory while the tab that has the storage stands still, and goes on with what that has', async () => {
+it('works while another tab stands still', async () => {
   const options = { url: line().url, nodeId: 'still', database: 'still', id: 'still' }
-  const leader = await started(options)
-  leader.edit(['kept before'])
-  await leader.durable()
+  const first = await started(options)
+  first.edit(['kept before'])
+  await first.durable()
   const tab = await newTab()
-  const resume = await pause(leader)
+  const resume = await pause(first)
   expect(await tab.start({ ...options, answerMsMax: 1_000 })).toBeUndefined()
   tab.edit(['made'])
   await resume()
-  await leader.leave()
+  await first.leave()
   const after = await tab.until(({ durable, items }) => durable && items.length === 2, 'both edits')
   expect(after.items.toSorted()).toEqual(['kept before', 'made'])
   await tab.leave()

@@ -1,5 +1,5 @@
 // Release test: opens many pages.
-/** Several tabs on one storage in real Chromium: one connection, one writer, and edits that are shared at once. */
+/** Several tabs on one storage in real Chromium: edits are shared at once, and any tab delivers them. */
 import { afterEach, describe, expect, it } from 'vitest'
 import { pace } from '../../../../scripts/vitest/pace.ts'
 import { sdkPages, type Tab } from './pages.ts'
@@ -43,7 +43,7 @@ describe('several tabs', () => {
     expect(await tab.deviceId()).toBe(nodeId)
   })
 
-  it('share edits while offline, and one connection delivers all of them once', async () => {
+  it('share edits while offline, and deliver all of them once', async () => {
     line().cut()
     const [one, two, three] = (await tabs('share', 3)) as [Tab, Tab, Tab]
     await Promise.all([one.edit(['one']), two.edit(['two 1', 'two 2']), three.edit(['three'])])
@@ -54,8 +54,6 @@ describe('several tabs', () => {
     expect(await Promise.all([one.saved(), two.saved(), three.saved()])).toEqual([undefined, undefined, undefined])
     for (const tab of [one, two, three]) await tab.until((s) => s.pending === 0 && s.connection === 'live', 'stored')
     expect(await stored('share')).toMatchObject({ items, visits: 4 })
-    const opened = await Promise.all([one, two, three].map((tab) => tab.sockets()))
-    expect(opened.filter((count) => count > 0).length).toBe(1)
   })
 
   it.each([
@@ -76,7 +74,7 @@ describe('several tabs', () => {
         await new Promise((resolve) => tab.page.once('crash', resolve))
       },
     ],
-  ])('go on when the tab that led is %s, offline and with edits that nobody stored', async (how, end) => {
+  ])('go on when the first tab is %s, offline and with edits that nobody stored', async (how, end) => {
     const id = `led-${how.length}`
     const [one, two, three] = (await tabs(id, 3)) as [Tab, Tab, Tab]
     await one.edit(['one'])
@@ -87,7 +85,6 @@ describe('several tabs', () => {
     await Promise.all([one.durable(), two.durable(), three.durable()])
     await same([one, two, three], 4)
     await end(one)
-    // At once, while the next one takes over.
     await Promise.all([two.edit(['two after']), three.edit(['three after'])])
     await same([two, three], 6)
     line().restore()
@@ -102,7 +99,7 @@ describe('several tabs', () => {
     await same([two, three, four], 7)
   })
 
-  it('an offline edit outlives the reload of its tab and the end of the one that led meanwhile', async () => {
+  it('an offline edit outlives the reload of its tab and the end of the other one', async () => {
     const [one, two] = (await tabs('reloaded', 2)) as [Tab, Tab]
     await one.edit(['before'])
     await one.saved()
@@ -125,7 +122,7 @@ describe('several tabs', () => {
     expect(await stored('reloaded')).toEqual({ items, hash, visits: 3 })
   })
 
-  it('an edit of a document that was deleted meanwhile is set aside by the tab that takes over, too', async () => {
+  it('an edit of a document that was deleted meanwhile is set aside by the tab that remains', async () => {
     const [one, two] = (await tabs('lives', 2)) as [Tab, Tab]
     await one.edit(['first life'])
     await one.saved()
@@ -213,7 +210,7 @@ describe('several tabs', () => {
       const state = await tab.until(({ items, connection }) => items.length === 0 && connection === 'live', 'dropped')
       expect(state).toMatchObject({ refused: [], pending: 0, visits: 0 })
     }
-    // What is written now is written under other actors, which the leading tab was told of.
+    // What is written now is written under other actors.
     await two.edit(['again'])
     await two.durable()
     expect(await two.saved()).toBe('CLIENT_REFUSED')
@@ -260,7 +257,7 @@ describe('several tabs', () => {
     expect(await two.forget('forgotten')).toBeUndefined()
   })
 
-  it('what a tab had not handed in when it closed reaches the storage though the tab that led is gone', async () => {
+  it('what a tab had not written when it closed reaches the storage once that answers', async () => {
     const [one, two] = (await tabs('handed', 2)) as [Tab, Tab]
     await one.holdWrites()
     await two.edit(['late'])
@@ -280,6 +277,8 @@ describe('several tabs', () => {
     expect(await two.state()).toMatchObject({ connection: 'refused', durable: false, error: 'CLIENT_STORAGE_LOCKED' })
     await one.edit(['one'])
     expect(await one.saved()).toBeUndefined()
+    await one.leave()
+    expect(await (await started(options)).state()).toMatchObject({ items: ['one'], durable: true })
   })
 })
 

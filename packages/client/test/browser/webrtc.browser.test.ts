@@ -113,8 +113,8 @@ onLoopback(import.meta.url, () => {
     await ben.shows({ body: '>AnnBen' })
     await restart()
     await ben.call('saved')
-    expect(await stored()).toBe('>Ben')
-    await ben.shows({ body: '>Ben' })
+    expect(await stored()).toBe('>AnnBen')
+    await ben.shows({ body: '>AnnBen' })
   })
 
   it.each(['chromium', 'firefox'])('carries 20 MB to %s', async (engine) => {

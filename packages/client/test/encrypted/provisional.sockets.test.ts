@@ -155,21 +155,24 @@ it('takes only new envelopes with edits', async () => {
   expect(ben.port.offer(files)).toBe('applied')
 })
 
-it('repeats the edits of two tabs once, and parks what had not reached the leader', async () => {
+it('repeats the edits of two tabs once, and parks what was not written yet', async () => {
   const { ann, ben, witness } = await startRoom()
-  const leader = ben.doc
+  const { doc: leader, port } = ben
   await ben.browser.toggleTab()
   await show(ann, ben, 'A')
+  await expectBody(leader, '>A')
   type(leader, '1')
   await expectBody(ben.doc, '>A1')
   type(ben.doc, '2')
   await ben.doc.durable()
-  ben.isSplit = true
-  type(ben.doc, '3')
-  await bridgeOf(ben.doc).flush()
-  ben.giveUp()
+  const end = leader.subscribe(({ origin }) => {
+    if (origin !== 'reset') return
+    end()
+    type(ben.doc, '3')
+    bridgeOf(ben.doc).outbox.flush()
+  })
+  ben.giveUp(port)
   await expectBody(ben.doc, '>12')
-  ben.isSplit = false
   expect(await converge(witness, ben.browser)).toBe('>12')
   await expect.poll(() => leader.refused.list).toMatchObject([{ patches: [{ value: '3' }] }])
   await ben.browser.restart()

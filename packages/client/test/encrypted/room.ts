@@ -18,8 +18,6 @@ export class Peer {
   browser!: Browser
   port!: ProvisionalDocument
   readonly withdrawn: Dot[] = []
-  /** While set, the changes of other tabs do not reach the leader. */
-  isSplit = false
 
   async join(world: World, user: string, waitMsMax: number): Promise<this> {
     const source = (port: ProvisionalDocument) => {
@@ -28,7 +26,6 @@ export class Peer {
     }
     this.browser = await world.add(user, {
       onTab: (client) => addSource(client, source, { waitMsMax }),
-      misses: (body) => this.isSplit && body?.is === 'changes' && 'changes' in body,
     })
     return this
   }
@@ -46,8 +43,8 @@ export class Peer {
   }
 
   /** Removes all provisional changes. */
-  giveUp(): void {
-    this.port.withdraw([...this.port.version().entries()].map(([actor]) => ({ actor, counter: 1 })))
+  giveUp(port = this.port): void {
+    port.withdraw([...port.version().entries()].map(([actor]) => ({ actor, counter: 1 })))
   }
 }
 

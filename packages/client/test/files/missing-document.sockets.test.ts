@@ -8,6 +8,7 @@ import { type FileValue, openFiles } from '../../src/files.ts'
 import { startProxy } from '../support/proxy.ts'
 
 const schema = defineSchema({ cover: lww<FileValue>(), title: lww<string>() })
+const WITHOUT_OUTBOX = { sendingDocumentsMax: 0 }
 
 /** Ann's device adds a file to `plan` offline and is shut down. */
 async function addOffline({ exists }: { readonly exists: boolean }) {
@@ -16,8 +17,8 @@ async function addOffline({ exists }: { readonly exists: boolean }) {
   onTestFinished(() => line.close())
   const [store, storage] = [memoryStore(), memoryFileStorage()]
   vi.spyOn(store, 'close').mockResolvedValue()
-  const start = (url = server.url) => {
-    const client = server.client('ann', { url, storage: store })
+  const start = (url = server.url, limits = {}) => {
+    const client = server.client('ann', { url, storage: store, limits })
     return { client, files: openFiles(client, { storage, limits: { retryMsMin: 10, retryMsMax: 100 } }) }
   }
   const { client, files } = start(line.url)
@@ -36,7 +37,7 @@ async function addOffline({ exists }: { readonly exists: boolean }) {
 
 test('a file waits for a document that was created offline, and lets other files pass', async () => {
   const { server, start, photo } = await addOffline({ exists: false })
-  const { client, files } = start()
+  const { client, files } = start(server.url, WITHOUT_OUTBOX)
   const onSaved = vi.fn()
   const saved = files.saved().then(onSaved)
   await files.add('other', Uint8Array.of(4))
@@ -80,7 +81,7 @@ test.each(['open', 'forgotten'])('a retried file stays refused while its id has 
 
 test('a file that waits for its document does not reach a closed one of somebody else', async () => {
   const { server, start, photo } = await addOffline({ exists: false })
-  const { files } = start()
+  const { files } = start(server.url, WITHOUT_OUTBOX)
   await expect.poll(() => files.uploads.list).toMatchObject([{ error: { problem: { code: 'NOT_FOUND' } } }])
   await files.close()
   await server.call('bob', 'PUT', 'docs/plan', { type: 'doc', value: {} })

@@ -61,10 +61,15 @@ test.each(['sent', 'unsent'])(
     if (state === 'sent') await ann.saved('x')
     await ann.restart(() => world.restore(backup))
     await ann.connect()
-    await expect.poll(() => codesOf(ann)).toEqual(['DOCUMENT_BEHIND', 'DOCUMENT_BEHIND'])
-    if (state === 'sent') await ann.files.saved()
-    expect(await world.get('eve', 'x', 'private')).toBe(404)
-    await ann.open('x')
+    if (state === 'sent') {
+      await expect.poll(() => codesOf(ann)).toEqual(['DOCUMENT_BEHIND', 'DOCUMENT_BEHIND'])
+      await ann.files.saved()
+      expect(await world.get('eve', 'x', 'private')).toBe(404)
+      await ann.open('x')
+    } else {
+      // The outbox brings the document back by itself.
+      for (let status = 404; status !== 403; status = await world.get('eve', 'x', 'private')) expect(status).toBe(404)
+    }
     await expect.poll(() => world.get('ann', 'x', 'private')).toBe(200)
     expect(await world.get('eve', 'x', 'private')).toBe(403)
   },

@@ -10,7 +10,6 @@ import { type Client, type ClientOptions, createClient, type Host, type OpenDoc 
 import { type DocRecord, readRecord, recordName } from '../../src/local/records.ts'
 import { openSocket } from '../../src/node.ts'
 import { Bus, type TabsPlatform } from '../../src/tabs/bus.ts'
-import { pageLocks } from '../../src/tabs/page-locks.ts'
 import { sharedStorage } from '../../src/tabs/shared-storage.ts'
 import { LocalStorage } from '../support/local-storage.ts'
 import { webLocks } from '../support/locks.ts'
@@ -49,7 +48,7 @@ export class Computer {
   async open(): Promise<Page> {
     const { url, id, markDelayMs } = this.#options
     const life = new AbortController()
-    const { locks, letGo } = pageLocks(this.#locks)
+    const locks = this.#locks
     const request = (...args: Parameters<LockManager['request']>) =>
       life.signal.aborted
         ? never
@@ -57,7 +56,7 @@ export class Computer {
     const bus = new Bus(this.#name, { locks: { request }, BroadcastChannel } as unknown as TabsPlatform)
     vi.stubGlobal('localStorage', this.#localStorageOf(life.signal))
     const storage = {
-      ...sharedStorage(bus, async () => this.#storeOf(life.signal), 30_000),
+      ...sharedStorage(bus, async () => this.#storeOf(life.signal)),
       writeAhead: pageWriteAhead(this.#name, (actor) => bus.isFree(`actor/${actor}`)),
     }
     const limits = {
@@ -82,7 +81,6 @@ export class Computer {
         this.pages.delete(page)
         life.abort()
         bus.close()
-        letGo()
       },
     }
     this.pages.add(page)
@@ -97,6 +95,7 @@ export class Computer {
   /** Leaves all pages. Writes under way are aborted, as the IndexedDB store does. */
   leave(): void {
     for (const run of this.#onHide) run()
+    this.#onHide.clear()
     this.crash()
   }
 

@@ -5,31 +5,34 @@ import type { Store } from '@joinery/sync'
 import { describe, expect, it } from 'vitest'
 import { type FakeHost, fakeHost, settle } from '../../../http-client/test/support/fake-host.ts'
 import { defaultLiveLimits, type LiveLimits } from '../../src/client/limits.ts'
+import { loadRecord } from '../../src/local/load.ts'
 import { LogWriter } from '../../src/local/log-writer.ts'
 import type { LocalChange } from '../../src/local/pending-changes.ts'
-import { type DocRecord, documentKey, type ParkedEdit, readRecord, recordName } from '../../src/local/records.ts'
+import { documentKey, type ParkedEdit, readRecord, recordName } from '../../src/local/records.ts'
+import { StoredDocument } from '../../src/local/stored-document.ts'
 import { readStored } from '../../src/local/stored-log.ts'
 import { flakyStore } from './support.ts'
 
 const actor = actorId(replicaId('anna'), new Uint8Array(12))
-const record: DocRecord = { generation: 0, actor, epoch: 'e', stored: 0, former: [] }
 const parked: ParkedEdit = { id: 'a', code: 'forked', message: '', madeAtMs: 0, patches: [], change: '' }
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
 
 interface WriterOptions {
   readonly limits?: Partial<LiveLimits>
   readonly host?: FakeHost
-  readonly from?: DocRecord
   readonly onError?: (error: unknown) => void
 }
 
 /** A document that is a list of texts. */
-async function openLog(store: Store, { limits, host = fakeHost(), from = record, onError }: WriterOptions = {}) {
+async function openLog(store: Store, { limits, host = fakeHost(), onError }: WriterOptions = {}) {
   const errors: unknown[] = []
-  const stored = await readStored(store, documentKey('acme', 'doc', from.generation))
-  const { log = [] } = stored?.content ?? {}
+  const found = await loadRecord(store, 'acme', 'doc')
+  const generation = found?.generation ?? 0
+  const head = await store.head(documentKey('acme', 'doc', generation))
+  const stored = new StoredDocument(store, 'acme', 'doc', { found, generation, head, parts: [] })
   const source = {
-    incarnation: log[0]?.incarnation ?? 'one',
+    actor,
+    incarnation: head?.incarnation ?? 'one',
     pending: [] as LocalChange[],
     text: '',
     snapshot: () => ({ change: Buffer.from(source.text), attributes: '' }),
@@ -37,17 +40,20 @@ async function openLog(store: Store, { limits, host = fakeHost(), from = record,
       for (const change of changes) change.state = 'written'
     },
   }
-  const writer = new LogWriter(
-    {
-      ...{ tenant: 'acme', id: 'doc', host, limits: { ...defaultLiveLimits, ...limits } },
-      source: () => source,
-      onError: (error) => {
-        errors.push(error)
-        onError?.(error)
-      },
+  const writer: LogWriter = new LogWriter({
+    host,
+    limits: { ...defaultLiveLimits, ...limits },
+    source: () => source,
+    drawName: () => 'name',
+    async exclusively(write) {
+      await stored.read(() => true)
+      await write(stored, 'epoch')
     },
-    { store, record: from, version: stored?.head.version ?? 0, entries: log.length, bytes: 0 },
-  )
+    onError: (error) => {
+      errors.push(error)
+      onError?.(error)
+    },
+  })
   const changeOf = (text: string): LocalChange => ({
     ...{ bytes: Buffer.from(text), actor, first: 1, last: 1, timeMicros: 0, order: 0, restamped: false },
     state: 'made',
@@ -57,18 +63,14 @@ async function openLog(store: Store, { limits, host = fakeHost(), from = record,
     source.pending.push(changeOf(text))
     return writer.write()
   }
-  const replaceBy = (incarnation: string, texts: readonly string[], marks: Partial<DocRecord>): Promise<void> => {
+  const replaceBy = (incarnation: string, texts: readonly string[], storedAtMs: number): Promise<void> => {
     source.incarnation = incarnation
     source.pending = texts.map(changeOf)
-    return writer.replace({
-      base: [],
-      pending: [...source.pending],
-      position: undefined,
-      record: marks,
-      parked: [parked],
-    })
+    writer.mark({ storedAtMs })
+    writer.restart({ base: [], pending: [...source.pending], position: undefined, parked: [parked], onWritten() {} })
+    return writer.write()
   }
-  const read = async () => (await readStored(store, documentKey('acme', 'doc', writer.record.generation)))?.content
+  const read = async () => (await readStored(store, documentKey('acme', 'doc', stored.generation)))?.content
   const texts = async (): Promise<string[]> => ((await read())?.log ?? []).map(({ change }) => textOf(change))
   return { writer, source, errors, host, edit, replaceBy, read, texts }
 }
@@ -139,7 +141,7 @@ describe('the log', () => {
   it('gets marks once after markDelayMs', async () => {
     const { store, writes } = counting(memoryStore())
     const { writer, host } = await openLog(store, { limits: { markDelayMs: 100 } })
-    for (let i = 1; i < 10; i += 1) writer.mark({ stored: i })
+    for (let i = 1; i < 10; i += 1) writer.mark({}, [{ actor, last: i }])
     await host.advance(99)
     expect(writes).toEqual([])
     await host.advance(1)
@@ -158,7 +160,7 @@ describe('the log', () => {
       await host.advance(wait)
     }
     expect([source.pending[0]?.state, errors.length]).toEqual(['made', 5])
-    writer.abandon()
+    writer.loop.end('abandoned')
     await expect(writer.flush()).rejects.toMatchObject({ code: 'CLIENT_STORAGE' })
   })
 
@@ -167,7 +169,7 @@ describe('the log', () => {
     disk.isFull = true
     const onError = () => {
       disk.isFull = false
-      writer.abandon()
+      writer.loop.end('abandoned')
     }
     const { writer, edit, texts } = await openLog(disk.store, { onError })
     void edit('a')
@@ -205,11 +207,11 @@ describe('the log', () => {
       const { writer, edit, replaceBy } = await openLog(store)
       for (const text of ['a', 'b']) void edit(text)
       await settle()
-      void replaceBy('two', ['c', 'd'], { stored: 7, former: [] })
+      void replaceBy('two', ['c', 'd'], 7)
       await settle()
       void edit('e')
       await settle()
-      writer.abandon()
+      writer.loop.end('abandoned')
       await settle()
       await store.close()
       return writes.length
@@ -220,13 +222,12 @@ describe('the log', () => {
       const medium = memoryMedium()
       await write(medium, diesAt)
       const store = memoryStore({ medium })
-      const text = await store.value(recordName('acme', 'doc'))
-      const from = text === undefined ? record : readRecord(text)
-      const { edit, replaceBy, texts } = await openLog(store, { from })
-      found.add(`${(await texts()).join('')} ${from.stored}`)
+      const from = await loadRecord(store, 'acme', 'doc')
+      const { edit, replaceBy, texts } = await openLog(store)
+      found.add(`${(await texts()).join('')} ${from?.storedAtMs ?? 0}`)
       // And it goes on from there.
       await edit('z')
-      await replaceBy('three', ['y'], { stored: 9, former: [] })
+      await replaceBy('three', ['y'], 9)
       expect(await texts()).toEqual(['y'])
       await store.close()
     }

@@ -1,4 +1,4 @@
-/** The tabs of a browser on one origin, in one process: clients that share a storage and a connection. */
+/** The tabs of a browser on one origin, in one process: clients that share a storage. */
 import { BroadcastChannel } from 'node:worker_threads'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
@@ -18,22 +18,26 @@ export interface TabOptions extends Partial<ClientOptions> {
   readonly hasStorage?: () => boolean
   /** Keeps edits in `localStorage` until they are written, as pages do. The test has to provide that global. */
   readonly writesAhead?: boolean
-  /** Whether a message of another tab is lost. */
-  readonly misses?: (body: { readonly is?: string }) => boolean
+  /** While this returns true, the messages of other tabs are lost. */
+  readonly misses?: () => boolean
 }
 
 export interface Origin {
   readonly medium: MemoryMedium
+  /** Opens the shared store for one tab. Tests may replace its methods. */
+  store(): Store
   openTab(options?: TabOptions): Client
   close(): Promise<void>
 }
+
+const METHODS = ['head', 'log', 'snapshot', 'value', 'values', 'setValue', 'commit', 'compact'] as const
 
 function channelThat(misses: TabOptions['misses']): typeof BroadcastChannel {
   return class extends BroadcastChannel {
     constructor(name: string) {
       super(name)
       this.addEventListener('message', (event) => {
-        if (misses?.((event as MessageEvent).data.body)) event.stopImmediatePropagation()
+        if (misses?.()) event.stopImmediatePropagation()
       })
     }
   }
@@ -44,11 +48,24 @@ export function newOrigin(url = closedUrl): Origin {
   const locks = webLocks()
   const medium = memoryMedium()
   const tabs: Client[] = []
+  const users = new Set<object>()
+  let shared: Store
+  function store(): Store {
+    if (users.size === 0) shared = memoryStore({ medium })
+    const own = {
+      ...Object.fromEntries(METHODS.map((method) => [method, shared[method].bind(shared)])),
+      identity: { ...shared.identity, continuous: true },
+      close: async () => void (users.delete(own) && users.size === 0 && (await shared.close())),
+    }
+    users.add(own)
+    return own as unknown as Store
+  }
   return {
     medium,
-    openTab({ openStore = async () => memoryStore({ medium }), hasStorage, writesAhead, misses, ...options } = {}) {
+    store,
+    openTab({ openStore = async () => store(), hasStorage, writesAhead, misses, ...options } = {}) {
       const bus = new Bus(name, { locks, BroadcastChannel: channelThat(misses) } as unknown as TabsPlatform)
-      const shared = sharedStorage(bus, openStore, 30_000)
+      const shared = sharedStorage(bus, openStore)
       const storage = {
         ...shared,
         ...(hasStorage && { open: async () => (hasStorage() ? shared.open() : undefined) }),

@@ -40,7 +40,7 @@ async function atServer(): Promise<string[]> {
   return sorted(doc)
 }
 
-it.each(['the one that leads', 'the other'])('both show it, and an edit in %s brings it along', async (which) => {
+it.each(['the first', 'the other'])('both show it, and an edit in %s brings it along', async (which) => {
   line.cut()
   const [one, two] = [await tab(), await tab()]
   expect([sorted(one.doc), sorted(two.doc)]).toEqual([
@@ -56,7 +56,7 @@ it.each(['the one that leads', 'the other'])('both show it, and an edit in %s br
   expect(await atServer()).toEqual(['Done', 'Later', 'To do'])
 })
 
-it('goes along with an edit in a tab that takes over', async () => {
+it('goes along with an edit in the tab that remains', async () => {
   line.cut()
   const [one, two] = [await tab(), await tab()]
   await one.tab.close()
@@ -70,11 +70,11 @@ it('goes along with an edit in a tab that takes over', async () => {
   expect(await atServer()).toEqual(['Done', 'Later', 'To do'])
 })
 
-it('makes no document while nobody edits, whichever tab leads', async () => {
+it('makes no document while nobody edits', async () => {
   const [one, two] = [await tab(), await tab()]
   await two.doc.loaded
   await one.tab.close()
-  await until(() => two.doc.status.connection === 'live', 'it leads')
+  await until(() => two.doc.status.connection === 'live')
   expect(await atServer()).toEqual([])
 })
 

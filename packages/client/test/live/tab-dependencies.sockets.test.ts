@@ -1,8 +1,5 @@
-/**
- * Edits of one tab that reach the document leader before the changes that they depend on. All must reach the server.
- */
+/** Edits of one tab that depend on changes which the log does not have yet. All must reach the server. */
 import { defineSchema, defineSeed, orSet } from '@joinery/core'
-import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
@@ -52,7 +49,7 @@ async function openTab(options: TabOptions = {}, isSeeded = false): Promise<Tab>
 async function openEndingTab(isSeeded = false): Promise<Tab & { stopWrites(): void }> {
   let isStopped = false
   const openStore = async (): Promise<Store> => {
-    const store = memoryStore(origin)
+    const store = origin.store()
     const { commit } = store
     const stoppable: Store['commit'] = (...args) =>
       isStopped ? Promise.reject(new Error('stopped')) : commit.apply(store, args)
@@ -76,7 +73,7 @@ async function expectEverywhere(tabs: readonly Tab[], expected: readonly string[
   await expect.poll(() => Object.keys(localStorage)).toEqual([])
 }
 
-it('sends an edit of a closed tab that depends on an unwritten edit of an open tab', async () => {
+it('sends an edit of a closed tab that depends on an edit of an open tab', async () => {
   const [one, two, three] = [await openEndingTab(), await openTab(), await openTab()]
   add(one, 'first')
   await one.doc.saved()
@@ -120,33 +117,15 @@ it('sends the seed with the first edit, which a closed tab left behind', async (
   await expectEverywhere([two], ['seed', 'closed'])
 })
 
-it('sends an edit that depends on an update which the next document leader has missed', async () => {
-  let isMissing = false
-  let handovers = 0
-  const misses: TabOptions['misses'] = ({ is }) => {
-    if (is === 'changes') handovers += 1
-    return isMissing && is === 'changes'
-  }
-  const [one, two, three] = [await openEndingTab(), await openTab({ misses }), await openTab()]
-  add(one, 'first')
-  await Promise.all([ben, two, three].map((tab) => shows(tab, 'first')))
-  one.stopWrites()
-  isMissing = true
-  handovers = 0
-  add(ben, 'update')
-  await shows(three, 'update')
-  await until(() => handovers > 0, 'the update is missed')
+it('loses nothing when a tab misses the announcements of the others', async () => {
+  const [one, two] = [await openTab(), await openTab({ misses: () => true })]
   line.cut()
-  await one.tab.close()
-  isMissing = false
-  handovers = 0
-  add(three, 'ahead')
-  // Once this is back in the third tab, the new leader has answered what that tab handed over.
-  add(two, 'leader')
-  await shows(three, 'leader')
-  await until(() => handovers > 0, 'the edit is handed over')
+  add(one, 'first')
+  await one.doc.durable()
+  add(two, 'second')
+  await Promise.all([shows(one, 'second'), shows(two, 'first')])
   line.restore()
-  await expectEverywhere([two, three], ['first', 'update', 'ahead', 'leader'])
+  await expectEverywhere([one, two], ['first', 'second'])
 })
 
 it('sends the edit of another tab before what a listener changes in response', async () => {

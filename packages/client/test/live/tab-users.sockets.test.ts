@@ -1,6 +1,5 @@
-/** Somebody else signs in while several tabs share a storage and a connection. */
+/** Somebody else signs in while several tabs share a storage. */
 import { defineSchema, orSet } from '@joinery/core'
-import { memoryStore } from '@joinery/storage/memory'
 import { afterEach, expect, it } from 'vitest'
 import { pace } from '../../../../scripts/vitest/pace.ts'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
@@ -100,7 +99,7 @@ it("gives a tab that was opened before anybody signed in no right to the first p
   origin = newOrigin(at.url)
   const { token, signIn } = laterToken()
   // Reading who was the first takes longer than subscribing and sending.
-  const store = memoryStore({ medium: origin.medium })
+  const store = origin.store()
   const value = store.value.bind(store)
   store.value = async (name) => {
     if (name === userName('acme')) await pace(100)
@@ -124,16 +123,16 @@ it("gives a tab that was opened before anybody signed in no right to the first p
 it('opens the storage after a tab was closed while it recorded who signed in', async () => {
   const at = await startPeople()
   origin = newOrigin(at.url)
-  const store = memoryStore({ medium: origin.medium })
+  const store = origin.store()
   const setValue = store.setValue.bind(store)
   let isStalled = false
   store.setValue = (name, text) => {
     isStalled ||= text?.includes('user:ben') === true
     return text?.includes('user:ben') ? new Promise(() => {}) : setValue(name, text)
   }
-  await origin.openTab({ user: 'ann', auth: 'ann', openStore: async () => store }).unsent()
+  await origin.openTab({ user: 'ann', auth: 'ann' }).unsent()
   const { token, signIn } = laterToken()
-  const tab = origin.openTab({ auth: () => token })
+  const tab = origin.openTab({ auth: () => token, openStore: async () => store })
   await tab.open('doc', schema).ready
   signIn('ben')
   await until(() => isStalled)
@@ -141,7 +140,7 @@ it('opens the storage after a tab was closed while it recorded who signed in', a
   expect(await origin.openTab({ user: 'cy', auth: 'cy' }).unsent()).toEqual([])
 })
 
-it('keeps edits that are made while a tab takes over a copy that was replaced', async () => {
+it('keeps edits that are made while a tab reads a copy that another has replaced', async () => {
   const at = await startPeople()
   const elsewhere = at.client('ben').open('doc', schema)
   await elsewhere.ready
@@ -149,32 +148,24 @@ it('keeps edits that are made while a tab takes over a copy that was replaced', 
   await elsewhere.saved()
   origin = newOrigin(at.url)
   const { token, signIn } = laterToken()
-  const store = memoryStore({ medium: origin.medium })
+  const store = origin.store()
   const values = store.values.bind(store)
   let onRead = (): void => {}
   store.values = (prefix) => {
     onRead()
     return values(prefix)
   }
-  const options = { auth: () => token }
-  const leader = origin.openTab({ ...options, openStore: async () => store }).open('doc', schema)
-  await leader.ready
-  leader.change((root) => root.tags.add('first'))
-  let isMissing = false
-  const follower = origin.openTab({ ...options, misses: ({ is }) => isMissing && is === 'state' }).open('doc', schema)
-  await follower.ready
-  await until(() => follower.root.tags.has('first'))
-  isMissing = true
-  signIn('ann')
-  await leader.saved()
-  const made: string[] = []
+  const first = origin.openTab({ auth: () => token }).open('doc', schema)
+  await first.ready
+  first.change((root) => root.tags.add('first'))
+  const second = origin.openTab({ auth: () => laterToken().token, openStore: async () => store }).open('doc', schema)
+  await until(() => second.root.tags.has('first'))
   onRead = () => {
-    made.push(`edit ${made.length}`)
-    follower.change((root) => root.tags.add(made.at(-1) as string))
+    onRead = () => {}
+    second.change((root) => root.tags.add('meanwhile'))
   }
-  await leader.close()
-  await until(() => follower.root.tags.has('there'))
-  const kept = JSON.stringify([follower.toJSON(), follower.refused.list])
-  expect(made.length).toBeGreaterThan(1)
-  expect(made.filter((edit) => !kept.includes(edit))).toEqual([])
+  signIn('ann')
+  for (const doc of [first, second, elsewhere]) {
+    await expect.poll(() => doc.toJSON().tags?.toSorted()).toEqual(['first', 'meanwhile', 'there'])
+  }
 })

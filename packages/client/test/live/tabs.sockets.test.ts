@@ -1,11 +1,10 @@
-/** Tabs where something goes wrong while one takes over from another. */
+/** Tabs that write to one storage. */
 import { defineSchema, orSet } from '@joinery/core'
-import { memoryStore } from '@joinery/storage/memory'
 import { type DocumentKey, StoreError } from '@joinery/sync'
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, beforeEach, expect, it } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
-import { TabLeader } from '../../src/tabs/tab-leader.ts'
-import { newOrigin, type Origin } from './origin.ts'
+import type { DocOf } from '../../src/index.ts'
+import { newOrigin, type Origin, type TabOptions } from './origin.ts'
 import { until } from './support.ts'
 
 const schema = defineSchema({ tags: orSet<string>() })
@@ -24,50 +23,66 @@ async function kept(): Promise<unknown> {
   return doc.toJSON()
 }
 
-it('keeps what is edited after the tab with the storage ended, though it opens only at the third attempt', async () => {
-  const one = origin.openTab()
-  await one.open('doc', schema).ready
-  let attempts = 0
-  const two = origin.openTab({
-    async openStore() {
-      attempts += 1
-      if (attempts < 3) throw new StoreError('STORE_FULL', 'no room')
-      return memoryStore(origin)
-    },
-  })
-  const doc = two.open('doc', schema)
+async function openDoc(options?: TabOptions) {
+  const doc = origin.openTab(options).open('doc', schema)
   await doc.ready
-  const seen: unknown[] = []
-  two.onStatus(() => seen.push(two.status.lastError?.code))
-  await one.close()
-  doc.change((root) => root.tags.add('late'))
-  await doc.durable()
-  expect(doc.status.durable).toBe(0)
-  expect(seen).toContain('CLIENT_STORAGE_FULL')
-  await until(() => two.status.lastError?.code !== 'CLIENT_STORAGE_FULL', 'well again')
-  expect(await kept()).toEqual({ tags: ['late'] })
+  return doc
+}
+
+const tagsOf = (doc: DocOf<typeof schema>) => doc.toJSON().tags?.toSorted().join()
+
+it('merges a document that several tabs create at the same moment', async () => {
+  const docs = [await openDoc(), await openDoc(), await openDoc()]
+  for (const [i, doc] of docs.entries()) doc.change((root) => root.tags.add(`${i}`))
+  await expect.poll(() => docs.map(tagsOf)).toEqual(['0,1,2', '0,1,2', '0,1,2'])
+  expect(docs.map(({ status }) => status.pending)).toEqual([3, 3, 3])
 })
 
-it('opens new tabs, for themselves, while the tab that is to have the storage cannot open it', async () => {
-  const one = origin.openTab()
-  await one.open('doc', schema).ready
-  const two = origin.openTab({ openStore: () => Promise.reject(new StoreError('STORE_IO', 'lost')) })
-  await two.open('doc', schema).ready
-  await one.close()
-  await until(() => two.status.lastError !== undefined, 'it says so')
-  const three = origin.openTab()
-  const doc = three.open('doc', schema)
-  await doc.ready
-  expect(three.status.storage.durable).toBe(false)
+it('stores an update once, although every tab receives it', async () => {
+  const at = await startPeople()
+  const ben = at.client('ben').open('doc', schema)
+  await ben.ready
+  ben.change((root) => root.tags.add('a'))
+  await ben.saved()
+  origin = newOrigin(at.url)
+  const docs = [await openDoc({ auth: 'anna' }), await openDoc({ auth: 'anna' })]
+  const store = origin.store()
+  const entriesWith = async (tags: string) => {
+    await until(() => docs.every((doc) => doc.status.connection === 'live' && tagsOf(doc) === tags))
+    for (const doc of docs) await doc.durable()
+    return (await store.head({ tenant: 'acme', id: '0/doc' }))?.version ?? 0
+  }
+  const before = await entriesWith('a')
+  ben.change((root) => root.tags.add('b'))
+  expect(await entriesWith('a,b')).toBe(before + 1)
 })
 
-it('keeps what is edited after the tab with the document ended, though it cannot be read at first', async () => {
+it('shows other devices the latest presence of one tab, and the tabs none of their own', async () => {
+  const at = await startPeople()
+  origin = newOrigin(at.url)
+  const ben = at.client('ben').open('doc', schema)
+  const [one, two] = [await openDoc({ auth: 'anna' }), await openDoc({ auth: 'anna' })]
+  const seen = () => [...ben.presence.others.values()].map(({ state }) => state)
+  for (const [doc, state] of [
+    [one, 'one'],
+    [two, 'two'],
+    [one, 'again'],
+  ] as const) {
+    doc.presence.set(state)
+    await expect.poll(seen).toEqual([state])
+  }
+  expect([one.presence.others.size, two.presence.others.size]).toEqual([0, 0])
+  await one.close()
+  await expect.poll(seen).toEqual(['two'])
+})
+
+it('keeps what is edited although the log cannot be read at first', async () => {
   const one = origin.openTab()
   await one.open('doc', schema).ready
   let toFail = 0
   const two = origin.openTab({
     async openStore() {
-      const store = memoryStore(origin)
+      const store = origin.store()
       const { head } = store
       return Object.assign(store, {
         async head(key: DocumentKey) {
@@ -87,25 +102,22 @@ it('keeps what is edited after the tab with the document ended, though it cannot
   expect(await kept()).toEqual({ tags: ['late'] })
 })
 
-it('parks what is edited after the tab with the storage ended where that has another state by then, and says so', async () => {
-  const other = newOrigin()
-  const there = other.openTab().open('doc', schema)
-  await there.ready
-  there.change((root) => root.tags.add('another state'))
-  await other.close()
-  const one = origin.openTab()
-  const before = one.open('doc', schema)
-  await before.ready
-  before.change((root) => root.tags.add('early'))
-  await before.durable()
-  const two = origin.openTab({ openStore: async () => memoryStore({ medium: other.medium }) })
-  const doc = two.open('doc', schema)
-  await until(() => doc.root.tags.has('early'), 'in both tabs')
-  await one.close()
-  doc.change((root) => root.tags.add('late'))
-  await expect(doc.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
-  expect(doc.refused.list).toMatchObject([{ code: 'incarnation_mismatch' }])
-  expect(doc.toJSON()).toEqual({ tags: ['another state'] })
+it('parks an edit that depends on one which another tab has discarded, and says so', async () => {
+  const at = await startPeople()
+  await at.call('backend', 'PUT', 'docs/doc', { type: 'doc', value: {} })
+  await at.call('backend', 'PUT', 'docs/doc/access/user:anna', { role: 'reader' })
+  const deaf = await openDoc({ misses: () => true })
+  deaf.change((root) => root.tags.add('early'))
+  await deaf.durable()
+  const other = await openDoc({ url: at.url, auth: 'anna' })
+  await until(() => other.status.refused > 0)
+  await other.refused.discard('all')
+  deaf.change((root) => root.tags.add('late'))
+  await expect(deaf.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+  for (const doc of [deaf, other]) {
+    await expect.poll(() => doc.refused.list).toMatchObject([{ code: 'incarnation_mismatch' }])
+    expect([doc.toJSON(), JSON.stringify(doc.refused.list).includes('late')]).toEqual([{}, true])
+  }
 })
 
 it('keeps nobody out when the tab that could not open the storage is closed', async () => {
@@ -117,7 +129,7 @@ it('keeps nobody out when the tab that could not open the storage is closed', as
   expect(two.status.storage.durable).toBe(true)
 })
 
-it('tells every tab what it may do, also the one that takes over', async () => {
+it('tells every tab what it may do', async () => {
   const at = await startPeople()
   const grant = (role: string) => at.call('backend', 'PUT', 'docs/doc/access/user:anna', { role })
   await at.call('backend', 'PUT', 'docs/doc', { type: 'doc', value: {} })
@@ -155,10 +167,7 @@ it('says in every tab that edits wait for a limit, and sends them when it is rai
   await until(() => errors().every((code) => code === undefined), 'both are well again')
 })
 
-it('closes the first leader of a tab that gets its storage late, and serves other tabs', async () => {
-  // A leftover leader has no followers, so other tabs cannot notice it. It would keep observing every edit.
-  const close = vi.spyOn(TabLeader.prototype, 'close')
-  onTestFinished(() => close.mockRestore())
+it('shares the edits of a tab that gets its storage late', async () => {
   let hasStorage = false
   const one = origin.openTab({ hasStorage: () => hasStorage })
   const doc = one.open('doc', schema)
@@ -169,5 +178,4 @@ it('closes the first leader of a tab that gets its storage late, and serves othe
   const other = origin.openTab().open('doc', schema)
   await other.ready
   expect(other.toJSON()).toEqual({ tags: ['early'] })
-  expect(close).toHaveBeenCalledOnce()
 })

@@ -67,9 +67,9 @@ it('a seed with the edits on it, and nothing of a seed without any', async () =>
   takeAway()
   const stored = async (): Promise<string[]> =>
     (await next.documents('acme', { limit: 10 })).items.map(({ key }) => key.id)
-  await expect.poll(stored).toEqual(['1/edited'])
+  await expect.poll(stored).toEqual(['0/edited'])
   expect([edited.toJSON(), seen.toJSON()]).toEqual([{ title: 'Mine' }, { title: 'Untitled' }])
   expect([edited.status.pending, seen.status.pending]).toEqual([1, 0])
-  const log = await next.log({ tenant: 'acme', id: '1/edited' }, { after: 0, limit: 10 })
+  const log = await next.log({ tenant: 'acme', id: '0/edited' }, { after: 0, limit: 10 })
   expect(log).toHaveLength(2)
 })

@@ -1,10 +1,10 @@
 // Release test: starts a server for each case.
 /** What a page commits when, and what the next page finds. No delay passes unless a test shortens it. */
+import { openSnapshot } from '@joinery/core'
 import { afterEach, expect, it, vi } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
 import { partsOf } from '../../src/client/parts.ts'
 import { presentOrigin } from '../../src/files/origin.ts'
-import { AHEAD_EPOCH } from '../../src/local/records.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { Computer, type ListDoc, type Page, schema } from './computer.ts'
 import { client, until } from './support.ts'
@@ -23,6 +23,7 @@ const push = (doc: ListDoc, item: string) => doc.change(({ items }) => items.pus
 const itemsOf = (doc: ListDoc) => [...doc.root.items].filter((item) => item !== '')
 const shows = (doc: ListDoc, item: string) => until(() => itemsOf(doc).includes(item), item)
 const record = () => computer.record()
+const isInBurst = async () => (await record()).epoch.includes('/')
 
 async function pass(from: ListDoc, to: ListDoc, item: string): Promise<void> {
   push(from, item)
@@ -46,7 +47,7 @@ async function start(markDelayMs = 600_000): Promise<Page> {
 
 async function startBurst(markDelayMs?: number): Promise<Page> {
   const page = await start(markDelayMs)
-  while ((await record()).epoch !== AHEAD_EPOCH) {
+  while (!(await isInBurst())) {
     push(ben, '')
     await until(() => page.doc.root.items.length === ben.root.items.length)
   }
@@ -78,7 +79,7 @@ it('commits and ends a burst after markDelayMs', async () => {
   const { doc } = await startBurst(100)
   await pass(doc, ben, 'a')
   await pass(ben, doc, 'b')
-  await until(async () => (await record()).epoch !== AHEAD_EPOCH)
+  await until(async () => !(await isInBurst()))
   computer.cutPower()
   expect(itemsOf(await reopenOffline())).toEqual(['a', 'b'])
 })
@@ -141,7 +142,6 @@ it('gets edits back from the server after a power cut, and does not use their do
 
 it.each<[string, (doc: ListDoc) => unknown]>([
   ['localStorage is full', () => Object.assign(computer, { isLocalStorageFull: true })],
-  ['another tab is open', () => computer.open()],
   ['the page is offline', (doc) => Promise.all([line.cut(), until(() => doc.status.connection !== 'live')])],
 ])('commits each edit at once when %s', async (_, happen) => {
   const { doc } = await startBurst()
@@ -151,6 +151,32 @@ it.each<[string, (doc: ListDoc) => unknown]>([
     await until(() => doc.status.durable === 0)
   }
   expect(computer.commits).toBe(5)
+})
+
+it('shows the uncommitted edits of a burst in a tab that is opened offline', async () => {
+  const { doc } = await startBurst()
+  line.silence()
+  push(doc, 'a')
+  await shows((await computer.open()).doc, 'a')
+})
+
+it('keeps one actor over many visits, whether or not they end during a burst', async () => {
+  const visits = process.env.JOINERY_SOAK ? 10_000 : 12
+  let { doc } = await start()
+  for (let visit = 0; visit < visits; visit += 1) {
+    await until(() => doc.status.connection === 'live')
+    if (visit % 4 === 0) {
+      for (const item of ['', '', '']) push(doc, item)
+      await until(isInBurst)
+    }
+    doc.change(({ items }) => items.delete(0, items.length))
+    push(doc, `${visit}`)
+    computer.leave()
+    doc = (await computer.open()).doc
+    expect(itemsOf(doc)).toEqual([`${visit}`])
+  }
+  await shows(ben, `${visits - 1}`)
+  expect(openSnapshot(ben.snapshot()).version.size).toBe(2)
 })
 
 it('commits a large update at once', async () => {
@@ -173,7 +199,7 @@ it('sends the edit of a burst from a tab that was opened just before a crash', a
   first.crash()
   computer.onWrite = () => {}
   line.restore()
-  await (await opening).doc.saved()
+  await opening
   await shows(ben, 'a')
 })
 
@@ -192,5 +218,5 @@ it.each(['0,?', '0,AAAA', ''])('ignores %j in place of updates', async (text) =>
   computer.leave()
   for (const key of Object.keys(computer.localStorage)) computer.localStorage.setItem(key, text)
   await shows((await computer.open()).doc, 'a')
-  expect(Object.keys(computer.localStorage)).toEqual([])
+  await expect.poll(() => Object.keys(computer.localStorage).filter((key) => key.includes('updates'))).toEqual([])
 })

@@ -34,74 +34,87 @@ async function browser() {
     await tab.doc.loaded
     return tab
   }
-  const leader = await openTab()
+  const first = await openTab()
   await ben.doc.durable()
-  const change = ben.port.ownSince(leader.port.version())[0] ?? expect.fail()
-  const withdraw = (tab = leader) => tab.port.withdraw([{ actor: change.header.actor, counter: 1 }])
-  async function show(follower: Device): Promise<void> {
-    await ben.showTo(leader)
-    await until(() => follower.text === '>B')
-    follower.type('1')
-    await follower.doc.durable()
+  const change = ben.port.ownSince(first.port.version())[0] ?? expect.fail()
+  const withdraw = (tab = first) => tab.port.withdraw([{ actor: change.header.actor, counter: 1 }])
+  /** Edits in another tab while the removal is being written. */
+  function duringRemoval(edit: () => void): Promise<void> {
+    withdraw()
+    return new Promise((resolve) => {
+      const end = first.doc.subscribe(({ origin }) => {
+        if (origin !== 'reset') return
+        end()
+        resolve(edit())
+      })
+    })
   }
-  return { ben, witness, leader, change, texts, openTab, show, withdraw }
+  async function show(second: Device): Promise<void> {
+    await ben.showTo(first)
+    await until(() => second.text === '>B')
+    second.type('1')
+    await second.doc.durable()
+  }
+  return { ben, witness, first, change, texts, openTab, show, withdraw, duringRemoval }
 }
 
-it.each(['returns', 'has left'])('a new leader saves edits behind a change whose author %s', async (author) => {
-  const { ben, witness, leader, openTab, show } = await browser()
-  const follower = await openTab(author === 'returns' ? {} : { waitMsMax: 50 })
-  await show(follower)
-  const saved = follower.doc.saved()
-  await leader.client.close()
+it.each(['returns', 'has left'])('the remaining tab saves edits behind a change whose author %s', async (author) => {
+  const { ben, witness, first, openTab, show } = await browser()
+  const second = await openTab(author === 'returns' ? {} : { waitMsMax: 50 })
+  await show(second)
+  const saved = second.doc.saved()
+  await first.client.close()
   if (author === 'returns') ben.line.restore()
   await saved
-  await converge(follower, witness)
+  await converge(second, witness)
   expect(witness.text).toBe(author === 'returns' ? '>B1' : '>1')
 })
 
-it("keeps a follower's edits in order, including those that the leader has not received", async () => {
-  const { ben, witness, leader, texts, openTab, show, withdraw } = await browser()
-  const follower = await openTab()
-  await show(follower)
-  follower.doc.change(({ cards }) => cards.create({ name: 'draft' }))
-  follower.type('2')
-  await follower.doc.durable()
-  const saved = follower.doc.saved()
-  withdraw()
-  follower.type('3')
-  follower.doc.change(({ cards }) => cards.at(1)?.name.set('hers'))
-  await Promise.all([saved, follower.doc.saved()])
-  follower.type('4')
-  await converge(leader, follower, witness)
+it("keeps another tab's edits in order, including unwritten ones", async () => {
+  const { ben, witness, first, texts, openTab, show, duringRemoval } = await browser()
+  const second = await openTab()
+  await show(second)
+  second.doc.change(({ cards }) => cards.create({ name: 'draft' }))
+  second.type('2')
+  await second.doc.durable()
+  const saved = second.doc.saved()
+  await duringRemoval(() => {
+    second.type('3')
+    second.doc.change(({ cards }) => cards.at(1)?.name.set('hers'))
+  })
+  await Promise.all([saved, second.doc.saved()])
+  second.type('4')
+  await converge(first, second, witness)
   expect(witness.doc.toJSON()).toEqual({ body: '>1234', cards: [{ name: 'hers' }] })
-  await converge(ben, leader, follower, witness)
-  expect([witness.text.replace('B', ''), leader.doc.refused.list]).toEqual(['>1234', []])
+  await converge(ben, first, second, witness)
+  expect([witness.text.replace('B', ''), first.doc.refused.list]).toEqual(['>1234', []])
   await until(() => Object.keys(texts).length === 0)
 })
 
-it.each([true, false])("parks a follower's edit inside a lost record; the leader has it: %s", async (isWritten) => {
-  const { leader, openTab, show, withdraw } = await browser()
-  const follower = await openTab()
-  await show(follower)
-  follower.doc.change(({ cards }) => cards.at(0)?.name.set('renamed'))
-  if (isWritten) await follower.doc.durable()
-  withdraw()
-  await expect(follower.doc.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
-  await expect.poll(() => follower.doc.refused.list).toMatchObject([{ patches: [{ value: 'renamed' }] }])
-  expect(leader.text).toBe('>1')
+it.each([true, false])("parks another tab's edit inside a lost record; written: %s", async (isWritten) => {
+  const { first, openTab, show, duringRemoval } = await browser()
+  const second = await openTab()
+  await show(second)
+  const rename = () => second.doc.change(({ cards }) => cards.at(0)?.name.set('renamed'))
+  if (isWritten) rename()
+  await second.doc.durable()
+  await duringRemoval(() => isWritten || rename())
+  await expect(second.doc.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+  await expect.poll(() => second.doc.refused.list).toMatchObject([{ patches: [{ value: 'renamed' }] }])
+  expect(first.text).toBe('>1')
 })
 
-it.each(['leads', 'follows'])('a tab that has missed a removal drops the change when it %s next', async (role) => {
-  const { witness, leader, openTab, show, withdraw } = await browser()
-  if (role === 'follows') await openTab()
+it.each([2, 3])('a tab that has missed a removal drops the change, among %i tabs', async (tabs) => {
+  const { witness, first, openTab, show, withdraw } = await browser()
+  if (tabs === 3) await openTab()
   let isDeaf = false
-  const tab = await openTab({ misses: (body) => isDeaf && body?.is === 'state' })
+  const tab = await openTab({ misses: () => isDeaf })
   await show(tab)
   isDeaf = true
   withdraw()
   await until(() => witness.text === '>1')
   isDeaf = false
-  await leader.client.close()
+  await first.client.close()
   await until(() => tab.text === '>1')
   tab.type('2')
   await converge(tab, witness)
@@ -109,15 +122,15 @@ it.each(['leads', 'follows'])('a tab that has missed a removal drops the change 
 })
 
 it('recovers a change from the write-ahead log as provisional', async () => {
-  const { witness, leader, change, texts, openTab } = await browser()
-  leader.port.offer(change)
-  leader.type('1')
+  const { witness, first, change, texts, openTab } = await browser()
+  first.port.offer(change)
+  first.type('1')
   const entries = { ...texts }
-  await leader.doc.close()
-  await leader.client.forget('notes', { unsent: 'drop' })
-  await leader.reload()
-  await leader.doc.loaded
-  await leader.client.close()
+  await first.doc.close()
+  await first.client.forget('notes', { unsent: 'drop' })
+  await first.reload()
+  await first.doc.loaded
+  await first.client.close()
   Object.assign(texts, entries)
   const next = await openTab({ waitMsMax: 50 })
   await converge(next, witness)

@@ -196,6 +196,8 @@ it('does not withdraw a repeated edit from a page that is still offline', async 
   await shows(ben, 'a')
   type(ben, 'b')
   await shows(ann, 'ab')
+  // Ben cannot deliver what Ann has signed before this.
+  await at.call('backend', 'DELETE', 'people/user:ann/tokens')
   bensLine.restore()
   await ben.doc.saved()
   expect([bodyOf(ann), bodyOf(ben)]).toEqual(['ab', 'b'])

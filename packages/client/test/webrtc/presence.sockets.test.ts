@@ -9,7 +9,12 @@ import { until } from '../live/support.ts'
 import { linked, type Page, schema, sees, shows, startPages, type } from './pages.ts'
 
 /** Both pages see exactly one other before, during and after an outage. */
-async function expectSteady({ outage, line }: Awaited<ReturnType<typeof startPages>>, one: Page, other: Page) {
+async function expectSteady(
+  { outage, line }: Awaited<ReturnType<typeof startPages>>,
+  one: Page,
+  other: Page,
+  connected = one,
+) {
   async function move(step: number): Promise<void> {
     one.doc.presence.set(step)
     other.doc.presence.set(-step)
@@ -25,7 +30,7 @@ async function expectSteady({ outage, line }: Awaited<ReturnType<typeof startPag
   line.restore()
   await until(() => [one, other].every(({ doc }) => doc.status.connection === 'live'))
   await move(4)
-  const session = partsOf(one.client).context.session.welcome?.session
+  const session = partsOf(connected.client).context.session.welcome?.session
   await expect.poll(() => [...other.doc.presence.others.keys()]).toEqual([session])
   expect([...sizes]).toEqual([1])
 }
@@ -68,13 +73,33 @@ it('reaches a second tab, which takes over from the first', async () => {
   const openTab = () => world.attach(origin.openTab({ auth: 'anna' }))
   const [first, second, ben] = [await openTab(), await openTab(), await world.open('ben')]
   await linked(1, first, ben)
-  await expectSteady(world, second, ben)
+  await expectSteady(world, second, ben, first)
   await first.client.close()
   await linked(1, second, ben)
   await world.outage()
   type(second, 'a')
   await shows(ben, 'a')
   await Promise.all([sees(ben, 4), sees(second, -4)])
+})
+
+it('reaches a tab that is opened during an outage', async () => {
+  const world = await startPages()
+  const origin = newOrigin(world.line.url)
+  onTestFinished(() => origin.close())
+  const [first, ben] = [await world.attach(origin.openTab({ auth: 'anna' })), await world.open('ben')]
+  await linked(1, first, ben)
+  await world.outage()
+  ben.doc.presence.set('ben')
+  await sees(first, 'ben')
+  const client = origin.openTab({ auth: 'anna' })
+  connectPages(client, { RTCPeerConnection: world.network.RTCPeerConnection })
+  const second = { doc: client.open('doc', schema) }
+  await second.doc.ready
+  second.doc.presence.set('second')
+  type(second, 'a')
+  await shows(ben, 'a')
+  type(ben, 'b')
+  await Promise.all([shows(second, 'ab'), sees(second, 'ben'), sees(ben, 'second')])
 })
 
 it('works in an encrypted document', async () => {

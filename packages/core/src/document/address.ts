@@ -1,6 +1,8 @@
 /** Serializable container addresses. An address also resolves to the copy that replaces a deleted container. */
+
 import type { Container, Effect, Inverse } from '../kernel/container.ts'
 import { laterFormat } from '../kernel/later-format.ts'
+import { revertIn } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import { addressOf } from '../kernel/shared-edit-marks.ts'
@@ -60,7 +62,7 @@ export function sparedBy(root: Container, { address, inverse }: AddressedEffect,
 export function revert(root: Container, { address, inverse }: AddressedEffect): void {
   const container = follow(root, address)
   if (!container || isInDeletedNode(container)) return
-  container[$.revert]?.(root[$.place].site.anchoring?.rewrite(container, inverse) ?? inverse)
+  revertIn(container, root[$.place].site.anchoring?.rewrite(container, inverse) ?? inverse)
 }
 
 /** Whether a container is inside a deleted tree node. A write there would restore the node. */

@@ -101,25 +101,6 @@ export class CausalBuffer {
     }
     return released.reverse()
   }
-
-  /**
-   * Returns the ranges to request: dependencies of buffered changes that are neither applied nor buffered.
-   * @param known returns the highest applied counter of an actor.
-   */
-  missing(known: (actor: ActorId) => number): MissingRange[] {
-    const wanted = new Map<ActorId, number>()
-    const want = (actor: ActorId, counter: number): void => {
-      if (counter > Math.max(known(actor), wanted.get(actor) ?? 0)) wanted.set(actor, counter)
-    }
-    const own = new Map<ActorId, ChangeRecord[]>()
-    for (const change of this.#waiting.values()) {
-      const { actor, first, deps } = change.header
-      want(actor, first - 1)
-      for (const dep of deps) want(dep.actor, dep.counter)
-      pushTo(own, actor, change)
-    }
-    return [...wanted].flatMap(([actor, to]) => gaps(own.get(actor) ?? [], { actor, from: known(actor) + 1, to }))
-  }
 }
 
 const NONE: readonly ChangeRecord[] = []
@@ -141,4 +122,23 @@ function gaps(own: ChangeRecord[], { actor, from, to }: MissingRange): MissingRa
   const runs = subtractRuns([from, to], waiting)
   for (let i = 0; i < runs.length; i += 2) missing.push({ actor, from: runs[i] as number, to: runs[i + 1] as number })
   return missing
+}
+
+/**
+ * Returns the ranges to request: dependencies of buffered changes that are neither applied nor buffered.
+ * @param known returns the highest applied counter of an actor.
+ */
+export function missingFor(buffered: readonly ChangeRecord[], known: (actor: ActorId) => number): MissingRange[] {
+  const wanted = new Map<ActorId, number>()
+  const want = (actor: ActorId, counter: number): void => {
+    if (counter > Math.max(known(actor), wanted.get(actor) ?? 0)) wanted.set(actor, counter)
+  }
+  const own = new Map<ActorId, ChangeRecord[]>()
+  for (const change of buffered) {
+    const { actor, first, deps } = change.header
+    want(actor, first - 1)
+    for (const dep of deps) want(dep.actor, dep.counter)
+    pushTo(own, actor, change)
+  }
+  return [...wanted].flatMap(([actor, to]) => gaps(own.get(actor) ?? [], { actor, from: known(actor) + 1, to }))
 }

@@ -2,7 +2,7 @@
 
 import type { Patch } from '../kernel/patch.ts'
 import type { Site } from '../kernel/site.ts'
-import type { ChangeRecord } from './change.ts'
+import { type ChangeRecord, readChangeRecord } from './change.ts'
 import type { DocEvent } from './doc-types.ts'
 
 const NO_PATCHES: readonly Patch[] = []
@@ -14,6 +14,28 @@ interface Subscription {
 }
 
 const NO_LISTENERS: readonly Subscription[] = []
+
+/** `record` is not an own property, so that logged or forwarded events do not contain the change twice. */
+class ChangeEvent implements DocEvent {
+  declare readonly origin: DocEvent['origin']
+  declare readonly header: DocEvent['header']
+  declare readonly bytes: Uint8Array
+  declare readonly patches: readonly Patch[]
+  readonly #record: ChangeRecord
+
+  constructor(origin: DocEvent['origin'], record: ChangeRecord, patches: readonly Patch[]) {
+    this.origin = origin
+    this.header = record.header
+    this.bytes = record.bytes
+    this.patches = patches
+    this.#record = record
+  }
+
+  get record(): ChangeRecord {
+    // A proxy or a deep clone of the event lacks the private field.
+    return #record in this ? this.#record : readChangeRecord((this as ChangeEvent).bytes)
+  }
+}
 
 export class Events {
   #listeners: readonly Subscription[] = NO_LISTENERS
@@ -68,9 +90,7 @@ export class Events {
   }
 
   changed(origin: DocEvent['origin'], record: ChangeRecord, patches: readonly Patch[]): void {
-    const event = { origin, header: record.header, bytes: record.bytes, patches }
-    // Make `record` non-enumerable, so that logged or forwarded events do not contain the change twice.
-    this.emit(Object.defineProperty(event, 'record', { value: record, writable: true, configurable: true }))
+    this.emit(new ChangeEvent(origin, record, patches))
   }
 
   emit(event: DocEvent): void {
@@ -94,7 +114,8 @@ export class Events {
       this.#told += 1
       this.#tellOne(event)
     }
-    this.#untold.length = 0
+    // Setting the length to 0 would free the array's storage, which the next event allocates again.
+    while (this.#untold.length > 0) this.#untold.pop()
     this.#telling = false
   }
 

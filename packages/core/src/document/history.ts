@@ -26,8 +26,7 @@ const SPREAD = 0.25
 /** The part of a document that `replay` needs. */
 interface Replayed {
   subscribe(listener: (event: DocEvent) => void): unknown
-  apply(bytes: Uint8Array): unknown
-  missing(): readonly unknown[]
+  apply(bytes: Uint8Array): { readonly waiting: number }
 }
 
 export class History {
@@ -110,20 +109,13 @@ export class History {
     if (!includes(this.#past.version(), version)) refuse('CORE_PRECONDITION_FAILED', 'unknown version')
     return this.log.select((actor, last) => last <= version.get(this.#actors.id(actor)))
   }
-
-  /** Returns `changesUpTo(to)`, after checking that `from` precedes or equals `to`. */
-  changesBetween(from: VersionVector, to: VersionVector): Uint8Array[] {
-    if (!includes(to, from)) {
-      refuse('CORE_PRECONDITION_FAILED', 'the versions are out of order')
-    }
-    return this.changesUpTo(to)
-  }
 }
 
 /** Applies changes to a document. Throws `CORE_PRECONDITION_FAILED` if a dependency is missing. */
 export function replay(past: Replayed, changes: readonly Uint8Array[]): void {
-  for (const bytes of changes) past.apply(bytes)
-  if (past.missing().length > 0) refuse('CORE_PRECONDITION_FAILED', 'the version has missing changes')
+  let waiting = 0
+  for (const bytes of changes) waiting = past.apply(bytes).waiting
+  if (waiting > 0) refuse('CORE_PRECONDITION_FAILED', 'the version has missing changes')
 }
 
 /** Applies changes to a document and returns the resulting patches. */
@@ -136,7 +128,8 @@ export function patchesOf(past: Replayed, changes: readonly Uint8Array[]): Patch
   return patches
 }
 
-function includes(version: VersionVector, other: VersionVector): boolean {
+/** Whether `version` has every change of `other`. */
+export function includes(version: VersionVector, other: VersionVector): boolean {
   for (const [actor, counter] of other.entries()) if (version.get(actor) < counter) return false
   return true
 }

@@ -2,7 +2,7 @@
  * Migration internals used by the client SDK. They are attached to the migration object, so that bundlers can drop them
  * from applications without migrations.
  */
-import type { readableSnapshot } from './doc.ts'
+import type { readableSnapshot } from './bare-doc.ts'
 import type { Versioned } from './migration-marks.ts'
 
 /** An empty change that is applied to a document once. */

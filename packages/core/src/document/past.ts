@@ -5,9 +5,6 @@
 import type { ActorId } from '../causality/actor.ts'
 import { CausalContext } from '../causality/causal-context.ts'
 import { VersionVector } from '../causality/version-vector.ts'
-import { checksum32 } from '../codec/checksum.ts'
-import { writeUint32 } from '../codec/numbers.ts'
-import { Writer } from '../codec/writer.ts'
 import type { Site } from '../kernel/site.ts'
 import { type ChangeHeader, type Head, lastOf } from './change.ts'
 import type { ChangeSeal } from './doc-types.ts'
@@ -28,9 +25,6 @@ export interface ChainEntry extends Head {
   /** Checksum of the change that ends with this dot. */
   readonly check: number
 }
-
-/** A version hash is two checksums with these seeds. */
-const HASH_SEEDS = [0x6a6f696e, 0x65727931]
 
 /** A sentinel that is never a valid actor index. */
 export const NO_ACTOR = -1
@@ -173,27 +167,8 @@ export class Past implements PastState {
     return { actor: this.#site.actors.id(actor), counter: this.context.prefix(actor) }
   }
 
-  /** Returns each actor's last counter and checksum, sorted by actor. */
-  chain(): ChainEntry[] {
-    const { actors } = this.#site
-    const known = actors.ids.map((_, actor) => actor).filter((actor) => this.context.prefix(actor) > 0)
-    return known.sort(actors.compare).map((actor) => ({ ...this.head(actor), check: this.checks[actor] ?? 0 }))
-  }
-
   version(): VersionVector {
     return new VersionVector(this.#site.actors.ids.map((id, actor) => [id, this.context.prefix(actor)]))
-  }
-
-  /** Returns a short hash of `chain()`, with which replicas can compare their histories. */
-  versionHash(): string {
-    const writer = new Writer(256)
-    for (const { actor, counter, check } of this.chain()) {
-      writer.string(actor)
-      writer.varint(counter)
-      writeUint32(writer, check)
-    }
-    const bytes = writer.finish()
-    return HASH_SEEDS.map((seed) => checksum32(bytes, seed).toString(16).padStart(8, '0')).join('')
   }
 }
 

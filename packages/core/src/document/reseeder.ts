@@ -1,31 +1,31 @@
 /** What a client asks of a seed when the server has the document with another beginning. */
-import type { SchemaDoc } from './doc.ts'
+import type { BareDoc } from './bare-doc.ts'
 import type { FieldSpecs, Schema } from './schema.ts'
 
-export interface Reseeding<S extends FieldSpecs> {
+export interface Reseeding<S extends FieldSpecs, D = BareDoc<S>> {
   /** A seed, followed by the edits that were made on it. */
   readonly history: readonly Uint8Array[]
   /** The stored document. */
   readonly base: readonly Uint8Array[]
   readonly schema: Schema<S>
   /** Loads a document under a new actor. */
-  readonly load: (parts: readonly Uint8Array[]) => SchemaDoc<S>
+  readonly load: (parts: readonly Uint8Array[]) => D
 }
 
-export interface Reseeded<S extends FieldSpecs> {
+export interface Reseeded<S extends FieldSpecs, D = BareDoc<S>> {
   readonly changes: readonly Uint8Array[]
   /** For each change, the index of the first part of the history that it stands for. By default, its own index. */
   readonly sources?: readonly number[]
   /** Whether the edits cannot be sent as they are: they may store ids of the seed, or need content that only it has. */
   readonly usesSeed: boolean
   /** Set if the edits were made again: the resulting document, which has a new actor. */
-  readonly doc?: SchemaDoc<S>
+  readonly doc?: D
   /** The indices in the history of the edits that are invalid in the stored document. */
   readonly failed?: readonly number[]
 }
 
 export interface Reseeder {
-  <S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded<S>
+  <S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Reseeding<S, D>): Reseeded<S, D>
   /** Whether the history must be repeated even on the same seed. Missing if this reseeder cannot repeat edits. */
-  wouldUpgrade?<S extends FieldSpecs>(stored: SchemaDoc<S>, history: readonly Uint8Array[]): boolean
+  wouldUpgrade?<S extends FieldSpecs>(stored: BareDoc<S>, history: readonly Uint8Array[]): boolean
 }

@@ -6,9 +6,9 @@ import type { ActorId } from '../causality/actor.ts'
 import { isSeedActor, SEED_REPLICA } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
+import { BareDoc } from './bare-doc.ts'
 import { type Change, openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent, NOWHERE, unnamedActor } from './content-actor.ts'
-import { SchemaDoc } from './doc.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
 import type { Reseeder } from './reseeder.ts'
 import type { FieldSpecs, Fields, Schema } from './schema.ts'
@@ -53,7 +53,7 @@ export function defineSeed<S extends FieldSpecs, R>(
 }
 
 function makeUnnamed<S extends FieldSpecs, R>(schema: Schema<S>, fill: (root: Fields<S>) => R & NoPromise<R>): Change {
-  const doc = new SchemaDoc<S>({ schema, actor: unnamedActor(SEED_REPLICA), incarnation: NOWHERE })
+  const doc = new BareDoc<S>({ schema, actor: unnamedActor(SEED_REPLICA), incarnation: NOWHERE })
   const change = doc.change((root) => refusePromise(fill(root)), { timeMicros: CONTENT_MICROS })
   return openChange(change ?? refuse('CORE_PRECONDITION_FAILED', 'the seed is empty'))
 }

@@ -23,7 +23,7 @@ import type { FieldSpecs } from './schema.ts'
 const SLASH = 0x2f
 
 /** Adds the seed to the stored document: emptied if the edits then have the same effects, and otherwise whole. */
-export function addSeed<S extends FieldSpecs>({ history, base, load }: Reseeding<S>): Reseeded<S> {
+export function addSeed<S extends FieldSpecs>({ history, base, load }: Reseeding<S>): Reseeded<S, never> {
   const whole = hasAuthor(load(base), SEED_REPLICA)
     ? separateSeed(history, load(history.slice(0, 1)).toJSON())
     : history

@@ -5,6 +5,7 @@
  *
  * Cost: none without a manager; otherwise one entry per mutation, plus the content of each deletion.
  */
+
 import type { JsonValue } from '../codec/json.ts'
 import type { Container, Effect } from '../kernel/container.ts'
 import { laterFormat } from '../kernel/later-format.ts'
@@ -14,7 +15,9 @@ import { SELF, type Site } from '../kernel/site.ts'
 import { anchoringIn, type Spec } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import { type AddressedEffect, addressed, renewed, revert, sparedBy } from './address.ts'
+import type { BareDoc } from './bare-doc.ts'
 import { Gesture } from './gesture.ts'
+import type { FieldSpecs } from './schema.ts'
 import { readSteps, type Step, writeSteps } from './undo-steps.ts'
 
 /**
@@ -263,4 +266,17 @@ export class UndoManager {
     this.#closed = false
     if (this.#done.length > limits.undoStepsMax) this.#done.shift()
   }
+}
+
+/** Returns a document's undo manager, creating it on the first call. See `SchemaDoc.undoManager`. */
+export function undoManagerOf<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>, options?: UndoOptions): UndoManager {
+  const replica = doc[$.replica]
+  replica.undo ??= new UndoManager(
+    (mutate) => doc.change(mutate),
+    replica.root,
+    options,
+    replica.beforeReload,
+    replica.schema,
+  )
+  return replica.undo as UndoManager
 }

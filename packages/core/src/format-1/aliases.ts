@@ -9,11 +9,13 @@
  * Library versions without aliases keep them as moves that have not taken effect. Aliases are only used to look up ids,
  * so those versions show the same content.
  */
+
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { findElementId, formatElementId } from '../kernel/lists/element-id.ts'
 import { Movable } from '../kernel/lists/movable.ts'
 import { ALIAS_IDS_MAX } from '../kernel/lists/moves.ts'
+import { copySequence, pasteSequence } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { isPending, knows } from '../kernel/seen.ts'
 
@@ -73,7 +75,7 @@ export abstract class Aliased extends Movable {
     const aliases = [this[$.moves].aliases, copies, dropped]
       .flatMap((links) => links?.runs() ?? [])
       .map(({ first, copy, count }) => [formatElementId(site, first), formatElementId(site, copy), count])
-    return { ...(super[$.copy]() as object), ...(aliases.length > 0 && { aliases }) }
+    return { ...(copySequence(this) as object), ...(aliases.length > 0 && { aliases }) }
   }
 
   /** @internal */
@@ -82,6 +84,6 @@ export abstract class Aliased extends Movable {
     for (const [first, copy, count] of (copied as Aliases).aliases ?? []) {
       this.#alias(findElementId(site, first), findElementId(site, copy), count)
     }
-    super[$.paste](copied)
+    pasteSequence(this, copied)
   }
 }

@@ -170,7 +170,7 @@ export class Deletions {
     const order = this.#order()
     for (const { first, count } of elementsIn(order, run).filter(({ isShown }) => isShown)) {
       const saved = host[$.copyContent](indexOf(order, first), count) as SavedContent
-      host[$.place].site.joint?.repairs.push(() => host[$.shows]() && host[$.bringBack](first, count, saved))
+      host[$.place].site.joint?.repairs.push(() => host[$.shows]() && host[$.bringBack]?.(first, count, saved))
     }
   }
 

@@ -1,4 +1,5 @@
 /** Encodes and merges the generations of a map, behind the format 1 body that its base class handles. */
+
 import {
   type ContainerSite,
   type Decoder,
@@ -8,9 +9,9 @@ import {
   rootPlace,
 } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
+import { copyOf } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
 import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
-import { copyOf } from '../kernel/shared-edit-marks.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Slot } from '../types/slots.ts'
 import { type Extended, extension, hasExtension, known, skippingExtension, withExtension } from './extension.ts'

@@ -1,10 +1,12 @@
 /** Tells `Spacing` about the edits of a text, and writes separators around each word that replaces another. */
+
 import { dotActor, packDot } from '../causality/dot.ts'
 import { isWellFormed } from '../codec/utf8.ts'
 import type { Decoder, Encoder, Inverse } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { formatElementId } from '../kernel/lists/element-id.ts'
 import type { Ids } from '../kernel/lists/runs.ts'
+import { revertSequence } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { isPending, sees } from '../kernel/seen.ts'
 import { SELF } from '../kernel/site.ts'
@@ -86,8 +88,8 @@ function withSpacing(Base: typeof Text) {
 
     override [$.revert](inverse: Inverse): void {
       // Undo can be the first use of a loaded text, whose separators are found when its ids are decoded.
-      if (this[$.sequence] && this[spacing]) this.#merged(this[spacing], () => super[$.revert](inverse))
-      else super[$.revert](inverse)
+      if (this[$.sequence] && this[spacing]) this.#merged(this[spacing], () => revertSequence(this, inverse))
+      else revertSequence(this, inverse)
     }
 
     #merged<R>(known: Spacing, merge: () => R): R {

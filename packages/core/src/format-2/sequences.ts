@@ -1,4 +1,5 @@
 /** Lists and texts with revocable deletions. In a document of format 1 they behave as their base classes do. */
+
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { isWellFormed } from '../codec/utf8.ts'
@@ -8,6 +9,7 @@ import type { Apply } from '../kernel/contract.ts'
 import { lookUpElementId } from '../kernel/lists/element-id.ts'
 import { Nested } from '../kernel/lists/items.ts'
 import type { Content as SavedContent } from '../kernel/lists/local-edits.ts'
+import { insertCopies, pasteSequence } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { isPending } from '../kernel/seen.ts'
 import { markSharedEdit } from '../kernel/shared-edit-marks.ts'
@@ -60,16 +62,17 @@ function withDeletions(Base: SequenceClass): SequenceClass {
     override [$.paste](copied: JsonValue): void {
       this.#isEmptied = this[$.place].site.format === 2 && this.length === 0
       try {
-        super[$.paste](copied)
+        if (super[$.paste]) super[$.paste]?.(copied)
+        else pasteSequence(this, copied)
       } finally {
         this.#isEmptied = false
       }
     }
 
-    /** Only purged ids are left to the base class, which inserts their content again. */
+    /** Only the content of purged ids is inserted again. */
     protected override [$.bringBack](first: number, size: number, saved: SavedContent): void {
       if (this[known] === undefined && !this.#isEmptied) {
-        super[$.bringBack](first, size, saved)
+        insertCopies(this, first, size, saved)
         return
       }
       const purged: [first: number, saved: SavedContent][] = []
@@ -80,7 +83,7 @@ function withDeletions(Base: SequenceClass): SequenceClass {
           purged.push([this.#isEmptied ? rest.first : first + from, saved.slice(from, from + rest.count)])
         }
       })
-      for (const [id, content] of purged) super[$.bringBack](id, content.length, content)
+      for (const [id, content] of purged) insertCopies(this, id, content.length, content)
     }
 
     override [$.cancel](range: Range, saved: SavedContent): Range[] | undefined {
@@ -171,7 +174,7 @@ export function revocableList(Base: SequenceClass): unknown {
 
     /** Restores the note that others have edited a record, which a restart forgets while the record is hidden. */
     protected override [$.bringBack](first: number, size: number, saved: SavedContent): void {
-      super[$.bringBack](first, size, saved)
+      super[$.bringBack]?.(first, size, saved)
       for (const [i, [, , isShared]] of (saved as JsonValue[][]).entries()) {
         const container = isShared && this[$.keepsContent]?.(first + i) && this[record](first + i)
         if (container) markSharedEdit(container)

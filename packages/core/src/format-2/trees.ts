@@ -1,11 +1,12 @@
 /** Trees whose deleted nodes expire. In a document of format 1 they behave as their base class does. */
+
 import type { JsonValue } from '../codec/json.ts'
 import { type Container, type Decoder, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
+import { copyOf } from '../kernel/copying.ts'
 import { formatElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
-import { copyOf } from '../kernel/shared-edit-marks.ts'
 import type { CopiedNode } from '../tree/copy.ts'
 import type { Showing } from '../tree/edits.ts'
 import type { Slot } from '../types/slots.ts'

@@ -184,10 +184,10 @@ export abstract class Container extends RetiredMembers implements Encodable {
   abstract [$.reset](): void
   /** Resets to the empty state and discards pending changes. @internal */
   abstract [$.clear](): void
-  /** Returns JSON from which `paste` can recreate the value, including container types and element ids. @internal */
-  abstract [$.copy](): JsonValue
-  /** Restores a value from `copy` without overwriting what other users have written since. @internal */
-  abstract [$.paste](copied: JsonValue): void
+  /** Implements `copyValue`. Required of all types but records and texts. @internal */
+  [$.copy]?(): JsonValue
+  /** Implements `pasteValue`. Required of all types but records and texts. @internal */
+  [$.paste]?(copied: JsonValue): void
   /** Undoes the effects of a mutation that are still visible. `inverse` comes from `noteInverse`. @internal */
   [$.revert]?(inverse: Inverse): void
   /** Returns the child container for a path segment. Only implemented by parent containers. @internal */

@@ -130,7 +130,3 @@ export function unmarkSharedEdit(container: Container, ...element: string[]): vo
 
 /** A container's type tag, its content for `paste`, and whether other users had edited it. */
 export type ContainerCopy = [tag: number, copied: JsonValue, shared: boolean]
-
-export function copyOf(container: Container): ContainerCopy {
-  return [container[$.tag], container[$.copy](), isShared(container) || isSharedEdit(container)]
-}

@@ -2,13 +2,13 @@
 
 import type { JsonValue } from '../codec/json.ts'
 import { type Container, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
+import { copyOf, pasteValue } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
 import { type CopiedWrites, withTime } from '../kernel/registers/register.ts'
 import { after, compareWrites, repeatedTime, type Write } from '../kernel/registers/writes.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import {
   type ContainerCopy,
-  copyOf,
   isShared,
   markSharedEdit,
   persistOthersEdit,
@@ -133,7 +133,7 @@ export abstract class KeyedEdits extends KeyedValues {
   }
 
   /** @internal */
-  [$.copy](): JsonValue {
+  override [$.copy](): JsonValue {
     return this[$.presences].keys().map((key) => this.#copyKey(key, this[$.presences].of(key)))
   }
 
@@ -148,7 +148,7 @@ export abstract class KeyedEdits extends KeyedValues {
   }
 
   /** @internal */
-  [$.paste](copied: JsonValue): void {
+  override [$.paste](copied: JsonValue): void {
     for (const key of copied as unknown as CopiedKey[]) this.#restore(key)
   }
 
@@ -180,7 +180,7 @@ export abstract class KeyedEdits extends KeyedValues {
   protected [$.pasteKey](key: string, [tag, copied, shared]: ContainerCopy): void {
     const again = this[$.findTyped](key, tag) ?? this[$.container](key, specIn(this[$.place].site.types, tag))
     again[$.touch]()
-    again[$.paste](copied)
+    pasteValue(again, copied)
     if (shared) markSharedEdit(again)
   }
 

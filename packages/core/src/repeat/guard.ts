@@ -10,7 +10,7 @@ export const sameMeaning: Guard = {
   refuses(was, is, to, ids, typing) {
     const tag = is[$.tag]
     if (tag === tags.tree) return removesOtherNodes(...([was, is, to] as unknown as [Tree, Tree, Tree]))
-    // Concurrent values, which only a joint repetition meets, cannot be written one after the other.
+    // Skip concurrent values: writing them in turn keeps only the last.
     if (tag === tags.mvreg) return (is.toJSON() as unknown[]).length > 1 && !isSame(was, is)
     if (tag === tags.rga) return replacesLostValue(was, is, to, ids)
     const edit = { was, is, to, ids, typing }

@@ -1,8 +1,8 @@
 /** Repeats edits that were made on one seed in a document that began otherwise. See DESIGN.md. */
 import { isSeedActor } from '../causality/reserved-actors.ts'
 import { offsetsOf } from '../codec/replace-bytes.ts'
+import type { BareDoc } from '../document/bare-doc.ts'
 import { openChange } from '../document/change.ts'
-import type { SchemaDoc } from '../document/doc.ts'
 import type { Reseeded, Reseeding } from '../document/reseeder.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import { isSeed } from '../document/seed.ts'
@@ -11,6 +11,7 @@ import type { Anchoring, Container } from '../kernel/container.ts'
 import { blockFormat } from '../kernel/frame.ts'
 import { FORMAT_2_SUFFIX } from '../kernel/later-format.ts'
 import { anchoringIn } from '../kernel/spec.ts'
+import { concurrentTools } from '../repeat/concurrent.ts'
 import { RepeatedEdits } from '../repeat/edits.ts'
 import * as $ from '../repeat/keys.ts'
 import { RepeatedSeries } from '../repeat/series.ts'
@@ -24,7 +25,7 @@ import { compareLists, compareMaps, compareTrees, isComposite } from './records.
 import { compareRichTexts, isRichText } from './rich-text.ts'
 import { TextComparison } from './text.ts'
 
-export function reseed<S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded<S> {
+export function reseed<S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Reseeding<S, D>): Reseeded<S, D> {
   const { history, schema, load, base } = reseeding
   const target = load(base)
   const [seed, ...edits] = history as [Uint8Array, ...Uint8Array[]]
@@ -40,10 +41,9 @@ export function reseed<S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded<
       : pair(reseeding, final, target)
   const series = new RepeatedSeries<S, { bytes: Uint8Array; index: number }>({
     load: () => load([seed]),
-    final,
+    tools: concurrentTools(final, isSeedActor),
     again,
     target,
-    isSeen: isSeedActor,
   })
   for (const [i, bytes] of edits.entries()) series.repeat({ bytes, index: i + 1 })
   series.flush()
@@ -62,7 +62,7 @@ export function reseed<S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded<
 }
 
 /** Whether a history begins with a seed, and has edits of format 2 for a document that is to keep format 1. */
-export function wouldUpgrade<S extends FieldSpecs>(stored: SchemaDoc<S>, history: readonly Uint8Array[]): boolean {
+export function wouldUpgrade<S extends FieldSpecs>(stored: BareDoc<S>, history: readonly Uint8Array[]): boolean {
   if (stored.incarnation.endsWith(FORMAT_2_SUFFIX) || formatIn(stored.find([]) as Container) === 2) return false
   return history.some((bytes) => blockFormat(bytes) === 2) && isSeed(openChange(history[0] as Uint8Array))
 }
@@ -76,8 +76,8 @@ interface Paired {
 /** Prepares a document that lacks the seed for the edits that were made on it. */
 function pair<S extends FieldSpecs>(
   { history, schema, load }: Reseeding<S>,
-  final: SchemaDoc<S>,
-  target: SchemaDoc<S>,
+  final: BareDoc<S>,
+  target: BareDoc<S>,
 ): Paired {
   const [seed, firstEdit] = history as [Uint8Array, Uint8Array?]
   const names = new SeedNames(openChange(seed).header.actor, target.actor.id)

@@ -3,7 +3,7 @@
  * before that marker, the block's text would merge into the image or last cell. The editor that made the join then
  * restores the marker. It uses the undo mechanism, so that several editors doing so create no duplicates.
  */
-import * as $ from '../kernel/members.ts'
+import { revertIn } from '../kernel/lists/sequence-undo.ts'
 import type { PlacedBlock } from './blocks.ts'
 import { MARKER } from './blocks.ts'
 import { RichIndex } from './rich-index.ts'
@@ -66,5 +66,5 @@ function blockAt(text: RichText, position: number | undefined): PlacedBlock | un
 }
 
 export function restoreMarker({ parts: { text } }: RichText, id: string): void {
-  text[$.revert](['insert', [id, 1, text.resolveCursor(`>${id}`), MARKER]])
+  revertIn(text, ['insert', [id, 1, text.resolveCursor(`>${id}`), MARKER]])
 }

@@ -15,6 +15,7 @@
  * create a path of length n), so `#beyond` searches from both sides at once. An insertion costs O(log n) amortised for
  * any tree shape, plus shifting the group's array.
  */
+import { firstWhere } from '../lists.ts'
 import { assert } from './assert.ts'
 import { IdIndex } from './id-index.ts'
 import { OrderTree } from './order-tree.ts'
@@ -238,16 +239,10 @@ export class FugueTree {
 
   #lowerBound(group: readonly number[], actor: number, counter: number): number {
     const { spans } = this
-    let low = 0
-    let high = group.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      const row = group[middle]!
+    return firstWhere(group.length, (i) => {
+      const row = group[i]!
       const by = spans.actor(row)
-      const order = by === actor ? spans.counter(row) - counter : this.#compareActors(by, actor)
-      if (order < 0) low = middle + 1
-      else high = middle
-    }
-    return low
+      return (by === actor ? spans.counter(row) - counter : this.#compareActors(by, actor)) >= 0
+    })
   }
 }

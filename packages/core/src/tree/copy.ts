@@ -1,9 +1,11 @@
 /** Copies tree nodes for undo. Includes deleted nodes and their former positions, which older undo steps refer to. */
+
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { type Container, noteInverse, unrecorded } from '../kernel/container.ts'
+import { copyOf, pasteValue } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
-import { type ContainerCopy, copyOf, markSharedEdit } from '../kernel/shared-edit-marks.ts'
+import { type ContainerCopy, markSharedEdit } from '../kernel/shared-edit-marks.ts'
 import type { Site } from '../kernel/site.ts'
 import { noteLastEditor } from '../map/last-editor.ts'
 import type { Mark } from '../types/node-places.ts'
@@ -76,7 +78,7 @@ function pasteNode(tree: TreeNodes, node: CopiedNode): void {
   if (places.of(id).length === 0) tree.put(id, parent, order.replace(order.named(slot)))
   const record = tree.recordFor(id)
   record[$.touch]()
-  record[$.paste](content)
+  pasteValue(record, content)
   if (shared) markSharedEdit(record)
   if (!isPresent && !wasPresent) tree.conceal(id)
   places.markDeleted(id, mark)

@@ -4,6 +4,7 @@
  * Each undo record stores how many consecutive ancestors of its node were deleted. A higher count at undo time means
  * that someone has since deleted an ancestor, which undo must not revive by putting a node under it.
  */
+
 import {
   type Container,
   type ContainerSite,
@@ -12,10 +13,10 @@ import {
   noteInverse,
   unrecorded,
 } from '../kernel/container.ts'
+import { copyOf, pasteValue } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
 import {
   type ContainerCopy,
-  copyOf,
   isKeptByUndo,
   isShared,
   markSharedEdit,
@@ -229,7 +230,7 @@ export class TreeEdits {
     const record = this.#nodes.recordFor(id)
     unmarkSharedEdit(record)
     record.observedReset()
-    record[$.paste](content)
+    pasteValue(record, content)
     if (shared) markSharedEdit(record)
     this.#tryMoveBack([id, slotName(this.#site, slot), parent, left])
   }

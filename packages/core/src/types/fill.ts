@@ -43,14 +43,14 @@ export function fill(container: Container, spec: Spec, value: JsonValue, name = 
     refuse('CORE_VALUE_INVALID', `the schema has no "${name}" of this type`)
   }
   if ('fill' in spec) (spec as FillingSpec<unknown>).fill(to, value)
-  else if (tag === tags.lww || typeof value === 'boolean') to[$.paste]([value])
+  else if (tag === tags.lww || typeof value === 'boolean') to[$.paste]?.([value])
   else if (typeof value === 'string') to.insert(0, value)
   else if (typeof value === 'number') count(to, tag, value)
   else if (tag === tags.struct) fillFields(to, spec, value as Members)
   else if (tag === tags.ormap) fillKeys(to, inner[0], value as Members)
   else if (tag === tags.rga) fillList(to, inner[0], value as readonly JsonValue[], name)
   else if (tag === tags.tree) (spec as TreeSpec).fillNodes(to, inner[0] as Spec, value)
-  else if (tag === tags.mvreg) to[$.paste](normalizeJson(value))
+  else if (tag === tags.mvreg) to[$.paste]?.(normalizeJson(value))
   else for (const elem of value as readonly JsonValue[]) to.add(elem)
 }
 

@@ -113,14 +113,9 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   }
 
   /** Returns the container with type `tag` under a key, or by default the visible one. @internal */
-  protected [$.findChild](step: string | number, tag?: number): Container | undefined {
+  override [$.find](step: string | number, tag?: number): Container | undefined {
     const key = `${step}`
     return this[$.findTyped](key, tag ?? this[$.presences].shown(key))
-  }
-
-  /** @internal */
-  override [$.find](step: string | number, tag?: number): Container | undefined {
-    return this[$.findChild](step, tag)
   }
 
   /** @internal */

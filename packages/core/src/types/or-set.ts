@@ -157,12 +157,12 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 
   /** @internal */
-  [$.copy](): JsonValue {
+  override [$.copy](): JsonValue {
     return this.#table.rows().map((row) => [this.#table.elemAt(row), this.#isShared(row)])
   }
 
   /** @internal */
-  [$.paste](copied: JsonValue): void {
+  override [$.paste](copied: JsonValue): void {
     for (const elem of copied as unknown as CopiedElem<T>[]) this.#addCopy(elem)
   }
 

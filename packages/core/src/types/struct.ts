@@ -16,7 +16,7 @@ import { LazyContainer, passPart } from '../kernel/lazy-container.ts'
 import * as $ from '../kernel/members.ts'
 import { beginPart, emptyPart, endPart, ListOrder, readPart, skipPart } from '../kernel/parts.ts'
 import type { Path } from '../kernel/patch.ts'
-import { jsonBy, type Spec, specIn } from '../kernel/spec.ts'
+import { jsonBy, type Spec } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
 import type { LwwRegister } from './lww-register.ts'
@@ -86,14 +86,9 @@ export class Struct extends LazyContainer implements Parent {
   }
 
   /** Returns the existing field with the given name and type tag, or the visible one if `tag` is omitted. @internal */
-  protected [$.findChild](name: string | number, tag?: number): Container | undefined {
+  override [$.find](name: string | number, tag?: number): Container | undefined {
     if (tag !== undefined) return this.#field(`${name}`, tag)?.container
     return shownOf(this.#fields.get(`${name}`) ?? [], undefined)?.container
-  }
-
-  /** @internal */
-  override [$.find](name: string | number, tag?: number): Container | undefined {
-    return this[$.findChild](name, tag)
   }
 
   /** Returns a field, creating it if necessary. @internal */
@@ -130,7 +125,7 @@ export class Struct extends LazyContainer implements Parent {
 
   /** @internal */
   [$.childPath](name: string | number): Path {
-    return [...this.path(), name]
+    return this[$.place].parent ? [...this.path(), name] : [name]
   }
 
   toJSON(): JsonValue {
@@ -149,18 +144,6 @@ export class Struct extends LazyContainer implements Parent {
 
   *#containers(): Iterable<Container> {
     for (const fields of this.#fields.values()) for (const { container } of fields) yield container
-  }
-
-  /** @internal */
-  [$.copy](): JsonValue {
-    return this[$.parts]().map(({ name, container }) => [name, container[$.tag], container[$.copy]()])
-  }
-
-  /** @internal */
-  [$.paste](copied: JsonValue): void {
-    for (const [name, tag, value] of copied as [string, number, JsonValue][]) {
-      this.field(name, specIn(this[$.place].site.types, tag))[$.paste](value)
-    }
   }
 
   /** @internal */

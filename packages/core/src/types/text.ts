@@ -17,6 +17,7 @@ import { refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { type Decoder, type Encoder, emit } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import { parseElementId } from '../kernel/lists/element-id.ts'
 import { Ordered } from '../kernel/lists/ordered.ts'
 import type { Source } from '../kernel/lists/pending-runs.ts'
 import type { Restored } from '../kernel/lists/restored.ts'
@@ -129,7 +130,7 @@ export class Text extends Ordered<string> {
 
   /** Returns the index of the code unit with the given id, or undefined if it is deleted or unknown. O(log n). */
   positionOf(id: string): number | undefined {
-    return this[$.placeOfId](id)
+    return this[$.shownAt](parseElementId(this[$.place].site, id))
   }
 
   /** The ids of the code units, and of the copies that undo restored. @deprecated Not part of the public API. */

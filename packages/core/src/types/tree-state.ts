@@ -75,15 +75,10 @@ export abstract class TreeState extends TreeOperations implements Parent {
   }
 
   /** Returns a node's content, given its id or its index among the top-level nodes. @internal */
-  protected [$.findChild](step: string | number): Container | undefined {
+  override [$.find](step: string | number): Container | undefined {
     const nodes = this[$.nodes]
     const node = typeof step === 'number' ? this[$.treeJson].childrenOf(nodes.shape.root)[step] : nodes.shown(step)
     return node && this[$.childAt](node.id)
-  }
-
-  /** @internal */
-  override [$.find](step: string | number): Container | undefined {
-    return this[$.findChild](step)
   }
 
   /** Returns the content of a node's child at an index. @internal */
@@ -161,12 +156,12 @@ export abstract class TreeState extends TreeOperations implements Parent {
   }
 
   /** @internal */
-  [$.copy](): JsonValue {
+  override [$.copy](): JsonValue {
     return copyNodes(this[$.nodes], this[$.place].site, this[$.nodes].shape.all())
   }
 
   /** @internal */
-  [$.paste](copied: JsonValue): void {
+  override [$.paste](copied: JsonValue): void {
     pasteNodes(this, this[$.nodes], copied)
   }
 

@@ -2,6 +2,7 @@
 
 import type { DocumentService, DocumentServiceOptions } from '../document-service.ts'
 import type { Feature } from '../feature.ts'
+import { deliveryFeature } from '../features/delivery/feature.ts'
 import { bodySizeFeature } from '../features/document-size/feature.ts'
 import { encryptionFeature } from '../features/encryption/feature.ts'
 import { filesFeature } from '../features/files/feature.ts'
@@ -41,6 +42,7 @@ export const objectFeatures: readonly ObjectFeature[] = [
   webhooksFeature,
   quotasFeature,
   signallingFeature,
+  deliveryFeature,
   bodySizeFeature,
   absentRoutes,
 ]

@@ -1,30 +1,37 @@
-/** Implements `Store` on an adapter. Adds receipts, imports and other server-side features to `BasicStore`. */
+/** Implements `Store` on an adapter. */
 import type {
+  Commit,
+  DocumentHead,
   DocumentKey,
   ImportOptions,
+  ListOptions,
   LogEntry,
   LogOptions,
+  OnDamaged,
   Page,
   PageOptions,
   Receipt,
   Store,
   StoredDocument,
+  StoredSnapshot,
+  StoreIdentity,
 } from '@joinery/sync'
 import { cursorAfter, idOfCursor } from '@joinery/sync/internal/store'
-import type { Adapter, Reads, Transaction } from './adapter.ts'
+import type { Adapter, Transaction } from './adapter.ts'
 import {
+  checkCommitArguments,
+  checkCompactionArguments,
   checkLogArguments,
   checkPurgeArguments,
   checkReceiptArguments,
   cursorAfterReceipt,
   placeOfCursor,
 } from './arguments.ts'
-import { BasicStore } from './basic-store.ts'
-import { readTombstone } from './checked-reads.ts'
-import { checkedEntry, checkedReceipt } from './checked-records.ts'
+import { readEntries, readHead, readTombstone } from './checked-reads.ts'
+import { checkedEntry, checkedHead, checkedReceipt, checkedValue, type HostValue } from './checked-records.ts'
 import { type AdapterStoreOptions, StoreCalls } from './store-calls.ts'
 import { checkStoredDocument, documentBytes } from './stored-document.ts'
-import { importWrite, receiptsWrite } from './writes.ts'
+import { commitWrite, compactionWrite, importWrite, receiptsWrite, valueWrite } from './writes.ts'
 
 export function adapterStore<Source, T extends Transaction>(
   adapter: Adapter<Source, T>,
@@ -33,7 +40,8 @@ export function adapterStore<Source, T extends Transaction>(
   return new AdapterStore(adapter, options)
 }
 
-export class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, Reads<Source>> implements Store {
+export class AdapterStore<Source, T extends Transaction> implements Store {
+  readonly identity: StoreIdentity
   declare readonly watch?: NonNullable<Store['watch']>
   declare readonly turn?: NonNullable<Store['turn']>
   declare readonly usage?: NonNullable<Store['usage']>
@@ -41,15 +49,15 @@ export class AdapterStore<Source, T extends Transaction> extends BasicStore<Sour
   declare readonly lost?: NonNullable<Store['lost']>
   declare readonly full?: NonNullable<Store['full']>
   readonly #adapter: Adapter<Source, T>
-  readonly #calls: StoreCalls<Source, T, Reads<Source>>
+  readonly #calls: StoreCalls<Source, T>
   readonly #purgeReceiptsMax: number
 
   constructor(
     adapter: Adapter<Source, T>,
     options: AdapterStoreOptions,
-    calls: StoreCalls<Source, T, Reads<Source>> = new StoreCalls(adapter, options),
+    calls: StoreCalls<Source, T> = new StoreCalls(adapter, options),
   ) {
-    super(adapter.identity, calls)
+    this.identity = adapter.identity
     this.#adapter = adapter
     this.#calls = calls
     this.#purgeReceiptsMax = options.limits.purgeReceiptsMax
@@ -64,6 +72,64 @@ export class AdapterStore<Source, T extends Transaction> extends BasicStore<Sour
         return adapter.watch!(listener)
       }
     }
+  }
+
+  async commit(commit: Commit): Promise<readonly LogEntry[]> {
+    this.#calls.requireOpen()
+    checkCommitArguments(commit)
+    return this.#calls.submit(commitBytes(commit), commitWrite(commit))
+  }
+
+  head(key: DocumentKey): Promise<DocumentHead | undefined> {
+    return this.#calls.run((ask) => readHead(ask, key))
+  }
+
+  async log(key: DocumentKey, options: LogOptions): Promise<readonly LogEntry[]> {
+    this.#calls.requireOpen()
+    checkLogArguments(options)
+    return this.#calls.run((ask) => readEntries(ask, key, options))
+  }
+
+  snapshot(key: DocumentKey): Promise<StoredSnapshot | undefined> {
+    return this.#calls.snapshot(key)
+  }
+
+  async compact(key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number): Promise<void> {
+    this.#calls.requireOpen()
+    checkCompactionArguments(snapshot, keepAfter)
+    return this.#calls.storeSnapshot(snapshot, (stored) =>
+      this.#calls.submit(stored.bytes.byteLength + stored.attributes.length, compactionWrite(key, stored, keepAfter)),
+    )
+  }
+
+  async documents(tenant: string, options: ListOptions): Promise<Page<DocumentHead>> {
+    const { prefix = '', deleted = false } = options
+    return this.#calls.page(options, {
+      placeOf: idOfCursor,
+      cursorOf: ({ key }) => cursorAfter(key.id),
+      read: (reads, source, range) => reads.documents(source, tenant, { ...range, prefix, deleted }),
+      check: checkedHead,
+    })
+  }
+
+  async value(name: string): Promise<string | undefined> {
+    const found = await this.#calls.run((ask) => ask((reads, source) => reads.value(source, name)))
+    return found && checkedValue(found).value
+  }
+
+  values(prefix: string, onDamaged?: OnDamaged): Promise<readonly HostValue[]> {
+    const all = { after: undefined, limit: Infinity, onDamaged }
+    return this.#calls.list((reads, source) => reads.values(source, prefix), checkedValue, all)
+  }
+
+  async setValue(name: string, value: string | undefined): Promise<void> {
+    this.#calls.requireOpen()
+    const bytes = name.length + (value?.length ?? 0)
+    return this.#calls.submit(bytes, valueWrite(name, value))
+  }
+
+  close(): Promise<void> {
+    return this.#calls.close()
   }
 
   async tenantLog(tenant: string, options: LogOptions): Promise<readonly LogEntry[]> {
@@ -129,4 +195,11 @@ export class AdapterStore<Source, T extends Transaction> extends BasicStore<Sour
       }
     })
   }
+}
+
+/** Estimates the memory used by a queued commit, counting one byte per character. */
+function commitBytes({ entries, attributes = '', receipt }: Commit): number {
+  let bytes = attributes.length + (receipt?.answer.length ?? 0)
+  for (const entry of entries) bytes += entry.change.byteLength + entry.attributes.length
+  return bytes
 }

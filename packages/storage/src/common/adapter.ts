@@ -38,23 +38,19 @@ export interface DocumentRange extends Range {
   readonly deleted: boolean
 }
 
-/** The read operations of a `BasicStore`. Each sees a consistent view of `Source`, the database handle. */
-export interface BasicReads<Source> {
+export interface SuspectedHead {
+  readonly head: Unchecked<DocumentHead>
+  readonly isSuspect: boolean
+}
+
+/** The read operations of a `Store`. Each sees a consistent view of `Source`, the database handle. */
+export interface Reads<Source> {
   head(source: Source, key: DocumentKey): Answer<Unchecked<DocumentHead> | undefined>
   log(source: Source, key: DocumentKey, options: LogOptions): Answer<readonly Unchecked<LogEntry>[]>
   snapshot(source: Source, key: DocumentKey): Answer<Unchecked<StoredSnapshot> | undefined>
   documents(source: Source, tenant: string, range: DocumentRange): Answer<readonly Unchecked<DocumentHead>[]>
   value(source: Source, name: string): Answer<Unchecked<HostValue> | undefined>
   values(source: Source, prefix: string): Answer<readonly Unchecked<HostValue>[]>
-}
-
-export interface SuspectedHead {
-  readonly head: Unchecked<DocumentHead>
-  readonly isSuspect: boolean
-}
-
-/** The read operations of a full `Store`. */
-export interface Reads<Source> extends BasicReads<Source> {
   /** Like `head`, for databases in which a record can be stale. `isSuspect` means that a newer head may exist. */
   headAndSuspicion?(source: Source, key: DocumentKey): Answer<SuspectedHead | undefined>
   tenantLog(source: Source, tenant: string, options: LogOptions): Answer<readonly Unchecked<LogEntry>[]>
@@ -107,9 +103,10 @@ export interface Write<T extends Transaction = Transaction> {
   run(transaction: T): unknown
 }
 
-export interface BasicAdapter<Source, T extends Transaction, Queries = BasicReads<Source>> {
+export interface Adapter<Source, T extends Transaction>
+  extends Pick<Store, 'watch' | 'turn' | 'usage' | 'scrub' | 'lost' | 'full'> {
   readonly identity: StoreIdentity
-  readonly reads: Queries
+  readonly reads: Reads<Source>
   readonly source: Source
   /** Omit to store snapshots uncompressed. */
   readonly compression?: Compression
@@ -121,11 +118,6 @@ export interface BasicAdapter<Source, T extends Transaction, Queries = BasicRead
   failure(error: unknown, doing: string): StoreError
   /** Releases all resources. Called after all operations have finished. */
   release(): Answer<void>
-}
-
-export interface Adapter<Source, T extends Transaction>
-  extends BasicAdapter<Source, T, Reads<Source>>,
-    Pick<Store, 'watch' | 'turn' | 'usage' | 'scrub' | 'lost' | 'full'> {
   /** Deletes up to `limit` expired receipts and returns the count. May queue its writes through `submit`. */
   purge(nowMs: number, limit: number, submit: (write: Write<T>) => Promise<number>): Promise<number>
 }

@@ -4,14 +4,12 @@
  */
 import type { DocumentHead, DocumentKey, LogEntry, LogOptions, OnDamaged, StoredSnapshot } from '@joinery/sync'
 import { DamagedRecordError } from '@joinery/sync/internal/store'
-import type { Answer, BasicReads, Reads } from './adapter.ts'
+import type { Answer, Reads } from './adapter.ts'
 import { checkedEntry, checkedHead, checkedSnapshot, damaged } from './checked-records.ts'
 import type { Unchecked } from './checksums.ts'
 
 /** Runs one read operation against a database adapter. */
-export type Ask<Source, Queries = BasicReads<Source>> = <R>(
-  read: (reads: Queries, source: Source) => Answer<R>,
-) => Answer<R>
+export type Ask<Source> = <R>(read: (reads: Reads<Source>, source: Source) => Answer<R>) => Answer<R>
 
 export async function readHead<Source>(ask: Ask<Source>, key: DocumentKey): Promise<DocumentHead | undefined> {
   const head = await ask((reads, source) => reads.head(source, key))
@@ -48,10 +46,7 @@ export async function readSnapshot<Source>(ask: Ask<Source>, key: DocumentKey): 
   return found ?? requireComplete(ask, part, (snapshot, head) => !snapshot && head.snapshotVersion > 0)
 }
 
-export async function readTombstone<Source>(
-  ask: Ask<Source, Reads<Source>>,
-  key: DocumentKey,
-): Promise<LogEntry | undefined> {
+export async function readTombstone<Source>(ask: Ask<Source>, key: DocumentKey): Promise<LogEntry | undefined> {
   const read = async () => {
     const tombstone = await ask((reads, source) => reads.tombstone(source, key))
     return tombstone && checkedEntry(tombstone, 'tombstone')

@@ -16,7 +16,7 @@ const PRIME = 0x01000193
 const LONE_SURROGATE = /\p{Surrogate}/gu
 
 /** 32-bit FNV-1a with one step per byte or UTF-16 unit. Detects any change to a single byte or unit. */
-function checksum(numbers: readonly number[], texts: readonly string[], bytes?: Uint8Array): number {
+export function checksum(numbers: readonly number[], texts: readonly string[], bytes?: Uint8Array): number {
   let hash = OFFSET_BASIS
   for (const number of numbers) hash = Math.imul(Math.imul(hash ^ number, PRIME) ^ (number / 2 ** 32), PRIME)
   for (const each of texts) {

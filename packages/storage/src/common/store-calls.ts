@@ -1,7 +1,7 @@
 /** Dispatches store calls to the adapter: queues writes, wraps errors, and makes `close` wait for pending calls. */
 import type { DocumentKey, Page, PageOptions, StoredSnapshot } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
-import type { Answer, BasicAdapter, BasicReads, Range, Transaction, Write } from './adapter.ts'
+import type { Adapter, Answer, Range, Reads, Transaction, Write } from './adapter.ts'
 import { checkLimit } from './arguments.ts'
 import { type Ask, readIntact, readSnapshot } from './checked-reads.ts'
 import type { Unchecked } from './checksums.ts'
@@ -15,17 +15,17 @@ export interface AdapterStoreOptions {
   readonly schedule: (run: () => void) => void
 }
 
-interface Listing<Source, Queries, T, Place> {
+interface Listing<Source, T, Place> {
   readonly placeOf: (cursor: string) => Place
   readonly cursorOf: (last: T) => string
-  readonly read: (reads: Queries, source: Source, range: Range<Place>) => Answer<readonly Unchecked<T>[]>
+  readonly read: (reads: Reads<Source>, source: Source, range: Range<Place>) => Answer<readonly Unchecked<T>[]>
   readonly check: (found: Unchecked<T>) => T
 }
 
-export class StoreCalls<Source, Writing extends Transaction, Queries extends BasicReads<Source>> {
+export class StoreCalls<Source, Writing extends Transaction> {
   readonly submit: WriteQueue<Write<Writing>>['submit']
   readonly #queue: WriteQueue<Write<Writing>>
-  readonly #adapter: BasicAdapter<Source, Writing, Queries>
+  readonly #adapter: Adapter<Source, Writing>
   /** Pending calls that the write queue does not track. */
   readonly #underWay = new Set<unknown>()
   /** Snapshots are compressed one at a time, because flushes use the same thread pool. */
@@ -34,7 +34,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
   readonly #limits: QueueLimits
   #closing: Promise<void> | undefined
 
-  constructor(adapter: BasicAdapter<Source, Writing, Queries>, { limits, schedule }: AdapterStoreOptions) {
+  constructor(adapter: Adapter<Source, Writing>, { limits, schedule }: AdapterStoreOptions) {
     const after = (ms: number, run: () => void): unknown => setTimeout(run, ms)
     this.#queue = writeQueue({ flush: (writes) => adapter.flush(writes), schedule, after, limits })
     this.submit = this.#queue.submit
@@ -86,7 +86,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
 
   async page<T, Place>(
     { cursor, limit, onDamaged }: PageOptions,
-    { placeOf, cursorOf, read, check }: Listing<Source, Queries, T, Place>,
+    { placeOf, cursorOf, read, check }: Listing<Source, T, Place>,
   ): Promise<Page<T>> {
     this.requireOpen()
     checkLimit(limit)
@@ -99,7 +99,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
 
   list<T, Place>(
     read: (
-      reads: Queries,
+      reads: Reads<Source>,
       source: Source,
       range: { readonly after: Place; readonly limit: number },
     ) => Answer<readonly Unchecked<T>[]>,
@@ -113,7 +113,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
   }
 
   /** Runs a call, which may read from the adapter several times. `close` waits for it to finish. */
-  async run<R>(call: (ask: Ask<Source, Queries>) => Answer<R>): Promise<R> {
+  async run<R>(call: (ask: Ask<Source>) => Answer<R>): Promise<R> {
     this.requireOpen()
     const answer = call(this.#ask)
     this.#underWay.add(answer)
@@ -124,7 +124,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
     }
   }
 
-  readonly #ask: Ask<Source, Queries> = (read) => {
+  readonly #ask: Ask<Source> = (read) => {
     const { reads, source, guard } = this.#adapter
     const run = () => read(reads, source)
     return this.attempt(guard ? () => guard(run) : run)

@@ -5,16 +5,15 @@
  * 2. Names in keys are strings, because WebKit misorders bytes in array keys on disk, so range queries missed records.
  * 3. Records have a checksum. The database stays at version 2, so that format 2 tabs can still use it (`records.ts`).
  * 4. Snapshots may be compressed (`common/compression.ts`). Opt-in, because it locks out earlier releases.
+ * 5. A separate database without an owner, for clients (`pages/`).
  */
 import { StoreError } from '@joinery/sync/internal/store'
 import { storeFailure } from './failure.ts'
-import { format } from './format.ts'
+import { compressedFormat, format } from './format.ts'
 import { layOut, storeNames } from './layout.ts'
 import { migrateFrom1 } from './migrate-from-1.ts'
 import { afterRunning, timeoutError } from './timeout.ts'
 import { abort } from './transaction-end.ts'
-
-export const compressedFormat = 4
 
 /** Returns the version to which the database is upgraded when opened. */
 export function versionFor({ compress }: { readonly compress?: boolean }): number {

@@ -1,4 +1,5 @@
 import { defaultQueueLimits, type QueueLimits } from '../common/limits.ts'
+import { ANSWER_MS_MAX } from './timeout.ts'
 
 /** Limits specific to the IndexedDB store. */
 const ownIndexedDbLimits = {
@@ -17,7 +18,7 @@ const ownIndexedDbLimits = {
    * Timeout for IndexedDB requests. They then fail with `STORE_IO`, or with `STORE_UNKNOWN` if a write may still have
    * been stored. Default 10 s: long enough for a busy disk, and short enough for a waiting user.
    */
-  answerMsMax: 10_000,
+  answerMsMax: ANSWER_MS_MAX as 10_000,
 } as const
 
 /** The limits of an IndexedDB store and its write queue. */

@@ -1,20 +1,21 @@
 /** Opens the database and becomes its owner. */
 import type { Store } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
-import type { BasicAdapter } from '../common/adapter.ts'
+import type { Adapter } from '../common/adapter.ts'
+import { adapterStore } from '../common/adapter-store.ts'
 import { platformRandom, type RandomBytes } from '../common/random.ts'
-import type { AdapterStoreOptions } from '../common/store-calls.ts'
-import { basicReads } from './basic-reads.ts'
 import { Connection } from './connection.ts'
-import { compressedFormat, openDatabase, versionFor } from './database.ts'
+import { openDatabase, versionFor } from './database.ts'
 import { storeFailure } from './failure.ts'
+import { compressedFormat } from './format.ts'
 import { groupOver } from './group.ts'
 import { takeLease } from './lease.ts'
 import { defaultIndexedDbLimits, type IndexedDbLimits } from './limits.ts'
 import { browserPlatform, type IndexedDbPlatform } from './platform.ts'
+import { indexedDbReads } from './reads.ts'
 import { streamCodec } from './stream-codec.ts'
 import { withTimeout } from './timeout.ts'
-import type { IndexedDbTransaction } from './transaction.ts'
+import { type IndexedDbTransaction, purgeReceipts } from './transaction.ts'
 import { type Hold, holdLock } from './web-lock.ts'
 
 /** Options for opening a store in IndexedDB. */
@@ -60,13 +61,11 @@ export interface IndexedDbStore extends Store {
   readonly lost: Promise<StoreError>
 }
 
-type IndexedDbAdapter = BasicAdapter<Connection, IndexedDbTransaction>
-
-/** Opens the database and wraps it using `storeOver`. Rejects with the same errors as `openIndexedDbStore`. */
-export async function openWith<S extends object>(
-  options: IndexedDbStoreOptions,
-  storeOver: (adapter: IndexedDbAdapter, options: AdapterStoreOptions) => S,
-): Promise<S & Pick<IndexedDbStore, 'persisted' | 'lost'>> {
+/**
+ * Opens the store. Rejects with `STORE_LOCKED` if another page has it open; `STORE_FORMAT` if the database is not a
+ * store, is incomplete or has another format; `STORE_FULL`; or `STORE_IO`, including when IndexedDB is unavailable.
+ */
+export async function openIndexedDbStore(options: IndexedDbStoreOptions): Promise<IndexedDbStore> {
   const { name, whenLocked, signal, persist = true, random = platformRandom } = options
   const limits = { ...defaultIndexedDbLimits, ...options.limits }
   const platform = { ...browserPlatform(), ...options.platform }
@@ -84,9 +83,10 @@ export async function openWith<S extends object>(
       ? await withTimeout(answerMsMax, heldBy(hold, connection))
       : await takeLease({ connection, platform, leaseMs: limits.leaseMs, wait, signal })
     const owner = connection
-    const adapter: IndexedDbAdapter = {
+    const adapter: Adapter<Connection, IndexedDbTransaction> = {
       identity,
-      reads: basicReads,
+      reads: indexedDbReads,
+      purge: (nowMs, limit, submit) => submit({ run: (transaction) => purgeReceipts(transaction, nowMs, limit) }),
       source: owner,
       compression: { codec: streamCodec, isEnabled: database.version === compressedFormat },
       guard: (read) => withTimeout(answerMsMax, read() as Promise<never>),
@@ -97,7 +97,7 @@ export async function openWith<S extends object>(
         owner.close()
       },
     }
-    const store = storeOver(adapter, { limits, schedule: queueMicrotask })
+    const store = adapterStore(adapter, { limits, schedule: queueMicrotask })
     return Object.assign(store, { persisted: askToPersist(storage, persist), lost: connection.whenLost })
   } catch (error) {
     connection?.close()

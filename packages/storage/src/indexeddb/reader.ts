@@ -1,81 +1,115 @@
-/** Reads a store without owning it. Nothing is created, upgraded or written, and the owner may write meanwhile. */
-import type { Store } from '@joinery/sync'
-import { type Ask, readEntries, readHead, readSnapshot } from '../common/checked-reads.ts'
-import { checkedValue } from '../common/checked-records.ts'
-import { basicReads } from './basic-reads.ts'
-import type { Connection } from './connection.ts'
-import { format, markKey } from './format.ts'
-import { withPrefix } from './keys.ts'
-import type { MarkRecord } from './records.ts'
+/** Reads formats 1 to 4 without owning the database. Nothing is upgraded or written, and the owner may write meanwhile. */
+import type { DocumentHead, DocumentKey, StoredContent } from '@joinery/sync'
+import { checkedEntry, checkedHead, checkedSnapshot, damaged, type HostValue } from '../common/checked-records.ts'
+import { decompressed } from '../common/compression.ts'
+import { openExisting } from './existing.ts'
+import { storeFailure } from './failure.ts'
+import { compressedFormat, markKey } from './format.ts'
+import { documentKey, toText, versionsAfter } from './keys.ts'
+import { abortOnPageExit } from './page-exit.ts'
+import { type HeadRecord, headOf, snapshotOf } from './records.ts'
 import { answered } from './request.ts'
+import { streamCodec } from './stream-codec.ts'
 import { withTimeout } from './timeout.ts'
 
-export type StoreReader = Pick<Store, 'identity' | 'head' | 'log' | 'snapshot' | 'value' | 'values'>
+const STORES = ['mark', 'heads', 'log', 'snapshots', 'values']
 
-export interface ReaderOptions {
-  readonly indexedDB: IDBFactory
-  readonly name: string
-  readonly answerMsMax: number
+export interface StoreListing {
+  readonly storeId: string
+  readonly values: readonly HostValue[]
+  /** The documents that are not deleted. */
+  readonly documents: readonly Pick<DocumentHead, 'key' | 'version'>[]
 }
 
-/** Returns the result of `read`, or undefined if the database is missing, compressed or in another format. */
-export async function readIndexedDb<R>(
-  { indexedDB, name, answerMsMax }: ReaderOptions,
-  read: (store: StoreReader) => Promise<R>,
-): Promise<R | undefined> {
-  const opening = openExisting(indexedDB, name)
-  try {
-    const database = await withTimeout(answerMsMax, opening)
-    return database?.version === format ? await read(await readerOf(database, answerMsMax)) : undefined
-  } finally {
-    // Close the database even if it opens after the timeout, or it would block upgrades.
-    opening.then(
-      (database) => database?.close(),
-      () => {
-        // Ignore the error: the caller has already received it, or has timed out.
-      },
-    )
+export type HeadAndContent = StoredContent & { readonly head: DocumentHead }
+
+/** Each call reads a consistent state. */
+export interface StoreReader {
+  list(): Promise<StoreListing>
+  /** Resolves to undefined if the document is absent or deleted. Rejects with `STORE_DAMAGED` if it is damaged. */
+  content(key: DocumentKey): Promise<HeadAndContent | undefined>
+  close(): void
+  /** Deletes the database. */
+  remove(): Promise<unknown>
+}
+
+/** Resolves to undefined if the database is missing, or is not a store of a known format. */
+export async function openReader(
+  factory: IDBFactory,
+  name: string,
+  answerMsMax: number,
+): Promise<StoreReader | undefined> {
+  const database = await withTimeout(answerMsMax, openExisting(factory, name))
+  if (
+    !database ||
+    database.version > compressedFormat ||
+    !STORES.every((each) => database.objectStoreNames.contains(each))
+  ) {
+    return void database?.close()
   }
-}
-
-/** Opens a database without upgrading it. Resolves to undefined if it does not exist. */
-export function openExisting(indexedDB: IDBFactory, name: string): Promise<IDBDatabase | undefined> {
-  return new Promise((resolve, reject) => {
-    const request = indexedDB.open(name)
-    request.onupgradeneeded = () => {
-      resolve(undefined)
-      request.transaction?.abort()
+  const begun: IDBTransaction[] = []
+  const stopWatching = abortOnPageExit(() => begun)
+  const read = async <T>(work: (transaction: IDBTransaction) => Promise<T>): Promise<T> => {
+    try {
+      begun.push(database.transaction(STORES))
+      return await withTimeout(answerMsMax, work(begun.at(-1)!))
+    } catch (error) {
+      throw storeFailure(error, `cannot read ${name}`)
     }
-    answered(request).then(resolve, reject)
-  })
-}
-
-async function readerOf(database: IDBDatabase, answerMsMax: number): Promise<StoreReader> {
-  const source: Pick<Connection, 'read'> = { read: (...names) => database.transaction(names) }
-  const ask: Ask<typeof source> = (read) => withTimeout(answerMsMax, Promise.resolve(read(basicReads, source)))
-  const marks = database.transaction('mark', 'readonly', { durability: 'strict' })
-  const { storeId } = await ask(() => answered<MarkRecord>(marks.objectStore('mark').get(markKey)))
+  }
   return {
-    identity: { storeId, continuous: marks.durability === 'strict' },
-    head: (key) => readHead(ask, key),
-    log: (key, options) => readEntries(ask, key, options),
-    snapshot: (key) => readSnapshot(ask, key),
-    async value(name) {
-      const found = await ask((reads) => reads.value(source, name))
-      return found && checkedValue(found).value
+    list: () => read(list),
+    content: (key) => read((transaction) => content(transaction, key)),
+    close() {
+      stopWatching()
+      database.close()
     },
-    values: async (prefix) => (await ask((reads) => reads.values(source, prefix))).map(checkedValue),
+    remove: () => withTimeout(answerMsMax, answered(factory.deleteDatabase(name))),
   }
 }
 
-/** Returns the values whose names start with `prefix`, from every store in this origin. */
-export async function valuesInOrigin(indexedDB: IDBFactory, prefix: string): Promise<unknown[]> {
-  const read = async ({ name = '' }: IDBDatabaseInfo): Promise<unknown[]> => {
-    const database = await openExisting(indexedDB, name)
-    const isStore = ['heads', 'values'].every((each) => database?.objectStoreNames.contains(each))
-    const request = isStore && database?.transaction('values').objectStore('values').getAll(withPrefix(prefix))
-    database?.close()
-    return request ? answered(request) : []
+/** Decodes a name in a key. Format 1 has bytes there. */
+function textOf(name: IDBValidKey): string {
+  return typeof name === 'string'
+    ? toText(name)
+    : new TextDecoder('utf-8', { ignoreBOM: true }).decode(name as ArrayBuffer)
+}
+
+async function list(transaction: IDBTransaction): Promise<StoreListing> {
+  const [mark, heads, names, values] = await Promise.all([
+    answered(transaction.objectStore('mark').get(markKey)),
+    answered<HeadRecord[]>(transaction.objectStore('heads').getAll()),
+    answered(transaction.objectStore('values').getAllKeys()),
+    answered(transaction.objectStore('values').getAll()),
+  ])
+  return {
+    storeId: mark?.storeId ?? '',
+    values: names.map((name, i) => ({ name: textOf(name), value: values[i] })),
+    documents: heads
+      .filter(({ living }) => living)
+      .map(({ tenant, id, version }) => ({ key: { tenant: textOf(tenant), id: textOf(id) }, version })),
   }
-  return (await Promise.all((await indexedDB.databases()).map(read))).flat()
+}
+
+async function content(transaction: IDBTransaction, key: DocumentKey): Promise<HeadAndContent | undefined> {
+  const hasByteKeys = transaction.db.version === 1
+  const at = hasByteKeys ? [key.tenant, key.id].map((name) => new TextEncoder().encode(name)) : documentKey(key)
+  const get = (store: string, ...version: number[]) => answered(transaction.objectStore(store).get([...at, ...version]))
+  const [record, stored] = await Promise.all([get('heads'), get('snapshots')])
+  if (!record?.living) return undefined
+  if (!(record.version > 0)) throw damaged('head', key)
+  const head = checkedHead({ ...headOf({ ...record, tenant: '', id: '' }), key })
+  const after = Math.max(head.snapshotVersion, head.compactedVersion)
+  const versions = Array.from({ length: head.version - after }, (_, i) => after + i + 1)
+  // WebKit misorders bytes in keys, so a range would miss entries.
+  const rows = await (hasByteKeys
+    ? Promise.all(versions.map((version) => get('log', version)))
+    : answered(transaction.objectStore('log').getAll(versionsAfter(key, after))))
+  if (versions.some((version, i) => rows[i]?.version !== version)) throw damaged('change', key)
+  if (head.snapshotVersion > 0 && !stored) throw damaged('snapshot', key)
+  return {
+    head,
+    log: rows.map(({ tenant: _, id: __, ...entry }) => checkedEntry({ ...entry, key })),
+    snapshot: stored && (await decompressed(streamCodec, key, checkedSnapshot(snapshotOf(stored), key))),
+  }
 }

@@ -1,6 +1,9 @@
 /** Timeouts for IndexedDB requests, which can hang forever in Safari and in damaged browser profiles. */
 import { StoreError } from '@joinery/sync/internal/store'
 
+/** The default of the limit `answerMsMax`. */
+export const ANSWER_MS_MAX = 10_000
+
 /** Timers per timeout. Chaining several lets a resumed page receive pending results before the timeout fires. */
 const TIMERS = 5
 

@@ -4,12 +4,16 @@
  */
 import type { Store, StoreIdentity } from '@joinery/sync'
 import { openDatabase } from '../../src/indexeddb/database.ts'
+import { openPageStore } from '../../src/indexeddb/pages/store.ts'
+import { openReader } from '../../src/indexeddb/reader.ts'
 import { type IndexedDbStore, type IndexedDbStoreOptions, openIndexedDbStore } from '../../src/indexeddb.ts'
 import { writeForever } from '../crash/steps.mjs'
 
 export type OpenOptions = Pick<IndexedDbStoreOptions, 'name' | 'whenLocked' | 'persist' | 'limits' | 'compress'> & {
   /** Gives up waiting after this. */
   readonly giveUpMs?: number
+  /** Opens the store of clients, which has only some of the methods. */
+  readonly isShared?: boolean
 }
 
 /** Refusals keep their code on the way out. */
@@ -33,9 +37,9 @@ async function answer<T>(run: () => Promise<T>): Promise<Answer<T>> {
   }
 }
 
-async function open({ giveUpMs, ...options }: OpenOptions): Promise<OpenedStore> {
+async function open({ giveUpMs, isShared, ...options }: OpenOptions): Promise<OpenedStore> {
   const signal = giveUpMs === undefined ? {} : { signal: AbortSignal.timeout(giveUpMs) }
-  const store = await openIndexedDbStore({ ...options, ...signal })
+  const store = (await (isShared ? openPageStore : openIndexedDbStore)({ ...options, ...signal })) as IndexedDbStore
   return { handle: stores.push(store) - 1, identity: store.identity }
 }
 
@@ -48,6 +52,14 @@ const storePage = {
   /** Opens the database as a later version of the package will. */
   openNewer: (name: string) =>
     answer(async () => (await openDatabase({ indexedDB, name, version: 5, answerMsMax: 1_000 })).close()),
+  /** Reads everything without opening the store. */
+  async read(name: string) {
+    const reader = (await openReader(indexedDB, name, 60_000))!
+    const { values, documents } = await reader.list()
+    const contents = await Promise.all(documents.map(({ key }) => reader.content(key)))
+    reader.close()
+    return { values, contents }
+  },
   /** Writes without end; the page reports by the function `report`, which the tests provide. */
   async write(name: string, seed: number): Promise<void> {
     const store = await openIndexedDbStore({ name })

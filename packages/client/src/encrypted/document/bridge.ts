@@ -5,7 +5,6 @@ import { Listeners } from '../../client/listeners.ts'
 import type { DocReplica } from '../../client/storage-provider.ts'
 import { mayWrite } from '../../document/access.ts'
 import type { LiveDocEvent } from '../../document/types.ts'
-import type { LocalChange } from '../../local/pending-changes.ts'
 import type { CarrierOptions } from '../../provisional/content.ts'
 import { type CarrierFields, carrierSchema } from '../content/carrier.ts'
 import type { Keyring } from '../identity/keyring.ts'
@@ -83,7 +82,7 @@ export class Bridge<S extends FieldSpecs> {
       type: 'doc',
       types: undefined,
       seed: undefined,
-      onChange: (event, gone) => this.#onCarrierEvent(event, gone),
+      onChange: (event) => this.#onCarrierEvent(event),
       onStatus: () => this.#onCarrierStatus(),
     }
     this.carrier = openCarrier(carrierOptions)
@@ -229,8 +228,7 @@ export class Bridge<S extends FieldSpecs> {
     this.changed.emit()
   }
 
-  #onCarrierEvent(event: LiveDocEvent, gone: readonly LocalChange[] | undefined): void {
-    if (gone && this.passes.isStarted) this.unconfirmed?.onDropped(gone)
+  #onCarrierEvent(event: LiveDocEvent): void {
     if (event.origin === 'reset' && this.passes.isStarted) this.outbox.isHeld = true
     this.inbox.note(event)
     this.passes.readSoon()

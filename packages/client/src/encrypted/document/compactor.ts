@@ -20,7 +20,7 @@ interface CompactorParts<S extends FieldSpecs> {
   readonly outbox: Outbox
   readonly plaintext: Plaintext<S>
   readonly repairer: { readonly isDue: boolean }
-  readonly unconfirmed: { readonly mayExist: boolean } | undefined
+  readonly unconfirmed: { readonly exists: boolean } | undefined
 }
 
 /** Larger envelopes are not packed again, which bounds how often a change is rewritten. */
@@ -89,7 +89,7 @@ export class Compactor<S extends FieldSpecs> {
 
   /** The envelopes behind a provisional change must stay, because their edits may have to be repeated. */
   get #keepsEnvelopes(): boolean {
-    return this.#parts.unconfirmed?.mayExist === true
+    return this.#parts.unconfirmed?.exists === true
   }
 
   get #device(): string {

@@ -1,6 +1,6 @@
 /** Keeps a decrypted document in step with the provisional changes of its carrier. Imports only their types. */
 import type { ChangeRecord, FieldSpecs } from '@joinery/core'
-import { editIdOf, type LocalChange, unwritten } from '../../local/pending-changes.ts'
+import { editIdOf, type LocalChange } from '../../local/pending-changes.ts'
 import type { ParkedEdit } from '../../local/records.ts'
 import type { Content, Loss } from '../../provisional/content.ts'
 import type { Repeated } from '../../provisional/repeat.ts'
@@ -20,26 +20,20 @@ interface UnconfirmedParts<S extends FieldSpecs> extends ResealParts<S> {
 
 export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields> {
   readonly #bridge: UnconfirmedParts<S>
-  /** Undefined in a follower tab, which cannot tell provisional changes from stored ones. */
   #provisional: { readonly isEmpty: boolean } | undefined
   /** The envelopes that the removal in progress takes out of the carrier. */
   #gone: string[] = []
-  #isCarriedOver = false
 
   constructor(bridge: UnconfirmedParts<S>) {
     this.#bridge = bridge
   }
 
-  /** Whether the carrier is known to have provisional changes. */
+  /** Whether the carrier has provisional changes. */
   get exists(): boolean {
     return this.#provisional?.isEmpty === false
   }
 
-  get mayExist(): boolean {
-    return !this.#provisional?.isEmpty
-  }
-
-  lead(provisional: { readonly isEmpty: boolean }): void {
+  attach(provisional: { readonly isEmpty: boolean }): void {
     this.#provisional = provisional
   }
 
@@ -47,8 +41,14 @@ export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields>
     return addsOnlyEdits(this.#bridge.carrier.doc, change)
   }
 
-  prepare(remove: () => void): void {
-    this.#bridge.inBackground(this.#removeWhenRead(remove))
+  prepare(remove: () => void, exclusively: (task: () => void) => void): void {
+    const bridge = this.#bridge
+    const attempt = (): void => {
+      if (bridge.isClosed) return
+      if (this.#isRead) this.#remove(remove)
+      else this.prepare(remove, exclusively)
+    }
+    bridge.inBackground(bridge.until(() => this.#isRead).then(() => exclusively(attempt)))
   }
 
   repeat(loss: Loss<CarrierFields>): Repeated {
@@ -64,7 +64,7 @@ export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields>
     const bridge = this.#bridge
     const { carrier, outbox } = bridge
     if (outbox.isHeld || !carrier.isLive) return false
-    if (!this.mayExist) return true
+    if (!this.exists) return true
     // The server acknowledges an own change only after the provisional ones before it.
     outbox.touch()
     const { doc } = carrier
@@ -74,20 +74,9 @@ export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields>
     return isStored() && carrier.doc === doc
   }
 
-  /** Parks the edits, because this tab cannot yet read what the leader has made of the earlier ones. */
-  carryOver(inFlight: readonly LocalChange[]): Repeated {
-    this.#isCarriedOver = true
-    return { changes: [], parked: this.#sealed(inFlight) }
-  }
-
-  /** On any other reset, a follower's carrier parks its unwritten changes as they are. Makes those readable. */
-  onDropped(changes: readonly LocalChange[]): void {
-    const { carrier } = this.#bridge
-    const isHandled = this.#isCarriedOver || this.#provisional !== undefined
-    this.#isCarriedOver = false
-    const edits = isHandled ? [] : this.#sealed(unwritten(changes))
-    // Deferred, so that they replace the carrier's entries.
-    if (edits.length > 0) this.#bridge.inBackground(Promise.resolve().then(() => carrier.park?.(edits)))
+  /** Parks the edits, because this tab cannot yet read what the other one has made of the earlier ones. */
+  carryOver(edits: readonly LocalChange[]): Repeated {
+    return { changes: [], parked: this.#sealed(edits) }
   }
 
   #sealed(changes: readonly LocalChange[]): ParkedEdit[] {
@@ -105,11 +94,8 @@ export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields>
     return envelopeIds(root).every((id) => inbox.envelopes.has(id) || !root[ENVELOPES].has(id))
   }
 
-  async #removeWhenRead(remove: () => void): Promise<void> {
+  #remove(remove: () => void): void {
     const bridge = this.#bridge
-    do await bridge.until(() => this.#isRead)
-    while (!this.#isRead && !bridge.isClosed)
-    if (bridge.isClosed) return
     bridge.outbox.flush()
     remove()
     // Do not wait for the next pass: an edit made meanwhile would depend on the removed content.

@@ -97,12 +97,12 @@ export abstract class Counter extends Container {
   }
 
   /** Returns the increment and decrement totals, so that undo can restore both. @internal */
-  [$.copy](): JsonValue {
+  override [$.copy](): JsonValue {
     return this.#states.map((state) => Math.min(state.total(), Number.MAX_SAFE_INTEGER))
   }
 
   /** @internal */
-  [$.paste](copied: JsonValue): void {
+  override [$.paste](copied: JsonValue): void {
     let net = 0
     for (const [i, state] of this.#states.entries()) {
       const by = Math.min((copied as number[])[i] ?? 0, Number.MAX_SAFE_INTEGER - state.own())

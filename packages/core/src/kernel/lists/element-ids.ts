@@ -16,6 +16,11 @@ export abstract class ElementIds extends CausalContainer {
   /** The number of visible elements. For text, this counts UTF-16 code units. */
   abstract get length(): number
 
+  /** Whether any element was moved. @internal */
+  protected get [$.hasMoves](): boolean {
+    return false
+  }
+
   /** Maps a position id (slot) to its element id; `slotOf` is the inverse. They differ only after a move. @internal */
   protected [$.elementOf](dot: number): number {
     return dot
@@ -85,11 +90,6 @@ export abstract class ElementIds extends CausalContainer {
     const position = this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))
     const behind = cursor[0] === '<' && this[$.sequence].isVisible(dotActor(slot), dotCounter(slot))
     return behind ? position + 1 : position
-  }
-
-  /** Like `shownAt`, for a string id. Throws if the id is malformed or its actor is unknown. @internal */
-  protected [$.placeOfId](id: string): number | undefined {
-    return this[$.shownAt](parseElementId(this[$.place].site, id))
   }
 
   /** Returns the index of an element, or undefined if it is deleted or unknown. @internal */

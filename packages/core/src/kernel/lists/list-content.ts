@@ -1,4 +1,5 @@
 /** The content of a list: plain values, and containers keyed by element id. `ordered.ts` determines their order. */
+
 import { dotActor, dotCounter } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { refuse } from '../../errors.ts'
@@ -6,13 +7,13 @@ import { Aliased } from '../../format-1/aliases.ts'
 import * as limits from '../../limits.ts'
 import { type Container, type Decoder, type Encoder, emit, isTakenBack, type Parent, unrecorded } from '../container.ts'
 import type { Apply } from '../contract.ts'
+import { copyOf, pasteValue } from '../copying.ts'
 import * as $ from '../members.ts'
 import type { Path } from '../patch.ts'
 import { isPending } from '../seen.ts'
 import {
   adoptMigration,
   type ContainerCopy,
-  copyOf,
   markSharedEdit,
   noteOthersEdit,
   settleOthersEdit,
@@ -222,7 +223,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
       if (value === undefined || value === null) continue
       const child = this[$.child](first + i, items[i] as Nested)
       // No undo record is needed: deleting the element again saves its content.
-      unrecorded(this, () => child?.[$.paste](value))
+      unrecorded(this, () => child && pasteValue(child, value))
       if (shared && child) markSharedEdit(child)
     }
     return first

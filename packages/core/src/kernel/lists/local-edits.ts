@@ -1,4 +1,5 @@
 /** Local edits to a list or text, by position or id, and their undo records. */
+
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
@@ -8,14 +9,13 @@ import { isPrivate } from '../seen.ts'
 import { SELF } from '../site.ts'
 import { formatElementId } from './element-id.ts'
 import { ElementIds } from './element-ids.ts'
+import { runSizeAt } from './id-runs.ts'
 import type { Ids } from './runs.ts'
 
 /** A deleted run: its first id, length, index and content, and the element id if the element had been moved. */
 export type Deleted = readonly [first: string, size: number, at: number, copied: JsonValue, element?: string]
 /** Content saved for undo: a string for text, or an array of list elements. */
 export type Content = string | readonly JsonValue[]
-/** Ids with consecutive counters. */
-export type IdRun = readonly [first: string, size: number]
 
 export abstract class LocalEdits<C> extends ElementIds {
   /** Deleted ids to include in the next delta. @internal */
@@ -38,10 +38,6 @@ export abstract class LocalEdits<C> extends ElementIds {
   protected abstract [$.insertContent](position: number, content: C, offset: number, count: number): void
   /** @internal */
   protected abstract [$.deleteContent](position: number, count: number): void
-  /** Whether any element was moved. @internal */
-  protected get [$.hasMoves](): boolean {
-    return false
-  }
 
   /** Inserts new ids at a visible position. @internal */
   protected [$.insertIds](position: number, count: number): void {
@@ -69,44 +65,13 @@ export abstract class LocalEdits<C> extends ElementIds {
       const { actor, counter } = this[$.sequence].idAt(at)
       const slot = packDot(actor, counter)
       const element = this[$.elementOf](slot)
-      const size =
-        element === slot ? this.#unmoved(slot, Math.min(this[$.sequence].stretchAt(at), position + count - at)) : 1
+      const size = runSizeAt(this, at, position + count)
       const run = [formatElementId(site, slot), size, at, this[$.copyContent](at, size)] as const
       runs.push(element === slot ? run : [...run, formatElementId(site, element)])
       at += size
     }
     // Bypass `noteInverse`, because spreading many runs could exceed the engine's argument limit.
     site.inverses.push([this, ['insert', ...(runs as unknown as JsonValue[])]])
-  }
-
-  /**
-   * Returns the ids of `count` elements starting at `position`, as runs of consecutive ids. O(runs), or O(count) if the
-   * list has moves.
-   * @internal
-   */
-  [$.idRuns](position = 0, count: number = this.length - position): (readonly [first: string, count: number])[] {
-    this[$.checkRange](position, count)
-    const runs: [first: string, count: number][] = []
-    let next = -1
-    for (let at = position; at < position + count; ) {
-      const element = this[$.dotAt](at)
-      const { actor, counter } = this[$.sequence].idAt(at)
-      const stretch = Math.min(this[$.sequence].stretchAt(at), position + count - at)
-      const size = element === packDot(actor, counter) ? this.#unmoved(element, stretch) : 1
-      if (element === next) (runs.at(-1) as [string, number])[1] += size
-      else runs.push([formatElementId(this[$.place].site, element), size])
-      next = element + size
-      at += size
-    }
-    return runs
-  }
-
-  /** Counts the consecutive ids starting at `first` that are original elements, not positions created by a move. */
-  #unmoved(first: number, count: number): number {
-    if (!this[$.hasMoves]) return count
-    let size = 1
-    while (size < count && this[$.elementOf](first + size) === first + size) size += 1
-    return size
   }
 
   /** Serializes a range of content as JSON, for `pasteContent`. @internal */
@@ -151,14 +116,6 @@ export abstract class LocalEdits<C> extends ElementIds {
     this[$.cut](position, count)
   }
 
-  /** Deletes an element if it is visible. Returns whether it was deleted. @internal */
-  protected [$.deleteElement](element: number): boolean {
-    if (this[$.shownAt](element) === undefined) return false
-    this[$.touch]()
-    this[$.removeElement](element)
-    return true
-  }
-
   /**
    * Deletes a visible element. Does not mark the enclosing map keys as present, because those keys may be removed next.
    * @internal
@@ -201,6 +158,10 @@ export abstract class LocalEdits<C> extends ElementIds {
 
   /** Deletes an element by id. Returns false if already deleted. Throws `CORE_POSITION_INVALID` for an unknown id. */
   deleteById(id: string): boolean {
-    return this[$.deleteElement](this[$.known](id))
+    const element = this[$.known](id)
+    if (this[$.shownAt](element) === undefined) return false
+    this[$.touch]()
+    this[$.removeElement](element)
+    return true
   }
 }

@@ -4,6 +4,7 @@
  * A move gives the element an additional id, its slot, at the new position. The id at the old position becomes a
  * tombstone; only the move records in a block distinguish this from a deletion.
  */
+
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
 import { type Encoder, type Inverse, noteInverse } from '../container.ts'
@@ -16,6 +17,7 @@ import { type Item, MOVED_ITEM } from './items.ts'
 import { writeMoves } from './move-codec.ts'
 import { type Move, Moves } from './moves.ts'
 import { Ordered } from './ordered.ts'
+import { revertSequence } from './sequence-undo.ts'
 
 /** A move's undo record: ids of the element, new position, old predecessor and (in newer records) old position. */
 type MoveNote = readonly [element: string, put: string, former: string | null, left?: string]
@@ -46,13 +48,9 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   #leave(element: number, from: number): void {
     this[$.touch]()
     this.#noteMoved(element, from)
-    this[$.takeOut](from)
-  }
-
-  /** Removes an element from its old position for a move, without recording a deletion. @internal */
-  protected [$.takeOut](position: number): void {
-    this[$.sequence].delete(position, 1, () => {})
-    this[$.cut](position, 1)
+    // Leave the old position without recording a deletion.
+    this[$.sequence].delete(from, 1, () => {})
+    this[$.cut](from, 1)
   }
 
   #arrive(element: number, item: Item, slot: number, to: number): void {
@@ -85,7 +83,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   override [$.revert](inverse: Inverse): void {
     const [does, ...needs] = inverse
     if (does === 'move') this.#moveBack(needs as unknown as MoveNote)
-    else super[$.revert](inverse)
+    else revertSequence(this, inverse)
   }
 
   #moveBack([id, put, former, left]: MoveNote): void {

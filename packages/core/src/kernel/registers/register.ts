@@ -254,13 +254,13 @@ export abstract class Register extends CausalContainer {
   }
 
   /** @internal */
-  [$.copy](): CopiedWrites {
+  override [$.copy](): CopiedWrites {
     const values = this.#values()
     return this.#keep === 'younger' ? { values, time: this.#state.time } : values
   }
 
   /** Restores a value with its original time, so that it loses to a newer write that is still in transit. @internal */
-  [$.paste](copied: JsonValue): void {
+  override [$.paste](copied: JsonValue): void {
     const { actors, selves } = this[$.place].site
     const { values, time } = withTime(copied as CopiedWrites)
     if (isUnwritten(this.#state)) this.#writeAll(values, actors.ids.length > selves.size, time)

@@ -70,12 +70,12 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
   }
 
   /** @internal */
-  [$.copy](): JsonValue {
+  override [$.copy](): JsonValue {
     return [...this.values()]
   }
 
   /** @internal */
-  [$.paste](copied: JsonValue): void {
+  override [$.paste](copied: JsonValue): void {
     for (const elem of copied as readonly T[]) this.add(elem)
   }
 

@@ -6,6 +6,7 @@
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isArray, isObject } from '../../codec/json-shapes.ts'
+import { idRuns } from '../../kernel/lists/id-runs.ts'
 import * as $ from '../../kernel/members.ts'
 import { SELF } from '../../kernel/site.ts'
 import { pushTo } from '../../lists.ts'
@@ -113,7 +114,7 @@ export class StoredSuggestions {
     const { inverses } = text[$.place].site
     for (const { start, end } of name[0] === FORMATTED ? [] : ranges) {
       let at = Math.max(0, start)
-      const runs = text[$.idRuns](at, Math.min(end, text.length) - at).map(([id, size]) => {
+      const runs = idRuns(text, at, Math.min(end, text.length) - at).map(([id, size]) => {
         at += size
         return [id, size, at - size, text.slice(at - size, at)]
       })

@@ -96,4 +96,9 @@ export const selection: Readonly<Record<string, Readonly<Record<string, string>>
   'live/short-bundles': {},
   'live/sync': { 'the server is gone for a while': STOPS, 'a server that stops': STOPS },
   'permissions/invitation-makers': { 'earlier: true': STORE, 'an earlier invitation': STORE },
+  'signalling/delivery': {
+    'after a restart': STORE,
+    'another tenant': TENANTS,
+    'after a day': 'sets the clock of the Node process',
+  },
 }

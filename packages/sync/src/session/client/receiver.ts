@@ -1,8 +1,10 @@
 /** Receives one document's payloads: reassembles chunks, expands delta encoding and grants flow-control credit. */
-import { type ChangeRecord, encodeBundle, isShortBundle, ShortBundleReader } from '@joinery/core'
+
+import { type ChangeRecord, encodeBundle, isShortBundle, type ShortBundleReader } from '@joinery/core'
 import { Assembly } from '../wire/assembly.ts'
 import type { Chunk, Resume, Update } from '../wire/frames.ts'
 import type { DocumentSession } from './remote-types.ts'
+import type { ShortBundles } from './short-bundles.ts'
 
 /** Maximum size of a document that a client downloads. */
 export const TRANSFER_BYTES_MAX = 268_435_456
@@ -18,15 +20,15 @@ export interface Restored {
 
 export class Receiver {
   /** Expands delta-encoded bundles, using the changes received on the current connection. */
-  #restorer = new ShortBundleReader()
+  #restorer: ShortBundleReader | undefined
   #transfer: Assembly | undefined
   #takenBytes = 0
   #windowBytes = 0
   #creditedBytes = 0
 
   /** Resets the state for a new connection with the given flow-control window. */
-  begin(windowBytes: number): void {
-    this.#restorer = new ShortBundleReader()
+  begin(windowBytes: number, short?: ShortBundles): void {
+    this.#restorer = short && new short.Reader()
     this.#windowBytes = windowBytes
     this.#takenBytes = 0
     this.#creditedBytes = 0
@@ -45,7 +47,7 @@ export class Receiver {
   /** Inflates and expands a payload into a full bundle or snapshot. */
   restore({ version, payload }: Received, packer: DocumentSession['packer']): Restored {
     const unpacked = packer?.unpack(payload, TRANSFER_BYTES_MAX) ?? payload
-    if (!isShortBundle(unpacked)) return { payload: unpacked, records: undefined }
+    if (!this.#restorer || !isShortBundle(unpacked)) return { payload: unpacked, records: undefined }
     const records = this.#restorer.readRecords(unpacked, version)
     return { payload: encodeBundle(records.map(({ bytes }) => bytes)), records }
   }

@@ -3,7 +3,8 @@
  * stores its changes first, and owns the list of unacknowledged changes.
  */
 
-import { applyRecords, CoreError, encodeBundle, SchemaDoc } from '@joinery/core'
+import { applyRecords, CoreError, encodeBundle } from '@joinery/core'
+import { BareDoc } from '@joinery/core/internal'
 import type { EventFrame } from '../wire/event-frames.ts'
 import type { AuthorName, Chunk, From, Known, Peers, Refused, Subscribe, Subscribed, Update } from '../wire/frames.ts'
 import { encodeHistory } from '../wire/history-payload.ts'
@@ -26,16 +27,26 @@ import type {
 } from './remote-types.ts'
 import type { Outgoing } from './send-window.ts'
 import { Sender } from './sender.ts'
+import { type ShortBundles, shortBundles } from './short-bundles.ts'
 import { Signals } from './signals.ts'
 
 /** Default flow-control window, large enough for a 1 MB document without waiting for credit. */
 const WINDOW_BYTES = 2_097_152
 
-/**
- * Syncs one client document with the server across connections: applies remote changes and sends local ones. The caller
- * stores its changes first, and owns the list of unacknowledged changes.
- */
-export class RemoteDocument {
+/** While only local changes are refused, remote ones are still received. */
+type Standing =
+  | { readonly state: 'connecting' | 'live'; readonly refusal?: never; readonly of?: never }
+  | { readonly state: 'refused'; readonly refusal: SessionRefusal; of: 'document' | 'changes' }
+
+/** The subscription on the current connection. */
+interface Subscription {
+  readonly session: DocumentSession
+  readonly handle: number
+  isSynced: boolean
+}
+
+/** The base class of `RemoteDocument`. It exchanges whole bundles unless it is given the codec of short ones. */
+export class BareRemote {
   /** The options that the document was created with. */
   readonly options: RemoteOptions
   readonly #events: FollowedEvents
@@ -44,12 +55,9 @@ export class RemoteDocument {
   readonly #receiver = new Receiver()
   #doc: LocalDocument | undefined
   readonly #partial = new PartialDocument()
-  #session: DocumentSession | undefined
-  #handle = 0
-  #state: FollowState = 'connecting'
-  #refusal: SessionRefusal | undefined
-  /** Whether the refusal applies only to local changes, so remote changes are still received. */
-  #sendsOnly = false
+  readonly #short: ShortBundles | undefined
+  #subscription: Subscription | undefined
+  #standing: Standing = { state: 'connecting' }
   #incarnationThere = ''
   #isLost = false
   /** How much of the local actor's history the server had when the subscription began. */
@@ -60,9 +68,9 @@ export class RemoteDocument {
    * the same version, the server lacks those dependencies too, so the client continues without them.
    */
   #lackingAt: number | undefined = -1
-  #synced = false
 
-  constructor(options: RemoteOptions, events: FollowedEvents) {
+  constructor(options: RemoteOptions, events: FollowedEvents, short?: ShortBundles) {
+    this.#short = short
     this.options = options
     this.#events = events
     this.#signals = new Signals(events)
@@ -70,29 +78,30 @@ export class RemoteDocument {
     this.#doc = options.doc
     this.#sender = new Sender({
       pending: options.pending,
+      short,
       batchesMax: options.batchesMax,
-      maySend: () => this.#doc !== undefined && this.#refusal === undefined,
+      maySend: () => this.#doc !== undefined && this.refusal === undefined,
     })
   }
 
   /** Whether the document is currently being kept in sync with the server. */
   get state(): FollowState {
-    return this.#state
+    return this.#standing.state
   }
 
   /** The reason why the document or one of its changes was refused, if any. */
   get refusal(): SessionRefusal | undefined {
-    return this.#refusal
+    return this.#standing.refusal
   }
 
   /** Whether the document can be subscribed to, even if local changes are refused. */
   get followable(): boolean {
-    return this.#refusal === undefined || this.#sendsOnly
+    return this.#standing.of !== 'document'
   }
 
   /** Whether local changes are waiting for the server to store them. False while the document is refused. */
   get hasUnsent(): boolean {
-    return this.#refusal === undefined && this.options.pending().length > 0
+    return this.refusal === undefined && this.options.pending().length > 0
   }
 
   /** The server's incarnation of the document; empty if it is not known yet or the document does not exist. */
@@ -117,10 +126,9 @@ export class RemoteDocument {
 
   /** Clears the refusal and resends pending changes. Returns false if the document must be subscribed to first. */
   retry(): boolean {
-    if (this.#refusal === undefined) return true
-    this.#refusal = undefined
-    const subscribed = this.#handle > 0 && this.#sendsOnly
-    this.#become(subscribed && this.#synced ? 'live' : 'connecting')
+    if (this.refusal === undefined) return true
+    const subscribed = this.handle > 0 && this.followable
+    this.#become({ state: subscribed && this.#subscription?.isSynced ? 'live' : 'connecting' })
     if (subscribed) this.send()
     return subscribed
   }
@@ -137,7 +145,12 @@ export class RemoteDocument {
 
   /** The number by which frames refer to the document. */
   get handle(): number {
-    return this.#handle
+    return this.#subscription?.handle ?? 0
+  }
+
+  /** Whether to ask the server for short bundles. @internal */
+  get shortens(): boolean {
+    return this.#short !== undefined
   }
 
   /** Publishes this client's presence in the document. An empty state removes it. */
@@ -188,14 +201,13 @@ export class RemoteDocument {
     }
     // The log was rolled back. Subscribe again with a version vector, since a position cannot show what was lost.
     if (this.#doc !== undefined && this.#log.wentBack(session.storeId, frame.version)) return false
-    this.#session = session
-    this.#handle = frame.handle
+    this.#subscription = { session, handle: frame.handle, isSynced: false }
     this.#signals.begin(session, frame.handle)
     // Servers before version 4 send no `access` frame.
     if (!supports(session.welcome, 'permitting')) this.#events.onAccess?.(everythingAllowed)
     this.#incarnationThere = frame.incarnation
     this.#known = frame
-    this.#receiver.begin(frame.window)
+    this.#receiver.begin(frame.window, this.#short)
     this.#sender.begin(session, frame.handle)
     if (this.#doc !== undefined && frame.incarnation !== '' && frame.incarnation !== this.#doc.incarnation) {
       this.#isLost = frame.isLacking === true || this.#log.isLacking
@@ -221,7 +233,7 @@ export class RemoteDocument {
   }
 
   #recovered(): void {
-    if (this.#session !== undefined) this.#log.recovered(this.#session.storeId)
+    if (this.#subscription) this.#log.recovered(this.#subscription.session.storeId)
     this.#tellPlace()
   }
 
@@ -253,12 +265,10 @@ export class RemoteDocument {
 
   /** Called when the connection is lost or the subscription ends. With `isWaking`, the document stays live. */
   suspend(isWaking?: boolean): void {
-    this.#session = undefined
-    this.#handle = 0
-    this.#synced = false
+    this.#subscription = undefined
     this.#sender.suspend()
     this.#signals.suspend(isWaking)
-    if (this.#state === 'live' && !isWaking) this.#become('connecting')
+    if (this.#standing.state === 'live' && !isWaking) this.#become({ state: 'connecting' })
   }
 
   /** Called regularly while the connection is parked. Passes the known presence to `onPeers` again. */
@@ -269,7 +279,7 @@ export class RemoteDocument {
   /** Called by the session with an update from the server. */
   update(frame: Pick<Update, 'version' | 'payload'>): void {
     const { version } = frame
-    const restored = this.#receiver.restore(frame, this.#session?.packer)
+    const restored = this.#receiver.restore(frame, this.#subscription?.session.packer)
     if (this.#doc === undefined) this.#gather(restored.payload, version)
     else this.#attempt(() => this.#apply(restored, version))
   }
@@ -287,7 +297,7 @@ export class RemoteDocument {
   #apply({ payload, records }: Restored, version: number): void {
     const doc = this.#doc
     // Use the decoded records only if `apply` is not overridden, because an override must see every update.
-    const takesRecords = doc instanceof SchemaDoc && doc.apply === SchemaDoc.prototype.apply
+    const takesRecords = doc instanceof BareDoc && doc.apply === BareDoc.prototype.apply
     const { waiting = 0 } = (records && takesRecords ? applyRecords(doc, records) : doc?.apply(payload)) ?? {}
     const before = this.position?.version
     // An update was lost in transit. Throwing forces a reconnect, which resumes after the last complete update.
@@ -315,8 +325,8 @@ export class RemoteDocument {
 
   #advance(version: number): void {
     const incarnation = this.#doc?.incarnation ?? this.#incarnationThere
-    if (this.#session !== undefined && incarnation !== '') {
-      this.#log.advance(this.#session.storeId, incarnation, version)
+    if (this.#subscription && incarnation !== '') {
+      this.#log.advance(this.#subscription.session.storeId, incarnation, version)
     }
   }
 
@@ -335,7 +345,7 @@ export class RemoteDocument {
   /** Counts consumed bytes, and sends credit once half of the window is used. */
   taken(size: number): void {
     const bytes = this.#receiver.taken(size)
-    if (bytes !== undefined) this.#session?.send({ kind: 'credit', handle: this.#handle, bytes })
+    if (bytes !== undefined) this.#subscription?.session.send({ kind: 'credit', handle: this.handle, bytes })
   }
 
   /** Called by the session when the subscription has caught up with the server. */
@@ -343,10 +353,10 @@ export class RemoteDocument {
     if (!this.#partial.isEmpty) this.#attempt(() => this.#load())
     this.#advance(version)
     this.#tellPlace()
-    this.#synced = true
+    if (this.#subscription) this.#subscription.isSynced = true
     // Report the stored counter only after the download, which may reveal a fork caused by copied storage.
-    if (this.followable && this.#refusal?.code !== 'forked') this.#events.onKnown?.(this.#known.known)
-    if (this.#refusal === undefined) this.#become('live')
+    if (this.followable && this.refusal?.code !== 'forked') this.#events.onKnown?.(this.#known.known)
+    if (this.refusal === undefined) this.#become({ state: 'live' })
   }
 
   /** Handles an `access` frame. */
@@ -393,7 +403,7 @@ export class RemoteDocument {
     }
     if (retryAfterMs === 0) {
       this.fail(code as RefusalCode, message)
-      this.#sendsOnly = true
+      if (this.#standing.state === 'refused') this.#standing.of = 'changes'
       return
     }
     this.#sender.hold(retryAfterMs, code === quotaExceeded)
@@ -402,20 +412,27 @@ export class RemoteDocument {
 
   /** Records that the document or one of its changes was refused. Local data is kept. */
   fail(code: RefusalCode, message: string): void {
-    this.#sendsOnly = false
-    this.#refusal = new SessionRefusal(code, message)
-    this.#state = 'refused'
-    // Notify even if the state was already `refused`, because the refusal is new.
-    this.#events.onStatus?.()
+    this.#become({ state: 'refused', refusal: new SessionRefusal(code, message), of: 'document' })
   }
 
   #tellStored(changes: readonly Outgoing[]): void {
     if (changes.length > 0) this.#events.onStored?.(changes)
   }
 
-  #become(state: FollowState): void {
-    if (this.#state === state) return
-    this.#state = state
+  /** Reports a new state, and every refusal. */
+  #become(next: Standing): void {
+    if (this.state === next.state && !next.refusal) return
+    this.#standing = next
     this.#events.onStatus?.()
+  }
+}
+
+/**
+ * Syncs one client document with the server across connections: applies remote changes and sends local ones. The caller
+ * stores its changes first, and owns the list of unacknowledged changes.
+ */
+export class RemoteDocument extends BareRemote {
+  constructor(options: RemoteOptions, events: FollowedEvents) {
+    super(options, events, shortBundles)
   }
 }

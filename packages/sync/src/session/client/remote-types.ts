@@ -129,6 +129,8 @@ export interface Followed {
   readonly followable: boolean
   /** Whether there are changes waiting to be sent. */
   readonly hasUnsent?: boolean
+  /** Set to false to ask for whole bundles instead of short (delta-encoded) ones. */
+  readonly shortens?: boolean
   /** Builds the `subscribe` frame. `version` is the negotiated protocol version. */
   request(number: number, storeId: string, version?: number): Subscribe
   /** Handles the `subscribed` frame. Returns false if the session must subscribe again. */
@@ -167,10 +169,3 @@ export interface Followed {
 
 /** A position in the server's log, up to which the client has all changes. */
 export type Position = Extract<From, { by: 'position' }>
-
-/** A batch that is being sent in parts. */
-export interface UploadUnderWay {
-  readonly batch: Omit<Changes, 'kind' | 'payload'>
-  readonly payload: Uint8Array
-  offset: number
-}

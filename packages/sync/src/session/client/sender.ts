@@ -1,15 +1,18 @@
 /** Sends one document's changes in batches over the current connection, starting with any the server has lost. */
-import { ShortBundleWriter } from '@joinery/core'
+
+import type { ShortBundleWriter } from '@joinery/core'
 import type { Refused } from '../wire/frames.ts'
 import { frameOverheadBytes } from '../wire/limits.ts'
 import type { DocumentSession } from './remote-types.ts'
 import { type Outgoing, type PendingChange, SendWindow } from './send-window.ts'
+import type { ShortBundles } from './short-bundles.ts'
 
 export interface SenderOptions {
   /** Changes that the server has not stored, oldest first. */
   readonly pending: () => readonly PendingChange[]
   /** Returns whether pending changes may be sent. A recovery snapshot is sent regardless. */
   readonly maySend: () => boolean
+  readonly short: ShortBundles | undefined
   readonly batchesMax?: (() => number | undefined) | undefined
 }
 
@@ -18,7 +21,7 @@ export class Sender {
   /** Batches in flight on the current connection. */
   #window: SendWindow = new SendWindow()
   /** Delta-encodes bundles against the changes already sent on the current connection. */
-  #shortener = new ShortBundleWriter()
+  #shortener: ShortBundleWriter | undefined
   #session: DocumentSession | undefined
   #handle = 0
   #isScheduled = false
@@ -44,7 +47,7 @@ export class Sender {
   begin(session: DocumentSession, handle: number): void {
     this.#session = session
     this.#handle = handle
-    this.#shortener = new ShortBundleWriter()
+    this.#shortener = undefined
   }
 
   /** Resets the send window. `lost` changes are sent before all others. */
@@ -77,11 +80,11 @@ export class Sender {
   flush(): void {
     const session = this.#session
     if (session === undefined || this.#isHolding) return
-    const { pending, maySend, batchesMax } = this.#options
+    const { pending, maySend, batchesMax, short } = this.#options
     const bytesMax = session.frameBytesMax - frameOverheadBytes
     while (this.#uploading === 0 && (maySend() || this.#window.hasRecovery)) {
-      const shortener = session.shortens ? this.#shortener : undefined
-      const batch = this.#window.next(pending(), bytesMax, session.nowMs(), shortener, batchesMax?.())
+      if (short && session.shortens) this.#shortener ??= new short.Writer()
+      const batch = this.#window.next(pending(), bytesMax, session.nowMs(), this.#shortener, batchesMax?.())
       if (batch === undefined) return
       const { number, restart } = batch
       const payload = session.packer?.pack(batch.payload) ?? batch.payload
@@ -108,7 +111,7 @@ export class Sender {
   } {
     this.#uploading = 0
     // The server ignores the batches after the refused one, so delta-encoded bundles must not refer to them.
-    this.#shortener = new ShortBundleWriter()
+    this.#shortener = undefined
     const isRecovery = retryAfterMs === 0 && this.#window.giveUpRecovery(batch)
     return { stored: this.#window.refused(batch, accepted), isRecovery }
   }

@@ -2,6 +2,7 @@
  * The client side of the sync protocol: many documents over one connection, across reconnects. It does no I/O: the
  * transport calls `connected`, `receive` and `disconnected`, and reads the reconnect delay from `retryInMs`.
  */
+
 import { type BackoffRange, backoffMs, equalJitter } from '../../backoff.ts'
 import type { Packer } from '../wire/compression.ts'
 import type { EventFrame } from '../wire/event-frames.ts'
@@ -25,15 +26,17 @@ import type {
   Update,
   Welcome,
 } from '../wire/frames.ts'
-import { credentialBytesMax, frameOverheadBytes, longCredentialBytesMax, welcomeMsMax } from '../wire/limits.ts'
+import { credentialBytesMax, longCredentialBytesMax, welcomeMsMax } from '../wire/limits.ts'
 import type { Link } from '../wire/link.ts'
 import { parkKind, wakeKind } from '../wire/parking.ts'
 import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
 import { protocolVersions, supports } from '../wire/versions.ts'
 import { helloFrames } from './hello.ts'
+import { advance, type LinkState } from './link-state.ts'
 import { LinkWatch } from './link-watch.ts'
-import type { DocumentSession, Followed, UploadUnderWay } from './remote-types.ts'
+import type { DocumentSession, Followed } from './remote-types.ts'
 import type { SyncSessionOptions } from './session-options.ts'
+import { Uploads } from './uploads.ts'
 
 const RETRY: BackoffRange = { minMs: 250, maxMs: 30_000 }
 
@@ -42,9 +45,6 @@ const SUBSCRIBE_SPREAD_MS = 1_000
 
 /** Minimum delay before resubscribing to a document that was closed as `unavailable`. */
 const REOPEN_MS = 1_000
-
-/** Delay before sending the next upload part when the socket's buffer is full. */
-const PART_WAIT_MS = 10
 
 type ForDocument = Update | Chunk | Synced | Ack | Peers | Access | Authors | Closed | EventFrame | ExtensionFrame
 
@@ -57,21 +57,18 @@ export class SyncSession implements DocumentSession {
   readonly #byHandle = new Map<number, Followed>()
   readonly #requests = new Map<number, Followed>()
   readonly #packer: Packer | undefined
-  #link: Link | undefined
+  #state: LinkState = { phase: 'offline' }
   /** The newest protocol version that this client offers. */
   #newest: number = protocolVersions.parking
-  #welcome: Welcome | undefined
   #goodbye: Goodbye | undefined
   #failures = 0
-  #uploads: UploadUnderWay[] = []
+  readonly #uploads = new Uploads(this, () => this.#state.link)
   #requestNumber = 0
   /** Documents waiting for the response to an earlier, abandoned subscribe request with the same id. */
   readonly #behind = new Set<Followed>()
   /** Number of consecutive subscribe retries per document, for backoff. */
   readonly #putOff = new WeakMap<Followed, number>()
   #watch: LinkWatch | undefined
-  /** Set from `park` to the next `welcome`. `waking` awaits the credential, and `greeting` the server. */
-  #sleep: 'parked' | 'waking' | 'greeting' | undefined
   /** Whether `list` was sent on this connection. */
   #isListing = false
 
@@ -82,17 +79,22 @@ export class SyncSession implements DocumentSession {
 
   /** Whether the current connection has completed its handshake. */
   get online(): boolean {
-    return this.#welcome !== undefined
+    return this.welcome !== undefined
   }
 
   /** Whether the server has parked the connection. The session stays online, and resumes on demand. */
   get isParked(): boolean {
-    return this.#sleep === 'parked'
+    return this.#state.phase === 'parked'
+  }
+
+  /** True from `park` to the next `welcome`. */
+  get #isAsleep(): boolean {
+    return this.online && this.#state.phase !== 'online'
   }
 
   /** The maximum credential size on the current connection or, if disconnected, in the newest protocol version. */
   get credentialBytesMax(): number {
-    const version = this.#welcome?.version ?? this.#newest
+    const version = this.welcome?.version ?? this.#newest
     return version < protocolVersions.longCredentials ? credentialBytesMax : longCredentialBytesMax
   }
 
@@ -103,27 +105,27 @@ export class SyncSession implements DocumentSession {
 
   /** The server's `welcome` frame on the current connection. */
   get welcome(): Welcome | undefined {
-    return this.#welcome
+    return this.#state.welcome
   }
 
   /** The id of the server's store; empty while offline. */
   get storeId(): string {
-    return this.#welcome?.storeId ?? ''
+    return this.welcome?.storeId ?? ''
   }
 
   /** Present if the server accepts deflated payloads. */
   get packer(): Packer | undefined {
-    return supports(this.#welcome, 'deflating') ? this.#packer : undefined
+    return supports(this.welcome, 'deflating') ? this.#packer : undefined
   }
 
   /** Whether the server accepts short (delta-encoded) bundles. */
   get shortens(): boolean {
-    return supports(this.#welcome, 'shortening')
+    return supports(this.welcome, 'shortening')
   }
 
   /** The size of the largest frame that the server accepts; 0 while offline. */
   get frameBytesMax(): number {
-    return this.#welcome?.frameBytesMax ?? 0
+    return this.welcome?.frameBytesMax ?? 0
   }
 
   /** Milliseconds to wait before reconnecting; undefined if reconnecting will not help. */
@@ -156,16 +158,11 @@ export class SyncSession implements DocumentSession {
   }
 
   #leave(document: Followed): void {
-    this.#voidUploads(document.handle)
+    this.#uploads.cancel(document.handle)
     if (document.handle > 0 && this.#byHandle.delete(document.handle)) {
       this.send({ kind: 'unsubscribe', handle: document.handle })
     }
     document.suspend()
-  }
-
-  /** Cancels a document's multi-part uploads once the server can no longer use the remaining parts. */
-  #voidUploads(handle: number): void {
-    this.#uploads = this.#uploads.filter(({ batch }) => batch.handle !== handle)
   }
 
   /** Retries a document's refused subscription or changes. */
@@ -176,7 +173,7 @@ export class SyncSession implements DocumentSession {
 
   /** Starts the handshake on a new connection. */
   connected(link: Link): void {
-    this.#link = link
+    this.#state = { phase: 'connecting', link }
     this.#goodbye = undefined
     // Start the watch before sending `hello`, because a connection shared between tabs may respond immediately.
     this.#awaitWelcome(link)
@@ -185,21 +182,21 @@ export class SyncSession implements DocumentSession {
 
   #awaitWelcome(link: Link): void {
     // The transport sends an empty frame as the text ping.
-    const ping = (): void => (this.#sleep ? link.send(new Uint8Array(0)) : this.send({ kind: 'ping', nonce: 0 }))
+    const ping = (): void => (this.#isAsleep ? link.send(new Uint8Array(0)) : this.send({ kind: 'ping', nonce: 0 }))
     this.#watch?.stop()
     this.#watch = new LinkWatch({ link, scheduler: this.#options.scheduler, ping }, welcomeMsMax)
   }
 
   #wake(): void {
-    const link = this.#link
+    const { link } = this.#state
     if (!link || !this.isParked) return
-    this.#sleep = 'waking'
+    this.#state = advance(this.#state, 'waking')
     this.#awaitWelcome(link)
     Promise.resolve()
       .then(this.#options.onWake)
       .then(() => {
-        if (this.#link !== link) return
-        this.#sleep = 'greeting'
+        if (this.#state.link !== link) return
+        this.#state = advance(this.#state, 'greeting')
         this.#hello()
       })
       .catch((error: unknown) => {
@@ -214,13 +211,12 @@ export class SyncSession implements DocumentSession {
 
   /** Pings the server, and drops the connection if there is no prompt reply. */
   probe(): void {
-    if (this.#sleep ? this.isParked : this.online) this.#watch?.probe()
+    if (this.isParked || this.#state.phase === 'online') this.#watch?.probe()
   }
 
   /** Called when the connection is lost or could not be established. */
   disconnected(): void {
-    this.#link = undefined
-    this.#welcome = undefined
+    this.#state = { phase: 'offline' }
     this.#isListing = false
     this.#failures += 1
     this.#watch?.stop()
@@ -231,31 +227,31 @@ export class SyncSession implements DocumentSession {
   #suspend(isWaking?: boolean): void {
     this.#byHandle.clear()
     for (const document of this.#documents) document.suspend(isWaking)
-    // Cleared last, so that listeners cannot send frames with the old handles.
-    this.#sleep = undefined
+    // Wake up only now, so that listeners cannot send frames with the old handles.
+    this.#state = advance(this.#state, 'online')
     this.#requests.clear()
     this.#behind.clear()
-    this.#uploads = []
+    this.#uploads.clear()
   }
 
   /** Handles a frame from the server. If that fails, reports to `onFault` and closes the connection. */
   receive(bytes: Uint8Array): void {
-    if (this.#link === undefined) return
+    if (this.#state.link === undefined) return
     this.#watch?.heard()
     try {
       if (bytes[0] === wakeKind) this.#wake()
-      else if (bytes[0] === parkKind || (this.#sleep && bytes.length === 0)) this.#parked()
+      else if (bytes[0] === parkKind || (this.#isAsleep && bytes.length === 0)) this.#parked()
       else this.#take(decodeAnyServerFrame(bytes), bytes.length)
     } catch (error) {
       this.#options.onFault?.(error)
-      this.#link?.close(1002)
+      this.#state.link?.close(1002)
     }
   }
 
   /** Handles `park`, and the reply to a text ping. */
   #parked(): void {
     if (!this.online) throw new SessionRefusal('malformed', 'unexpected park frame')
-    this.#sleep ??= 'parked'
+    if (!this.#isAsleep) this.#state = advance(this.#state, 'parked')
     for (const document of this.#documents) document.parked?.()
   }
 
@@ -281,7 +277,7 @@ export class SyncSession implements DocumentSession {
       case 'refused':
         if (frame.batch === 0) this.#subscriptionRefused(frame)
         else {
-          this.#voidUploads(frame.handle)
+          this.#uploads.cancel(frame.handle)
           this.#byHandle.get(frame.handle)?.refused(frame)
         }
         break
@@ -320,13 +316,13 @@ export class SyncSession implements DocumentSession {
 
   /** Resubscribes with exponential backoff and jitter, since many clients were probably refused at once. */
   #subscribeLater(document: Followed, afterMs: number): void {
-    const welcome = this.#welcome
+    const welcome = this.welcome
     const { random, retry = RETRY } = this.#options
     const times = this.#putOff.get(document) ?? 0
     this.#putOff.set(document, times + 1)
     const waitMs = backoffMs(times, { minMs: afterMs, maxMs: Math.max(afterMs, retry.maxMs) })
     this.after(waitMs + random() * SUBSCRIBE_SPREAD_MS, () => {
-      if (this.#welcome === welcome && this.#documents.has(document)) this.#subscribe(document)
+      if (this.welcome === welcome && this.#documents.has(document)) this.#subscribe(document)
     })
   }
 
@@ -367,7 +363,7 @@ export class SyncSession implements DocumentSession {
         break
       case 'closed':
         this.#byHandle.delete(frame.handle)
-        this.#voidUploads(frame.handle)
+        this.#uploads.cancel(frame.handle)
         document.suspend()
         if (frame.code === 'unavailable') this.#subscribeLater(document, REOPEN_MS)
         else document.fail(frame.code as RefusalCode, frame.message)
@@ -377,10 +373,10 @@ export class SyncSession implements DocumentSession {
   }
 
   #greeted(welcome: Welcome): void {
-    if (this.#sleep) {
+    if (this.#isAsleep) {
       // Only a new connection may change the user or the store.
-      if (welcome.subject !== this.#welcome?.subject || welcome.storeId !== this.storeId) {
-        this.#link?.drop()
+      if (welcome.subject !== this.welcome?.subject || welcome.storeId !== this.storeId) {
+        this.#state.link?.drop()
         return
       }
       this.#suspend(true)
@@ -389,24 +385,24 @@ export class SyncSession implements DocumentSession {
     if (welcome.version === protocolVersions.deflating && this.#packer === undefined) {
       // Version 2 requires compression, which this client lacks. Reconnect and offer only version 1.
       this.#newest = protocolVersions.oldest
-      this.#link?.drop()
+      this.#state.link?.drop()
       return
     }
     const asked = this.#options.subject
     const subject =
       typeof asked !== 'function' ? asked : welcome.subject === undefined ? undefined : asked(welcome.subject)
     if (typeof subject === 'object') {
-      const link = this.#link
-      void subject.then(() => this.#link === link && !this.online && this.#greeted(welcome))
+      const { link } = this.#state
+      void subject.then(() => this.#state.link === link && !this.online && this.#greeted(welcome))
       return
     }
     if (subject !== undefined && welcome.subject && welcome.subject !== subject) {
       const message = `${welcome.subject} is signed in, but this client is for ${subject}`
       this.#goodbye = { kind: 'goodbye', code: 'unauthenticated', message, retryAfterMs: 0, windowMs: 0 }
-      this.#link?.drop()
+      this.#state.link?.drop()
       return
     }
-    this.#welcome = welcome
+    this.#state = advance(this.#state, 'online', welcome)
     this.#failures = 0
     this.#watch?.begin(welcome.heartbeatMs)
     if (this.#isListing) this.send({ kind: 'list' })
@@ -433,13 +429,13 @@ export class SyncSession implements DocumentSession {
     }
     this.#requestNumber += 1
     this.#requests.set(this.#requestNumber, document)
-    const version = this.#welcome?.version ?? 0
+    const version = this.welcome?.version ?? 0
     const request = document.request(this.#requestNumber, this.storeId, version)
     const isAsked = version >= protocolVersions.recovering
     this.send({
       ...request,
       ...(isAsked && { deflates: this.#packer !== undefined }),
-      ...(this.shortens && { shortens: true }),
+      ...(this.shortens && { shortens: document.shortens ?? true }),
     })
   }
 
@@ -447,34 +443,18 @@ export class SyncSession implements DocumentSession {
   send(frame: Frame): void {
     const { kind } = frame
     if (kind === 'list') this.#isListing = this.online
-    if (this.#sleep && kind !== 'hello') {
+    if (this.#isAsleep && kind !== 'hello') {
       // Resubscribing repeats whatever the frame was for.
       if (kind !== 'auth') this.#wake()
-      if (kind !== 'auth' || this.#sleep !== 'greeting') return
+      if (kind !== 'auth' || this.#state.phase !== 'greeting') return
     }
     const bytes = encodeFrame(frame)
     this.#watch?.sent(bytes.length)
-    this.#link?.send(bytes)
+    this.#state.link?.send(bytes)
   }
 
   upload(batch: Omit<Changes, 'kind' | 'payload'>, payload: Uint8Array): void {
-    this.#uploads.push({ batch, payload, offset: 0 })
-    if (this.#uploads.length === 1) this.#sendParts()
-  }
-
-  /** Sends upload parts as the socket drains, so that a large batch neither fills memory nor blocks other frames. */
-  #sendParts(): void {
-    const [first] = this.#uploads
-    const link = this.#link
-    if (first === undefined || link === undefined) return
-    if (link.waitingBytes <= this.frameBytesMax) {
-      const { batch, payload, offset } = first
-      const part = payload.subarray(offset, offset + this.frameBytesMax - frameOverheadBytes)
-      this.send({ kind: 'upload', ...batch, total: payload.length, offset, payload: part })
-      first.offset += part.length
-      if (first.offset === payload.length) this.#uploads.shift()
-      this.soon(() => this.#sendParts())
-    } else this.after(PART_WAIT_MS, () => this.#sendParts())
+    this.#uploads.add(batch, payload)
   }
 
   /** Returns the scheduler's time in milliseconds. */

@@ -10,7 +10,7 @@ export interface ExtensionSubscriber {
   readonly session: string
   /** Has the document and the request. It is also the `source` of the client's submissions. */
   readonly subscription: Channel
-  /** The client's identity when it first used the channel. Tenant, node and subject never change. */
+  /** The client's current identity. Tenant, node and subject never change. */
   readonly principal: Principal
   /** Returns the client's current permissions. */
   access(): AccessState

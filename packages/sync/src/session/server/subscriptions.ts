@@ -249,7 +249,9 @@ export class Subscriptions implements ChannelOwner {
       serve({
         session: owner.name,
         subscription: open.channel,
-        principal,
+        get principal() {
+          return owner.principal ?? principal
+        },
         access: () => open.access?.state ?? everythingAllowed,
         isCongested: () => owner.waitingBytes > owner.limits.socketBytesMax,
         send: (message) => {

@@ -1,0 +1,46 @@
+/** Groups by document what earlier releases have stored in values and in `localStorage`. */
+import type { StoreListing } from '@joinery/storage/internal/indexeddb-reader'
+import { documentOf, scopeOf } from '../../local/record-listing.ts'
+import { changeOf, keysIn, localTexts } from '../local-write-ahead.ts'
+
+type Items = StoreListing['values']
+
+/** Everything but the log, and enough to tell whether that has changed. */
+export interface EarlierDocument extends Readonly<Record<'doc' | 'parked' | 'edits' | 'updates', string[]>> {
+  readonly storeId: string
+  readonly scope: string
+  readonly id: string
+  /** The version of each generation that exists. */
+  readonly versions: Record<string, number>
+}
+
+/** Returns the write-ahead log, without the edits of open tabs: after a power cut, those could reuse their dots. */
+export function localItems(storage: string, heldLocks: readonly string[]): Items {
+  const texts = localTexts()
+  if (!texts) return []
+  return ['edits', 'updates']
+    .flatMap((kind) => keysIn(texts, `joinery-${kind}:${storage}/["`).sort())
+    .map((name) => ({ name, value: texts.getItem(name) ?? '' }))
+    .filter(({ value }) => !changeOf(value).some(({ actor }) => heldLocks.includes(`actor/${actor}`)))
+}
+
+export function documentsIn({ storeId, values, documents }: StoreListing, items: Items): Iterable<EarlierDocument> {
+  const found = new Map<string, EarlierDocument>()
+  for (const { name, value } of [...values, ...items]) {
+    const [, kind, key] =
+      /^(?:client\/|joinery-)(doc|parked|edits|updates)(?::.*?)?\/(\["(?:\\.|[^"\\])*","(?:\\.|[^"\\])*"\])/s.exec(
+        name,
+      ) ?? []
+    if (!key) continue
+    const [scope, id] = [scopeOf(key), documentOf(key)]
+    const document = found.get(key) ?? { storeId, scope, id, versions: {}, doc: [], parked: [], edits: [], updates: [] }
+    found.set(key, document)
+    document[kind as 'doc'].push(value)
+  }
+  for (const { key, version } of documents) {
+    const [generation = '', ...id] = key.id.split('/')
+    const document = found.get(JSON.stringify([key.tenant, id.join('/')]))
+    if (document) document.versions[generation] = version
+  }
+  return found.values()
+}

@@ -1,0 +1,78 @@
+/** Carries changes over to another state of their document, without changing what they do. */
+import {
+  type ChangeHeader,
+  CoreError,
+  encodeBundle,
+  type FieldSpecs,
+  openChange,
+  readBundle,
+  type SchemaDoc,
+  VersionVector,
+} from '@joinery/core'
+import { rewriteChange } from '@joinery/core/internal'
+import { type LocalChange, localChange, nameOf } from './pending-changes.ts'
+import { type Contents, storedVersion } from './replica-state.ts'
+import { isOfNode } from './unsent.ts'
+
+/** Returns whether the document has everything on which a change depends. */
+export function isReadyFor(doc: Pick<SchemaDoc, 'known'>, { actor, first, deps }: ChangeHeader): boolean {
+  return doc.known(actor) >= first - 1 && deps.every((dep) => doc.known(dep.actor) >= dep.counter)
+}
+
+/** Returns false instead of throwing if the engine rejects a change, for example as belonging to another history. */
+export function isAccepted(apply: () => unknown): boolean {
+  try {
+    return apply() !== false
+  } catch (error) {
+    if (error instanceof CoreError) return false
+    throw error
+  }
+}
+
+/** Returns what a state has received from the server beyond `version`, or undefined if its history is too short. */
+export function updatesSince<S extends FieldSpecs>(
+  state: Contents<S>,
+  version: VersionVector,
+): Uint8Array[] | undefined {
+  const stored = [...storedVersion(state).entries()]
+  if (stored.every(([actor, last]) => version.get(actor) >= last)) return []
+  const own = new Set(state.pending.map(nameOf))
+  const bundle = state.doc.changesSince(version)
+  return bundle && [encodeBundle(readBundle(bundle).filter((bytes) => !own.has(nameOf(localChange(bytes, 0, 'made')))))]
+}
+
+interface Carried {
+  /** The updates and edits to append to the log. */
+  readonly updates: readonly Uint8Array[]
+  readonly kept: readonly LocalChange[]
+  /** This node's edits that depend on something that the document lacks. */
+  readonly failed: readonly LocalChange[]
+}
+
+/**
+ * Applies updates and edits to a scratch copy of the stored document. Another tab may have rewritten the predecessors
+ * of an edit, for another incarnation or a corrected clock, so each edit is linked to its predecessor again.
+ */
+export function carry<S extends FieldSpecs>(
+  doc: SchemaDoc<S>,
+  node: string,
+  offered: readonly Uint8Array[],
+  edits: readonly LocalChange[],
+): Carried {
+  const stored = new VersionVector(doc.version().entries())
+  const updates = offered.filter((update) => isAccepted(() => doc.apply(update)))
+  const kept = new Map<string, LocalChange>()
+  const fails = (edit: LocalChange): boolean => {
+    const { actor, first, last } = edit
+    if (stored.get(actor) >= last || kept.has(nameOf(edit))) return false
+    const change = openChange(edit.bytes)
+    const isNext = doc.known(actor) < first && isOfNode(actor, node) && !change.header.signature
+    const bytes = isNext ? rewriteChange(change, { incarnation: doc.incarnation }, doc.checkOf(actor)) : edit.bytes
+    if (!isReadyFor(doc, change.header) || !isAccepted(() => doc.apply(bytes))) return true
+    kept.set(nameOf(edit), localChange(bytes, edit.order, 'made'))
+    return false
+  }
+  let failed = edits
+  for (let count = Infinity; failed.length < count; failed = failed.filter(fails)) count = failed.length
+  return { updates, kept: [...kept.values()], failed: failed.filter(({ actor }) => isOfNode(actor, node)) }
+}

@@ -1,0 +1,111 @@
+/** Builds a replica's state from the stored document, its own unwritten edits, and those that closed pages left. */
+import { type ActorId, type FieldSpecs, isSeedActor, openChange } from '@joinery/core'
+import { describeEdits } from '../recovery/describe-edits.ts'
+import { earliestBaseOf } from '../recovery/earliest-base.ts'
+import type { ParkedEdits } from '../recovery/parked-edits.ts'
+import { carry, updatesSince } from './carry.ts'
+import type { LoadedReplica } from './load.ts'
+import type { LocalCopy } from './local-copy.ts'
+import { editIdOf, type LocalChange, localChange, nameOf } from './pending-changes.ts'
+import type { ParkedEdit } from './records.ts'
+import { baseOf, type ReplicaState, showsOnlySeed } from './replica-state.ts'
+
+const ORPHANED = { code: 'incarnation_mismatch', message: 'depends on state that another tab discarded' } as const
+
+/** An actor, and the last of its counters that others may have seen. */
+export type Claim = readonly [actor: ActorId, last: number]
+
+interface MergeOptions {
+  /** The replica has `moved` to this storage, or another tab has `replaced` the state, or the two have `diverged`. */
+  readonly cause: 'moved' | 'replaced' | 'diverged'
+  /** Defaults to the replica's actor. */
+  readonly claim: Claim | undefined
+  readonly node: string
+  /** The server's updates that closed pages left behind. */
+  readonly updates: readonly Uint8Array[]
+}
+
+interface Merged<S extends FieldSpecs> {
+  readonly state: ReplicaState<S>
+  /** The updates to append to the log. */
+  readonly updates: readonly Uint8Array[]
+  readonly parked: readonly ParkedEdit[]
+  /** Whether edits of closed pages depend on changes that the server may still bring. */
+  readonly waiting: boolean
+  /** The edits that need no other copy once the result is written. */
+  readonly settled: readonly LocalChange[]
+}
+
+export function mergeStored<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  refused: ParkedEdits<S>,
+  loaded: LoadedReplica,
+  { cause, claim, node, updates: leftUpdates }: MergeOptions,
+): Merged<S> {
+  const { state: current } = copy
+  // An unwritten replacement is void, but not the edits that were made before and after it.
+  const logged = cause === 'moved' ? current : copy.logged
+  const isUnwritten = (edit: LocalChange) => cause === 'moved' || edit.state === 'made' || copy.behind?.ahead.has(edit)
+  const later = current.pending.filter(({ order }) => logged !== current && order > (logged.pending.at(-1)?.order ?? 0))
+  const own = [...logged.pending.filter(isUnwritten), ...later]
+  const order = logged.pending[0]?.order ?? later[0]?.order ?? copy.nextOrder()
+  const left = loaded.leftBehind.map((bytes) => localChange(bytes, copy.nextOrder(), 'made'))
+  const parkedIds = new Set([...loaded.parked, ...refused.parked].map(({ id }) => id))
+  const ownIds = new Set(own.map(editIdOf))
+  const repeated = copy.extension?.repeat(own, loaded.parts)
+  const edits = [
+    ...(repeated?.changes ?? own),
+    ...left.filter((edit) => !parkedIds.has(editIdOf(edit)) && !ownIds.has(editIdOf(edit))),
+  ]
+
+  const isContinued = (cause !== 'replaced' || loaded.head) && !showsOnlySeed(logged.doc)
+  const origin = edits[0] && openChange(edits[0].bytes).header.incarnation
+  const { updates, kept, failed } = carryAll()
+  function carryAll(): ReturnType<typeof carry> {
+    if (!isContinued && edits.length + leftUpdates.length === 0) return { updates: [], kept: [], failed: [] }
+    const scratch = loaded.head
+      ? copy.load(loaded.parts, copy.drawActor())
+      : copy.empty(copy.drawActor(), isContinued ? logged.doc.incarnation : origin)
+    // Without enough history the base includes pending edits, which another tab's replacement may have removed.
+    const base = () => (cause === 'replaced' ? (baseOf(logged) ?? []) : earliestBaseOf(logged))
+    const received = isContinued ? (updatesSince(logged, scratch.version()) ?? base()) : []
+    return carry(scratch, node, [...received, ...leftUpdates], edits)
+  }
+
+  const parts = [...loaded.parts, ...updates, ...kept.map(({ bytes }) => bytes)]
+  const [id, last] = claim ?? [logged.actor.id, logged.doc.known(logged.actor.id)]
+  const claimed = copy.load(parts, copy.drawActor(id))
+  // Dots are never used twice. A replacement without content may be followed by the actor's changes from the server.
+  const isComplete = claimed.known(id) >= last && !failed.some(({ actor }) => actor === id)
+  const doc = isComplete ? claimed : copy.load(parts, copy.drawActor())
+
+  const known = new Map(logged.pending.map((edit) => [nameOf(edit), edit]))
+  const written = loaded.pending.map((bytes): LocalChange => {
+    const edit = localChange(bytes, order, 'written')
+    const { restamped, timeMicros } = known.get(nameOf(edit)) ?? edit
+    return { ...edit, restamped: restamped || timeMicros !== edit.timeMicros }
+  })
+  const state = copy.begin(doc, doc.actor, [...written, ...kept])
+  state.synced = parts.length > state.pending.length
+  state.position = loaded.position
+  if (cause !== 'replaced' && state.pending.length > 0) state.refusal = logged.refusal
+
+  const lost = new Set(failed.map(editIdOf))
+  const orphans = failed.filter((edit) => !ownIds.has(editIdOf(edit)) && !isSeedActor(edit.actor))
+  // Edits that are still without their dependencies after the server has sent everything will never get them.
+  const waiting = orphans.length > 0 && (cause !== 'diverged' || (current.remote?.state !== 'live' && !current.refusal))
+  const described = () => [
+    ...refused.describe(ORPHANED, logged),
+    ...(later.length > 0 ? refused.describe(ORPHANED) : []),
+    ...(waiting ? [] : describeEdits(copy.empty(copy.drawActor()), orphans, ORPHANED)),
+  ]
+  const parked = lost.size > 0 ? described().flatMap((edit) => (lost.has(edit.id) ? { ...edit, ...ORPHANED } : [])) : []
+  const held = new Set(waiting ? orphans : [])
+  return {
+    state,
+    updates,
+    parked: [...parked, ...(repeated?.parked ?? [])],
+    waiting,
+    settled: [...own, ...left.filter((edit) => !held.has(edit))],
+  }
+}

@@ -1,0 +1,78 @@
+/** Opens replicas without a handle. A connection carries a document only once, so they give way to the application. */
+import type { FieldSpecs } from '@joinery/core'
+import type { ReplicaOptions } from '../client/context.ts'
+import type { DocReplica } from '../client/storage-provider.ts'
+import type { Documents } from '../document/documents.ts'
+import { storageError } from '../local/storage-error.ts'
+
+type BackgroundOptions = Omit<ReplicaOptions<FieldSpecs>, 'after' | `on${string}`>
+
+/** @param until resolves once a condition holds, and tests it whenever the replica changes. */
+type Task<T> = (replica: DocReplica<FieldSpecs>, until: (holds: () => unknown) => Promise<void>) => Promise<T>
+
+export class Background {
+  readonly #documents: Documents
+  readonly #running = new Map<string, { readonly stop: () => void; readonly ended: Promise<void> }>()
+
+  constructor(documents: Documents) {
+    this.#documents = documents
+  }
+
+  /** Ends a document's task, if it has one, and resolves after its writes. */
+  cancel(id: string): Promise<void> | undefined {
+    const running = this.#running.get(id)
+    running?.stop()
+    return running?.ended
+  }
+
+  /** Returns undefined if the application needs the document. Storage errors are thrown, and not in `client.status`. */
+  async run<T>(options: BackgroundOptions, signal: AbortSignal, task: Task<T>): Promise<T | undefined> {
+    const { id } = options
+    const busy = () => this.#running.get(id)?.ended ?? this.#documents.ending(id)
+    for (let other = busy(); other; other = busy()) await abortable(other, signal)
+    signal.throwIfAborted()
+    if (this.#documents.isOpen(id)) return undefined
+    let [stop, wake] = [(): void => {}, (): void => {}]
+    let failure: unknown
+    const onStorageError = (error: unknown): void => {
+      if (error === undefined) return
+      failure = error
+      replica.abandon()
+      stop()
+    }
+    const replica = options.context.replica({
+      ...options,
+      context: Object.create(options.context, { onStorageError: { value: onStorageError } }),
+      isBackground: true,
+      after: undefined,
+      onChange: () => {},
+      onPeers: () => {},
+      onStatus: () => wake(),
+    })
+    const until = (holds: () => unknown): Promise<void> =>
+      new Promise((resolve) => {
+        wake = () => void (holds() && resolve())
+        wake()
+      })
+    const working = new Promise<T | undefined>((resolve, reject) => {
+      stop = () => resolve(undefined)
+      replica.loaded.then(() => task(replica, until)).then(resolve, reject)
+    })
+    const result = abortable(working, signal).finally(() => replica.close())
+    const end = (): void => void this.#running.delete(id)
+    this.#running.set(id, { stop, ended: result.then(end, end) })
+    await result
+    if (failure) throw storageError(failure)
+    return result
+  }
+}
+
+/** Waits for `task`, but rejects as soon as `signal` is aborted. */
+export function abortable<T>(task: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason)
+    if (signal.aborted) abort()
+    signal.addEventListener('abort', abort)
+    void task.then(resolve, reject).then(() => signal.removeEventListener('abort', abort))
+  })
+}

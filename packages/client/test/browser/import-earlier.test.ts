@@ -1,0 +1,149 @@
+/** The import of an earlier release's storage, between two stores in memory. */
+import { defineSchema, list } from '@joinery/core'
+import { memoryMedium, memoryStore } from '@joinery/storage/memory'
+import type { Store } from '@joinery/sync'
+import { DamagedRecordError } from '@joinery/sync/internal/store'
+import { expect, test, vi } from 'vitest'
+import { openReader } from '../../../storage/src/indexeddb/reader.ts'
+import { importEarlier } from '../../src/browser/earlier/import-earlier.ts'
+import type { StoreInPage } from '../../src/browser/page-storage.ts'
+import { type Client, createClient } from '../../src/index.ts'
+import { loadParked, loadRecord } from '../../src/local/load.ts'
+import { listName, parkedPrefix } from '../../src/local/records.ts'
+import { readStored } from '../../src/local/stored-log.ts'
+
+vi.mock('../../../storage/src/indexeddb/reader.ts', () => ({ openReader: vi.fn() }))
+
+const schema = defineSchema({ items: list() })
+const all = { limit: 100 }
+
+/** Runs a client that never connects, and leaves its store open. */
+async function visit<T>(
+  store: Store,
+  use: (client: Client) => Promise<T>,
+  user = 'ann',
+  nodeId = 'device',
+): Promise<T> {
+  const openSocket = () => Object.assign(new EventTarget(), { close() {} }) as never
+  const client = createClient({ url: 'http://localhost', tenant: 'acme', nodeId, user, storage: store, openSocket })
+  return use(client).finally(() => client.close())
+}
+
+const adding =
+  (...added: string[]) =>
+  async (client: Client) => {
+    const doc = client.open('doc', schema)
+    await doc.ready
+    for (const item of added) doc.change(({ items }) => items.push(item))
+    await doc.durable()
+    return doc.root.items.toJSON().toSorted()
+  }
+const shown = adding()
+const forgetting = (client: Client) => client.forget('doc', { unsent: 'drop' })
+
+function device() {
+  const open = (): Store => Object.assign(memoryStore({ medium: memoryMedium() }), { close: async () => {} })
+  const [earlier, store] = [open(), open()]
+  const reader = {
+    async list() {
+      const pages = await Promise.all((await earlier.tenants(all)).items.map((each) => earlier.documents(each, all)))
+      return { storeId: 'id', values: await earlier.values(''), documents: pages.flatMap(({ items }) => items) }
+    },
+    content: vi.fn((key) => readStored(earlier, key).then((found) => found && { head: found.head, ...found.content })),
+    close() {},
+    remove: vi.fn(async () => {}),
+  }
+  vi.mocked(openReader).mockResolvedValue(reader)
+  const shared = { locks: { request: (_: string, __: object, use: (lock: object) => unknown) => use({}) } }
+  const run = (...held: string[]) =>
+    importEarlier({ name: 'app', store, shared } as unknown as StoreInPage, async () => held)
+  return { earlier, store, reader, run }
+}
+
+const park = (store: Store, ...ids: string[]) =>
+  store.setValue(`${parkedPrefix('acme', 'doc')}0`, JSON.stringify(ids.map((id) => ({ id, change: id }))))
+
+test('an import that ends at any write is completed by the next one', async () => {
+  for (let count = 0, isDone = false; !isDone; count += 1) {
+    const { earlier, store, reader, run } = device()
+    await visit(earlier, adding('a', 'b'))
+    await park(earlier, 'refused')
+    await earlier.setValue('client/encrypted/key/pin', 'sealed')
+    let left = count
+    const write = store.setValue.bind(store)
+    store.setValue = (...args) => (left-- === 0 ? Promise.reject(new Error('crash')) : write(...args))
+    isDone = await run().then(
+      () => true,
+      () => false,
+    )
+    left = -1
+    expect([reader.remove.mock.calls.length, (await store.values('client/node/')).length]).toEqual([+isDone, +isDone])
+    await run()
+    expect(await visit(store, shown)).toEqual(['a', 'b'])
+    expect(await loadParked(store, 'acme', 'doc')).toMatchObject([{ id: 'refused' }])
+    expect(await store.value('client/encrypted/key/pin')).toBe('sealed')
+    await visit(store, forgetting)
+    expect(await visit(store, shown)).toEqual([])
+  }
+})
+
+test('beside an open tab, only changes are read, and both sides keep their own actor', async () => {
+  const { earlier, store, reader, run } = device()
+  await visit(earlier, adding('a'))
+  for (let i = 0; i < 2; i += 1) await run('tab/1')
+  expect([reader.content.mock.calls.length, reader.remove.mock.calls.length]).toEqual([1, 0])
+  await visit(store, adding('b'))
+  await visit(earlier, adding('c'))
+  expect((await loadRecord(store, 'acme', 'doc'))?.actor).not.toBe((await loadRecord(earlier, 'acme', 'doc'))?.actor)
+  await run()
+  expect(await visit(store, shown)).toEqual(['a', 'b', 'c'])
+  expect(await store.values('client/left/')).toEqual([])
+})
+
+test('what was dropped after an import stays dropped', async () => {
+  const { earlier, store, run } = device()
+  await visit(earlier, adding('a'))
+  await park(earlier, 'first')
+  await earlier.setValue('client/offline/"acme"/pins/"doc"', '"doc"')
+  await run('tab/1')
+  await visit(store, forgetting)
+  await store.setValue('client/offline/"acme"/pins/"doc"', undefined)
+  await park(earlier, 'first', 'second')
+  await run()
+  expect(await visit(store, shown)).toEqual([])
+  expect(await loadParked(store, 'acme', 'doc')).toMatchObject([{ id: 'second' }])
+  expect(await store.values('client/offline/')).toEqual([])
+})
+
+test('data stays with its user if the databases have different first users', async () => {
+  const { earlier, store, run } = device()
+  await visit(store, adding('ann 1'))
+  await visit(earlier, adding('ben'), 'ben')
+  await visit(earlier, adding('ann 2'))
+  await earlier.setValue(listName('acme', 'notes'), 'rows')
+  await run()
+  expect([await visit(store, shown), await visit(store, shown, 'ben')]).toEqual([['ann 1', 'ann 2'], ['ben']])
+  expect(await store.values('client/list/')).toEqual([{ name: listName('acme\nuser:ben', 'notes'), value: 'rows' }])
+})
+
+test('a damaged document is reported until it is forgotten, and its database stays', async () => {
+  const { earlier, store, reader, run } = device()
+  await visit(earlier, adding('a'))
+  reader.content.mockRejectedValue(new DamagedRecordError({ type: 'change', tenant: 'acme', id: 'doc' }))
+  await run()
+  await expect(visit(store, shown)).rejects.toMatchObject({ code: 'CLIENT_STORAGE_DAMAGED' })
+  await visit(store, forgetting)
+  await run()
+  expect([await visit(store, shown), reader.remove.mock.calls]).toEqual([[], []])
+})
+
+test.each([
+  ['another node', (earlier: Store) => visit(earlier, adding('b'), 'ann', 'other')],
+  ['the application', (earlier: Store) => earlier.setValue('own', 'value')],
+])('a database with data of %s stays', async (_, fill) => {
+  const { earlier, store, reader, run } = device()
+  await visit(store, adding('a'))
+  await fill(earlier)
+  await run()
+  expect([await visit(store, shown), reader.remove.mock.calls]).toEqual([['a'], []])
+})

@@ -1,0 +1,276 @@
+/**
+ * A document: the unit of replication, storage, permissions and versioning. `change` makes local changes, and `apply`
+ * applies remote ones. Replicas with the same changes are equal, regardless of delivery order or duplicates.
+ *
+ * Bundlers cannot drop methods, so this class has only those that every page needs. The rest are functions over it,
+ * and methods of `SchemaDoc`.
+ *
+ * `change` and `apply` take time proportional to the data changed; `snapshot` and `load` are O(document).
+ */
+import type { Actor, ActorId } from '../causality/actor.ts'
+import { dotActor, dotCounter } from '../causality/dot.ts'
+import type { VersionVector } from '../causality/version-vector.ts'
+import type { JsonValue } from '../codec/json.ts'
+import { plainBytes } from '../codec/reader.ts'
+import { refuse } from '../errors.ts'
+import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
+import { Handle } from '../kernel/handle.ts'
+import type { FormatChoice, IsNew } from '../kernel/later-format.ts'
+import * as $ from '../kernel/members.ts'
+import type { Patch, Path } from '../kernel/patch.ts'
+import { SELF } from '../kernel/site.ts'
+import { jsonBy, type Spec } from '../kernel/spec.ts'
+import type { TypeName } from '../types/tags.ts'
+import { type ChangeRecord, checkIncarnation, checkNote, copyOf } from './change.ts'
+import { ChangeWriter, NO_NOTE } from './change-writer.ts'
+import type { ApplyOptions, ApplyResult, ChangeOptions, DocEvent, NewDocOptions, Observed } from './doc-types.ts'
+import { findContainer } from './find.ts'
+import { PAST_ACTOR, replay } from './history.ts'
+import { Replica } from './replica.ts'
+import { type FieldSpecs, type Fields, type JsonOf, type Schema, struct, typesIn } from './schema.ts'
+import { encodeSnapshot } from './snapshot.ts'
+
+/** The base class of `SchemaDoc`: a document that can be edited, merged and stored, without undo. */
+export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends Handle {
+  // Copied from the options object, whose hidden class can vary between documents and would deoptimize `change`.
+  readonly #schema: (Schema<S> & Partial<FormatChoice>) | undefined
+  readonly #isNew: IsNew | undefined
+  readonly #replica: Replica
+  readonly #site: ContainerSite
+  #writer: ChangeWriter | undefined
+  #fields: Fields<S> | undefined
+
+  constructor(options: NewDocOptions<S>) {
+    super()
+    const { schema, incarnation, types = typesIn(schema) } = options
+    checkIncarnation(incarnation)
+    this.#schema = schema
+    this.#isNew = options.isNew
+    this.#replica = new Replica(options, types, schema)
+    this.#site = this.#replica.site
+  }
+
+  /** Loads stored parts into a new document. @deprecated Not part of the public API. */
+  resume(parts: Uint8Array | readonly Uint8Array[]): this {
+    const site = this.#site
+    site.resuming = true
+    for (const part of !parts || 'byteLength' in parts ? [parts] : parts) this.apply(part)
+    // Refuse to load while local changes are buffered, because new changes would reuse their dots.
+    if (this.#replica.buffer.holds(this.actor.id)) {
+      refuse('CORE_PRECONDITION_FAILED', 'cannot load: local changes lack dependencies')
+    }
+    site.resuming = false
+    site.resumeAfter(this.#replica.past.context.prefix(SELF))
+    if (this.incarnation === '') refuse('CORE_PRECONDITION_FAILED', 'no snapshot or changes to load')
+    return this
+  }
+
+  /** Identifies one lifetime of the document. A document that is deleted and created again has a new incarnation. */
+  get incarnation(): string {
+    return this.#replica.incarnation
+  }
+
+  /** The identity and clock with which local changes are made. */
+  get actor(): Actor {
+    return this.#replica.actor
+  }
+
+  /** The root fields. They can be read at any time, and modified only inside `change`. */
+  get root(): Fields<S> {
+    this.#fields ??= (this.#schema ?? (struct({}) as unknown as Schema<S>)).handle(this.#replica.root)
+    return this.#fields
+  }
+
+  /** Returns a root field, which does not have to be in the schema. */
+  field<H>(name: string, spec: Spec<H>): H {
+    return spec.handle(this.#replica.root.field(name, spec))
+  }
+
+  /** Returns the container at a path of field names, map keys and list indices, or undefined if there is none. */
+  find(path: Path, type?: TypeName): Container | undefined {
+    return findContainer(this.#replica.root, path, this.#schema, type)
+  }
+
+  /** Makes one atomic change, and returns what `mutate` returned, such as the id of a new record. */
+  change<R>(mutate: (root: Fields<S>) => R, options: ChangeOptions & { readonly result: true }): R
+  /**
+   * Makes one atomic change and returns its bytes, or undefined if `mutate` changed nothing. If `mutate` throws, the
+   * change is rolled back. Throws `CORE_LIMIT_EXCEEDED` if the change exceeds `limits.changeBytesMax`. The change ends
+   * when `mutate` returns: edits after an `await` throw `CORE_NOT_IN_CHANGE`.
+   */
+  change<R>(mutate: (root: Fields<S>) => R, options?: ChangeOptions): Uint8Array | undefined
+  change(mutate: (root: Fields<S>) => unknown, options: ChangeOptions & { readonly result?: true } = NO_NOTE): unknown {
+    return options.result ? this.#resultOf(mutate, options) : this[$.transact](mutate, options)?.bytes
+  }
+
+  #resultOf(mutate: (root: Fields<S>) => unknown, options: ChangeOptions): unknown {
+    let result: unknown
+    this[$.transact]((root) => {
+      result = mutate(root)
+    }, options)
+    return result
+  }
+
+  /** @internal */
+  [$.transact](mutate: (root: Fields<S>) => unknown, options: ChangeOptions): ChangeRecord | undefined {
+    const site = this.#site
+    if (site.open) refuse('CORE_PRECONDITION_FAILED', 'doc.change() cannot be nested')
+    if (options !== NO_NOTE) {
+      checkNote(options)
+      if (options.observed !== undefined) observe(site, options.observed)
+    }
+    // Created on the first change, because many documents are only read.
+    this.#writer ??= new ChangeWriter(this.#replica)
+    const writer = this.#writer
+    const patches = this.#replica.events.record(site)
+    let record: ChangeRecord | undefined
+    const effects: Effect[] | undefined = this.#replica.undo && []
+    site.inverses = effects
+    const { format } = site
+    this.#schema?.begin?.(site, this.#isNew, this)
+    try {
+      if (options.timeMicros !== undefined) site.startAt(options.timeMicros)
+      site.open = true
+      mutate(this.root)
+      if (options.evenIfEmpty) site.mark()
+      if (site.last >= site.first) record = writer.write(options)
+    } catch (error) {
+      this.#replica.rollBack(this.#replica.history.log.count)
+      throw error
+    } finally {
+      site.open = false
+      site.inverses = undefined
+      site.observes = undefined
+      site.twin = undefined
+      site.patches = undefined
+    }
+    if (record) {
+      if (effects && options.undo !== false) this.#replica.undo?.note(effects)
+      if (this.#replica.copies) record = copyOf(record)
+      this.#commit(record, patches)
+    } else {
+      site.format = format
+      writer.drop()
+      site.next()
+    }
+    return record
+  }
+
+  /** Finishes a local change that is already in the log, and notifies subscribers. */
+  #commit(record: ChangeRecord, patches: readonly Patch[]): void {
+    const site = this.#site
+    const { events } = this.#replica
+    this.#replica.actorsKept = site.actors.ids.length
+    site.next()
+    if (events.heard) events.changed('local', record, patches)
+    this.#replica.boundLog()
+  }
+
+  /**
+   * Applies a change, bundle or snapshot. Duplicates are skipped, and changes with missing dependencies are buffered.
+   * Invalid input leaves the document unchanged and throws `CORE_DECODE_*`, `CORE_INCARNATION_MISMATCH`,
+   * `CORE_ACTOR_FORKED`, `CORE_ACTOR_REUSED`, `CORE_BUFFER_FULL` or `CORE_TIME_AHEAD`. Throws `CORE_VALUE_INVALID`
+   * for undefined, so pass `other.changesSince(version) ?? other.snapshot()`.
+   */
+  apply(bytes: Uint8Array, options?: ApplyOptions): ApplyResult {
+    return this.#replica.apply(plainBytes(bytes), options)
+  }
+
+  /** Returns the version vector of the changes that this replica has applied. */
+  version(): VersionVector {
+    return this.#replica.past.version()
+  }
+
+  /** Returns the highest known counter of an actor, or 0. O(1), whereas `version` is O(actors). */
+  known(actor: ActorId): number {
+    return this.#replica.past.known(actor)
+  }
+
+  /** Returns the checksum of an actor's last change, or 0. Reveals forks that have equal counters. O(1). */
+  checkOf(actor: ActorId): number {
+    return this.#replica.past.checkOf(actor)
+  }
+
+  /**
+   * Returns the changes not included in `version` as one bundle for `apply`. Returns undefined if the log does not go
+   * back that far; send a snapshot in that case.
+   */
+  changesSince(version: VersionVector): Uint8Array | undefined {
+    return this.#replica.history.changesSince(version)
+  }
+
+  /** @internal */
+  get [$.replica](): Replica {
+    return this.#replica
+  }
+
+  /**
+   * Encodes the whole document canonically: equal versions have equal bytes. Throws `CORE_PRECONDITION_FAILED` inside
+   * `change`, and `CORE_FORMAT_UNSUPPORTED` if the document contains unknown types; store its changes in that case.
+   */
+  snapshot(): Uint8Array {
+    return this.#replica.snapshot()
+  }
+
+  /** Replaces the log with a snapshot. Older replicas then need a snapshot to catch up. Throws like `snapshot`. */
+  compact(): void {
+    this.#replica.compact()
+  }
+
+  /**
+   * Calls a listener after each local or remote change, and returns an unsubscribe function. Patches are computed only
+   * while there are subscribers. If a listener throws, the only effect is an unhandled rejection.
+   */
+  subscribe(listener: (event: DocEvent) => void): () => void {
+    return this.#replica.events.subscribe(listener)
+  }
+
+  /** Returns the whole document as plain data, according to the schema. Fields never written are omitted. */
+  toJSON(): J {
+    return jsonBy(this.#schema, this.#replica.root) as J
+  }
+}
+
+/** Bases the current change on the older version that its author had observed. */
+function observe(site: ContainerSite, observed: Observed): void {
+  const { actors } = site
+  site.observes = (dot) => observed.sees({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) })
+  if (observed.find) site.twin = (container) => observed.find?.(container)
+}
+
+/**
+ * Returns a document at a version, as read-only parts for `load`. Unlike a snapshot, they may contain unknown types.
+ * Throws `CORE_PRECONDITION_FAILED` if the version is unknown or older than the log.
+ */
+export function partsAt<S extends FieldSpecs, J extends JsonValue>(
+  doc: BareDoc<S, J>,
+  version: VersionVector,
+): readonly Uint8Array[] {
+  const { history } = doc[$.replica]
+  return [...history.base, ...history.changesUpTo(version)]
+}
+
+/** Returns a whole document as read-only parts for `load`: a snapshot or, if it has unknown types, its history. */
+export function wholeParts<S extends FieldSpecs>(doc: BareDoc<S>): readonly Uint8Array[] {
+  const { history, opaque } = doc[$.replica]
+  return opaque ? history.parts() : [doc.snapshot()]
+}
+
+/** Returns a snapshot without the containers of unknown types. Never store or send it: merging it would delete them. */
+export function readableSnapshot<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>): Uint8Array {
+  const { root, incarnation, past } = doc[$.replica]
+  return encodeSnapshot(root, incarnation, past)
+}
+
+/** Returns a copy of a document at a version, as an instance of `Class`. See `SchemaDoc.at`. */
+export function docAt<S extends FieldSpecs, D extends BareDoc<S, JsonValue>>(
+  doc: BareDoc<S, JsonValue>,
+  version: VersionVector,
+  Class: new (options: NewDocOptions<S>) => D,
+): D {
+  const { site, schema, incarnation } = doc[$.replica]
+  const actor = { id: PAST_ACTOR, clock: site.clock }
+  const past = new Class({ actor, incarnation, keepUnknownTypes: true, types: site.types, schema } as NewDocOptions<S>)
+  replay(past, partsAt(doc, version))
+  return past
+}

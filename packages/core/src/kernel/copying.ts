@@ -1,0 +1,40 @@
+/**
+ * Copies and restores a container of any type. Records and texts have no methods for this, because bundlers would keep
+ * those in pages without undo.
+ */
+import type { JsonValue } from '../codec/json.ts'
+import type { Container } from './container.ts'
+import { copySequence, pasteSequence } from './lists/sequence-undo.ts'
+import type { Undoable } from './lists/undoable.ts'
+import * as $ from './members.ts'
+import { type ContainerCopy, isShared, isSharedEdit } from './shared-edit-marks.ts'
+import { type Spec, specIn } from './spec.ts'
+
+interface FieldHolder extends Container {
+  [$.parts](): readonly { readonly name: string; readonly container: Container }[]
+  field(name: string, spec: Spec): Container
+}
+
+const isRecord = (container: Container): container is FieldHolder => $.parts in container
+
+/** Returns JSON from which `pasteValue` can recreate a value, including container types and element ids. */
+export function copyValue(value: Container): JsonValue {
+  if (value[$.copy]) return value[$.copy]?.() as JsonValue
+  if (!isRecord(value)) return copySequence(value as Undoable<unknown>)
+  return value[$.parts]().map(({ name, container }) => [name, container[$.tag], copyValue(container)])
+}
+
+/** Restores a value from `copyValue` without overwriting what other users have written since. */
+export function pasteValue(value: Container, copied: JsonValue): void {
+  if (value[$.paste]) value[$.paste]?.(copied)
+  else if (!isRecord(value)) pasteSequence(value as Undoable<unknown>, copied)
+  else {
+    for (const [name, tag, field] of copied as [string, number, JsonValue][]) {
+      pasteValue(value.field(name, specIn(value[$.place].site.types, tag)), field)
+    }
+  }
+}
+
+export function copyOf(container: Container): ContainerCopy {
+  return [container[$.tag], copyValue(container), isShared(container) || isSharedEdit(container)]
+}

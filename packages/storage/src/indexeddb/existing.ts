@@ -1,0 +1,38 @@
+/** Looks at the databases of an origin without creating or upgrading them. */
+import { answered } from './request.ts'
+
+/** Resolves to undefined if the database does not exist. The connection never blocks an upgrade or a deletion. */
+export function openExisting(factory: IDBFactory, name: string): Promise<IDBDatabase | undefined> {
+  return new Promise((resolve, reject) => {
+    const request = factory.open(name)
+    request.onupgradeneeded = () => {
+      resolve(undefined)
+      request.transaction?.abort()
+    }
+    answered(request).then((database) => {
+      database.onversionchange = () => database.close()
+      resolve(database)
+    }, reject)
+  })
+}
+
+export async function hasDatabase(factory: IDBFactory, name: string): Promise<boolean> {
+  // Firefox has had `databases` only since version 126.
+  if ((await factory.databases?.())?.every((each) => each.name !== name)) return false
+  const database = await openExisting(factory, name)
+  database?.close()
+  return database !== undefined
+}
+
+/** Returns the values whose names start with an ASCII prefix, from every store of formats 2 to 5 in this origin. */
+export async function valuesInOrigin(factory: IDBFactory, prefix: string): Promise<unknown[]> {
+  const read = async ({ name = '' }: IDBDatabaseInfo): Promise<unknown[]> => {
+    const database = await openExisting(factory, name)
+    const isStore = ['heads', 'values'].every((each) => database?.objectStoreNames.contains(each))
+    const range = IDBKeyRange.bound(prefix, `${prefix}\uffff`)
+    const request = isStore && database?.transaction('values').objectStore('values').getAll(range)
+    database?.close()
+    return request ? answered(request) : []
+  }
+  return (await Promise.all((await factory.databases()).map(read))).flat()
+}
