@@ -108,7 +108,11 @@ export class Persistence<S extends FieldSpecs> {
       actor: this.#copy.state.actor.id,
       present: this.#events.present,
       sync: () => this.#copy.log && void this.log.write(),
-      onLeft: () => void this.#collect().catch(() => this.log.loop.state === 'open' && this.recover()),
+      onLeft: () =>
+        void this.#collect().catch(() => {
+          // A round reads the same data, reports the error, and is repeated until it succeeds.
+          if (this.log.loop.state === 'open') void this.recover()
+        }),
     })
     return this.tabs?.lock()
   }
