@@ -12,7 +12,6 @@ export {
 } from '@joinery/http-client/common'
 export type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 export { isEqual } from './binding/select.ts'
-export { createClient } from './client/client.ts'
 export { defaultLiveLimits, type LiveLimits } from './client/limits.ts'
 export type { StorageProvider } from './client/storage-provider.ts'
 export type {
@@ -23,7 +22,6 @@ export type {
   ForgetOptions,
   StorageStatus,
 } from './client/types.ts'
-export { type DocumentEvents, documentEvents, type ReceivedEvent } from './document/events.ts'
 export type { DocPresence, Presence, PresencePeer, TypedPresence } from './document/presence-types.ts'
 export type {
   ChangeInfo,
@@ -43,6 +41,7 @@ export type {
   Undo,
   UndoGestures,
 } from './document/types.ts'
+export { createClient } from './full/client.ts'
 export {
   deleteVersion,
   type KeptVersion,
@@ -51,7 +50,7 @@ export {
   readVersion,
   restoreVersion,
   type VersionAuthor,
-} from './document/versions.ts'
+} from './history/versions.ts'
 export { collection } from './lists/collection.ts'
 export type {
   Collection,
@@ -64,4 +63,5 @@ export type {
   ShownFields,
 } from './lists/collection-types.ts'
 export { type SharedDocument, type SharedDocuments, sharedDocuments } from './lists/shared.ts'
+export { type DocumentEvents, documentEvents, type ReceivedEvent } from './presence/events.ts'
 export { refusalText } from './recovery/refusal-text.ts'

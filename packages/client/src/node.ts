@@ -3,8 +3,8 @@ import { Packer } from '@joinery/sync'
 import { nodeCompression } from '@joinery/transport/deflate'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import { WebSocket } from '@joinery/transport/ws'
-import { deviceKeyFile } from './client/device-key-file.ts'
 import { fileFolder } from './files/folder.ts'
+import { deviceKeyFile } from './node/device-key-file.ts'
 
 export { deviceKeyFile, fileFolder }
 

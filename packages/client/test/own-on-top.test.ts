@@ -5,7 +5,7 @@ import { kinds, randomEdits, schemaOf } from '../../core/test/document/seeded-ki
 import { testActor } from '../../core/test/fuzz/actors.ts'
 import type { LocalCopy } from '../src/local/local-copy.ts'
 import { localChange } from '../src/local/pending-changes.ts'
-import { ownOnTop } from '../src/recovery/own-on-top.ts'
+import { ownOnTop } from '../src/seeds/seeds.ts'
 
 const RUNS = 4
 

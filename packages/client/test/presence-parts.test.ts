@@ -1,7 +1,7 @@
 /** Several owners contribute to the presence of one client. */
 import { caretSender } from '@joinery/core/carets'
 import { expect, test } from 'vitest'
-import { type PresenceOptions, PresenceState } from '../src/document/presence.ts'
+import { type PresenceOptions, PresenceState } from '../src/presence/presence-state.ts'
 
 const open = () => new PresenceState({ limits: { presenceBytesMax: 100 } } as PresenceOptions)
 const user = { name: 'Ann', color: 'red' }

@@ -8,7 +8,7 @@ import { connectWebSocket, type OpenWebSocket, type WebSocketConnection } from '
 import type { LiveLimits } from '../client/limits.ts'
 import type { AskKey } from '../client/types.ts'
 import { connectWaitMs } from '../local/retry.ts'
-import type { Renewal } from './renewal.ts'
+import type { Renewal } from '../renewal/renewal.ts'
 
 export interface ConnectionOptions {
   readonly url: string
@@ -78,7 +78,7 @@ export class Connection {
   async #renew(auth: AskKey): Promise<void> {
     const { session, key } = this.#options
     if (!supports(session.welcome, 'auth')) return
-    const code = await import('./renewal.ts').catch(() => {
+    const code = await import('../renewal/renewal.ts').catch(() => {
       // Ignore import errors: the session then ends when its token expires, and reconnects with a new token.
       return undefined
     })

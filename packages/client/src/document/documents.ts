@@ -4,8 +4,8 @@ import { refuse } from '@joinery/http-client/common'
 import type { ClientFeature } from '../client/feature.ts'
 import { Listeners } from '../client/listeners.ts'
 import type { OpenStorage } from '../client/storage-provider.ts'
+import { incarnationSuffixOf, typesOfMigrations } from '../migrations/migrations.ts'
 import { LiveDocument, type LiveDocumentOptions } from './handle.ts'
-import { incarnationSuffixOf, typesOfMigrations } from './migrations.ts'
 import type { OpenDoc, OpenOptions } from './types.ts'
 
 /** A document of any schema. */

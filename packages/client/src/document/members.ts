@@ -1,8 +1,8 @@
 /** Implements `doc.refused` and `doc.undo`. Both keep their identity when the handle switches to another replica. */
 import type { FieldSpecs } from '@joinery/core'
+import type { UndoHistory } from '../undo/undo-history.ts'
 import type { Replicas } from './replicas.ts'
 import type { DocUndo, RefusedEdits } from './types.ts'
-import type { UndoHistory } from './undo.ts'
 
 export function refusedEditsOf<S extends FieldSpecs>(id: string, replicas: Replicas<S>): RefusedEdits {
   return {

@@ -11,10 +11,10 @@ import type { ReplicaOptions, Session } from '../client/context.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { beginsWithSeed, nameOf } from '../local/pending-changes.ts'
 import type { RebuiltState, ReplicaState } from '../local/replica-state.ts'
-import { ownOnTop } from '../recovery/own-on-top.ts'
-import { stateOf } from '../recovery/rebuild.ts'
-import { refusedError } from '../recovery/refused-error.ts'
 import { ServerRecovery } from '../recovery/server-recovery.ts'
+import { stateOf } from '../refusals/rebuild.ts'
+import { refusedError } from '../refusals/refused-error.ts'
+import { ownOnTop } from '../seeds/seeds.ts'
 
 export interface SubscriptionEvents {
   /** Called when the subscription's state changes or the server refuses something. */

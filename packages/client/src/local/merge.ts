@@ -1,8 +1,8 @@
 /** Builds a replica's state from the stored document, its own unwritten edits, and those that closed pages left. */
 import { type ActorId, type FieldSpecs, isSeedActor, openChange } from '@joinery/core'
-import { describeEdits } from '../recovery/describe-edits.ts'
-import { earliestBaseOf } from '../recovery/earliest-base.ts'
-import type { ParkedEdits } from '../recovery/parked-edits.ts'
+import { describeEdits } from '../refusals/describe-edits.ts'
+import { earliestBaseOf } from '../refusals/earliest-base.ts'
+import type { ParkedEdits } from '../refusals/parked-edits.ts'
 import { carry, updatesSince } from './carry.ts'
 import type { LoadedReplica } from './load.ts'
 import type { LocalCopy } from './local-copy.ts'

@@ -1,5 +1,5 @@
 /** Tracks callers waiting for the server to store local changes. */
-import { refusedError } from '../recovery/refused-error.ts'
+import { refusedError } from '../refusals/refused-error.ts'
 import type { ParkedEdit } from './records.ts'
 
 interface Waiter {

@@ -3,7 +3,7 @@ import { CoreError, type FieldSpecs, type SchemaDoc, VersionVector } from '@join
 import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import { baseOf, type RebuiltState } from '../local/replica-state.ts'
-import { emptyState } from '../recovery/rebuild.ts'
+import { emptyState } from '../refusals/rebuild.ts'
 import { reachOf, withDependents } from './changes.ts'
 import type { Content, Loss } from './content.ts'
 import type { Journal } from './journal.ts'

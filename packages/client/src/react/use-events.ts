@@ -2,8 +2,8 @@
 import type { JsonValue } from '@joinery/core'
 import { useCallback, useEffect, useRef } from 'react'
 import { isInert } from '../binding/inert.ts'
-import { type DocumentEvents, documentEvents, type ReceivedEvent } from '../document/events.ts'
 import type { LiveDoc } from '../document/types.ts'
+import { type DocumentEvents, documentEvents, type ReceivedEvent } from '../presence/events.ts'
 
 /**
  * Returns a function that sends an event to the document's peers, like `documentEvents(doc).send`. Its identity is

@@ -4,7 +4,7 @@ import type { StoredThere, SyncSession } from '@joinery/sync'
 import { supports } from '@joinery/sync/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { baseOf, baseSnapshotOf, storedVersion } from '../local/replica-state.ts'
-import { earliestBaseOf } from './earliest-base.ts'
+import { earliestBaseOf } from '../refusals/earliest-base.ts'
 
 type Copy<S extends FieldSpecs> = Pick<LocalCopy<S>, 'state' | 'access' | 'own'>
 

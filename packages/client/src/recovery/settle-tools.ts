@@ -6,8 +6,8 @@ import { CoreError, openChange, replicaOf } from '@joinery/core'
 import { anchoringIn, writtenFields } from '@joinery/core/internal'
 import { editIdOf, localChange, splitSeed } from '../local/pending-changes.ts'
 import { storedVersion } from '../local/replica-state.ts'
-import { storedState } from './rebuild.ts'
-import { leaveOut } from './replay.ts'
+import { storedState } from '../refusals/rebuild.ts'
+import { leaveOut } from '../refusals/replay.ts'
 
 export interface SettleTools {
   readonly CoreError: typeof CoreError

@@ -5,7 +5,7 @@ import type { SessionRefusal } from '@joinery/sync'
 import type { Subscription } from '../document/subscription.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import type { RebuiltState } from '../local/replica-state.ts'
-import type { ParkedEdits } from './parked-edits.ts'
+import type { ParkedEdits } from '../refusals/parked-edits.ts'
 import { withEditFirst, withoutEdit } from './settle-edit.ts'
 import type { SettleTools } from './settle-tools.ts'
 

@@ -2,7 +2,7 @@
 import type { Dot, VersionVector } from '@joinery/core'
 import type { ListedPage } from '@joinery/sync/internal'
 import { includesRole } from '@joinery/sync/internal/device'
-import type { PeerState } from '../document/presence.ts'
+import type { PeerState } from '../presence/presence-state.ts'
 import { Exchange, type ExchangeOwner } from './exchange.ts'
 import type { Message } from './messages.ts'
 import type { Peer, PeerDocument, Route } from './peer.ts'

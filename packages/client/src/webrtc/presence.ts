@@ -1,7 +1,7 @@
 /** Merges the presence from the server with that from direct connections, so that each device appears once. */
 import type { ClientContext } from '../client/context.ts'
 import { partsOfDocument } from '../document/parts.ts'
-import type { PeerState } from '../document/presence.ts'
+import type { PeerState } from '../presence/presence-state.ts'
 
 export const ABSENT: Uint8Array = new Uint8Array(0)
 

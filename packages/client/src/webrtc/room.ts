@@ -11,7 +11,7 @@ import {
   signallingChannel,
   supports,
 } from '@joinery/sync/internal'
-import type { PeerState } from '../document/presence.ts'
+import type { PeerState } from '../presence/presence-state.ts'
 import type { DocumentSource, ProvisionalDocument } from '../provisional/types.ts'
 import type { SigningCourier } from './courier.ts'
 import { Device } from './device.ts'

@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { deviceKeyFile } from '../../src/client/device-key-file.ts'
+import { deviceKeyFile } from '../../src/node/device-key-file.ts'
 
 async function newPath(name: string): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'joinery-key-'))

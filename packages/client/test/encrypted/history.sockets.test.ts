@@ -3,11 +3,11 @@
 import { expect, test } from 'vitest'
 import { readAuthors } from '../../src/authors.ts'
 import { partsOf } from '../../src/client/parts.ts'
-import { listVersions, nameVersion, readVersion } from '../../src/document/versions.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { ENVELOPES, piecesOf } from '../../src/encrypted/content/carrier.ts'
 import { sealPart } from '../../src/encrypted/document/outbox.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
+import { listVersions, nameVersion, readVersion } from '../../src/history/versions.ts'
 import { expectBody, ID, type Note, startDevice, startPeople, startShared, until, write } from './support.ts'
 
 const bridgeOf = (doc: Note) => replicaOfDocument(doc).bridge

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { fakeHost, settle } from '../../../http-client/test/support/fake-host.ts'
 import { defaultLiveLimits } from '../../src/client/limits.ts'
 import { ServerClock } from '../../src/connection/server-clock.ts'
-import { PresenceState } from '../../src/document/presence.ts'
 import { createClient } from '../../src/index.ts'
+import { PresenceState } from '../../src/presence/presence-state.ts'
 
 describe('presence', () => {
   it('is renewed before presenceMsMax, and forgotten at it', async () => {

@@ -4,7 +4,7 @@ import { TestWall, testActor } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import { type LocalChange, localChange } from '../../src/local/pending-changes.ts'
 import { forIncarnation } from '../../src/local/restamp.ts'
-import { retimed } from '../../src/local/retime.ts'
+import { retimed } from '../../src/recovery/retime.ts'
 
 const schema = defineSchema({ title: lww<string>() })
 

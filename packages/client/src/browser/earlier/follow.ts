@@ -1,5 +1,5 @@
 /** Decides when to import: at the start, and whenever a tab of an earlier release closes. */
-import { loadLater } from '../../client/load-later.ts'
+import { loadLater } from '../../full/load-later.ts'
 import { hasEarlierData, type StoreInPage } from '../page-storage.ts'
 
 const RETRY_MS = 10_000

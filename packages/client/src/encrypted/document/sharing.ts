@@ -2,7 +2,7 @@
 import type { FieldSpecs } from '@joinery/core'
 import { ClientError, quotaError, refuse } from '@joinery/http-client/common'
 import { randomBytes } from '@noble/hashes/utils.js'
-import { refusedError } from '../../recovery/refused-error.ts'
+import { refusedError } from '../../refusals/refused-error.ts'
 import { KEYS } from '../content/carrier.ts'
 import { toText } from '../crypto/base64url.ts'
 import { oneOf, optional, shape } from '../crypto/shapes.ts'

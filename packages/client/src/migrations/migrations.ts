@@ -2,10 +2,10 @@
 import type { FieldSpecs, Migration, TypeTable } from '@joinery/core'
 import { planOf } from '@joinery/core/internal'
 import type { ClientError } from '@joinery/http-client/common'
-import { loadLater } from '../client/load-later.ts'
+import { mayWrite } from '../document/access.ts'
+import { loadLater } from '../full/load-later.ts'
 import { showsOnlySeed } from '../local/replica-state.ts'
 import { connectWaitMs } from '../local/retry.ts'
-import { mayWrite } from './access.ts'
 import type { Migrator, MigratorOptions, MigratorTools } from './migrator.ts'
 
 /** Maximum migration suffixes in an incarnation id. All but the last are kept only for older releases. */

@@ -1,7 +1,7 @@
 /** Corrects the timestamps of pending changes that were made while the device clock was wrong. */
 import { isSeedActor, restampChanges } from '@joinery/core'
-import type { LocalChange } from './pending-changes.ts'
-import { restamped } from './restamp.ts'
+import type { LocalChange } from '../local/pending-changes.ts'
+import { restamped } from '../local/restamp.ts'
 
 export interface Retiming {
   readonly nowMicros: number

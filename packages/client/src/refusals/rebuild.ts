@@ -4,7 +4,7 @@ import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import { baseOf, type RebuiltState } from '../local/replica-state.ts'
 import { forIncarnation } from '../local/restamp.ts'
-import { retimed } from '../local/retime.ts'
+import { retimed } from '../recovery/retime.ts'
 
 export function stateOf<S extends FieldSpecs>(
   copy: LocalCopy<S>,

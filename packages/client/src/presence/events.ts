@@ -12,9 +12,9 @@ import { facadeOf } from '@joinery/http-client/internal'
 import { protocolVersions } from '@joinery/sync'
 import type { EventFrame, SentEvent } from '@joinery/sync/internal'
 import { Listeners } from '../client/listeners.ts'
-import { type DocumentParts, partsOfDocument } from './parts.ts'
-import type { Sendable } from './presence-types.ts'
-import type { LiveDoc } from './types.ts'
+import { type DocumentParts, partsOfDocument } from '../document/parts.ts'
+import type { Sendable } from '../document/presence-types.ts'
+import type { LiveDoc } from '../document/types.ts'
 
 /** A one-off event from another client, with its sender. */
 export interface ReceivedEvent<E = JsonValue> {

@@ -7,7 +7,7 @@ import { facadeOf } from '@joinery/http-client/internal'
 import type { Peers } from '@joinery/sync'
 import type { LiveLimits } from '../client/limits.ts'
 import { Listeners } from '../client/listeners.ts'
-import type { DocPresence, PresencePeer, TypedPresence } from './presence-types.ts'
+import type { DocPresence, PresencePeer, TypedPresence } from '../document/presence-types.ts'
 
 export interface PresenceOptions {
   readonly host: Host

@@ -4,7 +4,7 @@ import { reseederOf } from '@joinery/core/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { beginsWithSeed, type LocalChange, localChange } from '../local/pending-changes.ts'
 import { forIncarnation } from '../local/restamp.ts'
-import { leaveOut, replayOn } from './replay.ts'
+import { leaveOut, replayOn } from '../refusals/replay.ts'
 
 export interface Rebased<S extends FieldSpecs> {
   readonly pending: LocalChange[]

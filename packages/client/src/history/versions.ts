@@ -8,9 +8,9 @@ import {
   versionsRequest,
   type WireRequest,
 } from '@joinery/http-client/internal'
-import { loadLater } from '../client/load-later.ts'
-import { partsOfDocument } from './parts.ts'
-import type { OpenDoc } from './types.ts'
+import { partsOfDocument } from '../document/parts.ts'
+import type { OpenDoc } from '../document/types.ts'
+import { loadLater } from '../full/load-later.ts'
 
 /**
  * Returns a document's `toJSON()` value at an earlier version. To restore part of it, write that part in a new change.

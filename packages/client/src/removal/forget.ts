@@ -5,8 +5,8 @@ import type { DamagedRecordError } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import type { OpenStorage } from '../client/storage-provider.ts'
 import type { ForgetOptions } from '../client/types.ts'
-import { type LoadedReplica, loadReplica } from './load.ts'
-import { documentOf, recordPrefix, rowName, scopeOf, scopePrefix } from './record-listing.ts'
+import { type LoadedReplica, loadReplica } from '../local/load.ts'
+import { documentOf, recordPrefix, rowName, scopeOf, scopePrefix } from '../local/record-listing.ts'
 import {
   documentKey,
   leftName,
@@ -16,11 +16,11 @@ import {
   signaturesPrefix,
   undoName,
   writeRecord,
-} from './records.ts'
-import { storeCode } from './storage-error.ts'
-import { endGeneration } from './stored-document.ts'
-import { freeGeneration } from './stored-log.ts'
-import { isMadeBy } from './unsent.ts'
+} from '../local/records.ts'
+import { storeCode } from '../local/storage-error.ts'
+import { endGeneration } from '../local/stored-document.ts'
+import { freeGeneration } from '../local/stored-log.ts'
+import { isMadeBy } from '../local/unsent.ts'
 
 /** Removes one document. Throws `CLIENT_DOCUMENT_OPEN`, `CLIENT_UNSENT` or a store error. */
 export async function forgetDocument(

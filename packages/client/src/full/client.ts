@@ -8,12 +8,12 @@
  *     await list.saved()
  */
 
+import { LiveClient } from '../client/live-client.ts'
+import { partsOf } from '../client/parts.ts'
+import type { StorageProvider } from '../client/storage-provider.ts'
+import { SyncBackend } from '../client/sync-backend.ts'
+import type { Client, ClientOptions } from '../client/types.ts'
 import { outboxOf } from '../outbox/outbox.ts'
-import { LiveClient } from './live-client.ts'
-import { partsOf } from './parts.ts'
-import type { StorageProvider } from './storage-provider.ts'
-import { SyncBackend } from './sync-backend.ts'
-import type { Client, ClientOptions } from './types.ts'
 
 /**
  * Creates a client, which connects automatically. Throws `CLIENT_ARGUMENT`. Later failures, including failure to open
