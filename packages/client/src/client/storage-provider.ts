@@ -86,6 +86,18 @@ export interface DocumentTabs {
   close(): void
 }
 
+/** A client that sends the edits which other tabs leave. @internal */
+export interface TabWatcher {
+  /** Unique among all tabs. */
+  readonly name: string
+  readonly documents: {
+    readonly living: Iterable<{ readonly id: string }>
+    readonly begun: { add(listener: (document: { readonly id: string }) => void): unknown }
+  }
+  /** Called when another tab has changed a closed document's unsent edits, or has ended with the document open. */
+  onEdits(id: string): void
+}
+
 /** Coordination between the tabs of an origin. */
 export interface Tabs {
   /** @deprecated Not called: each tab has its own connection. */
@@ -96,6 +108,8 @@ export interface Tabs {
   channel?<M>(topic: string, listener: (message: M) => void): TabChannel<M>
   /** @internal */
   join?(scope: string, id: string, member: TabMember): Promise<DocumentTabs>
+  /** Resolves to a function that calls `onEdits` in the other tabs. @internal */
+  watch?(watcher: TabWatcher): Promise<(id: string) => void>
   /** Releases all locks and channels. @internal */
   close?(): void
   /** Prevents all tabs from opening a document. Returns an unlock function, or `taken` if a tab has it open. */

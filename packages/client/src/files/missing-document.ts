@@ -4,7 +4,8 @@
  */
 import type { ClientError } from '@joinery/http-client/common'
 import type { ClientParts } from '../client/parts.ts'
-import { outboxOf } from '../outbox/outbox.ts'
+import { isWaiting } from '../outbox/outbox.ts'
+import { storedEntry } from '../outbox/stored-entry.ts'
 import { openDocument } from './origin.ts'
 import type { KeptFile } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'
@@ -25,9 +26,9 @@ export async function missingDocument(
   const reason = await askServer(transfer, file)
   if (reason === undefined) return undefined
   if (open === undefined || isSettled) {
-    const edits = open ? undefined : await outboxOf(parts).editsOf(file.document)
-    if (edits === 'waiting') return reason
-    if (edits === 'refused' || needsDocument) throw reason
+    const edits = open ? undefined : await storedEntry(parts, file.document)
+    if (isWaiting(edits)) return reason
+    if (edits || needsDocument) throw reason
     return undefined
   }
   if (open.status.connection === 'refused' || (open.status.pending === 0 && open.refused.list.length > 0)) throw reason

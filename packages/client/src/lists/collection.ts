@@ -13,7 +13,7 @@ import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
-import { outboxOf } from '../outbox/outbox.ts'
+import { isWaiting, outboxOf } from '../outbox/outbox.ts'
 import type { Collection, CollectionOptions, DocumentList, PlainField } from './collection-types.ts'
 import { KeptDocuments } from './kept-documents.ts'
 import { ListSource, type ListSourceOptions } from './list-source.ts'
@@ -65,9 +65,9 @@ function sourceFor<S extends FieldSpecs>(
   const source = new ListSource({ context, documents, outbox, prefix, fields, name: key })
   sources.set(client, all.set(key, { schema, source }))
   // Lists learn of edits from handles, so those of an earlier run are shown by loading their documents once.
-  outbox
-    .waiting()
-    .then((ids) => Promise.all(ids.map(async (id) => id.startsWith(prefix) && open(id).close())))
+  Promise.resolve(outbox.loaded)
+    .then(() => [...outbox.entries].filter(([id, entry]) => id.startsWith(prefix) && isWaiting(entry)))
+    .then((waiting) => Promise.all(waiting.map(async ([id]) => open(id).close())))
     .catch(() => {
       // The client is closed, or the application has the document open with another schema.
     })

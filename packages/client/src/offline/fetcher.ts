@@ -7,11 +7,11 @@ import type { Document } from '../document/documents.ts'
 import type { EncryptedReplica } from '../encrypted/document/replica.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
 import { incarnationSuffixOf, typesOfMigrations } from '../migrations/migrations.ts'
-import { abortable } from '../outbox/background.ts'
 import { outboxOf } from '../outbox/outbox.ts'
+import { storedEntry } from '../outbox/stored-entry.ts'
 import type { OfflineLimits } from './limits.ts'
 import type { OfflineCollection } from './types.ts'
-import { Watchdog } from './watchdog.ts'
+import { abortable, Watchdog } from './watchdog.ts'
 
 interface FetchRequest {
   readonly id: string
@@ -49,7 +49,8 @@ export class Fetcher {
 
   /** Waits for the outbox to attempt a document. */
   send(id: string, signal: AbortSignal): Promise<void> {
-    return this.#watched(signal, (watchdog) => abortable(outboxOf(this.#parts).flush(id), watchdog.signal))
+    const attempt = () => storedEntry(this.#parts, id).then(() => outboxOf(this.#parts).send(id))
+    return this.#watched(signal, (watchdog) => abortable(attempt(), watchdog.signal))
   }
 
   /** Returns undefined if the application is using the document. */
@@ -59,8 +60,11 @@ export class Fetcher {
     const { schema, type = 'doc', migrations, types = migrations && typesOfMigrations(migrations) } = collection
     const incarnationSuffix = incarnationSuffixOf(migrations)
     const options = { id, context, schema, type, types, incarnationSuffix, seed: undefined, isPinned }
-    return this.#watched(signal, (watchdog) =>
-      outboxOf(this.#parts).background.run(options, watchdog.signal, async (replica, until) => {
+    const { background } = outboxOf(this.#parts)
+    return this.#watched(signal, async (watchdog) => {
+      for (let other = background.ending(id); other; other = background.ending(id))
+        await abortable(other, watchdog.signal)
+      const fetched = await background.run(options, watchdog.signal, async (replica, until) => {
         // An encrypted replica also reports missing keys as a refusal. Only its carrier has the server's response.
         const { bridge } = replica as Partial<EncryptedReplica<FieldSpecs>>
         const synced = bridge?.carrier ?? replica
@@ -77,8 +81,10 @@ export class Fetcher {
         await bridge?.read()
         const content = isPinned && !replica.refusal ? replica.doc.toJSON() : undefined
         return { refusal, isLacking: Boolean(access?.lacking), content }
-      }),
-    )
+      })
+      if (!fetched) watchdog.signal.throwIfAborted()
+      return fetched
+    })
   }
 
   #watched<T>(signal: AbortSignal, task: (watchdog: Watchdog) => Promise<T>): Promise<T> {

@@ -2,7 +2,6 @@
 import { ClientError } from '@joinery/http-client/common'
 import { type ClientContext, ofPresentPerson } from '../client/context.ts'
 import { Watched } from '../client/listeners.ts'
-import { abortable } from '../outbox/background.ts'
 import { Catalog } from './catalog.ts'
 import type { RefreshOptions } from './copies.ts'
 import { Listings } from './listing.ts'
@@ -10,6 +9,7 @@ import { Refresh } from './refresh.ts'
 import { requireStorage } from './stored-copy.ts'
 import { totalsOf } from './totals.ts'
 import type { OfflineStatus } from './types.ts'
+import { abortable } from './watchdog.ts'
 
 type SchedulerOptions = Omit<RefreshOptions, 'catalog' | 'signal'>
 

@@ -28,11 +28,10 @@ export async function requireStorage(context: ClientContext): Promise<OpenStorag
 }
 
 export async function readCopy(context: ClientContext, id: string): Promise<StoredCopy> {
-  const options = { id, context, drawn: context.drawActorId(), isTakingOver: false }
-  const { found, parts, position, pending, leftBehind, parked } = await loadReplica(
-    await requireStorage(context),
-    options,
-  )
+  const { found, parts, position, pending, leftBehind, parked } = await loadReplica(await requireStorage(context), {
+    id,
+    context,
+  })
   return {
     bytes: [...parts, ...leftBehind].reduce((sum, { length }) => sum + length, 0),
     parts,

@@ -28,3 +28,13 @@ export class Watchdog {
     this.#controller.abort(reason)
   }
 }
+
+/** Waits for `task`, but rejects as soon as `signal` is aborted. */
+export function abortable<T>(task: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason)
+    if (signal.aborted) abort()
+    signal.addEventListener('abort', abort)
+    void task.then(resolve, reject).then(() => signal.removeEventListener('abort', abort))
+  })
+}

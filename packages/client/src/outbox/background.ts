@@ -25,13 +25,19 @@ export class Background {
     return running?.ended
   }
 
-  /** Returns undefined if the application needs the document. Storage errors are thrown, and not in `client.status`. */
+  /** Returns a promise while another replica of a closed document is running or writing. */
+  ending(id: string): Promise<void> | undefined {
+    return this.#running.get(id)?.ended ?? this.#documents.ending(id)
+  }
+
+  /**
+   * Returns undefined if `signal` is aborted, or the application needs the document. Storage errors are thrown, and not
+   * in `client.status`.
+   */
   async run<T>(options: BackgroundOptions, signal: AbortSignal, task: Task<T>): Promise<T | undefined> {
     const { id } = options
-    const busy = () => this.#running.get(id)?.ended ?? this.#documents.ending(id)
-    for (let other = busy(); other; other = busy()) await abortable(other, signal)
-    signal.throwIfAborted()
-    if (this.#documents.isOpen(id)) return undefined
+    while (this.ending(id)) await this.ending(id)
+    if (signal.aborted || this.#documents.isOpen(id)) return undefined
     let [stop, wake] = [(): void => {}, (): void => {}]
     let failure: unknown
     const onStorageError = (error: unknown): void => {
@@ -54,25 +60,18 @@ export class Background {
         wake = () => void (holds() && resolve())
         wake()
       })
-    const working = new Promise<T | undefined>((resolve, reject) => {
+    const result = new Promise<T | undefined>((resolve, reject) => {
       stop = () => resolve(undefined)
       replica.loaded.then(() => task(replica, until)).then(resolve, reject)
-    })
-    const result = abortable(working, signal).finally(() => replica.close())
-    const end = (): void => void this.#running.delete(id)
+    }).finally(() => replica.close())
+    const end = (): void => {
+      signal.removeEventListener('abort', stop)
+      this.#running.delete(id)
+    }
+    signal.addEventListener('abort', stop)
     this.#running.set(id, { stop, ended: result.then(end, end) })
     await result
     if (failure) throw storageError(failure)
     return result
   }
-}
-
-/** Waits for `task`, but rejects as soon as `signal` is aborted. */
-export function abortable<T>(task: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal.reason)
-    if (signal.aborted) abort()
-    signal.addEventListener('abort', abort)
-    void task.then(resolve, reject).then(() => signal.removeEventListener('abort', abort))
-  })
 }

@@ -1,27 +1,28 @@
 /** Sends the stored edits of one closed document, through an ordinary replica. */
 import { CoreError, defineSchema, type FieldSpecs, openChange } from '@joinery/core'
 import { FORMAT_2_SUFFIX } from '@joinery/core/internal'
-import { ClientError } from '@joinery/http-client/common'
 import type { ReplicaOptions } from '../client/context.ts'
+import type { Listeners } from '../client/listeners.ts'
 import type { DocReplica } from '../client/storage-provider.ts'
 import { splitSeed } from '../local/pending-changes.ts'
 import type { Background } from './background.ts'
-
-/** The options with which the application has opened a document. */
-export type Shape = Pick<ReplicaOptions<FieldSpecs>, 'schema' | 'type' | 'types' | 'seed' | 'incarnationSuffix'>
+import type { StoredEdits } from './stored-edits.ts'
 
 /** `needs-handle`: the edits wait until the application opens their document. */
-export type Outcome = 'sent' | 'refused' | 'needs-handle'
+export type Outcome = 'attempted' | 'refused' | 'needs-handle'
 
-interface Delivery extends Pick<ReplicaOptions<FieldSpecs>, 'id' | 'context'> {
-  /** Or just the document's type, if it has not been opened since the client started. */
-  readonly shape: Shape | string
-  readonly onSaved: (root: DocReplica<FieldSpecs>['doc']['root']) => void
+export interface Delivery extends Pick<ReplicaOptions<FieldSpecs>, 'id' | 'context'>, Pick<StoredEdits, 'type'> {
+  /** Set if the application has opened the document since the client started. */
+  readonly options?: Pick<ReplicaOptions<FieldSpecs>, 'schema' | 'type' | 'types' | 'seed' | 'incarnationSuffix'>
+  readonly signal: AbortSignal
+  readonly saved: Listeners<[id: string, root: DocReplica<FieldSpecs>['doc']['root']]>
 }
 
-/** Returns undefined if the application has taken over. */
-export function deliver(background: Background, delivery: Delivery, signal: AbortSignal): Promise<Outcome | undefined> {
-  const { id, context, shape, onSaved } = delivery
+/** Returns undefined if the delivery was aborted, or the application has taken over. */
+export async function deliver(
+  background: Background,
+  { id, context, type, options, signal, saved }: Delivery,
+): Promise<Outcome | undefined> {
   let failure: Outcome = 'refused'
   const schemaless: ReplicaOptions<FieldSpecs>['schemaless'] = {
     // Only the application's seed can move edits to another seed or format. Sending both seeds would double content.
@@ -36,19 +37,16 @@ export function deliver(background: Background, delivery: Delivery, signal: Abor
       throw new CoreError('CORE_FORMAT_UNSUPPORTED', 'the server has the document with another seed')
     },
   }
-  const options =
-    typeof shape === 'string'
-      ? { schema: defineSchema({}), type: shape, types: undefined, seed: undefined, schemaless }
-      : shape
-  return background.run({ ...options, id, context }, signal, async (replica, until) => {
+  const shape = options ?? (type && { schema: defineSchema({}), type, types: undefined, seed: undefined, schemaless })
+  if (!shape) return 'needs-handle'
+  return background.run({ ...shape, id, context }, signal, async (replica, until) => {
     await until(() => replica.isLive || replica.refusal)
     try {
       await replica.saved()
-      if (options === shape && !replica.refusal && replica.refusedCount === 0) onSaved(replica.doc.root)
-    } catch (error) {
-      // Edits that were parked are counted from the storage.
-      if (!(error instanceof ClientError && error.code === 'CLIENT_REFUSED')) throw error
+      if (options && !replica.refusal && replica.refusedCount === 0) saved.emit(id, replica.doc.root)
+    } catch {
+      // A refusal is returned below. The caller reads from the storage what was parked or is still pending.
     }
-    return replica.refusal ? failure : 'sent'
+    return replica.refusal ? failure : 'attempted'
   })
 }

@@ -2,11 +2,14 @@
 import { changedFields, openChange } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { ROOT_FIELD } from '@joinery/sync'
+import { readConsistently, readLog } from '@joinery/sync/internal/device'
 import type { ClientContext } from '../client/context.ts'
 import type { OpenStorage } from '../client/storage-provider.ts'
-import { loadReplica } from '../local/load.ts'
+import { isPending, loadReplica } from '../local/load.ts'
 import { countEdits, countForPeople, localChange, nameOf } from '../local/pending-changes.ts'
-import { isOfNode, unsentIn } from '../local/unsent.ts'
+import { allParkedPrefix, documentOf, recordPrefix } from '../local/record-listing.ts'
+import { documentKey, leftName, readRecord } from '../local/records.ts'
+import { isMadeBy, isOfNode } from '../local/unsent.ts'
 
 export interface StoredEdits {
   /** The edits to send, counted as in `doc.status.pending`. */
@@ -15,22 +18,51 @@ export interface StoredEdits {
   readonly changes: number
   readonly parked: number
   /** The document's type on the server. Undefined if the edits cannot be sent without the application's options. */
-  readonly type: string | undefined
+  readonly type?: string | undefined
 }
 
-/** Like `client.unsent()`, but skips the logs that have not grown since an earlier call found them to be sent. */
-export async function findUnsent(storage: OpenStorage, context: ClientContext): Promise<string[]> {
-  const name = `client/sent/${JSON.stringify(context.scope)}`
-  const before = (await storage.store.value(name)) ?? '[]'
-  const sent = new Set<string>(JSON.parse(before))
-  const ids = await unsentIn(storage, context, sent)
-  const text = JSON.stringify([...sent])
-  if (text !== before) {
-    await storage.store.setValue(name, text).catch(() => {
+/**
+ * Returns the ids of stored documents that have unsent or parked edits.
+ * @param logs `grown` skips the logs that have not changed since such a call found them to be sent.
+ */
+export async function unsentIn(
+  { store }: OpenStorage,
+  { scope, writeAhead, nodeId }: ClientContext,
+  logs?: 'grown',
+): Promise<string[]> {
+  const sentName = `client/sent/${JSON.stringify(scope)}`
+  const before = (logs && (await store.value(sentName))) ?? '[]'
+  const sentBefore = new Set<string>(JSON.parse(before))
+  const sent: string[] = []
+  const found = new Set(writeAhead?.documents(scope))
+  for (const prefix of [allParkedPrefix(scope), leftName(scope, '').slice(0, -'"]'.length)]) {
+    for (const { name } of await store.values(prefix)) found.add(documentOf(name))
+  }
+  for (const { name, value } of await store.values(recordPrefix(scope))) {
+    const id = documentOf(name)
+    try {
+      const record = readRecord(value)
+      if (record.access?.lacking) found.add(id)
+      // Reading the log is enough, because pending changes are never compacted into the snapshot.
+      await readConsistently(store, documentKey(scope, id, record.generation), async (head) => {
+        const version = `${head.version}/${head.key.id}`
+        const log =
+          head.deleted || sentBefore.has(version) ? [] : await readLog(store, head, { after: head.snapshotVersion })
+        if (log?.some((entry) => isPending(entry, record) && isMadeBy(entry.change, nodeId))) found.add(id)
+        else if (log) sent.push(version)
+        return log
+      })
+    } catch {
+      // List an unreadable document too, since it may have unsent edits. Opening it reports the error.
+      found.add(id)
+    }
+  }
+  if (logs && JSON.stringify(sent) !== before) {
+    await store.setValue(sentName, JSON.stringify(sent)).catch(() => {
       // The next start reads these logs again.
     })
   }
-  return ids
+  return [...found]
 }
 
 export async function readEdits(context: ClientContext, id: string): Promise<StoredEdits> {

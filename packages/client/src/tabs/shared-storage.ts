@@ -5,6 +5,7 @@ import type { ReplicaOptions } from '../client/context.ts'
 import type { StorageProvider } from '../client/storage-provider.ts'
 import { Replica } from '../document/replica.ts'
 import type { Bus } from './bus.ts'
+import { watchTabs } from './left-edits.ts'
 import { joinDocument, openLock } from './shared-document.ts'
 
 export function sharedStorage(bus: Bus, openStore: () => Promise<Store>): StorageProvider {
@@ -15,6 +16,7 @@ export function sharedStorage(bus: Bus, openStore: () => Promise<Store>): Storag
       lock: (name) => bus.hold(name),
       channel: (topic, listener) => bus.channel(topic, listener),
       join: (scope, id, member) => joinDocument(bus, scope, id, member),
+      watch: (watcher) => watchTabs(bus, watcher),
       close: () => bus.close(),
       shareSocket: (open) => open,
       replica: <S extends FieldSpecs>(options: unknown) => new Replica(options as ReplicaOptions<S>),

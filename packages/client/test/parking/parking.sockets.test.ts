@@ -91,7 +91,7 @@ describe('parking goes unnoticed', () => {
     await until(() => list.items.length === 2 && shared.list.length === 2)
   })
 
-  it('by tabs that share a connection, and by a new tab', async () => {
+  it('by open tabs, and by a new tab', async () => {
     const host = new Host()
     const [openTab, ben] = [tabsOf(host), host.client('ben')]
     const [first, second] = [openTab(), openTab()]
@@ -100,7 +100,7 @@ describe('parking goes unnoticed', () => {
     await expectSeamless(host, docs)
     await expectSeamless(host, others)
     await join(openTab(), 'third')
-    expect(host.wires).toHaveLength(2)
+    expect(host.wires).toHaveLength(4)
   })
 
   it('by encrypted documents', async () => {
@@ -321,7 +321,7 @@ it.each(seeds)('loses and repeats nothing that crosses `park` or `wake`, seed %i
     expect([bodyOf(doc), othersOf(doc), doc.status.pending]).toEqual([bodyOf(other), `${other.presence.state}`, 0])
   }
   expect(docs.map(bodyOf).join('')).toHaveLength(2 * length)
-  expect([flicker, host.wires.length, new Set(heard).size]).toEqual([[], 2, heard.length])
+  expect([flicker, host.wires.length, new Set(heard).size]).toEqual([[], 3, heard.length])
   expect(heard).toHaveLength(sent.length)
   expect(host.starts).toBeGreaterThan(2)
 })
