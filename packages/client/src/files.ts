@@ -13,6 +13,7 @@ import { browserFileStorage } from './browser/file-storage.ts'
 import { type ClientParts, partsOf } from './client/parts.ts'
 import type { Client } from './client/types.ts'
 import { fileCaches } from './files/cache.ts'
+import { cipherOf } from './files/cipher.ts'
 import { blobOf, checkFile, harmlessType, hashOf } from './files/content.ts'
 import { Downloads } from './files/downloads.ts'
 import { giveWayToDocuments } from './files/give-way.ts'
@@ -161,7 +162,7 @@ class ClientFiles implements Files {
     const turn = turnOfEdits(this.#parts, idOf(document))
     const scope = await this.#owner.scope()
     const origin = await presentOrigin(this.#parts, idOf(document))
-    const sealed = await this.#parts.cipher?.(idOf(document))?.seal(blob, fileBytesMax)
+    const sealed = await cipherOf(this.#parts, idOf(document))?.seal(blob, fileBytesMax)
     // A blob may be backed by a disk file that can change or vanish, so store the very bytes that are hashed.
     const bytes = sealed?.bytes ?? (await blob.arrayBuffer())
     const hash = await hashOf(bytes)
@@ -207,7 +208,7 @@ class ClientFiles implements Files {
     const key = { scope: await this.#owner.scope(), document: idOf(document), hash: file.hash }
     const read = async (stored: FileValue, reading: ReadOptions): Promise<Blob> =>
       (await this.#kept(key)) ?? (await this.#keptBefore(key)) ?? this.#download(key, stored, reading)
-    const cipher = this.#parts.cipher?.(key.document)
+    const cipher = cipherOf(this.#parts, key.document)
     if (!cipher && /^joinery-file/.test(`${value.encryption}`))
       refuse('CLIENT_ARGUMENT', 'the file is from an encrypted document')
     const content = await (cipher?.open(value, options, read) ?? read(file, options))

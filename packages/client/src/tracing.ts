@@ -1,8 +1,9 @@
 /** Traces edits with OpenTelemetry, from a key press on one device until the edit is shown on another. */
+
 import { type ChangeHeader, isSnapshot, openChange, readBundle, replicaOf } from '@joinery/core'
 import { checkRatio, isRecorded, spanIdOf, traceOf } from '@joinery/transport/edit-trace'
 import { type SendSpans, type Span, SpanExporter } from '@joinery/transport/span-exporter'
-import type { EditObserver } from './client/context.ts'
+import type { ClientFeature } from './client/parts.ts'
 import { partsOf } from './client/parts.ts'
 import type { Client } from './client/types.ts'
 
@@ -34,7 +35,7 @@ const warn = (reason: unknown): void => console.warn('Joinery: traces were not d
 
 /** Records edits that this client makes and receives. Throws `TypeError` for an invalid endpoint. */
 export function traceEdits(client: Client, options: TraceEditsOptions): EditTraces {
-  const { context } = partsOf(client)
+  const { context, attach } = partsOf(client)
   const { tenant, nodeId, host, clock } = context
   const { ratio = 1, send = (url, init) => fetch(url, init), onFailure = warn } = options
   checkRatio(ratio, console.warn)
@@ -65,7 +66,7 @@ export function traceEdits(client: Client, options: TraceEditsOptions): EditTrac
       attributes: { 'joinery.tenant': tenant, 'joinery.document': document, 'joinery.node': nodeId },
     })
   }
-  const observer: EditObserver = {
+  const observer: ClientFeature = {
     stored(document, changes) {
       const endMicros = nowMicros()
       for (const { bytes } of changes) {
@@ -86,11 +87,11 @@ export function traceEdits(client: Client, options: TraceEditsOptions): EditTrac
       })
     },
   }
-  context.observers.add(observer)
+  const detach = attach(observer)
   return {
     flush: () => exporter.flush(),
     close() {
-      context.observers.delete(observer)
+      detach()
       return exporter.close()
     },
   }

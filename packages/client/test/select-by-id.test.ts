@@ -20,7 +20,8 @@ import { byRecord } from '@joinery/core/internal/narrow-reads'
 import { testActor } from '@joinery/testing'
 import fc from 'fast-check'
 import { beforeAll, expect, it } from 'vitest'
-import { narrowReads, Readers } from '../src/binding/readers.ts'
+import { narrowReads } from '../src/binding/narrow-reads.ts'
+import { Readers } from '../src/binding/readers.ts'
 import { selectPath, selectWith, valueAt } from '../src/binding/select.ts'
 
 const card = struct({ name: lww<string>(), note: text() })

@@ -17,7 +17,8 @@ import {
 import { testActor } from '@joinery/testing'
 import fc from 'fast-check'
 import { beforeAll, expect, it } from 'vitest'
-import { narrowReads, type Readable, Reader, Readers } from '../src/binding/readers.ts'
+import { narrowReads } from '../src/binding/narrow-reads.ts'
+import { type Readable, Reader, Readers } from '../src/binding/readers.ts'
 import { selectWith } from '../src/binding/select.ts'
 
 beforeAll(narrowReads)

@@ -12,13 +12,9 @@ export interface Readable<S extends FieldSpecs> {
 
 let tracker = byRootField
 
-/** Loads per-record dependency tracking. Until then, selectors depend on whole root fields. */
-export async function narrowReads(): Promise<void> {
-  try {
-    tracker = (await import('@joinery/core/internal/narrow-reads')).byRecord(readTools)
-  } catch {
-    // Ignore import errors: selectors stay correct but run more often. The next document retries the import.
-  }
+/** Replaces tracking by root field with a finer kind. */
+export function trackWith(create: (tools: typeof readTools) => typeof byRootField): void {
+  tracker = create(readTools)
 }
 
 export class Readers<S extends FieldSpecs> {
@@ -29,7 +25,6 @@ export class Readers<S extends FieldSpecs> {
 
   constructor(doc: Readable<S>) {
     this.doc = doc
-    void narrowReads()
     doc.subscribe(({ origin, patches }) => {
       this.version += 1
       if (this.#listeners.size === 0) return

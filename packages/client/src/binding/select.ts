@@ -1,12 +1,12 @@
 /** Subscriptions to part of a document, by path or by selector function. */
-import type { FieldSpecs, JsonValue, OrMap, Path, Rga, RootFields, SchemaDoc } from '@joinery/core'
-import { isPlain } from '@joinery/core/internal'
+import type { FieldSpecs, JsonValue, OrMap, Path, Rga, RootFields } from '@joinery/core'
+import { type BareDoc, isPlain } from '@joinery/core/internal'
 import { Reader, type Readers } from './readers.ts'
 
 /** Calls `listener` with the value at `path` whenever it changes. */
 export function selectPath<S extends FieldSpecs>(
   readers: Readers<S>,
-  doc: () => SchemaDoc<S, JsonValue>,
+  doc: () => BareDoc<S, JsonValue>,
   path: Path,
   listener: (value: JsonValue | undefined) => void,
 ): () => void {
@@ -30,7 +30,7 @@ export function selectPath<S extends FieldSpecs>(
 const isElementId = (step: string | number): step is string => /^\d+@/.test(`${step}`)
 
 /** Replaces the ids of list elements with their current indices. */
-function withIndices(doc: Pick<SchemaDoc, 'find'>, path: Path): Path {
+function withIndices(doc: Pick<BareDoc, 'find'>, path: Path): Path {
   const steps: (string | number)[] = []
   for (const step of path) {
     steps.push(isElementId(step) ? ((doc.find(steps) as Partial<Rga> | undefined)?.indexOf?.(step) ?? step) : step)
@@ -67,7 +67,7 @@ export function shownIn(value: unknown): readonly unknown[] {
 }
 
 /** Returns the value at a path of field names, map keys and list indices, or undefined if there is none. */
-export function valueAt<S extends FieldSpecs>(doc: SchemaDoc<S, JsonValue>, path: Path): JsonValue | undefined {
+export function valueAt<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>, path: Path): JsonValue | undefined {
   if (path.some((step, i) => isHiddenKey(doc.find(path.slice(0, i)), step))) return undefined
   const found = path.length === 0 ? doc : doc.find(path)
   if (found !== undefined) return found.toJSON()

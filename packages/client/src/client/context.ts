@@ -1,77 +1,73 @@
 /** State shared by all documents of a client, and the options for creating a replica. */
 
-import type { ActorId, FieldSpecs, Schema, SchemaDoc, Seed, TypeTable } from '@joinery/core'
+import type { ActorId, FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import type { Host } from '@joinery/http-client/common'
 import type { DocumentRequestOptions, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { Peers, SyncSession } from '@joinery/sync'
 import type { EventFrame } from '@joinery/sync/internal'
 import type { Turn } from '../connection/device-user.ts'
 import type { ServerClock } from '../connection/server-clock.ts'
-import type { ReplicaExtension } from '../document/extension.ts'
 import type { LiveDocEvent } from '../document/types.ts'
-import type { DeviceLists } from '../lists/device-lists.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import type { PageWriteAhead } from '../local/write-behind.ts'
+import { hookOf } from './features.ts'
 import type { LiveLimits } from './limits.ts'
 import type { DocReplica, OpenStorage, Shelf, Tabs } from './storage-provider.ts'
 import type { ClientOptions } from './types.ts'
 
-/** Observes changes exchanged with the server. */
-export interface EditObserver {
-  /** Called when the server has stored local changes. */
-  stored(document: string, changes: readonly { readonly bytes: Uint8Array }[]): void
-  /** Called after an update from the server has been applied. */
-  received(document: string, payload: Uint8Array): void
+/** Translates between an encrypted document and what the server or the device stores of it. */
+export interface ContentCipher {
+  history(read: (query: HistoryQuery) => Promise<HistoryPage>, query: HistoryQuery): Promise<HistoryPage>
+  snapshot(stored: Uint8Array): Promise<Uint8Array>
+  migration(plain: Uint8Array): Promise<Uint8Array>
+  shelf(plain: Shelf): Shelf
+}
+
+/** What features tell each other. */
+export interface ContextHooks {
+  /** Returns undefined for a plain document. */
+  contentCipher?(id: string): ContentCipher | undefined
+  /** Set if documents take changes of other devices that the server has not stored. */
+  readonly takesProvisional?: true
 }
 
 /** The part of a sync session that documents and features use. */
 export type Session = Pick<SyncSession, 'online' | 'welcome' | 'storeId' | 'add' | 'unfollow' | 'retry' | 'send'> &
   Partial<Pick<SyncSession, 'isParked'>>
 
-export interface ClientContext {
-  readonly observers: Set<EditObserver>
-  readonly tenant: string
+export interface ClientContext
+  extends Pick<ClientOptions, 'tenant' | 'nodeId' | 'user' | 'randomBytes' | 'undoGrouping'> {
+  readonly features: Iterable<ContextHooks>
   readonly turn: Turn
   /** The storage scope for this tenant and the current user. */
   readonly scope: string
   /** The user last reported by the server, or undefined before the first report. */
   readonly person: string | undefined
   readonly storageName: string | undefined
-  readonly nodeId: string
   /** The session of the first connection. */
   readonly session: Session
   /** Returns the next session to try when `full` cannot take more documents, or undefined at the connection limit. */
   readonly sessionAfter: (full: Session) => Session | undefined
   readonly replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) => DocReplica<S>
-  /** Set by `provisional/`. `parts` is the replica's `Refused`, which cannot be imported here without a cycle. */
-  readonly extend?: <S extends FieldSpecs>(options: ReplicaOptions<S>, parts: unknown) => ReplicaExtension
-  /** Set by `connectPages`. Returns whether a document's presence continues without a subscription. */
-  readonly keepsPresence?: (
-    document: { readonly facade: object; readonly isReady: boolean; readonly turn: Turn },
-    connection: 'connecting' | 'online' | 'offline',
-  ) => boolean
-  readonly lists?: DeviceLists
   readonly host: Host
   readonly limits: LiveLimits
   readonly clock: Pick<ServerClock, 'isKnown' | 'firstOffsetMs' | 'nowMs' | 'observe'>
-  readonly readHistory: (id: string, query: HistoryQuery) => Promise<HistoryPage>
-  /** Set by `openEncryption`. Decrypts an earlier snapshot of a document, or returns undefined for a plain one. */
-  readonly decrypt?: (id: string, snapshot: Uint8Array) => Promise<Uint8Array | undefined>
-  /** Submits a migration. Resolves once it, or another one with the same name, has been applied. */
-  readonly migrate: (id: string, change: Uint8Array) => Promise<void>
   /** Sends an HTTP request. */
   readonly request: <A>(send: (options: DocumentRequestOptions) => Promise<A>) => Promise<A>
-  readonly randomBytes: ClientOptions['randomBytes']
-  readonly undoGrouping?: ClientOptions['undoGrouping']
   /** Generates a new, globally unique actor id. */
   readonly drawActorId: () => ActorId
   /** Resolves to the open storage, or to undefined if the client has none. */
   readonly storage: () => Promise<OpenStorage | undefined>
   readonly tabs: Tabs | undefined
   readonly writeAhead: PageWriteAhead | undefined
-  readonly shelf: () => Promise<Shelf | undefined>
+  readonly shelf: Shelf | undefined
   /** Reports a storage failure. Called with undefined when the storage recovers. */
   readonly onStorageError: (error: unknown) => void
+}
+
+export function contentCipherOf({ features }: ClientContext, id: string): ContentCipher | undefined {
+  return hookOf(features, 'contentCipher')?.(id)
 }
 
 /** Returns a context whose `turn`, `scope` and `person` stay fixed when another user signs in. */
@@ -93,7 +89,7 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   /** Set if `schema` is only a stand-in. The replica then sends what is stored, and sets no edits aside. */
   readonly schemaless?: {
     /** Throws a `CoreError` to keep a copy that has never been synced from merging with the server's. */
-    beforeMerge(there: Pick<SchemaDoc, 'incarnation' | 'known'>, pending: readonly LocalChange[]): void
+    beforeMerge(there: Pick<BareDoc, 'incarnation' | 'known'>, pending: readonly LocalChange[]): void
   }
   /** The document's type name on the server. */
   readonly type: string

@@ -1,21 +1,24 @@
-/** The implementation of `Client`: its documents, status and shared context. */
+/** The implementation of `Client`: a storage, connections and documents, and the features that attach to them. */
 import { encodeUtf8, type FieldSpecs, type Schema } from '@joinery/core'
 import { checkNames, refuse, systemHost } from '@joinery/http-client/common'
 import { facadeOf } from '@joinery/http-client/internal'
 import type { Listed } from '@joinery/sync'
 import { textBytesMax } from '@joinery/sync/internal/device'
+import { Connections } from '../connection/connections.ts'
 import { DeviceUser } from '../connection/device-user.ts'
+import { request } from '../connection/request.ts'
 import { ServerClock } from '../connection/server-clock.ts'
 import { Documents } from '../document/documents.ts'
+import { Replica } from '../document/replica.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
 import { retryUntil } from '../local/retry.ts'
-import type { Backend } from './backend.ts'
-import { type ClientContext, ofPresentPerson } from './context.ts'
-import type { ClientFeature } from './feature.ts'
+import { StorageManager } from '../local/storage.ts'
+import type { ClientContext } from './context.ts'
+import { hookOf, missing } from './features.ts'
 import { drawActor, onNetwork } from './host.ts'
 import { defaultLiveLimits } from './limits.ts'
 import { Listeners, Watched } from './listeners.ts'
-import { exposeParts } from './parts.ts'
+import { type ClientFeature, type ClientParts, type Counts, clients } from './parts.ts'
 import type { Client, ClientOptions, ClientStatus, ForgetOptions } from './types.ts'
 
 function requireHere(name: string, option: 'openSocket' | 'randomBytes', options: ClientOptions): void {
@@ -26,45 +29,85 @@ function requireHere(name: string, option: 'openSocket' | 'randomBytes', options
 
 const MEMBERS = ['open', 'delete', 'forget', 'unsent', 'status', 'onStatus', 'connectNow', 'close'] as const
 
-export class LiveClient implements Client {
+export class LiveClient implements Client, ClientParts {
   readonly facade: Client = facadeOf(this as LiveClient, MEMBERS)
+  readonly features: Set<ClientFeature>
   readonly context: ClientContext
-  /** The `user` option in the server's format, `user:ID`. */
-  readonly subject: string | undefined
-  readonly user: DeviceUser
-  readonly clock: ServerClock
+  readonly connections: Connections
   readonly documents: Documents
   readonly listed: Listeners<[Listed]> = new Listeners()
-  readonly #status: Watched<ClientStatus>
-  readonly #features = new Set<ClientFeature>()
-  readonly #endNetwork: () => void
-  backend: Backend
   closed: Promise<void> | undefined
+  readonly #storage: StorageManager
+  /** Undefined while the constructor runs, during which parts of the client may already report their status. */
+  readonly #status: Watched<ClientStatus>
+  readonly #endNetwork: () => void
 
-  constructor(options: ClientOptions, storageName: string | undefined, createBackend: (client: LiveClient) => Backend) {
-    checkNames(options)
-    requireHere('WebSocket', 'openSocket', options)
-    requireHere('crypto', 'randomBytes', options)
-    const { tenant, nodeId, randomBytes } = options
-    const host = options.host ?? systemHost
-    const limits = { ...defaultLiveLimits, ...options.limits }
-    const clock = new ServerClock(host, limits)
-    this.clock = clock
-    this.subject = options.user === undefined ? undefined : `user:${options.user}`
+  constructor(given: ClientOptions, list: readonly ClientFeature[]) {
+    checkNames(given)
+    requireHere('WebSocket', 'openSocket', given)
+    requireHere('crypto', 'randomBytes', given)
+    const features = new Set(list)
+    this.features = features
+    const options = {
+      ...given,
+      features,
+      host: given.host ?? systemHost,
+      limits: { ...defaultLiveLimits, ...given.limits },
+      subject: given.user === undefined ? undefined : `user:${given.user}`,
+    }
+    const clock = new ServerClock(options.host, options.limits)
     const user = new DeviceUser({
-      tenant,
-      subject: this.subject,
+      ...options,
       persist: (write) => retryUntil(() => this.closed !== undefined, write, this.context),
       lock: () => this.context.tabs?.lock?.('users'),
       onTurn: () => {
-        this.documents.changeUser()
-        for (const feature of this.#features) feature.onConnection?.()
+        for (const document of this.documents.living) document.changeUser()
+        for (const feature of features) feature.onConnection?.()
       },
     })
-    this.user = user
-    const backend = (): Backend => this.backend
-    this.context = {
-      tenant,
+    this.#storage = new StorageManager({
+      ...options,
+      onOpen: async (store) => {
+        await user.resume(store)
+        await clock.resume(store)
+      },
+      onMoved: (opened) => Promise.all([...this.documents.living].map((document) => document.move(opened))),
+      onStatus: this.touch,
+    })
+    this.connections = new Connections({
+      ...options,
+      tabs: this.#storage.provider?.tabs,
+      openSocket: (given.fetch && given.openSocket?.withFetch?.(given.fetch)) ?? given.openSocket,
+      onTime: (micros) => clock.observe(micros),
+      onSubject: (named) => user.is(named),
+      onChange: () => {
+        this.touch()
+        this.documents?.touch()
+        for (const feature of features) feature.onConnection?.()
+      },
+      onListed: (listed) => this.listed.emit(listed),
+    })
+    this.context = this.#contextOf(options, user, clock)
+    this.documents = new Documents({
+      context: this.context,
+      connection: () => this.connections.first.connection.state,
+      onStatus: this.touch,
+      features,
+      isDurable: this.isDurable,
+    })
+    this.#status = new Watched(() => this.#read())
+    this.#endNetwork = onNetwork(() => this.connectNow())
+    clients.set(this.facade, this)
+    for (const feature of features) feature.start?.(this)
+  }
+
+  #contextOf(options: Parameters<typeof request>[1], user: DeviceUser, clock: ServerClock): ClientContext {
+    const { connections, features } = this
+    const storage = this.#storage
+    const { name: storageName, tabs, writeAhead, shelf } = storage.provider ?? {}
+    const open: ClientContext['replica'] = (each) => new Replica(each, features)
+    return {
+      ...options,
       get turn() {
         return user.turn
       },
@@ -74,84 +117,53 @@ export class LiveClient implements Client {
       get person() {
         return this.turn.person
       },
-      storageName,
-      nodeId,
-      get session() {
-        return backend().session
-      },
-      observers: new Set(),
-      sessionAfter: (full) => backend().sessionAfter(full),
-      replica: (options) => backend().replica(options),
-      host,
-      limits,
+      features,
       clock,
-      readHistory: (id, query) => backend().request(({ readHistory }, options) => readHistory(id, query, options)),
-      migrate: (id, change) =>
-        backend().request(({ migrateDocument }, options) => migrateDocument(id, change, options)),
-      request: (send) => backend().request((_, options) => send(options)),
-      randomBytes,
-      undoGrouping: options.undoGrouping,
-      drawActorId: () => drawActor(nodeId, clock.nowMs, randomBytes).id,
-      storage: () => backend().storage.storage,
-      get tabs() {
-        return backend().storage.tabs
+      storageName,
+      tabs,
+      writeAhead,
+      shelf,
+      session: connections.first.session,
+      sessionAfter: (full) => connections.after(full),
+      replica: (each) => hookOf(features, 'wrapReplica')?.(each, open) ?? open(each),
+      request: (send) => request(send, options, connections),
+      drawActorId: () => drawActor(options.nodeId, clock.nowMs, options.randomBytes).id,
+      storage: () => storage.opened,
+      onStorageError: (error) => {
+        storage.failed(error)
+        if (this.closed) this.#abandon()
       },
-      get writeAhead() {
-        return backend().storage.writeAhead
-      },
-      shelf: () => backend().storage.shelf(),
-      onStorageError: (error) => this.#storageFailed(error),
     }
-    this.documents = new Documents({
-      context: this.context,
-      connection: () => backend().connection,
-      onStatus: () => this.touch(false),
-      features: this.#features,
-      isDurable: () => backend().storage.status.durable,
-    })
-    this.backend = createBackend(this)
-    this.#status = new Watched(() => this.#read())
-    this.#expose()
-    this.#endNetwork = onNetwork(() => this.connectNow())
   }
 
-  #expose(): void {
-    exposeParts(this.facade, {
-      context: this.context,
-      listed: this.listed,
-      attach: (feature) => {
-        this.#features.add(feature)
-        return () => this.#features.delete(feature)
-      },
-      touch: () => this.touch(false),
-      isDurable: () => this.backend.storage.status.durable,
-      documents: this.documents,
-      key: () => this.backend.key,
-      request: this.context.request,
-    })
+  readonly attach = (feature: ClientFeature): (() => void) => {
+    this.features.add(feature)
+    return () => this.features.delete(feature)
   }
+
+  readonly touch = (): void => this.#status?.touch()
+
+  readonly isDurable = (): boolean => this.#storage.status.durable
 
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions = {}): OpenDoc<S> {
-    if (this.closed !== undefined) refuse('CLIENT_CLOSED', 'the client was closed')
+    if (this.closed) refuse('CLIENT_CLOSED', 'the client was closed')
     if (typeof id !== 'string' || id === '' || encodeUtf8(id).length > textBytesMax) {
       refuse('CLIENT_ARGUMENT', `a document id must be a string of 1 to ${textBytesMax} bytes`)
     }
+    if (options.seed && !hookOf(this.features, 'reseed')) missing('seeds')
     return this.documents.open(id, schema, options)
   }
 
   async delete(id: string): Promise<void> {
-    await this.backend.request(({ deleteDocument }, options) => deleteDocument(id, options))
-    this.documents.removed.emit(id, true)
+    return hookOf(this.features, 'delete')?.(this, id) ?? missing('removal')
   }
 
   async forget(id: string, options?: ForgetOptions): Promise<void> {
-    const context = ofPresentPerson(this.context)
-    const forgotten = this.documents.remove(id, () => this.backend.forget(context, id, options))
-    await Promise.all([forgotten, ...[...this.#features].map((feature) => feature.onForget?.(id, forgotten))])
+    return hookOf(this.features, 'forget')?.(this, id, options) ?? missing('removal')
   }
 
-  unsent(): Promise<readonly string[]> {
-    return this.backend.unsent()
+  async unsent(): Promise<readonly string[]> {
+    return hookOf(this.features, 'unsent')?.(this) ?? missing('outbox')
   }
 
   get status(): ClientStatus {
@@ -163,8 +175,8 @@ export class LiveClient implements Client {
   }
 
   connectNow(): void {
-    this.backend.connectNow()
-    for (const document of this.documents.living) document.askForRole()
+    this.connections.now()
+    for (const document of this.documents.living) document.replica.askForRole?.()
   }
 
   close(): Promise<void> {
@@ -174,46 +186,33 @@ export class LiveClient implements Client {
 
   async #close(): Promise<void> {
     this.#endNetwork()
-    const ended = Promise.all([...[...this.#features].map((feature) => feature.close?.()), this.documents.close()])
-    this.backend.close()
+    const ended = Promise.all([...[...this.features].map((feature) => feature.close?.()), this.documents.close()])
+    this.connections.close()
     this.#status.clear()
     this.#abandon()
     await ended
-    await this.backend.storage.close()
-  }
-
-  #storageFailed(error: unknown): void {
-    this.backend.storage.failed(error)
-    if (this.closed !== undefined) this.#abandon()
+    await this.#storage.close()
   }
 
   /** Abandons pending writes if the storage is failing, so that closing does not hang. `status` has the error. */
   #abandon(): void {
-    if (this.backend.storage.error !== undefined) this.documents.abandon()
-  }
-
-  touch(documents: boolean): void {
-    // `#status` is undefined if a part of the client reports its status during construction.
-    this.#status?.touch()
-    if (!documents) return
-    this.documents.touch()
-    for (const feature of this.#features) feature.onConnection?.()
+    if (this.#storage.error) for (const document of this.documents.living) document.abandon()
   }
 
   #read(): ClientStatus {
-    const { session, storage, error } = this.backend
-    const counts: ReturnType<Required<ClientFeature>['status']>[] = [
+    const { first, credentials } = this.connections
+    const counts: (Counts | undefined)[] = [
       ...[...this.documents.living].map(({ status }) => status),
-      ...[...this.#features].map((feature) => feature.status?.() ?? {}),
+      ...[...this.features].map((feature) => feature.status?.()),
     ]
-    const total = (name: keyof (typeof counts)[0]) => counts.reduce((sum, each) => sum + (each[name] ?? 0), 0)
+    const total = (name: keyof Counts) => counts.reduce((sum, each) => sum + (each?.[name] ?? 0), 0)
     return {
-      online: session.online,
+      online: first.session.online,
       pending: total('pending'),
       refused: total('refused'),
       uploads: total('uploads'),
-      lastError: storage.error ?? error,
-      storage: storage.status,
+      lastError: this.#storage.error ?? hookOf(this.features, 'offline') ?? credentials.error ?? first.connection.error,
+      storage: this.#storage.status,
     }
   }
 }

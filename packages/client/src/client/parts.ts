@@ -1,41 +1,60 @@
-/** Exposes client internals to optional features, which live outside the client so that they can be tree-shaken. */
-
+/** What a client offers its features, and the hooks through which they take part in it. */
+import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
-import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
 import { unproxied } from '@joinery/http-client/internal'
 import type { Listed } from '@joinery/sync'
-import type { Documents } from '../document/documents.ts'
-import type { ClientContext } from './context.ts'
-import type { ClientFeature } from './feature.ts'
+import type { ConnectionHooks } from '../connection/connection.ts'
+import type { Connections } from '../connection/connections.ts'
+import type { Documents, DocumentsHooks } from '../document/documents.ts'
+import type { ReplicaHooks } from '../document/replica-hooks.ts'
+import type { ClientContext, ContextHooks, ReplicaOptions } from './context.ts'
 import type { FileCipher } from './file-cipher.ts'
 import type { Listeners } from './listeners.ts'
-import type { Client } from './types.ts'
+import type { DocReplica } from './storage-provider.ts'
+import type { Client, ClientStatus, ForgetOptions } from './types.ts'
+
+/** Each layer of the client declares the hooks that it calls. Hooks are called without `this`. */
+export interface ClientFeature extends ConnectionHooks, ContextHooks, DocumentsHooks, ReplicaHooks {
+  /** Called once a client that lists the feature has been created. */
+  start?(parts: ClientParts): void
+  delete?(parts: ClientParts, id: string): Promise<void>
+  forget?(parts: ClientParts, id: string, options?: ForgetOptions): Promise<void>
+  unsent?(parts: ClientParts): Promise<readonly string[]>
+  /** Creates a replica in place of the one that `open` would return. */
+  wrapReplica?<S extends FieldSpecs>(options: ReplicaOptions<S>, open: ClientContext['replica']): DocReplica<S>
+  /** Returns undefined for a plain document. */
+  fileCipher?(id: string): FileCipher | undefined
+  /** `client.forget` waits for the result. */
+  onForget?(id: string, forgotten: Promise<void>): Promise<void>
+  /** Called when the connection or the user may have changed. */
+  onConnection?(): void
+  /** Returns counts to add to the client's. */
+  status?(): Counts
+  /** The storage stays open until the result has resolved. */
+  close?(): Promise<void>
+}
+
+export type Counts = Partial<Pick<ClientStatus, 'pending' | 'refused' | 'uploads'>>
 
 export interface ClientParts {
   readonly context: ClientContext
+  readonly connections: Connections
+  readonly documents: Documents
+  readonly features: ReadonlySet<ClientFeature>
   /** Emitted when the server lists the documents that the client may open. */
   readonly listed: Listeners<[Listed]>
-  readonly documents: Documents
+  /** Set once the client has started to close. */
+  readonly closed: Promise<void> | undefined
   /** Adds a feature. Returns a function that removes it. */
   readonly attach: (feature: ClientFeature) => () => void
   /** Says that the status may have changed. */
   readonly touch: () => void
   readonly isDurable: () => boolean
-  /** The key or token that requests are sent with. */
-  readonly key: () => string
-  /** Sends an HTTP request with the client's credentials. */
-  readonly request: <A>(send: (options: DocumentRequestOptions) => Promise<A>) => Promise<A>
-  /** Set by `openEncryption`. Returns undefined for a plain document. */
-  cipher?: (document: string) => FileCipher | undefined
 }
 
-const parts = new WeakMap<object, ClientParts>()
-
-export function exposeParts(client: Client, its: ClientParts): void {
-  parts.set(client, its)
-}
+export const clients: WeakMap<object, ClientParts> = new WeakMap()
 
 /** Returns a client's internals. Throws `CLIENT_ARGUMENT` if it is not from `createClient`. */
 export function partsOf(client: Client): ClientParts {
-  return parts.get(unproxied(client)) ?? refuse('CLIENT_ARGUMENT', 'expected a client from createClient()')
+  return clients.get(unproxied(client)) ?? refuse('CLIENT_ARGUMENT', 'expected a client from createClient()')
 }

@@ -1,5 +1,6 @@
 /** The interfaces that a platform implements to store documents and, in browsers, to coordinate tabs. */
-import type { ActorId, ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
+import type { ActorId, ChangeNote, FieldSpecs, JsonValue, Seed } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import type { ParkedEdit } from '../local/records.ts'
@@ -132,7 +133,7 @@ export interface DocReplica<S extends FieldSpecs> {
   readonly contact?: ServerContact
   /** The incarnation id. Undefined if the document has not reached the server. */
   readonly incarnation?: string | undefined
-  readonly doc: SchemaDoc<S, JsonValue>
+  readonly doc: BareDoc<S, JsonValue>
   /** The document and its unsent changes. @internal */
   readonly state?: Pick<ReplicaState<S>, 'doc' | 'pending'>
   readonly pending: number
@@ -156,7 +157,7 @@ export interface DocReplica<S extends FieldSpecs> {
   /** Sends a one-off event to the other clients that have the document open. */
   broadcast?(id: string, payload: Uint8Array): void
   /** Makes a change. Returns whether anything changed. */
-  change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean
+  change(mutate: (root: BareDoc<S>['root']) => void, note?: ChangeNote): boolean
   requireWritable(): void
   saved(): Promise<void>
   durable(): Promise<void>

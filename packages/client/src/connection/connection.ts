@@ -3,14 +3,21 @@ import { encodeUtf8 } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'
 import { credentialBytesMax, type Scheduler, type SyncSession, textBytesMax } from '@joinery/sync'
-import { supports } from '@joinery/sync/internal'
 import { connectWebSocket, type OpenWebSocket, type WebSocketConnection } from '@joinery/transport/websocket'
+import { hookOf } from '../client/features.ts'
 import type { LiveLimits } from '../client/limits.ts'
 import type { AskKey } from '../client/types.ts'
 import { connectWaitMs } from '../local/retry.ts'
-import type { Renewal } from '../renewal/renewal.ts'
+
+export interface ConnectionHooks {
+  /** Keeps the client from connecting and from sending requests, with this error. */
+  readonly offline?: ClientError
+  /** Called when a session has begun. The result is called when it ends. */
+  onSession?(options: ConnectionOptions, reconnect: () => void): (() => void) | undefined
+}
 
 export interface ConnectionOptions {
+  readonly features: Iterable<ConnectionHooks>
   readonly url: string
   readonly session: SyncSession
   readonly scheduler: Scheduler
@@ -34,7 +41,7 @@ export class Connection {
   #closed = false
   /** The cause of the current connection failure, if the platform reported one. */
   #cause: unknown
-  #renewal: Renewal | undefined
+  #endSession: (() => void) | undefined
   #refusedKey: string | undefined
   /** Why this client has no connection. */
   error: ClientError | undefined
@@ -56,49 +63,21 @@ export class Connection {
   }
 
   #react(): void {
-    const { session, auth, key } = this.#options
+    const { session, auth, key, features } = this.#options
+    this.#endSession?.()
     if (session.online) {
       this.#attempts = 0
       this.error = undefined
       this.#refusedKey = undefined
-      if (typeof auth === 'function') void this.#renew(auth)
+      this.#endSession = hookOf(features, 'onSession')?.(this.#options, () => this.again())
     } else {
       this.#failed = true
-      this.#renewal?.stop()
       const failure = this.#failure()
       // Keep an earlier rejection of this key if the attempt has ended without an answer.
       if (session.goodbye || key() !== this.#refusedKey) this.error = failure
       const isRefused = this.error?.code === 'CLIENT_UNAUTHENTICATED'
       this.#refusedKey = isRefused ? key() : undefined
       if (isRefused && typeof auth === 'function') this.#askLater()
-    }
-  }
-
-  /** Schedules renewal of the token before it expires. The renewal code is loaded on demand. */
-  async #renew(auth: AskKey): Promise<void> {
-    const { session, key } = this.#options
-    if (!supports(session.welcome, 'auth')) return
-    const code = await import('../renewal/renewal.ts').catch(() => {
-      // Ignore import errors: the session then ends when its token expires, and reconnects with a new token.
-      return undefined
-    })
-    if (code === undefined || this.#closed || !session.online) return
-    this.#renewal ??= new code.Renewal({
-      ...this.#options,
-      auth,
-      waitMs: (attempts) => connectWaitMs(this.#options, attempts),
-      onToken: (next) => this.#replace(next),
-    })
-    this.#renewal.begin(key())
-  }
-
-  /** Sends a renewed token. If it exceeds this session's size limit, reconnects instead and reports any failure. */
-  #replace(credential: string): void {
-    const { session, onKey } = this.#options
-    if (bytesOf(credential) > session.credentialBytesMax) this.again()
-    else {
-      onKey(credential)
-      session.send({ kind: 'auth', credential })
     }
   }
 
@@ -152,7 +131,7 @@ export class Connection {
 
   close(): void {
     this.#closed = true
-    this.#renewal?.stop()
+    this.#endSession?.()
     this.#cancelRetry?.()
     this.#socket?.close()
   }
@@ -190,12 +169,13 @@ export class Connection {
   }
 
   async #connect(): Promise<void> {
-    const { auth } = this.#options
+    const { auth, features } = this.#options
     if (this.#asking || this.#closed) return
     this.#asking = true
     try {
       this.#setKey(typeof auth === 'function' ? await auth() : (auth ?? ''))
-      if (!this.#closed) this.#socket = this.#open()
+      if (hookOf(features, 'offline')) queueMicrotask(() => this.changed())
+      else if (!this.#closed) this.#socket = this.#open()
     } catch (cause) {
       this.#failed = true
       this.error = new ClientError('CLIENT_UNAUTHENTICATED', `no usable key or token${reasonOf(cause)}`, { cause })

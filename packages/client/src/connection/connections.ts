@@ -6,10 +6,11 @@ import type { Session } from '../client/context.ts'
 import type { LiveLimits } from '../client/limits.ts'
 import type { TabChannel, Tabs } from '../client/storage-provider.ts'
 import type { ClientOptions } from '../client/types.ts'
-import { Connection } from './connection.ts'
+import { Connection, type ConnectionHooks } from './connection.ts'
 import { Credentials } from './credentials.ts'
 
 export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant' | 'nodeId' | 'auth' | 'compression'> {
+  readonly features: Iterable<ConnectionHooks>
   readonly host: Host
   readonly limits: LiveLimits
   /** Opens the socket for a connection. Defaults to the platform's WebSocket. */
@@ -36,7 +37,7 @@ interface Line {
 
 export class Connections {
   readonly #options: ConnectionsOptions
-  readonly #lines: Line[] = []
+  readonly lines: Line[] = []
   /** Tells the other tabs that the server is reachable, and who has signed in if that has changed. */
   readonly #tabs: TabChannel<string | undefined> | undefined
   #attempted: (() => void) | undefined
@@ -68,26 +69,26 @@ export class Connections {
       // Ask for a credential again if another user has signed in through that tab.
       if (typeof signedIn === 'string' && signedIn !== (this.subject ?? signedIn) && !options.subject)
         this.first.connection.again()
-      else for (const { connection } of this.#lines) if (connection.state === 'offline') connection.now()
+      else for (const { connection } of this.lines) if (connection.state === 'offline') connection.now()
     })
   }
 
   /** Returns the session after `full`, opening it if necessary, or undefined at the connection limit. */
   after(full: Session): SyncSession | undefined {
-    const next = this.#lines.findIndex(({ session }) => session === full) + 1
+    const next = this.lines.findIndex(({ session }) => session === full) + 1
     if (next === this.#options.limits.connectionsMax) return undefined
-    return (this.#lines[next] ?? this.#open()).session
+    return (this.lines[next] ?? this.#open()).session
   }
 
   now(): void {
     this.credentials.again?.()
-    for (const { connection } of this.#lines) connection.now()
+    for (const { connection } of this.lines) connection.now()
   }
 
   close(): void {
     this.#attempted?.()
     this.credentials.stop()
-    for (const { connection } of this.#lines) connection.close()
+    for (const { connection } of this.lines) connection.close()
   }
 
   /** Only the first connection can switch users. The others then reconnect, so that all have the same user. */
@@ -97,7 +98,7 @@ export class Connections {
       if (later !== undefined) return later
       this.subject = named
       this.#tabs?.post(named)
-      for (const { connection } of this.#lines.slice(1)) connection.again()
+      for (const { connection } of this.lines.slice(1)) connection.again()
     }
     return this.subject
   }
@@ -106,7 +107,7 @@ export class Connections {
     const options = this.#options
     const { compression, host, limits } = options
     const scheduler = schedulerOf(host)
-    const number = this.#lines.length
+    const number = this.lines.length
     const session: SyncSession = new SyncSession({
       ...options,
       node: options.nodeId,
@@ -139,7 +140,7 @@ export class Connections {
       },
     })
     const line = { session, connection }
-    this.#lines.push(line)
+    this.lines.push(line)
     return line
   }
 }

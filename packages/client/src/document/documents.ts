@@ -1,20 +1,37 @@
 /** A client's documents, one handle per id. */
-import type { FieldSpecs, Schema, Seed } from '@joinery/core'
+import type { FieldSpecs, Migration, Schema, Seed, TypeTable } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
-import type { ClientFeature } from '../client/feature.ts'
+import { hookOf, missing } from '../client/features.ts'
 import { Listeners } from '../client/listeners.ts'
-import type { OpenStorage } from '../client/storage-provider.ts'
-import { incarnationSuffixOf, typesOfMigrations } from '../migrations/migrations.ts'
-import { LiveDocument, type LiveDocumentOptions } from './handle.ts'
+import { type HandleHooks, LiveDocument, type LiveDocumentOptions } from './handle.ts'
 import type { OpenDoc, OpenOptions } from './types.ts'
 
 /** A document of any schema. */
 export type Document = LiveDocument<FieldSpecs>
 
+/** The documents behind the handles that applications have. */
+export const handles: WeakMap<object, Document> = new WeakMap()
+
+export interface DocumentsHooks extends HandleHooks {
+  /** Called before the application opens or removes a document, so that a feature can close its own handle. */
+  giveWay?(id: string): void
+  /** The storage is not read for a new handle until the result has resolved. */
+  beforeOpen?(id: string): Promise<void> | undefined
+  /** A document is not removed from the device until the result has resolved. */
+  beforeRemove?(id: string): Promise<void> | undefined
+  /** Checks migrations, and returns the options that they require of a new replica. */
+  migrating?(migrations: readonly Migration[], schema: Schema): Migrating
+}
+
+interface Migrating {
+  readonly types: TypeTable
+  readonly incarnationSuffix: string
+}
+
 export interface DocumentsOptions extends Pick<LiveDocumentOptions<FieldSpecs>, 'context' | 'connection' | 'onStatus'> {
   /** Whether a closed document keeps its edits in storage. */
   readonly isDurable: () => boolean
-  readonly features: ReadonlySet<ClientFeature>
+  readonly features: Iterable<DocumentsHooks>
 }
 
 interface Opened {
@@ -50,38 +67,38 @@ export class Documents {
 
   /** Throws `CLIENT_ARGUMENT` if the document is already open with another schema or seed. */
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions): OpenDoc<S> {
-    const { seed } = options
+    const { seed, migrations } = options
+    const { features } = this.#options
+    for (const feature of features) feature.giveWay?.(id)
     if (seed !== undefined && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed has a different schema')
-    const last = options.migrations?.at(-1)
-    if (last !== undefined && last.to !== schema) refuse('CLIENT_ARGUMENT', 'the last migration has another schema')
+    const migrating =
+      migrations && (hookOf(features, 'migrating')?.(migrations, schema as Schema) ?? missing('migrations'))
     let opened = this.#documents.get(id)
     if (opened !== undefined && !isOpenWith(opened, schema as Schema, seed)) {
       refuse('CLIENT_ARGUMENT', `"${id}" is open with another schema or seed`)
     }
-    opened ??= this.#begin(id, schema as Schema, options)
+    opened ??= this.#begin(id, schema as Schema, options, migrating)
     if (seed !== undefined && opened.options.seed === undefined) sow(opened, seed)
-    if (options.migrations !== undefined) opened.document.migrate(options.migrations)
+    for (const part of opened.document.parts) part.open?.(options)
     opened.count += 1
     return opened.document.facade as unknown as OpenDoc<S>
   }
 
-  #begin(id: string, schema: Schema, options: OpenOptions): Opened {
-    const { context, connection, onStatus } = this.#options
+  #begin(id: string, schema: Schema, options: OpenOptions, migrating: Migrating | undefined): Opened {
     const document: Document = new LiveDocument<FieldSpecs>({
+      ...this.#options,
+      ...migrating,
       id,
       schema,
       type: options.type ?? 'doc',
-      types: options.types ?? (options.migrations && typesOfMigrations(options.migrations)),
+      types: options.types ?? migrating?.types,
       seed: options.seed,
-      incarnationSuffix: incarnationSuffixOf(options.migrations),
-      context,
-      connection,
-      onStatus,
       release: () => this.#release(id, document),
       after: this.#after(id, 'beforeOpen'),
     })
     const opened = { document, schema, options, count: 0 }
     this.#documents.set(id, opened)
+    handles.set(document.facade, document)
     this.living.add(document)
     this.begun.emit(document)
     return opened
@@ -133,17 +150,13 @@ export class Documents {
     return task
   }
 
-  /** Switches users. Unsent edits of closed documents stay in storage until their author signs in again. */
-  changeUser(): void {
-    for (const document of this.living) document.changeUser()
-  }
-
   isOpen(id: string): boolean {
     return this.#documents.has(id)
   }
 
   /** Removes a document by calling `run`. Throws `CLIENT_DOCUMENT_OPEN` if the document is open. */
   async remove(id: string, run: () => Promise<void>): Promise<void> {
+    for (const feature of this.#options.features) feature.giveWay?.(id)
     if (this.isOpen(id)) refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is still open`)
     await this.#holdBack(id, this.#after(id, 'beforeRemove').then(run))
     this.removed.emit(id)
@@ -154,23 +167,9 @@ export class Documents {
     return this.#ending.get(id)
   }
 
-  /** Whether a closed document is still writing to storage, or is being removed from the device. */
-  isEnding(id: string): boolean {
-    return this.#ending.has(id)
-  }
-
   /** Refreshes all documents after a possible connection change. */
   touch(): void {
     for (const { document } of this.#documents.values()) document.touch()
-  }
-
-  async move(storage: OpenStorage): Promise<void> {
-    await Promise.all([...this.living].map((document) => document.move(storage)))
-  }
-
-  /** Abandons writes that the storage cannot complete. */
-  abandon(): void {
-    for (const document of this.living) document.abandon()
   }
 
   /** Closes all documents and waits for their writes. */
@@ -188,7 +187,7 @@ function isOpenWith({ schema, options }: Opened, asked: Schema, seed = options.s
 /** Applies a seed in a microtask: the caller may be rendering while other components show the document. */
 function sow(opened: Opened, seed: Seed): void {
   opened.options = { ...opened.options, seed }
-  void Promise.resolve().then(() => opened.document.sow(seed))
+  void Promise.resolve().then(() => opened.document.replicas.sow(seed))
 }
 
 /** Resolves when a document is loaded, or has failed to load. */

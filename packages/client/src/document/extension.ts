@@ -1,5 +1,6 @@
 /** The hooks through which `provisional/` takes part in a replica, so that other pages do not carry its code. */
-import type { FollowedEvents, RemoteDocument, RemoteOptions } from '@joinery/sync'
+import type { FollowedEvents, RemoteOptions } from '@joinery/sync'
+import type { BareRemote } from '@joinery/sync/internal'
 import type { LocalChange } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
 
@@ -9,7 +10,7 @@ export interface ReplicaExtension {
   /** Called with the stored parts once the state includes them. */
   resume(parts: readonly Uint8Array[]): void
   /** Creates a subscription. */
-  follow(options: RemoteOptions, events: FollowedEvents): RemoteDocument
+  follow(options: RemoteOptions, events: FollowedEvents): BareRemote
   /** Applies an update that another tab has stored. Returns false if it contradicts a provisional change. */
   receive(update: Uint8Array): boolean
   /** Returns what takes the place of unwritten changes in the stored `parts`, if they cannot stay as they are. */

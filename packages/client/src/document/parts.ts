@@ -1,26 +1,9 @@
-/** Exposes document internals to optional features, which live in separate modules so that they can be tree-shaken. */
-
-import type { FieldSpecs } from '@joinery/core'
+/** Gives features the implementation behind a document handle. */
 import { refuse } from '@joinery/http-client/common'
 import { unproxied } from '@joinery/http-client/internal'
-import type { EventFrame } from '@joinery/sync/internal'
-import type { ReplicaOptions } from '../client/context.ts'
-import type { DocReplica } from '../client/storage-provider.ts'
+import { type Document, handles } from './documents.ts'
 
-export interface DocumentParts extends Pick<ReplicaOptions<FieldSpecs>, 'schema' | 'types' | 'context'> {
-  readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'refusal' | 'broadcast' | 'state'>
-  isClosed?: true
-  /** The event handler set by `documentEvents`. Called without a frame when the document closes. */
-  onEvent?: (frame?: EventFrame) => void
-}
-
-const documents = new WeakMap<object, DocumentParts>()
-
-export function exposeDocument(document: object, its: DocumentParts): void {
-  documents.set(document, its)
-}
-
-/** Returns a document's internals. Throws `CLIENT_ARGUMENT` if it is not from `client.open`. */
-export function partsOfDocument(document: object): DocumentParts {
-  return documents.get(unproxied(document)) ?? refuse('CLIENT_ARGUMENT', 'expected a document from client.open()')
+/** Throws `CLIENT_ARGUMENT` if the document is not from `client.open`. */
+export function partsOfDocument(document: object): Document {
+  return handles.get(unproxied(document)) ?? refuse('CLIENT_ARGUMENT', 'expected a document from client.open()')
 }

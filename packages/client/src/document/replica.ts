@@ -2,12 +2,15 @@
  * A local replica of a document: loaded from storage, edited locally, and subscribed to on the server. Refusals that
  * need no decision (a wrong clock, concurrent creation) are resolved automatically; others go to the application.
  */
-import type { ChangeNote, FieldSpecs, SchemaDoc, Seed } from '@joinery/core'
+
+import type { ChangeNote, FieldSpecs, Seed } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
-import { type AccessState, quotaExceeded, type RemoteDocument, SessionRefusal } from '@joinery/sync'
+import { type AccessState, quotaExceeded, SessionRefusal } from '@joinery/sync'
+import type { BareRemote } from '@joinery/sync/internal'
 import type { ReplicaOptions } from '../client/context.ts'
+import { hookOf, missing } from '../client/features.ts'
 import type { DocReplica, OpenStorage, ServerContact } from '../client/storage-provider.ts'
-import { loadLater } from '../full/load-later.ts'
 import { LocalCopy } from '../local/local-copy.ts'
 import { countEdits, countForPeople } from '../local/pending-changes.ts'
 import { Persistence } from '../local/persistence.ts'
@@ -15,23 +18,24 @@ import type { ParkedEdit } from '../local/records.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
 import { connectWaitMs } from '../local/retry.ts'
 import { storageError } from '../local/storage-error.ts'
-import type { Refused } from '../recovery/settle.ts'
-import { settleTools } from '../recovery/settle-tools.ts'
 import { ParkedEdits } from '../refusals/parked-edits.ts'
-import { adoptedState, emptyState, retimedState } from '../refusals/rebuild.ts'
+import { adoptedState, emptyState } from '../refusals/rebuild.ts'
 import { actionFor } from '../refusals/refusal-policy.ts'
 import { closedError, refusedError } from '../refusals/refused-error.ts'
 import { mayWrite } from './access.ts'
+import type { Recovery, ReplicaHooks, ReplicaParts } from './replica-hooks.ts'
 import { Subscription } from './subscription.ts'
 
 const UNCONFIRMED = 'the server was restored or migrated and may have lost edits'
 
 export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #options: ReplicaOptions<S>
+  readonly #features: Iterable<ReplicaHooks>
   readonly #copy: LocalCopy<S>
   readonly #parked: ParkedEdits<S>
   readonly #subscription: Subscription<S>
-  readonly #refused: Refused<S>
+  readonly #parts: ReplicaParts<S>
+  readonly #recovery: Recovery | undefined
   #persistence: Persistence<S> | undefined
   /** The most recently handled refusal. */
   #seen: SessionRefusal | undefined
@@ -44,12 +48,12 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   #retryIfWoken: (() => void) | undefined
   #cancelAttempt: (() => void) | undefined
   #isReady = false
-  #isTimed = false
   #closed = false
   readonly loaded: Promise<void>
 
-  constructor(options: ReplicaOptions<S>) {
+  constructor(options: ReplicaOptions<S>, features: Iterable<ReplicaHooks>) {
     this.#options = options
+    this.#features = features
     this.#copy = new LocalCopy({
       ...options,
       onChange: (event, gone) => {
@@ -59,6 +63,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     })
     this.#parked = new ParkedEdits(this.#copy)
     this.#subscription = new Subscription(options, this.#copy, {
+      features,
+      parked: this.#parked,
       onStatus: () => {
         if (this.isLive) this.#recover()
         this.#checkRefusal()
@@ -67,7 +73,6 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
         this.#attempts = 0
         this.#held = undefined
       },
-      onInvalid: (indices) => void this.#parked.parkInvalid(indices),
       onHeld: (refusal) => {
         // Report only quota errors, since other delays are brief.
         this.#held = refusal.code === quotaExceeded ? refusal.message : undefined
@@ -76,14 +81,14 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       onAccess: (access) => this.#permitted(access),
     })
     const { onStatus } = options
-    this.#refused = {
+    this.#parts = {
       copy: this.#copy,
       parked: this.#parked,
       subscription: this.#subscription,
       onStatus,
-      tools: settleTools,
     }
-    this.#copy.extension = options.context.extend?.(options, this.#refused)
+    this.#recovery = hookOf(features, 'recovery')?.(this.#parts, options.context)
+    this.#copy.extension = hookOf(features, 'extend')?.(options, this.#parts)
     this.loaded = this.#load()
   }
 
@@ -96,7 +101,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return this.#copy.state
   }
 
-  get doc(): SchemaDoc<S> {
+  get doc(): BareDoc<S> {
     return this.state.doc
   }
 
@@ -161,7 +166,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#copy.extension?.present(state)
   }
 
-  change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean {
+  change(mutate: (root: BareDoc<S>['root']) => void, note?: ChangeNote): boolean {
     this.requireWritable()
     return this.doc.change(mutate, note) !== undefined
   }
@@ -210,7 +215,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   async retry(id?: string): Promise<void> {
-    if (id !== undefined && (await (await this.#settling()).retryFirst(this.#refused, id))) return
+    if (id !== undefined) {
+      await this.loaded
+      if (await (this.#recovery?.retryFirst(id) ?? missing('recovery'))) return
+    }
     this.state.refusal = undefined
     this.#options.onStatus()
     this.#subscription.retry()
@@ -218,12 +226,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   async discard(id?: string): Promise<void> {
-    return (await this.#settling()).discard(this.#refused, id)
-  }
-
-  async #settling(): Promise<typeof import('../recovery/settle.ts')> {
     await this.loaded
-    return loadLater(() => import('../recovery/settle.ts'))
+    return this.#recovery?.discard(id) ?? hookOf(this.#features, 'discard')?.(this.#parts, id)
   }
 
   async close(): Promise<void> {
@@ -275,13 +279,12 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   #subscribe(): void {
-    this.#isTimed = false
-    if (!this.#closed && !this.#correctTimes()) this.#subscription.begin(this.state)
+    if (!this.#closed && !this.#recovery?.correctTimes(true)) this.#subscription.begin(this.state)
     this.#options.onStatus()
   }
 
   #persist(storage: OpenStorage): Persistence<S> {
-    return new Persistence(this.#options, storage, this.#refused, {
+    return new Persistence(this.#options, storage, this.#parts, {
       onMerged: (before) => {
         this.#subscription.leave(before)
         if (this.#isReady) this.#subscribe()
@@ -300,7 +303,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   touch(): void {
     if (!this.#isReady || this.#closed) return
-    this.#correctTimes()
+    this.#recovery?.correctTimes()
     const { storeId } = this.#subscription
     // While offline, queue a role check for the next connection.
     if (!storeId) this.askForRole()
@@ -315,23 +318,6 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   askForRole(): void {
     const { state } = this
     if (!this.#closed && state.refusal?.code === 'permission_denied' && !state.remote?.followable) this.#renew(state)
-  }
-
-  /**
-   * Corrects the timestamps of changes made before the device's clock was first checked against the server's. Returns
-   * true if it replaced the state. The subscription then starts automatically once that state is written.
-   */
-  #correctTimes(): boolean {
-    const { isKnown, firstOffsetMs } = this.#options.context.clock
-    if (this.#isTimed || !isKnown) return false
-    this.#isTimed = true
-    const { state, log } = this.#copy
-    if (firstOffsetMs === 0 || log?.record.timed === true) return false
-    const isEarly = !state.synced && state.pending.length > 0
-    const next = isEarly ? retimedState(this.#copy, firstOffsetMs * 1000) : undefined
-    if (next === undefined) log?.mark({ timed: true })
-    else void this.#subscription.replace(next)
-    return next !== undefined
   }
 
   /** Records new permissions. Retries refused edits if access was granted or the server recovered lost changes. */
@@ -397,7 +383,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
         this.#adopt(remote.incarnationThere).catch(ask)
         break
       case 'retime':
-        this.#retime(state).catch(ask)
+        if (this.#recovery) this.#retime(state).catch(ask)
+        else ask()
         break
       case 'begin-again':
         void this.#beginAgain(state, refusal)
@@ -421,15 +408,13 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     // Keep the old object for an identical refusal, so that listeners are not notified again.
     if (state.refusal?.code !== refusal.code || state.refusal.message !== refusal.message) state.refusal = refusal
     this.#refusedIn = this.#subscription.storeId
-    this.#settling().catch(() => {
-      // Ignore errors in this prefetch for offline use: `retry` and `discard` import again and report failures.
-    })
+    this.#recovery?.onRefusal()
     this.#copy.waiters.reject(refusedError(refusal))
     this.#recover()
     this.#options.onStatus()
   }
 
-  #tryLater(state: ReplicaState<S>, remote: RemoteDocument, isLasting?: true): void {
+  #tryLater(state: ReplicaState<S>, remote: BareRemote, isLasting?: true): void {
     const { context } = this.#options
     this.#cancelAttempt?.()
     const { session } = context
@@ -454,8 +439,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   async #retime(state: ReplicaState<S>): Promise<unknown> {
-    const next = retimedState(this.#copy)
-    if (next) return this.#subscription.replace(next)
+    if (this.#recovery?.retime()) return
     return this.#beginAgain(state, new SessionRefusal('clock_skew', 'the device clock was wrong'))
   }
 

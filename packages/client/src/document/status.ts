@@ -3,8 +3,8 @@ import type { FieldSpecs } from '@joinery/core'
 import { type ClientError, quotaError } from '@joinery/http-client/common'
 import type { DocReplica } from '../client/storage-provider.ts'
 import { showsOnlySeed } from '../local/replica-state.ts'
-import type { MigrationState } from '../migrations/migrations.ts'
 import { refusedError } from '../refusals/refused-error.ts'
+import type { MigrationStatus } from './handle-part.ts'
 import type { DocConnection, DocStatus } from './types.ts'
 
 export type ClientConnection = 'connecting' | 'online' | 'offline'
@@ -18,7 +18,7 @@ export class StatusReader<S extends FieldSpecs> {
     replica: DocReplica<S>,
     connection: ClientConnection,
     loadError: ClientError | undefined,
-    migrator: MigrationState | undefined,
+    migrator: MigrationStatus | undefined,
   ): DocStatus {
     this.#known ||= replica.isLive || (replica.isReady && !showsOnlySeed(replica.doc))
     return {

@@ -1,27 +1,61 @@
 /** Manages a document's server subscription: the connection it uses and the state it resumes from. */
-import type { FieldSpecs, SchemaDoc } from '@joinery/core'
-import {
-  type AccessState,
-  type FollowedEvents,
-  RemoteDocument,
-  type RemoteOptions,
-  type SessionRefusal,
-} from '@joinery/sync'
+
+import type { FieldSpecs } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
+import type { AccessState, FollowedEvents, RemoteOptions, SessionRefusal, StoredThere } from '@joinery/sync'
+import { BareRemote, type ShortBundles } from '@joinery/sync/internal'
 import type { ReplicaOptions, Session } from '../client/context.ts'
+import { hookOf } from '../client/features.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { beginsWithSeed, nameOf } from '../local/pending-changes.ts'
+import { beginsWithSeed, type LocalChange, nameOf } from '../local/pending-changes.ts'
 import type { RebuiltState, ReplicaState } from '../local/replica-state.ts'
-import { ServerRecovery } from '../recovery/server-recovery.ts'
+import { storedVersion } from '../local/replica-state.ts'
+import { forIncarnation } from '../local/restamp.ts'
+import type { ParkedEdits } from '../refusals/parked-edits.ts'
 import { stateOf } from '../refusals/rebuild.ts'
 import { refusedError } from '../refusals/refused-error.ts'
-import { ownOnTop } from '../seeds/seeds.ts'
 
-export interface SubscriptionEvents {
+/** The pending changes that the server's copy lacks. */
+export interface OwnOnTop<S extends FieldSpecs> {
+  readonly pending: LocalChange[]
+  /** Set if the edits had to be made again: the resulting document, which has a new actor. */
+  readonly doc?: BareDoc<S> | undefined
+}
+
+/** Offers the server what it has lost of a document. */
+export interface Restorer extends StoredThere {
+  /** Called when the server has declined the offer. */
+  refused?(): void
+  permitted?(access: AccessState): void
+}
+
+export interface SubscriptionHooks {
+  readonly shortBundles?: ShortBundles
+  restorer?<S extends FieldSpecs>(copy: LocalCopy<S>, session: Session): Restorer
+  /**
+   * Called when a blank copy meets the server's. Returns undefined if the pending changes can be sent as they are.
+   * @param there the server's document, loaded from `base`.
+   * @param own the pending changes, rewritten for its incarnation.
+   */
+  reseed?<S extends FieldSpecs>(
+    copy: LocalCopy<S>,
+    parked: ParkedEdits<S>,
+    there: BareDoc<S>,
+    base: readonly Uint8Array[],
+    own: readonly LocalChange[],
+  ): OwnOnTop<S> | undefined
+  /** Called when the server has stored local changes. */
+  stored?(id: string, changes: readonly { readonly bytes: Uint8Array }[]): void
+  /** Called after an update from the server has been applied. */
+  received?(id: string, payload: Uint8Array): void
+}
+
+interface SubscriptionParts<S extends FieldSpecs> {
+  readonly features: Iterable<SubscriptionHooks>
+  readonly parked: ParkedEdits<S>
   /** Called when the subscription's state changes or the server refuses something. */
   readonly onStatus: () => void
   readonly onStored: () => void
-  /** Called before pending edits are dropped because they are invalid in the server's document. */
-  readonly onInvalid: (indices: readonly number[]) => void
   /** Called when the server temporarily declines changes. */
   readonly onHeld: (refusal: SessionRefusal) => void
   /** Called when the server reports this device's permissions. */
@@ -31,8 +65,8 @@ export interface SubscriptionEvents {
 export class Subscription<S extends FieldSpecs> {
   readonly #options: ReplicaOptions<S>
   readonly #copy: LocalCopy<S>
-  readonly #events: SubscriptionEvents
-  readonly #recovery: ServerRecovery<S>
+  readonly #parts: SubscriptionParts<S>
+  readonly #restorer: Restorer
   #session: Session
   /** The session to use for the next subscription. */
   #next: Session
@@ -40,13 +74,16 @@ export class Subscription<S extends FieldSpecs> {
   /** The id of the server store that was last known to hold this incarnation of the document. */
   #storeId: string | undefined
 
-  constructor(options: ReplicaOptions<S>, copy: LocalCopy<S>, events: SubscriptionEvents) {
+  constructor(options: ReplicaOptions<S>, copy: LocalCopy<S>, parts: SubscriptionParts<S>) {
     this.#options = options
     this.#copy = copy
-    this.#events = events
+    this.#parts = parts
     this.#session = options.context.session
     this.#next = this.#session
-    this.#recovery = new ServerRecovery(copy, this.#session)
+    this.#restorer = hookOf(parts.features, 'restorer')?.(copy, this.#session) ?? {
+      version: () => storedVersion(copy.state),
+      snapshot: () => undefined,
+    }
   }
 
   /** The id of the server's store; empty while disconnected. */
@@ -119,7 +156,7 @@ export class Subscription<S extends FieldSpecs> {
         actor,
         make: (parts) => this.#make(state, parts),
         pending: () => this.#copy.state.pending,
-        stored: this.#recovery,
+        stored: this.#restorer,
         ...(!isBlank && { doc }),
         ...(position && { position }),
       },
@@ -129,44 +166,48 @@ export class Subscription<S extends FieldSpecs> {
         onEvent,
         onAuthors: (authors) => this.#copy.onAuthors(authors),
         onAccess: (access) => {
-          // Clear the refusal, so that recovery is attempted again if the user later becomes an owner.
-          if (access.role !== 'owner') this.#recovery.refusedBy = undefined
-          this.#events.onAccess(access)
+          this.#restorer.permitted?.(access)
+          this.#parts.onAccess(access)
         },
-        onStatus: this.#events.onStatus,
+        onStatus: this.#parts.onStatus,
         onKnown: (last) => this.#copy.onKnown(last),
         onStored: (changes) => {
           this.#foundIn(this.#session.storeId)
-          this.#events.onStored()
+          this.#parts.onStored()
           this.#copy.onStored(new Set(changes.map(nameOf)))
-          for (const observer of context.observers) observer.stored(id, changes)
+          for (const feature of this.#parts.features) feature.stored?.(id, changes)
         },
-        onHeld: this.#events.onHeld,
+        onHeld: this.#parts.onHeld,
         onUpdate: (payload, to) => {
           this.#foundIn(to.storeId)
           this.#copy.onUpdate(payload, to)
-          for (const observer of context.observers) observer.received(id, payload)
+          for (const feature of this.#parts.features) feature.received?.(id, payload)
         },
         onServerTime: (micros) => context.clock.observe(micros),
-        onUnwelcome: () => this.#recovery.refused(),
+        onUnwelcome: () => this.#restorer.refused?.(),
       },
     )
     this.#session.add(state.remote)
   }
 
-  #follow(options: RemoteOptions, events: FollowedEvents): RemoteDocument {
-    return this.#copy.extension?.follow(options, events) ?? new RemoteDocument(options, events)
+  #follow(options: RemoteOptions, events: FollowedEvents): BareRemote {
+    return (
+      this.#copy.extension?.follow(options, events) ??
+      new BareRemote(options, events, hookOf(this.#parts.features, 'shortBundles'))
+    )
   }
 
   /** Builds a document from the server's content. Used if the local copy was blank when the subscription started. */
-  #make({ doc: blank, actor, remote }: ReplicaState<S>, base: readonly Uint8Array[]): SchemaDoc<S> {
+  #make({ doc: blank, actor, remote }: ReplicaState<S>, base: readonly Uint8Array[]): BareDoc<S> {
     if (base.length === 0) return blank
     const there = this.#copy.load(base, actor)
     this.#options.schemaless?.beforeMerge(there, this.#copy.state.pending)
     // Rebase the local changes, as if they had been made concurrently with the server's content.
-    const { pending: own, doc: repeated, failed } = ownOnTop(this.#copy, there, base)
+    const { features, parked } = this.#parts
+    const all = forIncarnation(this.#copy.state.pending, there.incarnation)
+    const { pending: own = all.filter(({ actor, last }) => there.known(actor) < last), doc: repeated } =
+      hookOf(features, 'reseed')?.(this.#copy, parked, there, base, all) ?? {}
     if (repeated) {
-      if (failed?.length) this.#events.onInvalid(failed)
       this.#copy.waiters.settle(own[0]?.order)
       // The new actor needs a new subscription.
       void this.replace({ doc: repeated, actor: repeated.actor, base, pending: own, position: remote?.position })

@@ -1,12 +1,15 @@
-/** Attaches encryption to a client by decorating its context, so that the client itself has no code for it. */
+/** Attaches encryption to a client. */
+
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
-import { type ClientContext, ofPresentPerson, type ReplicaOptions } from '../client/context.ts'
+import type { ContentCipher } from '../client/context.ts'
+import { type ClientContext, ofPresentPerson } from '../client/context.ts'
 import { Listeners } from '../client/listeners.ts'
 import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { Turn } from '../connection/device-user.ts'
 import { partsOfDocument } from '../document/parts.ts'
+import { migrateDocument, recovery } from '../full/on-demand.ts'
 import { browserDeviceKey } from './browser-device-key.ts'
 import { carrierSchema } from './content/carrier.ts'
 import { carrierMigration } from './document/migrate.ts'
@@ -50,8 +53,7 @@ export class ClientEncryption {
       limits: { ...defaultEncryptionLimits, ...(context.writeAhead && { envelopeMsMin: 0 }), ...options.limits },
       isConnecting: () => !context.session.online && client.status.lastError === undefined,
     }
-    this.#decorate(context)
-    this.#parts.cipher = (id) => (this.isEncrypted(id) ? fileCipher(id, replicaOfDocument) : undefined)
+    this.#attach()
     client.onStatus(() => this.keyring.touch())
     void documents.closing.then(() => this.keyring.close())
     this.keyring.touch()
@@ -94,28 +96,35 @@ export class ClientEncryption {
     return keyring
   }
 
-  #decorate(context: ClientContext): void {
-    const { replica, readHistory, migrate, shelf, limits } = context
+  #attach(): void {
+    const { context, attach } = this.#parts
+    const { limits } = context
     const { isEncrypted } = this
+    const migrate = (id: string, change: Uint8Array) =>
+      context.request((options) => migrateDocument(id, change, options))
     Object.assign(limits, { presenceBytesMax: limits.presenceBytesMax - SIGNAL_OVERHEAD_BYTES })
-    Object.assign(context, {
-      replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) =>
-        // The lazy client opens the carrier again once its code has loaded.
+    attach(recovery)
+    attach({
+      wrapReplica: (options, open) =>
         isEncrypted(options.id) && !options.schemaless && !Object.is(options.schema, carrierSchema)
           ? new EncryptedReplica(
               { ...options, repairerOf: (bridge) => new Repairer(bridge, migrate) },
               this.#keyringOf(options.context),
-              replica,
+              open,
             )
-          : replica(options),
-      migrate: async (id, change) =>
-        migrate(id, isEncrypted(id) ? await carrierMigration(this.replicaOf(id).bridge, change) : change),
-      readHistory: async (id, query) =>
-        isEncrypted(id) ? decryptHistory(this.replicaOf(id), readHistory, query) : readHistory(id, query),
-      decrypt: async (id, bytes) =>
-        isEncrypted(id) ? (await Past.load(this.replicaOf(id), bytes)).snapshot() : undefined,
-      shelf: () => shelf().then((plain) => plain && encryptedShelf(plain, this.#options.deviceKey, isEncrypted)),
-    } satisfies Partial<ClientContext>)
+          : open(options),
+      fileCipher: (id) => (isEncrypted(id) ? fileCipher(id, replicaOfDocument) : undefined),
+      contentCipher: (id) => (isEncrypted(id) ? this.#cipherOf(id) : undefined),
+    })
+  }
+
+  #cipherOf(id: string): ContentCipher {
+    return {
+      migration: async (change) => carrierMigration(this.replicaOf(id).bridge, change),
+      history: async (read, query) => decryptHistory(this.replicaOf(id), read, query),
+      snapshot: async (bytes) => (await Past.load(this.replicaOf(id), bytes)).snapshot(),
+      shelf: (plain) => encryptedShelf(plain, this.#options.deviceKey),
+    }
   }
 }
 

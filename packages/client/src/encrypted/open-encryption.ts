@@ -1,8 +1,10 @@
 /** Implements `openEncryption`: the person's keys and devices. */
+
 import { refuse } from '@joinery/http-client/common'
 import { unproxied } from '@joinery/http-client/internal'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import { deviceLists } from '../lists/device-lists.ts'
 import { ClientEncryption } from './client-encryption.ts'
 import { fingerprintOf } from './crypto/codes.ts'
 import { lookUp } from './identity/contacts.ts'
@@ -30,8 +32,8 @@ export function openEncryption(client: Client, options?: EncryptionOptions): Enc
   if (options === undefined) return known ?? refuse('CLIENT_ARGUMENT', 'pass `documents` to select what is encrypted')
   if (known !== undefined) refuse('CLIENT_ARGUMENT', 'openEncryption() takes options only once per client')
   const attached = new ClientEncryption(own, options)
-  const { context, documents } = partsOf(own)
-  Object.assign(context, { lists: encryptedLists(attached, documents, options.documents) })
+  const parts = partsOf(own)
+  deviceLists.set(parts.documents, encryptedLists(attached, parts, options.documents))
   const encryption = facadeOf(attached)
   opened.set(own, encryption)
   return encryption

@@ -3,20 +3,14 @@ import type { Shelf } from '../client/storage-provider.ts'
 import { openJson, sealJson } from './crypto/symmetric.ts'
 import type { KeyringOptions } from './identity/keyring.ts'
 
-export function encryptedShelf(
-  shelf: Shelf,
-  deviceKey: KeyringOptions['deviceKey'],
-  isEncrypted: (id: string) => boolean,
-): Shelf {
-  // Names end with `[scope, id]`: see `undoName`.
-  const isSecret = (name: string): boolean => isEncrypted(JSON.parse(name.slice(name.indexOf('[')))[1])
+export function encryptedShelf(shelf: Shelf, deviceKey: KeyringOptions['deviceKey']): Shelf {
   return {
     async read(name) {
       const text = await shelf.read(name)
-      return text !== undefined && isSecret(name) ? openJson<string>(await deviceKey(), name, text) : text
+      return text !== undefined ? openJson<string>(await deviceKey(), name, text) : text
     },
     async write(name, text) {
-      await shelf.write(name, text !== undefined && isSecret(name) ? sealJson(await deviceKey(), name, text) : text)
+      await shelf.write(name, text !== undefined ? sealJson(await deviceKey(), name, text) : text)
     },
   }
 }

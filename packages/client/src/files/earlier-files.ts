@@ -2,7 +2,10 @@
  * Earlier releases stored the first user's files under a scope that identifies only the device and tenant, shared by
  * all storages. Such a file belongs to the user whose edit first referenced it.
  */
+
 import type { ClientContext } from '../client/context.ts'
+import { readHistory } from '../full/on-demand.ts'
+import { historyOf } from '../history/history.ts'
 import { OWN } from '../local/stored-log.ts'
 import type { KeptFile } from './storage.ts'
 import { storedCopy } from './stored-copy.ts'
@@ -36,7 +39,12 @@ async function authorOf(context: ClientContext, { document, hash }: KeptFile): P
   let author: string | undefined
   let before: number | undefined
   do {
-    const page = await context.readHistory(document, { limit: 1_000, ...(before !== undefined && { before }) })
+    const page = await historyOf(
+      context,
+      document,
+      { limit: 1_000, ...(before !== undefined && { before }) },
+      readHistory,
+    )
     for (const { who, node, patches } of page.entries) {
       if (node === context.nodeId && JSON.stringify(patches).includes(hash)) author = who
     }

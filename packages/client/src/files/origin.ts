@@ -2,6 +2,7 @@
  * A file's origin restricts where it may be uploaded. It names the incarnation that the file was added to and the
  * server-stored changes that this device has seen. The server must have that incarnation and those changes.
  */
+
 import {
   type ActorId,
   isReservedActor,
@@ -12,11 +13,13 @@ import {
   replicaOf,
 } from '@joinery/core'
 import { blocksOf } from '@joinery/sync'
+import { hookOf } from '../client/features.ts'
 import type { SyncedDocument } from '../client/file-cipher.ts'
 import type { ClientParts } from '../client/parts.ts'
 import type { Document } from '../document/documents.ts'
 import type { DocRecord } from '../local/records.ts'
 import { OWN } from '../local/stored-log.ts'
+import { cipherOf } from './cipher.ts'
 import { isInOwnEdit } from './earlier-files.ts'
 import type { KeptFile, Seen } from './storage.ts'
 import { isSynced, type StoredCopy, storedCopy, storedRecord } from './stored-copy.ts'
@@ -37,7 +40,7 @@ export function openDocument({ documents }: ClientParts, id: string): Document |
 
 function syncedDocument(parts: ClientParts, id: string): SyncedDocument | undefined {
   const open = openDocument(parts, id)
-  return open && (parts.cipher?.(id)?.carrier(open) ?? open)
+  return open && (cipherOf(parts, id)?.carrier(open) ?? open)
 }
 
 /** Returns the `Origin` for a file added now. Undefined before the first sync, as the incarnation can still change. */
@@ -45,7 +48,8 @@ export async function presentOrigin(parts: ClientParts, id: string): Promise<Ori
   const { context } = parts
   const isForeign = ([actor]: Dot): boolean => replicaOf(actor) !== context.nodeId
   // What an open document shows of other devices may be provisional.
-  const isCertain = (dot: Dot): boolean => !context.extend || !isForeign(dot) || replicaOf(dot[0]) === 'server'
+  const isCertain = (dot: Dot): boolean =>
+    !hookOf(context.features, 'takesProvisional') || !isForeign(dot) || replicaOf(dot[0]) === 'server'
   const record = await storedRecord(context, id)
   const open = syncedDocument(parts, id)
   if (open?.incarnation !== undefined) {

@@ -40,7 +40,7 @@ export class Transfer {
 
   #sessionSubject(): unknown {
     const { welcome } = this.#parts.context.session
-    if (this.#session?.welcome !== welcome) this.#session = { welcome, subject: subjectOf(this.#parts.key()) }
+    if (this.#session?.welcome !== welcome) this.#session = { welcome, subject: subjectOf(this.#parts.connections.key) }
     return this.#session?.subject
   }
 
@@ -73,7 +73,7 @@ export class Transfer {
     const { partTimeoutMs } = this.#limits
     const startedMs = host.nowMs()
     try {
-      const answer = await this.#parts.request((options) => {
+      const answer = await this.#parts.context.request((options) => {
         // Check the token's user: `auth` may return a new user's token before the previous session has ended.
         if (subjectOf(options.apiKey) !== this.#sessionSubject()) {
           throw new ClientError('CLIENT_OFFLINE', 'another user is signing in')

@@ -8,20 +8,38 @@
  *     await list.saved()
  */
 
+import { shortBundles } from '@joinery/sync/internal'
+import { narrowReads } from '../binding/narrow-reads.ts'
 import { LiveClient } from '../client/live-client.ts'
-import { partsOf } from '../client/parts.ts'
-import type { StorageProvider } from '../client/storage-provider.ts'
-import { SyncBackend } from '../client/sync-backend.ts'
 import type { Client, ClientOptions } from '../client/types.ts'
-import { outboxOf } from '../outbox/outbox.ts'
+import { historyWith } from '../history/history.ts'
+import { migrationsWith } from '../migrations/migrations.ts'
+import { outbox } from '../outbox/feature.ts'
+import { presence } from '../presence/presence.ts'
+import { removalWith } from '../removal/removal.ts'
+import { renewal } from '../renewal/renewal.ts'
+import { seeds } from '../seeds/seeds.ts'
+import { selectorsWith } from '../selectors/selectors.ts'
+import { undo } from '../undo/undo.ts'
+import { loadLater } from './load-later.ts'
+import { deleteDocument, migrateDocument, readHistory, recovery } from './on-demand.ts'
 
 /**
  * Creates a client, which connects automatically. Throws `CLIENT_ARGUMENT`. Later failures, including failure to open
  * the storage, are reported in `status`.
  */
 export function createClient(options: ClientOptions): Client {
-  const name = (options.storage as StorageProvider | undefined)?.name
-  const { facade } = new LiveClient(options, name, (client) => new SyncBackend(options, client))
-  outboxOf(partsOf(facade))
-  return facade
+  return new LiveClient(options, [
+    presence,
+    migrationsWith(() => loadLater(() => import('../migrations/migrator.ts')), migrateDocument),
+    undo,
+    selectorsWith(narrowReads),
+    seeds,
+    historyWith(readHistory),
+    removalWith(deleteDocument),
+    outbox,
+    recovery,
+    renewal,
+    { shortBundles },
+  ]).facade
 }

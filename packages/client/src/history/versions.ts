@@ -1,4 +1,5 @@
 /** Access to earlier versions of documents, including named versions and checkpoints that survive compaction. */
+
 import { type FieldSpecs, HybridClock, type JsonValue, SchemaDoc } from '@joinery/core'
 import { ClientError, refuse } from '@joinery/http-client/common'
 import {
@@ -8,9 +9,10 @@ import {
   versionsRequest,
   type WireRequest,
 } from '@joinery/http-client/internal'
+import { contentCipherOf } from '../client/context.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { OpenDoc } from '../document/types.ts'
-import { loadLater } from '../full/load-later.ts'
+import { send as sendRequest } from '../full/on-demand.ts'
 
 /**
  * Returns a document's `toJSON()` value at an earlier version. To restore part of it, write that part in a new change.
@@ -22,9 +24,9 @@ export async function readVersion<S extends FieldSpecs, J extends JsonValue>(
   version: number,
 ): Promise<J> {
   checkVersion(version)
-  const { context, schema, types } = partsOfDocument(doc)
+  const { context, schema, types } = partsOfDocument(doc).options
   const bytes = await fetchVersion(doc.id, version, (wire) => request(doc, wire))
-  const plain = (await context.decrypt?.(doc.id, bytes)) ?? bytes
+  const plain = (await contentCipherOf(context, doc.id)?.snapshot(bytes)) ?? bytes
   // A dummy actor suffices, since this copy is never edited.
   const actor = { id: context.drawActorId(), clock: new HybridClock(() => 0) }
   return SchemaDoc.load(plain, { schema, actor, keepUnknownTypes: true, ...(types && { types }) }).toJSON() as J
@@ -134,12 +136,8 @@ function send<Answer>(doc: Document, wire: VersionsRequest): Promise<Answer> {
   return request(doc, versionsRequest(doc.id, wire)) as Promise<Answer>
 }
 
-/** Sends a request. Reuses `requests.ts`, because esbuild emits a chunk per `import()` target, even if unused. */
 function request(doc: Document, wire: WireRequest): Promise<JsonObject> {
-  return partsOfDocument(doc).context.request(async (options) => {
-    const { sendRequest } = await loadLater(() => import('../connection/requests.ts'))
-    return sendRequest(wire, options)
-  })
+  return partsOfDocument(doc).context.request((options) => sendRequest(wire, options))
 }
 
 function fromWire({ version, time, authors, name, namedAt, namedBy }: WireVersion): KeptVersion {

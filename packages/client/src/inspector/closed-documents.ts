@@ -1,6 +1,8 @@
 /** Tracks the closed documents that have unsent or refused edits. */
+import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { Documents } from '../document/documents.ts'
+import { unsent } from '../outbox/feature.ts'
 import { type Row, rowsOf } from './rows.ts'
 
 export class ClosedDocuments {
@@ -47,7 +49,7 @@ export class ClosedDocuments {
     this.#isStale = false
     this.#isReading = true
     try {
-      this.#listed = await this.#client.unsent()
+      this.#listed = await unsent(partsOf(this.#client))
       this.#error = undefined
     } catch (error) {
       this.#error = String(error)

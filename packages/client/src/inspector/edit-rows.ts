@@ -1,6 +1,7 @@
 /** Rows for a document's unsent and refused edits. */
+
 import { CoreError, type FieldSpecs, openChange, type Patch } from '@joinery/core'
-import { writtenFields } from '@joinery/core/internal'
+import { diffOf, writtenFields } from '@joinery/core/internal'
 import { partsOfDocument } from '../document/parts.ts'
 import type { OpenDoc, RefusedEdit } from '../document/types.ts'
 import { editIdOf, type LocalChange, splitSeed } from '../local/pending-changes.ts'
@@ -61,7 +62,7 @@ function describe({ doc, pending }: Contents<FieldSpecs>, { first, last }: Run):
   const before = storedVersion({ doc, pending: pending.slice(pending.indexOf(first)) })
   const after = storedVersion({ doc, pending: pending.slice(pending.indexOf(last) + 1) })
   try {
-    return patchRows(doc.diff(before, after))
+    return patchRows(diffOf(doc, before, after))
   } catch (error) {
     if (!(error instanceof CoreError)) throw error
     return [{ name: 'No details', text: error.message }]

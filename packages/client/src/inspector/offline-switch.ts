@@ -1,6 +1,8 @@
 /** The offline switch. All tabs share its position, because any of them may sync a document for the others. */
+
+import { ClientError } from '@joinery/http-client/common'
+import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
-import { blockNetwork } from './block-network.ts'
 
 const KEY = 'joinery-inspector-offline'
 
@@ -31,9 +33,11 @@ export class OfflineSwitch {
   #apply(isOffline: boolean): void {
     if (isOffline === this.isOffline) return
     this.#unblock?.()
-    this.#unblock = isOffline ? blockNetwork() : undefined
-    // This also probes open connections, which closes them while the network is blocked.
-    this.#client.connectNow()
+    const { attach, connections, touch } = partsOf(this.#client)
+    const offline = new ClientError('CLIENT_OFFLINE', 'switched offline in the inspector')
+    this.#unblock = isOffline ? attach({ offline }) : undefined
+    for (const { connection } of connections.lines) connection.again()
+    touch()
     this.#onChange()
   }
 }

@@ -15,6 +15,7 @@ import type { Client } from '../client/types.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
 import { isWaiting, outboxOf } from '../outbox/outbox.ts'
 import type { Collection, CollectionOptions, DocumentList, PlainField } from './collection-types.ts'
+import { deviceLists } from './device-lists.ts'
 import { KeptDocuments } from './kept-documents.ts'
 import { ListSource, type ListSourceOptions } from './list-source.ts'
 import { LiveList, queryOf } from './live-list.ts'
@@ -34,7 +35,9 @@ export function collection<S extends FieldSpecs, K extends PlainField<S>>(
       const kept = keep ? new KeptDocuments(open) : undefined
       const query = { fields: shown, ...asked } as ListQuery
       const askServer = (sent: ListQuery, held?: KeptDocuments) => new LiveList<FieldSpecs, never>(source, sent, held)
-      const list = context.lists?.find({ prefix, query, kept, open, queryOf, askServer }) ?? askServer(query, kept)
+      const list =
+        deviceLists.get(partsOf(client).documents)?.find({ prefix, query, kept, open, queryOf, askServer }) ??
+        askServer(query, kept)
       return facadeOf(list as DocumentList<S, K>, ['items', 'isLive', 'refusal', 'loaded', 'subscribe', 'close'])
     },
     open: (name, options) => open(prefix + name, options),

@@ -1,7 +1,9 @@
 /** The hook through which a feature answers lists that the server cannot. */
+
 import type { FieldSpecs } from '@joinery/core'
 import type { LiveQuery } from '@joinery/query'
 import type { ListQuery } from '@joinery/sync'
+import type { Documents } from '../document/documents.ts'
 import type { OpenDoc } from '../document/types.ts'
 import type { DocumentList } from './collection-types.ts'
 import type { KeptDocuments } from './kept-documents.ts'
@@ -26,3 +28,5 @@ export interface DeviceLists {
   /** Returns undefined if the server can answer the request. */
   find(request: ListRequest): AnyList | undefined
 }
+
+export const deviceLists: WeakMap<Documents, DeviceLists> = new WeakMap()

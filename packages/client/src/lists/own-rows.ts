@@ -1,4 +1,5 @@
 /** List rows for documents with unsent edits, so that users see their own edits immediately. */
+
 import type { Container } from '@joinery/core'
 import { isUnwritten } from '@joinery/core/internal'
 import type { ListQuery } from '@joinery/sync'
@@ -6,11 +7,12 @@ import type { ClientContext } from '../client/context.ts'
 import type { Document, Documents } from '../document/documents.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { Outbox } from '../outbox/outbox.ts'
+import { deviceLists } from './device-lists.ts'
 import { type Shown, shownDocument } from './shown-fields.ts'
 import { merged, mergingFields, uneditedRow } from './stale-copy.ts'
 
 export interface OwnRowsOptions {
-  readonly context: Pick<ClientContext, 'scope' | 'lists'>
+  readonly context: Pick<ClientContext, 'scope'>
   readonly documents: Documents
   readonly outbox: Outbox
   readonly prefix: string
@@ -93,7 +95,8 @@ export class OwnRows {
   }
 
   #watch(document: Document): void {
-    if (!document.id.startsWith(this.#options.prefix) || this.#options.context.lists?.hides(document.id)) return
+    if (!document.id.startsWith(this.#options.prefix) || deviceLists.get(this.#options.documents)?.hides(document.id))
+      return
     const changed = new Set<string>()
     this.#changed.set(document, changed)
     let isDue = false

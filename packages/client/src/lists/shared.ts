@@ -128,7 +128,7 @@ class SharedList implements SharedDocuments {
     void Promise.resolve().then(() => {
       const { documents } = this.#parts
       for (const { id, access, refused } of documents.living) {
-        if (access.role !== 'none' || documents.isEnding(id) || !readmitted.some((each) => each.id === id)) continue
+        if (access.role !== 'none' || documents.ending(id) || !readmitted.some((each) => each.id === id)) continue
         refused.retry().catch(() => {
           // Ignore a repeated refusal: `doc.refused` and `doc.status` report it.
         })

@@ -2,8 +2,9 @@
  * Merges edits from a stale or never-loaded copy into the server's row. Plain values overwrite the row's values.
  * Counters and texts cannot be overwritten, because their local values omit changes that the copy has not received.
  */
+
 import { type Container, CoreError, isSeedActor, tags } from '@joinery/core'
-import { tagOf } from '@joinery/core/internal'
+import { BareDoc, docAt, tagOf } from '@joinery/core/internal'
 import type { ListQuery, PlainValue } from '@joinery/sync'
 import type { Document } from '../document/documents.ts'
 import { partsOfDocument } from '../document/parts.ts'
@@ -27,7 +28,7 @@ export function uneditedRow(document: Document, fields: ListQuery['fields']): Sh
   // Do not count a pending seed as an edit: the server's row already includes the seed's content.
   const pending = state.pending.filter(({ actor }) => !isSeedActor(actor))
   try {
-    return shownDocument(fields, state.doc.at(storedVersion({ doc: state.doc, pending })).root)
+    return shownDocument(fields, docAt(state.doc, storedVersion({ doc: state.doc, pending }), BareDoc).root)
   } catch (error) {
     if (error instanceof CoreError) return undefined
     throw error

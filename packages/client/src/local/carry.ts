@@ -6,16 +6,15 @@ import {
   type FieldSpecs,
   openChange,
   readBundle,
-  type SchemaDoc,
   VersionVector,
 } from '@joinery/core'
-import { rewriteChange } from '@joinery/core/internal'
+import { type BareDoc, rewriteChange } from '@joinery/core/internal'
 import { type LocalChange, localChange, nameOf } from './pending-changes.ts'
 import { type Contents, storedVersion } from './replica-state.ts'
 import { isOfNode } from './unsent.ts'
 
 /** Returns whether the document has everything on which a change depends. */
-export function isReadyFor(doc: Pick<SchemaDoc, 'known'>, { actor, first, deps }: ChangeHeader): boolean {
+export function isReadyFor(doc: Pick<BareDoc, 'known'>, { actor, first, deps }: ChangeHeader): boolean {
   return doc.known(actor) >= first - 1 && deps.every((dep) => doc.known(dep.actor) >= dep.counter)
 }
 
@@ -54,7 +53,7 @@ interface Carried {
  * of an edit, for another incarnation or a corrected clock, so each edit is linked to its predecessor again.
  */
 export function carry<S extends FieldSpecs>(
-  doc: SchemaDoc<S>,
+  doc: BareDoc<S>,
   node: string,
   offered: readonly Uint8Array[],
   edits: readonly LocalChange[],

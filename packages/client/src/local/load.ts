@@ -27,7 +27,7 @@ export interface LoadedReplica {
   readonly found: DocRecord | undefined
   readonly generation: number
   readonly head: DocumentHead | undefined
-  /** The encoded snapshot and log entries, for `SchemaDoc.load`. */
+  /** The encoded snapshot and log entries, for `BareDoc.load`. */
   readonly parts: readonly Uint8Array[]
   /** The local changes among `parts` that the server has not stored. */
   readonly pending: readonly Uint8Array[]

@@ -11,12 +11,13 @@ import {
   type FieldSpecs,
   readChangeRecord,
   type Schema,
-  SchemaDoc,
   type Seed,
 } from '@joinery/core'
 import type { FormatChoice } from '@joinery/core/internal'
+import { BareDoc } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
-import type { AccessState, AuthorName, Position, RemoteDocument } from '@joinery/sync'
+import type { AccessState, AuthorName, Position } from '@joinery/sync'
+import type { BareRemote } from '@joinery/sync/internal'
 import type { ReplicaOptions } from '../client/context.ts'
 import { drawActor, randomName } from '../client/host.ts'
 import { mayWrite } from '../document/access.ts'
@@ -132,20 +133,20 @@ export class LocalCopy<S extends FieldSpecs> {
   empty(
     actor: Actor,
     incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '') + (this.schema.suffix ?? ''),
-  ): SchemaDoc<S> {
-    return new SchemaDoc<S>({ ...this.#docOptions(actor), incarnation })
+  ): BareDoc<S> {
+    return new BareDoc<S>({ ...this.#docOptions(actor), incarnation })
   }
 
   /** Creates a document that is empty except for the seed. */
-  blank(actor: Actor, incarnation?: string): SchemaDoc<S> {
+  blank(actor: Actor, incarnation?: string): BareDoc<S> {
     const doc = this.empty(actor, incarnation)
     if (this.#seed) doc.apply(this.#seed.change(doc.incarnation))
     return doc
   }
 
   /** Without parts, returns a blank document of the given incarnation. */
-  load(parts: readonly Uint8Array[], actor: Actor, incarnation?: string): SchemaDoc<S> {
-    return parts.length > 0 ? SchemaDoc.load<S>(parts, this.#docOptions(actor)) : this.blank(actor, incarnation)
+  load(parts: readonly Uint8Array[], actor: Actor, incarnation?: string): BareDoc<S> {
+    return parts.length > 0 ? this.empty(actor, '').resume(parts) : this.blank(actor, incarnation)
   }
 
   #docOptions(actor: Actor): DocOptions<S> {
@@ -201,7 +202,7 @@ export class LocalCopy<S extends FieldSpecs> {
     return this.#made
   }
 
-  begin(doc: SchemaDoc<S>, actor: Actor, pending: LocalChange[]): ReplicaState<S> {
+  begin(doc: BareDoc<S>, actor: Actor, pending: LocalChange[]): ReplicaState<S> {
     const state: ReplicaState<S> = {
       doc,
       actor,
@@ -227,7 +228,7 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /** Returns the seed change if the document contains nothing else. */
-  #seedOf(doc: SchemaDoc<S>): Uint8Array | undefined {
+  #seedOf(doc: BareDoc<S>): Uint8Array | undefined {
     const seed = this.#seed
     return seed && doc.known(seed.actor) > 0 && showsOnlySeed(doc) ? seed.change(doc.incarnation) : undefined
   }
@@ -349,7 +350,7 @@ export class LocalCopy<S extends FieldSpecs> {
    * or to false if it was given up because another tab had changed the document first.
    * @param remote the server subscription, if it carries over to the new state.
    */
-  async replace(rebuilt: RebuiltState<S>, remote?: RemoteDocument): Promise<boolean> {
+  async replace(rebuilt: RebuiltState<S>, remote?: BareRemote): Promise<boolean> {
     const { doc, actor, base, pending, position, parked } = rebuilt
     const before = this.#state.pending
     const state = Object.assign(this.begin(doc, actor, pending), { synced: base.length > 0, position, remote })

@@ -1,20 +1,14 @@
 /** A document's local content, actor and pending changes. Discarding edits, for example, replaces all of it. */
-import {
-  type Actor,
-  type ActorId,
-  CoreError,
-  type FieldSpecs,
-  isSeedActor,
-  type SchemaDoc,
-  VersionVector,
-} from '@joinery/core'
-import { wholeParts } from '@joinery/core/internal'
-import type { Position, RemoteDocument, SessionRefusal } from '@joinery/sync'
+
+import { type Actor, type ActorId, CoreError, type FieldSpecs, isSeedActor, VersionVector } from '@joinery/core'
+import { BareDoc, docAt, wholeParts } from '@joinery/core/internal'
+import type { Position, SessionRefusal } from '@joinery/sync'
+import type { BareRemote } from '@joinery/sync/internal'
 import type { LocalChange } from './pending-changes.ts'
 import type { ParkedEdit } from './records.ts'
 
 export interface ReplicaState<S extends FieldSpecs> {
-  readonly doc: SchemaDoc<S>
+  readonly doc: BareDoc<S>
   readonly actor: Actor
   /** Local changes that the server has not stored yet, oldest first. */
   pending: LocalChange[]
@@ -24,7 +18,7 @@ export interface ReplicaState<S extends FieldSpecs> {
   synced: boolean
   /** A position in the server's log. When this state was created, it contained all changes up to that position. */
   position: Position | undefined
-  remote: RemoteDocument | undefined
+  remote: BareRemote | undefined
   /** The server's refusal, kept until the application retries or discards. */
   refusal: SessionRefusal | undefined
   unsubscribe: () => void
@@ -32,7 +26,7 @@ export interface ReplicaState<S extends FieldSpecs> {
 
 /** A replacement for the current state. */
 export interface RebuiltState<S extends FieldSpecs> {
-  readonly doc: SchemaDoc<S>
+  readonly doc: BareDoc<S>
   readonly actor: Actor
   /** The document without its pending changes. */
   readonly base: readonly Uint8Array[]
@@ -43,7 +37,7 @@ export interface RebuiltState<S extends FieldSpecs> {
 }
 
 /** Returns whether a document is empty or contains only a seed. */
-export function showsOnlySeed(doc: Pick<SchemaDoc, 'version'>): boolean {
+export function showsOnlySeed(doc: Pick<BareDoc, 'version'>): boolean {
   for (const [actor] of doc.version().entries()) if (!isSeedActor(actor)) return false
   return true
 }
@@ -70,7 +64,7 @@ export function baseOf<S extends FieldSpecs>(
   const stored = storedVersion({ doc, pending })
   if (stored.size === 0) return []
   try {
-    return encode(pending.length === 0 ? doc : doc.at(stored))
+    return encode(pending.length === 0 ? doc : docAt(doc, stored, BareDoc<S>))
   } catch (error) {
     if (error instanceof CoreError) return undefined
     throw error

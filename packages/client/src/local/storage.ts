@@ -7,12 +7,16 @@ import { ClientError, type Host } from '@joinery/http-client/common'
 import { boundValue, type Store, setBoundValue } from '@joinery/sync'
 import { randomName } from '../client/host.ts'
 import type { LiveLimits } from '../client/limits.ts'
-import type { OpenStorage, Shelf, StorageProvider, Tabs, WriteAhead } from '../client/storage-provider.ts'
+import type { OpenStorage, StorageProvider } from '../client/storage-provider.ts'
 import type { ClientOptions, StorageStatus } from '../client/types.ts'
 import { CLOCK_NAME, EPOCH_NAME, NO_CONTACT, NODES_PREFIX, nodeName } from './records.ts'
 import { storageWaitMs } from './retry.ts'
 import { storageError, storeCode } from './storage-error.ts'
-import { statusOf } from './storage-status.ts'
+
+const statusOf = (durable: boolean): StorageStatus => ({
+  durable,
+  warning: durable ? undefined : 'Edits are kept in memory only: unsent edits are lost when this page or process ends.',
+})
 
 export interface StorageManagerOptions extends Pick<ClientOptions, 'tenant' | 'nodeId' | 'randomBytes' | 'storage'> {
   readonly host: Host
@@ -20,62 +24,36 @@ export interface StorageManagerOptions extends Pick<ClientOptions, 'tenant' | 'n
   /** Called after the store is opened, before any document is read. */
   readonly onOpen: (store: Store) => Promise<void>
   /** Called when a new storage becomes available. Resolves once all open documents are written to it. */
-  readonly onMoved: (storage: OpenStorage) => Promise<void>
+  readonly onMoved: (storage: OpenStorage) => Promise<unknown>
   readonly onStatus: () => void
 }
 
 export class StorageManager {
   readonly #options: StorageManagerOptions
-  readonly #provider: StorageProvider | undefined
-  #opened: Promise<OpenStorage | undefined>
+  readonly provider: StorageProvider | undefined
+  /** Resolves to the open storage, or to undefined if there is none. Rejects with a `ClientError`. */
+  opened: Promise<OpenStorage | undefined>
   #moving = false
   #isDurable = true
   #failures = 0
   #closed = false
   #cancelRetry: (() => void) | undefined
-  #error: ClientError | undefined
-  #status: StorageStatus
+  /** The last read or write error, cleared when the storage works again. */
+  error: ClientError | undefined
+  status: StorageStatus
 
   constructor(options: StorageManagerOptions) {
     this.#options = options
-    this.#provider = providerOf(options.storage)
-    this.#status = statusOf(this.#provider !== undefined)
-    this.#opened = this.#begin()
-    this.#opened.catch(() => {
+    this.provider = providerOf(options.storage)
+    this.status = statusOf(this.provider !== undefined)
+    this.opened = this.#begin()
+    this.opened.catch(() => {
       // Ignore open errors here: the status reports them, as does each document that tries to load.
     })
   }
 
-  /** Resolves to the open storage, or to undefined if there is none. Rejects with a `ClientError`. */
-  get storage(): Promise<OpenStorage | undefined> {
-    return this.#opened
-  }
-
-  get status(): StorageStatus {
-    return this.#status
-  }
-
-  get tabs(): Tabs | undefined {
-    return this.#provider?.tabs
-  }
-
-  get writeAhead(): WriteAhead | undefined {
-    return this.#provider?.writeAhead
-  }
-
-  async shelf(): Promise<Shelf | undefined> {
-    if (this.#provider?.shelf !== undefined) return this.#provider.shelf
-    const store = (await this.#opened)?.store
-    return store && { read: (name) => store.value(name), write: (name, text) => store.setValue(name, text) }
-  }
-
-  /** The last read or write error, cleared when the storage works again. */
-  get error(): ClientError | undefined {
-    return this.#error
-  }
-
   failed(error: unknown): void {
-    this.#error = error === undefined ? undefined : storageError(error)
+    this.error = error === undefined ? undefined : storageError(error)
     this.#options.onStatus()
     if (storeCode(error) === 'STORE_GONE') void this.#move()
   }
@@ -83,27 +61,27 @@ export class StorageManager {
   async close(): Promise<void> {
     this.#closed = true
     this.#cancelRetry?.()
-    const storage = await this.#opened.catch(() => {
+    const storage = await this.opened.catch(() => {
       // Ignore open errors: the status already reports them.
       return undefined
     })
-    if (storage === undefined) await this.#provider?.close?.()
+    if (storage === undefined) await this.provider?.close?.()
     else await storage.store.close()
-    this.tabs?.close?.()
+    this.provider?.tabs?.close?.()
   }
 
   async #begin(): Promise<OpenStorage | undefined> {
     try {
       const storage = await this.#open()
-      if (storage === undefined && this.#provider !== undefined) {
-        this.#status = statusOf(false)
+      if (storage === undefined && this.provider !== undefined) {
+        this.status = statusOf(false)
         this.#tryLater()
       }
       return storage
     } catch (error) {
-      this.#error = storageError(error)
-      this.#status = { durable: false, warning: this.#error.message }
-      throw this.#error
+      this.error = storageError(error)
+      this.status = { durable: false, warning: this.error.message }
+      throw this.error
     } finally {
       // Defer, because no listeners exist while the client is being constructed.
       void Promise.resolve().then(this.#options.onStatus)
@@ -112,12 +90,12 @@ export class StorageManager {
 
   async #open(): Promise<OpenStorage | undefined> {
     const { onOpen } = this.#options
-    const opened = await this.#provider?.open()
+    const opened = await this.provider?.open()
     const store = opened?.standIn?.() ?? opened
     this.#isDurable = store === opened
     if (store === undefined) return undefined
     try {
-      const release = await this.tabs?.lock?.('claim')
+      const release = await this.provider?.tabs?.lock?.('claim')
       const epoch = await claimStore(store, this.#options).finally(release)
       await onOpen(store)
       // Handle the loss of the store even while idle, because previously written data is no longer durable.
@@ -125,7 +103,7 @@ export class StorageManager {
       return { store, epoch }
     } catch (error) {
       // Close the store, or it stays locked until this process ends.
-      if (this.#provider?.close === undefined)
+      if (this.provider?.close === undefined)
         await store.close().catch(() => {
           // Ignore close errors, so that the original error is rethrown below.
         })
@@ -142,17 +120,17 @@ export class StorageManager {
       if (this.#closed) return await storage?.store.close()
       if (storage === undefined) return this.#tryLater()
       this.#failures = 0
-      this.#opened = Promise.resolve(storage)
-      this.#error = undefined
+      this.opened = Promise.resolve(storage)
+      this.error = undefined
       const isWritten = (): void => {
-        this.#status = statusOf(this.#isDurable)
+        this.status = statusOf(this.#isDurable)
         this.#options.onStatus()
       }
       this.#options.onMoved(storage).then(isWritten, () => {
         // Ignore write errors: each document reports its own and keeps retrying.
       })
     } catch (error) {
-      this.#error = storageError(error)
+      this.error = storageError(error)
       this.#options.onStatus()
       this.#tryLater()
     } finally {

@@ -2,9 +2,9 @@
  * Computes one migration from the synchronized state and submits it. The server accepts only the first migration with a
  * given name, and distributes it like any other change.
  */
-import type { FieldSpecs, JsonValue, SchemaDoc, TypeTable } from '@joinery/core'
+import type { FieldSpecs, JsonValue, TypeTable } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/internal/errors'
-import type { ClientContext } from '../client/context.ts'
 import type { DocReplica } from '../client/storage-provider.ts'
 
 /** Receives errors that a migration throws while converting deleted tree nodes. */
@@ -14,14 +14,14 @@ type Warn = (cause: unknown) => void
 export interface Step {
   /** The migration's name. Absent if the step is only a bookkeeping change. */
   readonly name?: string
-  isDone(doc: Pick<SchemaDoc, 'version' | 'incarnation'>): boolean
-  change<S extends FieldSpecs>(doc: SchemaDoc<S, JsonValue>, types: TypeTable, warn: Warn): Uint8Array
+  isDone(doc: Pick<BareDoc, 'version' | 'incarnation'>): boolean
+  change<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>, types: TypeTable, warn: Warn): Uint8Array
 }
 
 export interface MigrateOptions<S extends FieldSpecs> {
-  readonly id: string
   readonly types: TypeTable
-  readonly context: Pick<ClientContext, 'migrate'>
+  /** Resolves once this migration, or another one with the same name, has been applied. */
+  readonly submit: (change: Uint8Array) => Promise<void>
   readonly replica: Pick<DocReplica<S>, 'doc' | 'pending' | 'saved' | 'state'>
 }
 
@@ -32,7 +32,7 @@ export interface MigrateOptions<S extends FieldSpecs> {
  */
 export async function migrate<S extends FieldSpecs>(
   step: Step,
-  { id, context, replica, types }: MigrateOptions<S>,
+  { submit, replica, types }: MigrateOptions<S>,
   changed: () => Promise<void>,
   warn: Warn,
 ): Promise<void> {
@@ -43,16 +43,16 @@ export async function migrate<S extends FieldSpecs>(
   const isPending = () => replica.pending || replica.state?.pending.length
   while (isPending()) {
     if (replica.pending) await replica.saved()
-    // In a follower tab, `saved()` does not wait for the edits of other tabs.
+    // `saved()` waits neither for later edits nor for provisional changes.
     if (isPending()) await changed()
   }
-  if (isOpen()) await context.migrate(id, changeOf(step, replica.doc, types, warn))
+  if (isOpen()) await submit(changeOf(step, replica.doc, types, warn))
   while (isOpen()) await changed()
 }
 
 function changeOf<S extends FieldSpecs>(
   step: Step,
-  doc: SchemaDoc<S, JsonValue>,
+  doc: BareDoc<S, JsonValue>,
   types: TypeTable,
   warn: Warn,
 ): Uint8Array {

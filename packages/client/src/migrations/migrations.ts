@@ -1,9 +1,13 @@
-/** The migrations of an open document. The code that runs them is loaded on demand, to keep the bundle small. */
+/** The migrations of an open document. */
+
 import type { FieldSpecs, Migration, TypeTable } from '@joinery/core'
 import { planOf } from '@joinery/core/internal'
-import type { ClientError } from '@joinery/http-client/common'
+import { type ClientError, refuse } from '@joinery/http-client/common'
+import type { migrateDocument } from '@joinery/http-client/document-requests'
+import { contentCipherOf } from '../client/context.ts'
+import type { ClientFeature } from '../client/parts.ts'
 import { mayWrite } from '../document/access.ts'
-import { loadLater } from '../full/load-later.ts'
+import type { MigrationStatus } from '../document/handle-part.ts'
 import { showsOnlySeed } from '../local/replica-state.ts'
 import { connectWaitMs } from '../local/retry.ts'
 import type { Migrator, MigratorOptions, MigratorTools } from './migrator.ts'
@@ -13,11 +17,55 @@ const SUFFIXES_MAX = 6
 
 const tools: MigratorTools = { connectWaitMs, mayWrite, planOf, showsOnlySeed }
 
-export type MigrationState = Pick<Migrator<FieldSpecs>, 'isBehind' | 'isWaiting' | 'touch' | 'close'> &
-  Partial<Pick<Migrator<FieldSpecs>, 'error'>> & { failure?: ClientError | undefined }
+type MigrationState = MigrationStatus & Pick<Migrator<FieldSpecs>, 'touch' | 'close'>
+
+type LoadMigrator = () => Promise<{ readonly Migrator: typeof Migrator }>
+
+export function migrationsWith(code: LoadMigrator, send: typeof migrateDocument): ClientFeature {
+  return {
+    migrating(migrations, schema) {
+      if ((migrations.at(-1)?.to ?? schema) !== schema)
+        refuse('CLIENT_ARGUMENT', 'the last migration has another schema')
+      return { types: typesOfMigrations(migrations), incarnationSuffix: incarnationSuffixOf(migrations) }
+    },
+    handle(document) {
+      const { id, context } = document
+      let migrations: readonly Migration[] | undefined
+      let state: MigrationState | undefined
+      const submit = async (change: Uint8Array): Promise<void> => {
+        const stored = (await contentCipherOf(context, id)?.migration(change)) ?? change
+        await context.request((options) => send(id, stored, options))
+      }
+      const start = (): void => {
+        if (!migrations) return
+        state?.close()
+        const { replica } = document
+        const types = document.options.types ?? typesOfMigrations(migrations)
+        const options = { id, context, types, migrations, replica, submit, onStatus: () => document.touch() }
+        state = loadMigrator(code, options, (loaded) => {
+          state = loaded
+        })
+        if (replica.isReady && state.isBehind) document.loading.reopen()
+      }
+      return {
+        get migration() {
+          return state
+        },
+        open(options) {
+          migrations ??= options.migrations
+          if (!state) start()
+        },
+        onSwitch: start,
+        touch: () => state?.touch(),
+        close: () => state?.close(),
+      }
+    },
+  }
+}
 
 /** Starts loading the migrator and returns a placeholder state. `onLoad` receives the real one. */
-export function loadMigrator<S extends FieldSpecs>(
+function loadMigrator<S extends FieldSpecs>(
+  code: LoadMigrator,
   options: MigratorOptions<S>,
   onLoad: (migrator: MigrationState) => void,
 ): MigrationState {
@@ -39,7 +87,7 @@ export function loadMigrator<S extends FieldSpecs>(
     },
   }
   const load = (failures: number): void => {
-    void loadLater(() => import('./migrator.ts'))
+    void code()
       .then(
         ({ Migrator }) => isClosed || onLoad(new Migrator(options, tools, blank)),
         (error: ClientError) => {

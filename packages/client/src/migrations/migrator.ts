@@ -14,7 +14,8 @@ import { type MigrateOptions, migrate, type Step } from './migrate.ts'
 
 export interface MigratorOptions<S extends FieldSpecs> extends MigrateOptions<S> {
   readonly replica: Pick<DocReplica<S>, 'doc' | 'pending' | 'saved' | 'state' | 'isLive' | 'access'>
-  readonly context: Pick<ClientContext, 'migrate' | 'host' | 'limits'>
+  readonly id: string
+  readonly context: Pick<ClientContext, 'host' | 'limits'>
   readonly migrations: readonly Migration[]
   readonly onStatus: () => void
 }
@@ -142,7 +143,7 @@ export class Migrator<S extends FieldSpecs> {
       if (error.code === 'CLIENT_ARGUMENT') this.error = error
       else if (!isExpected(error, step)) this.#failure = error
       if (error.code === 'CLIENT_OFFLINE' || error.code === 'CLIENT_BAD_ANSWER') return 'again'
-      // A follower tab cannot know that it shows provisional changes, which the server lacks.
+      // The server may not have stored every change that the migration was computed from.
       if (error.problem?.code === 'PRECONDITION_FAILED') return 'again'
       this.#refusedUnder = { access }
     }

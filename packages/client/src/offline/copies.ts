@@ -1,12 +1,15 @@
 /** Updates and evicts single documents during a refresh. Eviction requires a response about that very document. */
+
 import { ClientError } from '@joinery/http-client/common'
 import type { SessionRefusal } from '@joinery/sync'
 import { supports } from '@joinery/sync/internal'
 import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import { cipherOf } from '../files/cipher.ts'
 import { keepRow } from '../lists/fetched-rows.ts'
 import { refusedError } from '../refusals/refused-error.ts'
+import { forget } from '../removal/removal.ts'
 import type { Catalog } from './catalog.ts'
 import { type Fetched, type Fetcher, handleOf } from './fetcher.ts'
 import { isSameRevision } from './listing.ts'
@@ -55,7 +58,7 @@ export class Copies {
   /** Also stores the copy's plain fields, for offline lists. Encrypted documents have none. */
   async #markCurrent(id: string, { parts, hasPending }: StoredCopy): Promise<void> {
     const { client, context, catalog, settings } = this.#options
-    if (!hasPending && !partsOf(client).cipher?.(id)) {
+    if (!hasPending && !cipherOf(partsOf(client), id)) {
       await keepRow(catalog.store, context, { id, parts, schema: requireCollection(settings, id).schema })
     }
     Object.assign(catalog.entry(id), { copy: 'current', hasRow: !hasPending })
@@ -147,7 +150,7 @@ export class Copies {
     if (context.turn.isOver || handleOf(partsOf(client), id)) return
     if (settings.files?.uploads.list.some(({ document }) => document === id)) return
     try {
-      await client.forget(id)
+      await forget(partsOf(client), id)
       catalog.entry(id).copy = undefined
     } catch (error) {
       const isInUse = error instanceof ClientError && ['CLIENT_UNSENT', 'CLIENT_DOCUMENT_OPEN'].includes(error.code)

@@ -1,9 +1,11 @@
 /** Keeps the files of pinned documents in the file cache. */
+
 import { refuse } from '@joinery/http-client/common'
 import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { type FileCache, fileCaches } from '../files/cache.ts'
+import { cipherOf } from '../files/cipher.ts'
 import { checkFile } from '../files/content.ts'
 import { bytesOf } from '../files/room.ts'
 import type { FileValue, KeptFile } from '../files/storage.ts'
@@ -88,7 +90,7 @@ export class PinnedFiles {
       await ledger.put(key, (kept) => ({ ...key, file, usedMs, ...kept, isPinned: true }), content)
       return content
     }
-    await (parts.cipher?.(document)?.open(value, options, store) ?? store(checkFile(value)))
+    await (cipherOf(parts, document)?.open(value, options, store) ?? store(checkFile(value)))
   }
 
   async #list(): Promise<KeptFile[]> {

@@ -6,13 +6,15 @@
  *     reactions.subscribe(({ data, who }) => show(data.emoji, who))
  *     await reactions.send({ emoji: '🎉' })
  */
+
 import { decodeUtf8, encodeUtf8, type JsonValue } from '@joinery/core'
 import { ClientError, refuse } from '@joinery/http-client/common'
 import { facadeOf } from '@joinery/http-client/internal'
 import { protocolVersions } from '@joinery/sync'
 import type { EventFrame, SentEvent } from '@joinery/sync/internal'
 import { Listeners } from '../client/listeners.ts'
-import { type DocumentParts, partsOfDocument } from '../document/parts.ts'
+import type { Document } from '../document/documents.ts'
+import { partsOfDocument } from '../document/parts.ts'
 import type { Sendable } from '../document/presence-types.ts'
 import type { LiveDoc } from '../document/types.ts'
 
@@ -47,35 +49,35 @@ type Untyped<E> = JsonValue extends E ? object : never
 /** Any open document, whatever its schema. */
 type EventDocument = Pick<LiveDoc, 'status' | 'onStatus'>
 
-/** An event counts as lost after this time, for example if the relaying tab has closed. */
+/** An event counts as lost after this time. */
 const RESPONSE_MS = 10_000
 /** Maximum number of events awaiting a response. Keeps the server from closing the connection due to flooding. */
 const WAITING_MAX = 1_000
 
-const channels = new WeakMap<DocumentParts, DocumentEvents>()
+const channels = new WeakMap<Document, DocumentEvents>()
 
 /** Returns a document's event channel. Repeated calls return the same object. Throws `CLIENT_ARGUMENT`. */
 export function documentEvents<E = JsonValue>(doc: EventDocument): DocumentEvents<E> {
-  const parts = partsOfDocument(doc)
-  const channel = channels.get(parts) ?? facadeOf(new EventChannel(doc, parts), ['send', 'subscribe'])
-  channels.set(parts, channel)
+  const document = partsOfDocument(doc)
+  const channel = channels.get(document) ?? facadeOf(new EventChannel(doc, document), ['send', 'subscribe'])
+  channels.set(document, channel)
   return channel as DocumentEvents<E>
 }
 
 class EventChannel implements DocumentEvents {
-  readonly #parts: DocumentParts
+  readonly #document: Document
   readonly #listeners = new Listeners<[ReceivedEvent]>()
   /** Callbacks that settle the pending `send` promises, keyed by event id. */
   readonly #waiting = new Map<string, (outcome: boolean | ClientError) => void>()
-  /** Prefix of this tab's event ids. Needed because responses go to all tabs of a device. */
+  /** Prefix of this tab's event ids. The server responds by sending an event back. */
   readonly #prefix: string
   #count = 0
 
-  constructor(doc: EventDocument, parts: DocumentParts) {
-    this.#parts = parts
-    this.#prefix = `${parts.context.drawActorId().slice(-12)}/`
-    parts.onEvent = (frame) => (frame === undefined ? this.#giveUp() : this.#take(frame))
-    doc.onStatus(() => parts.replica.isLive || this.#giveUp())
+  constructor(doc: EventDocument, document: Document) {
+    this.#document = document
+    this.#prefix = `${document.context.drawActorId().slice(-12)}/`
+    document.parts.push({ onEvent: (frame) => this.#take(frame), close: () => this.#giveUp() })
+    doc.onStatus(() => document.replica.isLive || this.#giveUp())
   }
 
   subscribe(listener: (event: ReceivedEvent) => void): () => void {
@@ -83,12 +85,12 @@ class EventChannel implements DocumentEvents {
   }
 
   async send(data: unknown): Promise<boolean> {
-    const { context, replica, isClosed } = this.#parts
+    const { context, replica, isClosed } = this.#document
     if (isClosed) refuse('CLIENT_CLOSED', 'the document was closed')
     const payload = encodeEvent(data, context.limits.presenceBytesMax)
     if (!replica.isLive) return false
     if ((context.session.welcome?.version ?? protocolVersions.events) < protocolVersions.events) {
-      throw refusal('unsupported_version', 'the server or another tab is too old for events: update it')
+      throw refusal('unsupported_version', 'the server is too old for events: update it')
     }
     if (this.#waiting.size >= WAITING_MAX) {
       throw refusal('rate_limited', `${WAITING_MAX} events are waiting for the server: send fewer`)
@@ -108,7 +110,7 @@ class EventChannel implements DocumentEvents {
         if (outcome instanceof ClientError) reject(outcome)
         else resolve(outcome)
       }
-      const cancel = this.#parts.context.host.setTimer(RESPONSE_MS, () => settle(false))
+      const cancel = this.#document.context.host.setTimer(RESPONSE_MS, () => settle(false))
       this.#waiting.set(id, settle)
     })
   }
@@ -123,7 +125,7 @@ class EventChannel implements DocumentEvents {
       // `unavailable` means the subscription ended while the event was in flight. Treat it as a lost connection.
       settle?.(frame.code !== 'unavailable' && refusal(frame.code, frame.message, frame.retryAfterMs))
     } else if (frame.id.startsWith(this.#prefix)) settle?.(true)
-    else if (!this.#parts.isClosed) this.#deliver(frame)
+    else if (!this.#document.isClosed) this.#deliver(frame)
   }
 
   #deliver({ payload, who, node, session }: SentEvent): void {

@@ -1,5 +1,6 @@
 /** Compares provisional changes with what the server has stored under the same dots. */
-import { type ActorId, CoreError, type FieldSpecs, isSnapshot, replicaOf, type SchemaDoc } from '@joinery/core'
+import { type ActorId, CoreError, type FieldSpecs, isSnapshot, replicaOf } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import { isSame } from '../local/stored-document.ts'
@@ -67,7 +68,7 @@ function agreesWith<S extends FieldSpecs>(copy: LocalCopy<S>, journal: Journal<S
  */
 export function repeatedIn(
   update: Uint8Array,
-  doc: Pick<SchemaDoc, 'known'>,
+  doc: Pick<BareDoc, 'known'>,
   provisional: readonly LocalChange[],
 ): Set<ActorId> {
   const reach = reachOf(update)

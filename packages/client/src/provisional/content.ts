@@ -1,5 +1,6 @@
 /** The interface to documents whose changes carry the changes of another document, as encrypted ones do. */
-import type { ChangeRecord, FieldSpecs, SchemaDoc } from '@joinery/core'
+import type { ChangeRecord, FieldSpecs } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import type { ReplicaOptions } from '../client/context.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import type { Repeated, repeatEdits } from './repeat.ts'
@@ -10,7 +11,7 @@ export interface Loss<S extends FieldSpecs> {
   /** All changes that leave the document, including `edits`. */
   readonly removed: readonly LocalChange[]
   /** The document without them. Undefined if the edits must be parked. */
-  readonly target: SchemaDoc<S> | undefined
+  readonly target: BareDoc<S> | undefined
   /** Repeats some of the edits as they are. */
   repeatOuter(edits: readonly LocalChange[]): Repeated
   /** Passed in, so that pages without provisional changes do not load it. */

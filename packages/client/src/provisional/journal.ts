@@ -1,19 +1,19 @@
 /** Everything that a document has applied, in order. Unlike the document's own history, it is never compacted. */
-import type { FieldSpecs, SchemaDoc } from '@joinery/core'
-import { partsAt } from '@joinery/core/internal'
+import type { FieldSpecs } from '@joinery/core'
+import { type BareDoc, partsAt } from '@joinery/core/internal'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import { nameOfPart } from './changes.ts'
 import { provisionalLimits } from './limits.ts'
 
 export class Journal<S extends FieldSpecs> {
-  readonly doc: SchemaDoc<S>
+  readonly doc: BareDoc<S>
   readonly parts: Uint8Array[]
   readonly close: () => void
   #changes = 0
   #bytes = 0
 
   /** @param parts what the document has applied so far. Defaults to its history. */
-  constructor(doc: SchemaDoc<S>, parts?: readonly Uint8Array[]) {
+  constructor(doc: BareDoc<S>, parts?: readonly Uint8Array[]) {
     this.doc = doc
     this.parts = parts ? [...parts] : partsAt(doc, doc.version()).map((part) => new Uint8Array(part))
     this.close = doc.subscribe(({ bytes }) => bytes && this.add(bytes))

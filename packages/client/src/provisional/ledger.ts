@@ -2,11 +2,11 @@
 import { type ChangeRecord, CoreError, type FieldSpecs, isSnapshot } from '@joinery/core'
 import type { Outgoing } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
+import type { ReplicaParts } from '../document/replica-hooks.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import { isSame } from '../local/stored-document.ts'
 import { isOfNode } from '../local/unsent.ts'
-import type { Refused } from '../recovery/settle.ts'
 import { refusedError } from '../refusals/refused-error.ts'
 import { changesIn, nameOfPart, reachOf } from './changes.ts'
 import { compare, repeatedIn } from './compare.ts'
@@ -31,7 +31,7 @@ export class Ledger<S extends FieldSpecs> {
   readonly overtaken: Set<string> = new Set()
   isClosed = false
   readonly #context: ClientContext
-  readonly #parts: Refused<S>
+  readonly #parts: ReplicaParts<S>
   readonly #copy: LocalCopy<S>
   readonly #content: Content<S> | undefined
   /** The number of confirmations that must be stored before own changes are sent. */
@@ -41,7 +41,7 @@ export class Ledger<S extends FieldSpecs> {
   /** The changes that the update being applied confirms. */
   #confirming: readonly LocalChange[] = []
 
-  constructor({ context, content }: CarrierOptions<S>, parts: Refused<S>) {
+  constructor({ context, content }: CarrierOptions<S>, parts: ReplicaParts<S>) {
     this.#context = context
     this.#parts = parts
     this.#copy = parts.copy

@@ -1,5 +1,6 @@
 /** Builds a document's state without provisional changes that the server will not store. */
-import { CoreError, type FieldSpecs, type SchemaDoc, VersionVector } from '@joinery/core'
+import { CoreError, type FieldSpecs, VersionVector } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import { baseOf, type RebuiltState } from '../local/replica-state.ts'
@@ -69,7 +70,7 @@ function rebuild<S extends FieldSpecs>(
 }
 
 interface Outcome<S extends FieldSpecs> extends Repeated {
-  readonly doc: SchemaDoc<S>
+  readonly doc: BareDoc<S>
   /** The pending changes that were not removed. */
   readonly kept: readonly LocalChange[]
   readonly updates: readonly Uint8Array[]

@@ -1,7 +1,7 @@
 /** Makes own edits again in a document that lacks changes on which they depend. */
-import type { FieldSpecs, Patch, SchemaDoc } from '@joinery/core'
+import type { FieldSpecs, Patch } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
-import { anchoringIn } from '@joinery/core/internal'
+import { anchoringIn, type BareDoc } from '@joinery/core/internal'
 import { concurrentTools } from '@joinery/core/internal/repeat-concurrent'
 import { sameMeaning } from '@joinery/core/internal/repeat-guard'
 import type { LocalCopy } from '../local/local-copy.ts'
@@ -26,7 +26,7 @@ export function repeatEdits<S extends FieldSpecs>(
   loader: Loader<S>,
   history: readonly Uint8Array[],
   edits: readonly LocalChange[],
-  target: SchemaDoc<S> | undefined,
+  target: BareDoc<S> | undefined,
 ): Repeated {
   const left = new Map(edits.map((edit) => [nameOf(edit), edit]))
   const start = edits.length === 0 ? -1 : history.findIndex((part) => left.has(nameOfPart(part)))

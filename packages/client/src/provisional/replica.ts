@@ -4,12 +4,12 @@ import type { AccessState, AuthorName, FollowedEvents, RemoteDocument, RemoteOpt
 import type { DocumentSession } from '@joinery/sync/internal'
 import type { ReplicaOptions } from '../client/context.ts'
 import type { ReplicaExtension } from '../document/extension.ts'
+import type { ReplicaParts } from '../document/replica-hooks.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
 import { isSame } from '../local/stored-document.ts'
 import { isOfNode } from '../local/unsent.ts'
-import type { Refused } from '../recovery/settle.ts'
 import { actionFor, type RefusalAction } from '../refusals/refusal-policy.ts'
 import { beginningsOf } from './changes.ts'
 import { LateChanges } from './late-changes.ts'
@@ -41,7 +41,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   #wasRefused = false
   #isScheduled = false
 
-  constructor(options: ReplicaOptions<S>, parts: Refused<S>, { sources, courier, waitMsMax }: Settings) {
+  constructor(options: ReplicaOptions<S>, parts: ReplicaParts<S>, { sources, courier, waitMsMax }: Settings) {
     const { copy, subscription } = parts
     this.options = options as unknown as ReplicaOptions<FieldSpecs>
     this.#copy = copy

@@ -1,11 +1,10 @@
 /** Makes a client's documents take provisional changes. */
 
-import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
-import type { ClientContext, ReplicaOptions } from '../client/context.ts'
+import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
-import type { Refused } from '../recovery/settle.ts'
+import { recovery } from '../full/on-demand.ts'
 import { ProvisionalReplica, type Settings } from './replica.ts'
 import type { Source } from './types.ts'
 
@@ -19,7 +18,7 @@ export function addSource(
   source: Source,
   { waitMsMax, courier }: Omit<Settings, 'sources'> = {},
 ): void {
-  const { context, documents } = partsOf(client)
+  const { context, documents, attach } = partsOf(client)
   const [open] = documents.living
   if (open) refuse('CLIENT_ARGUMENT', `call this function before opening documents: "${open.id}" is open`)
   if (waitMsMax !== undefined && !(Number.isFinite(waitMsMax) && waitMsMax > 0 && waitMsMax <= TIMER_MS_MAX)) {
@@ -35,12 +34,13 @@ export function addSource(
     courier: courier ?? before?.courier,
   }
   settingsOf.set(context, settings)
-  Object.assign(context, {
-    extend: <S extends FieldSpecs>(options: ReplicaOptions<S>, parts: unknown) =>
-      new ProvisionalReplica(
-        options,
-        parts as Refused<S>,
-        options.isBackground ? { ...settings, sources: [] } : settings,
-      ),
-  } satisfies Partial<ClientContext>)
+  if (before) return
+  attach(recovery)
+  attach({
+    takesProvisional: true,
+    extend(options, parts) {
+      const all = settingsOf.get(context) ?? settings
+      return new ProvisionalReplica(options, parts, options.isBackground ? { ...all, sources: [] } : all)
+    },
+  })
 }

@@ -1,5 +1,6 @@
 /** Moves edits to a document that lacks some of the changes before them. Touches nothing but that document. */
-import type { FieldSpecs, Patch, SchemaDoc } from '@joinery/core'
+import type { FieldSpecs, Patch } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import { RepeatedSeries, type SeriesTools } from '@joinery/core/internal/repeat-series'
 import { RepeatedEdits, type RepeatOptions } from '@joinery/core/repeat'
 import type { LocalChange } from '../local/pending-changes.ts'
@@ -14,11 +15,11 @@ export interface Step {
 
 interface Rebase<S extends FieldSpecs> {
   /** Loads the document as it was before the first step. */
-  readonly load: () => SchemaDoc<S>
+  readonly load: () => BareDoc<S>
   /** The steps. To reorder edits, list the history again with others selected. */
   readonly passes: readonly (readonly Step[])[]
   /** The document to change. Without one, no edit is complete. */
-  readonly target: SchemaDoc<S> | undefined
+  readonly target: BareDoc<S> | undefined
   readonly tools: SeriesTools
   readonly rules: RepeatOptions
 }

@@ -1,7 +1,13 @@
 /** Corrects the timestamps of pending changes that were made while the device clock was wrong. */
+import type { FieldSpecs } from '@joinery/core'
 import { isSeedActor, restampChanges } from '@joinery/core'
+import type { ClientContext } from '../client/context.ts'
+import type { Recovery, ReplicaParts } from '../document/replica-hooks.ts'
+import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
+import { baseOf, type RebuiltState } from '../local/replica-state.ts'
 import { restamped } from '../local/restamp.ts'
+import { stateOf } from '../refusals/rebuild.ts'
 
 export interface Retiming {
   readonly nowMicros: number
@@ -33,4 +39,45 @@ export function retimed(
     ...change,
     restamped: offsetMicros === undefined,
   }))
+}
+
+/**
+ * Returns the state with corrected timestamps on its pending edits, or undefined if the history is too short.
+ * @param offsetMicros the clock correction, if known.
+ */
+function retimedState<S extends FieldSpecs>(copy: LocalCopy<S>, offsetMicros?: number): RebuiltState<S> | undefined {
+  const { state } = copy
+  const base = baseOf(state)
+  if (base === undefined) return undefined
+  const actor = copy.drawActor(state.actor.id)
+  // Loading advances the actor's clock past the timestamps in `base`.
+  if (base.length > 0) copy.load(base, actor)
+  const { lastMicros: afterMicros } = actor.clock
+  const pending = retimed(state.pending, { nowMicros: actor.clock.wallMicros(), afterMicros, offsetMicros })
+  return stateOf(copy, actor, base, pending, state.remote?.position)
+}
+
+export function retimer<S extends FieldSpecs>(
+  { copy, subscription }: ReplicaParts<S>,
+  clock: ClientContext['clock'],
+): Pick<Recovery, 'retime' | 'correctTimes'> {
+  let isChecked = false
+  const retime = (offsetMicros?: number): boolean => {
+    const next = retimedState(copy, offsetMicros)
+    if (next) void subscription.replace(next)
+    return next !== undefined
+  }
+  return {
+    retime,
+    correctTimes(isLoaded) {
+      if (isLoaded) isChecked = false
+      if (isChecked || !clock.isKnown) return false
+      const { state, log } = copy
+      isChecked = true
+      if (clock.firstOffsetMs === 0 || log?.record.timed) return false
+      if (!state.synced && state.pending.length > 0 && retime(clock.firstOffsetMs * 1000)) return true
+      log?.mark({ timed: true })
+      return false
+    },
+  }
 }

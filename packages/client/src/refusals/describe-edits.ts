@@ -1,6 +1,7 @@
 /** Describes refused edits: their patches for display, and their bytes for export. */
-import { type FieldSpecs, openChange, type SchemaDoc } from '@joinery/core'
+import { type FieldSpecs, openChange } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
+import type { BareDoc } from '@joinery/core/internal'
 import type { RefusalCode } from '@joinery/sync'
 import { editIdOf, type LocalChange } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
@@ -16,7 +17,7 @@ export interface Reason {
  * @param reason why the first edit was refused. The other edits were made on top of it.
  */
 export function describeEdits<S extends FieldSpecs>(
-  scratch: SchemaDoc<S>,
+  scratch: BareDoc<S>,
   edits: readonly LocalChange[],
   reason: Reason,
 ): ParkedEdit[] {

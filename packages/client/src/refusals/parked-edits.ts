@@ -91,14 +91,6 @@ export class ParkedEdits<S extends FieldSpecs> {
     await this.#copy.log?.park(edits)
   }
 
-  /** Parks pending edits that could not be repeated on the server's content. The seed has index 0. */
-  parkInvalid(indices: readonly number[]): Promise<void> {
-    const reason = { code: 'missing_dependencies', message: 'depends on another seed' } as const
-    return this.park(
-      this.describe(reason).flatMap((edit, i) => (indices.includes(i + 1) ? { ...edit, ...reason } : [])),
-    )
-  }
-
   /** Removes one or all parked edits from memory. Returns them. */
   remove(id?: string): readonly ParkedEdit[] {
     const before = this.#parked

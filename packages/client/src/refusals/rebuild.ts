@@ -4,7 +4,6 @@ import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import { baseOf, type RebuiltState } from '../local/replica-state.ts'
 import { forIncarnation } from '../local/restamp.ts'
-import { retimed } from '../recovery/retime.ts'
 
 export function stateOf<S extends FieldSpecs>(
   copy: LocalCopy<S>,
@@ -32,23 +31,4 @@ export function storedState<S extends FieldSpecs>(copy: LocalCopy<S>): RebuiltSt
   const base = baseOf(state)
   if (base === undefined || base.length === 0) return emptyState(copy)
   return stateOf(copy, copy.drawActor(), base, [], state.remote?.position)
-}
-
-/**
- * Returns the state with corrected timestamps on its pending edits, or undefined if the history is too short.
- * @param offsetMicros the clock correction, if known.
- */
-export function retimedState<S extends FieldSpecs>(
-  copy: LocalCopy<S>,
-  offsetMicros?: number,
-): RebuiltState<S> | undefined {
-  const { state } = copy
-  const base = baseOf(state)
-  if (base === undefined) return undefined
-  const actor = copy.drawActor(state.actor.id)
-  // Loading advances the actor's clock past the timestamps in `base`.
-  if (base.length > 0) copy.load(base, actor)
-  const { lastMicros: afterMicros } = actor.clock
-  const pending = retimed(state.pending, { nowMicros: actor.clock.wallMicros(), afterMicros, offsetMicros })
-  return stateOf(copy, actor, base, pending, state.remote?.position)
 }

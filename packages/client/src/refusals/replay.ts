@@ -1,5 +1,6 @@
 /** Applies pending changes to another state of the document. */
-import { CoreError, type FieldSpecs, leaveOutChanges, type Patch, type SchemaDoc } from '@joinery/core'
+import { CoreError, type FieldSpecs, leaveOutChanges, type Patch } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import type { LocalChange } from '../local/pending-changes.ts'
 
 export function leaveOut(changes: readonly LocalChange[], leftOut: ReadonlySet<number>): Uint8Array[] {
@@ -14,7 +15,7 @@ interface Replay {
   apply(bytes: Uint8Array): readonly Patch[] | undefined
 }
 
-export function replayOn<S extends FieldSpecs>(doc: SchemaDoc<S>): Replay {
+export function replayOn<S extends FieldSpecs>(doc: BareDoc<S>): Replay {
   let patches: readonly Patch[] = []
   doc.subscribe((event) => {
     patches = event.patches

@@ -40,43 +40,25 @@ export async function forgetDocument(
 }
 
 /**
- * Removes documents that were idle for `idleDocumentMsMax`, have no unsent edits, and are in the server's store.
+ * Visits the documents of all users that were idle for `idleDocumentMsMax` and are in the server's store.
  * @param forget removes one document, or rejects if it must be kept.
  */
-export async function forgetIdle(
+export async function idleDocuments(
   storage: OpenStorage,
   context: ClientContext,
-  forget: (id: string) => Promise<void>,
+  forget: (owner: ClientContext, id: string) => Promise<void>,
 ): Promise<void> {
   const before = context.host.nowMs() - context.limits.idleDocumentMsMax
-  for (const { name, value } of await storage.store.values(recordPrefix(context.scope))) {
-    try {
-      const { openedAtMs = before } = readRecord(value)
-      const id = documentOf(name)
-      if (openedAtMs < before && !(await isFromAnotherStore(storage, context, id))) await forget(id)
-    } catch {
-      // Skip a document that is open, has unsent edits, or is damaged. Opening it reports any damage.
+  for (const prefix of [recordPrefix, scopePrefix]) {
+    for (const { name, value } of await storage.store.values(prefix(context.tenant))) {
+      try {
+        const { openedAtMs = before } = readRecord(value)
+        const [owner, id] = [{ ...context, scope: scopeOf(name) }, documentOf(name)]
+        if (openedAtMs < before && !(await isFromAnotherStore(storage, owner, id))) await forget(owner, id)
+      } catch {
+        // Skip a document that is open, has unsent edits, or is damaged. Opening it reports any damage.
+      }
     }
-  }
-}
-
-/**
- * Like `forgetIdle`, for the documents of the device's previous users.
- * @param isOpen returns whether a document is in use, since one of those users may be signing in right now.
- */
-export async function forgetIdleOfOthers(
-  storage: OpenStorage,
-  context: ClientContext,
-  isOpen: (id: string) => boolean,
-): Promise<void> {
-  const records = await storage.store.values(scopePrefix(context.tenant))
-  const scopes = new Set([context.tenant, ...records.map(({ name }) => scopeOf(name))])
-  scopes.delete(context.scope)
-  for (const scope of scopes) {
-    const theirs = { ...context, scope }
-    await forgetIdle(storage, theirs, async (id) => {
-      if (!isOpen(id)) await forgetDocument(storage, theirs, id)
-    })
   }
 }
 

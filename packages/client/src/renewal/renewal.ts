@@ -1,83 +1,59 @@
-/**
- * Renews a token before it expires, to keep the session alive. This module is loaded on demand and has no runtime
- * imports, because shared code would enlarge the main bundle.
- */
-import type { Host } from '@joinery/http-client/common'
-import type { SyncSession } from '@joinery/sync'
-import type { AskKey } from '../client/types.ts'
+/** Renews a token before it expires, to keep the session alive. */
+import { encodeUtf8 } from '@joinery/core'
+import { supports } from '@joinery/sync/internal'
+import type { ClientFeature } from '../client/parts.ts'
+import { connectWaitMs } from '../local/retry.ts'
 
 /** The fraction of a token's lifetime after which it is renewed. */
 const RENEWED_AT = 0.8
 /** The longest time that a timer can wait. */
 const TIMER_MS_MAX = 2 ** 31 - 1
 
-export interface RenewalOptions {
-  readonly auth: AskKey
-  readonly session: SyncSession
-  readonly host: Host
-  /** Returns the backoff delay after the given number of attempts. */
-  readonly waitMs: (attempts: number) => number
-  /** Sends a new token to the server. */
-  readonly onToken: (token: string) => void
-}
+export const renewal: ClientFeature = {
+  onSession(options, reconnect) {
+    const { auth, session, host, key, onKey } = options
+    const { welcome } = session
+    if (typeof auth !== 'function' || !welcome || !supports(welcome, 'auth')) return undefined
+    // The server's time determines when tokens expire.
+    const aheadMs = welcome.serverMicros / 1000 - host.nowMs()
+    let cancel: (() => void) | undefined
 
-export class Renewal {
-  readonly #options: RenewalOptions
-  /** The number of renewal attempts since `auth` last returned a new token. */
-  #attempts = 0
-  #cancel: (() => void) | undefined
-
-  constructor(options: RenewalOptions) {
-    this.#options = options
-  }
-
-  /** Schedules renewal of `key`, which the server has just accepted. */
-  begin(key: string): void {
-    this.stop()
-    const { host, session } = this.#options
-    const { serverMicros = 0 } = session.welcome ?? {}
-    const aheadMs = serverMicros / 1000 - host.nowMs()
-    this.#await(key, () => host.nowMs() + aheadMs)
-  }
-
-  stop(): void {
-    this.#cancel?.()
-    this.#cancel = undefined
-    this.#attempts = 0
-  }
-
-  /** @param serverMs returns the server's time, which determines when tokens expire. */
-  #await(key: string, serverMs: () => number): void {
-    const { host } = this.#options
-    const dueMs = renewalMs(key, serverMs())
-    if (dueMs === undefined) return
-    let waitMs = dueMs - serverMs()
-    if (waitMs > 0) this.#attempts = 0
-    else {
-      // Back off: the sign-in service is unreachable, or returns the same token until it expires.
-      waitMs = this.#attempts === 0 ? 0 : this.#options.waitMs(this.#attempts)
-      this.#attempts += 1
+    /** Sends a new token if `auth` has one. Resolves to the token that the session has now. */
+    const renew = async (before: string): Promise<string> => {
+      try {
+        const credential = await auth()
+        // An empty key means that the application has no new token. Keep the current one, which is still valid.
+        if (!credential || credential === before || !session.online) return before
+        if (encodeUtf8(credential).length > session.credentialBytesMax) reconnect()
+        else {
+          onKey(credential)
+          session.send({ kind: 'auth', credential })
+        }
+        return credential
+      } catch {
+        // Ignore the error and retry. Once the token expires, the connection calls `auth` itself and reports errors.
+        return before
+      }
     }
-    const cancel = host.setTimer(Math.min(waitMs, TIMER_MS_MAX), () => {
-      void this.#ask(key).then((next) => this.#cancel === cancel && this.#await(next, serverMs))
-    })
-    this.#cancel = cancel
-  }
 
-  /** Calls `auth` and resolves to the new token, or to `before` if there is none. */
-  async #ask(before: string): Promise<string> {
-    const { auth, session, onToken } = this.#options
-    try {
-      const key = await auth()
-      // An empty key means that the application has no new token. Keep the current one, which is still valid.
-      if (!key || key === before || !session.online) return before
-      onToken(key)
-      return key
-    } catch {
-      // Ignore the error and retry. Once the token expires, the connection calls `auth` itself and reports errors.
-      return before
+    const schedule = (token: string, attempts: number): void => {
+      const nowMs = host.nowMs() + aheadMs
+      const dueMs = renewalMs(token, nowMs)
+      if (dueMs === undefined) return
+      const isDue = dueMs <= nowMs
+      // Back off if the sign-in service is unreachable, or returns the same token until it expires.
+      const waitMs = isDue ? attempts && connectWaitMs(options, attempts) : dueMs - nowMs
+      cancel = host.setTimer(Math.min(waitMs, TIMER_MS_MAX), () => {
+        void renew(token).then((next) => cancel && schedule(next, isDue ? attempts + 1 : 0))
+      })
     }
-  }
+
+    schedule(key(), 0)
+    return () => {
+      cancel?.()
+      cancel = undefined
+    }
+  },
 }
 
 /** Returns when to renew a token, in Unix milliseconds. Undefined for credentials without expiry, like API keys. */

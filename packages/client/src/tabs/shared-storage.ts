@@ -3,7 +3,6 @@ import type { FieldSpecs } from '@joinery/core'
 import { type Store, StoreError } from '@joinery/sync'
 import type { ReplicaOptions } from '../client/context.ts'
 import type { StorageProvider } from '../client/storage-provider.ts'
-import { Replica } from '../document/replica.ts'
 import type { Bus } from './bus.ts'
 import { watchTabs } from './left-edits.ts'
 import { joinDocument, openLock } from './shared-document.ts'
@@ -19,7 +18,8 @@ export function sharedStorage(bus: Bus, openStore: () => Promise<Store>): Storag
       watch: (watcher) => watchTabs(bus, watcher),
       close: () => bus.close(),
       shareSocket: (open) => open,
-      replica: <S extends FieldSpecs>(options: unknown) => new Replica(options as ReplicaOptions<S>),
+      replica: <S extends FieldSpecs>(options: unknown) =>
+        (options as ReplicaOptions<S>).context.replica(options as ReplicaOptions<S>),
     },
   }
 }

@@ -2,14 +2,17 @@
  * A document's undo and redo history. It survives state replacements, reloads and restarts. Steps are saved with a
  * delay, so after a crash the most recent edits may be impossible to undo.
  */
-import { type ActorId, type JsonValue, type SchemaDoc, typedIn, type UndoManner } from '@joinery/core'
-import type { GestureUndoManager } from '@joinery/core/internal'
-import type { Host } from '@joinery/http-client/common'
-import type { LiveLimits } from '../client/limits.ts'
-import type { Shelf } from '../client/storage-provider.ts'
-import type { LocalChange } from '../local/pending-changes.ts'
 
-type Undoable = Pick<SchemaDoc, 'actor' | 'incarnation' | 'undoManager' | 'version'>
+import { type ActorId, type JsonValue, typedIn, type UndoManner } from '@joinery/core'
+import type { GestureUndoManager } from '@joinery/core/internal'
+import { undoManagerOf } from '@joinery/core/internal'
+import { contentCipherOf } from '../client/context.ts'
+import type { Shelf } from '../client/storage-provider.ts'
+import type { Document } from '../document/documents.ts'
+import type { LocalChange } from '../local/pending-changes.ts'
+import { undoName } from '../local/records.ts'
+
+type Undoable = Document['replica']['doc']
 
 /** Saved undo steps. `life` is the document's incarnation id; the name is kept for storage compatibility. */
 interface KeptSteps {
@@ -17,22 +20,8 @@ interface KeptSteps {
   readonly steps: JsonValue
 }
 
-export interface UndoHistoryOptions {
-  /** The storage key for this document's saved steps. */
-  readonly name: string
-  readonly host: Host
-  readonly limits: LiveLimits
-  readonly doc: () => Undoable
-  /** Returns whether a timestamp belongs to a change that the server has not stored. */
-  readonly isProvisional: (timeMicros: number) => boolean
-  /** Whether changes are grouped by time alone, whatever they edit. */
-  readonly isByTime?: boolean
-  /** Resolves to the storage for undo steps, or to undefined if there is none. */
-  readonly shelf: () => Promise<Shelf | undefined>
-}
-
 export class UndoHistory {
-  readonly #options: UndoHistoryOptions
+  readonly #document: Document
   #of: Undoable | undefined
   #manager: GestureUndoManager | undefined
   #cancel: (() => void) | undefined
@@ -45,8 +34,8 @@ export class UndoHistory {
   /** The undo mode of the change in progress: whether it is recorded, and how it is grouped. */
   #manner: UndoManner = typedIn
 
-  constructor(options: UndoHistoryOptions) {
-    this.#options = options
+  constructor(document: Document) {
+    this.#document = document
   }
 
   /** The undo manager. Undefined until the saved steps are loaded, because it is created from them only once. */
@@ -64,10 +53,6 @@ export class UndoHistory {
     } finally {
       this.#manner = before
     }
-  }
-
-  get isResumed(): boolean {
-    return this.#isResumed
   }
 
   /** Opens an undo step. Returns a function that ends the step, or does nothing if a newer step has begun. */
@@ -104,7 +89,7 @@ export class UndoHistory {
   }
 
   #current(gone: readonly LocalChange[] = []): GestureUndoManager {
-    const doc = this.#options.doc()
+    const doc = this.#document.replica.doc
     if (this.#manager === undefined || doc !== this.#of) {
       const before = this.#of
       const steps = before && goesOn(before, doc, gone) ? this.#manager?.steps() : undefined
@@ -123,7 +108,7 @@ export class UndoHistory {
       // Start with an empty undo history. The document itself is unaffected.
       return undefined
     })
-    const doc = this.#options.doc()
+    const doc = this.#document.replica.doc
     this.#isResumed = true
     if (kept?.life === doc.incarnation) {
       this.#manager = this.#open(doc, kept.steps)
@@ -134,20 +119,37 @@ export class UndoHistory {
 
   /** Creates an undo manager from saved steps, ignoring them if they are unusable. */
   #open(doc: Undoable, steps: JsonValue | undefined): GestureUndoManager {
-    const manner = () => (this.#options.isByTime && this.#manner === typedIn ? undefined : this.#manner)
-    const options = { manner, isProvisional: this.#options.isProvisional }
+    const manner = () =>
+      this.#document.context.undoGrouping === 'time' && this.#manner === typedIn ? undefined : this.#manner
+    const isProvisional = (time: number) =>
+      !!this.#document.replica.state?.pending.some(({ timeMicros }) => timeMicros === time)
+    const options = { manner, isProvisional }
     try {
-      return doc.undoManager(steps === undefined ? options : { ...options, steps }) as GestureUndoManager
+      return undoManagerOf(doc, steps === undefined ? options : { ...options, steps }) as GestureUndoManager
     } catch {
       // Start with an empty history: the saved steps are damaged, or belong to another state of the document.
-      return doc.undoManager(options) as GestureUndoManager
+      return undoManagerOf(doc, options) as GestureUndoManager
     }
+  }
+
+  get #name(): string {
+    return undoName(this.#document.replicas.context.scope, this.#document.id)
+  }
+
+  /** Returns the storage for undo steps, or undefined if there is none. */
+  async #shelf(): Promise<Shelf | undefined> {
+    const { context, id } = this.#document
+    const store = context.shelf ? undefined : (await context.storage())?.store
+    const shelf: Shelf | undefined = store
+      ? { read: (name) => store.value(name), write: (name, text) => store.setValue(name, text) }
+      : context.shelf
+    return shelf && (contentCipherOf(context, id)?.shelf(shelf) ?? shelf)
   }
 
   /** Reads the saved steps. Rejects if they are unreadable. */
   async #read(): Promise<KeptSteps | undefined> {
-    const shelf = await this.#options.shelf()
-    const text = await shelf?.read(this.#options.name)
+    const shelf = await this.#shelf()
+    const text = await shelf?.read(this.#name)
     return text === undefined ? undefined : (JSON.parse(text) as KeptSteps)
   }
 
@@ -161,22 +163,25 @@ export class UndoHistory {
     if (this.#manager === undefined) return
     // Create the undo manager for a replaced document now, so that it records the next change.
     this.#current(gone)
-    this.#cancel ??= this.#options.host.setTimer(this.#options.limits.markDelayMs, () => void this.flush())
+    this.#cancel ??= this.#document.context.host.setTimer(
+      this.#document.context.limits.markDelayMs,
+      () => void this.flush(),
+    )
   }
 
   /** Clears the history after an earlier version was restored, unless edits are pending or a step is open. */
-  restored(replica: { readonly pending: number }): void {
-    if (replica.pending === 0 && !this.#manager?.isStepOpen) this.#manager?.clear()
+  restored(): void {
+    if (this.#document.replica.pending === 0 && !this.#manager?.isStepOpen) this.#manager?.clear()
   }
 
   /**
    * Schedules a fix for counters that were doubled because two users restored them by undo. Skipped while edits are
    * pending: the fix removes one of the two restored amounts, and discarding a pending undo could remove the other.
    */
-  repair(doc: { change(mutate: () => void): unknown }, replica: { readonly pending: number }): void {
+  repair(): void {
     if (!this.#manager?.needsRepair) return
     Promise.resolve()
-      .then(() => replica.pending === 0 && doc.change(() => this.#manager?.repair()))
+      .then(() => this.#document.replica.pending === 0 && this.#document.change(() => this.#manager?.repair()))
       .catch(() => {
         // Ignore a document that is not writable: the next change retries, and the other user applies the same fix.
       })
@@ -188,8 +193,8 @@ export class UndoHistory {
     this.#cancel()
     this.#cancel = undefined
     try {
-      const shelf = await this.#options.shelf()
-      await shelf?.write(this.#options.name, this.#text())
+      const shelf = await this.#shelf()
+      await shelf?.write(this.#name, this.#text())
     } catch {
       // Ignore write errors: the steps stay in memory, and are written again after the next edit.
     }
@@ -197,9 +202,9 @@ export class UndoHistory {
 
   /** Serializes as many of the most recent steps as the limits allow. */
   #text(): string | undefined {
-    const { undoStepsMax, undoTextLengthMax } = this.#options.limits
+    const { undoStepsMax, undoTextLengthMax } = this.#document.context.limits
     for (let most = undoStepsMax; most >= 1; most = Math.floor(most / 2)) {
-      const kept: KeptSteps = { life: this.#options.doc().incarnation, steps: this.#current().steps(most) }
+      const kept: KeptSteps = { life: this.#document.replica.doc.incarnation, steps: this.#current().steps(most) }
       const text = JSON.stringify(kept)
       if (text.length <= undoTextLengthMax) return text
     }

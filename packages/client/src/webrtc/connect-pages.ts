@@ -1,5 +1,7 @@
 /** Attaches direct connections to a client. */
+
 import { refuse } from '@joinery/http-client/common'
+import { hookOf } from '../client/features.ts'
 import { randomName } from '../client/host.ts'
 import { Watched } from '../client/listeners.ts'
 import { partsOf } from '../client/parts.ts'
@@ -22,9 +24,9 @@ const LIMIT_MAX = 2 ** 31 - 1
  * continues through the server.
  */
 export function connectPages(client: Client, options: PageConnectionsOptions = {}): PageConnections {
-  const { context } = partsOf(client)
+  const { context, features, attach } = partsOf(client)
   const { RTCPeerConnection: Connection = globalThis.RTCPeerConnection, iceTransportPolicy = 'all' } = options
-  if (context.keepsPresence) refuse('CLIENT_ARGUMENT', 'connectPages() was already called for this client')
+  if (hookOf(features, 'keepsPresence')) refuse('CLIENT_ARGUMENT', 'connectPages() was already called for this client')
   if (iceTransportPolicy !== 'all' && iceTransportPolicy !== 'relay') {
     refuse('CLIENT_ARGUMENT', 'iceTransportPolicy must be "all" or "relay"')
   }
@@ -49,7 +51,7 @@ export function connectPages(client: Client, options: PageConnectionsOptions = {
   const source: Source = (document) => (supported ? rooms.open(document, courier(document)) : {})
   // Also without WebRTC, because the storage may hold provisional changes.
   addSource(client, source, { courier, waitMsMax: options.waitMsMax })
-  keepPresence(context)
+  attach(keepPresence())
   return {
     get status() {
       return status.value

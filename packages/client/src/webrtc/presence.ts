@@ -1,6 +1,5 @@
 /** Merges the presence from the server with that from direct connections, so that each device appears once. */
-import type { ClientContext } from '../client/context.ts'
-import { partsOfDocument } from '../document/parts.ts'
+import type { ClientFeature } from '../client/parts.ts'
 import type { PeerState } from '../presence/presence-state.ts'
 
 export const ABSENT: Uint8Array = new Uint8Array(0)
@@ -33,15 +32,15 @@ export class MergedPresence {
 }
 
 /** Makes the documents of a client send presence, and keep direct states, while the server is unreachable. */
-export function keepPresence(context: ClientContext): void {
+export function keepPresence(): ClientFeature {
   let hasTried = false
-  Object.assign(context, {
+  return {
     // During the first attempt to connect, it is not yet known to which user the presence belongs.
-    keepsPresence: ({ facade, isReady, turn }, connection) => {
-      hasTried ||= connection !== 'connecting'
-      return hasTried && isReady && !turn.isOver && !partsOfDocument(facade).isClosed
+    keepsPresence({ options, isReady, turn, isClosed }) {
+      hasTried ||= options.connection() !== 'connecting'
+      return hasTried && isReady && !turn.isOver && !isClosed
     },
-  } satisfies Partial<ClientContext>)
+  }
 }
 
 function absent(peer: PeerState): PeerState {

@@ -25,7 +25,7 @@ import { type ChangeRecord, checkIncarnation, checkNote, copyOf } from './change
 import { ChangeWriter, NO_NOTE } from './change-writer.ts'
 import type { ApplyOptions, ApplyResult, ChangeOptions, DocEvent, NewDocOptions, Observed } from './doc-types.ts'
 import { findContainer } from './find.ts'
-import { PAST_ACTOR, replay } from './history.ts'
+import { includes, PAST_ACTOR, patchesOf, replay } from './history.ts'
 import { Replica } from './replica.ts'
 import { type FieldSpecs, type Fields, type JsonOf, type Schema, struct, typesIn } from './schema.ts'
 import { encodeSnapshot } from './snapshot.ts'
@@ -273,4 +273,15 @@ export function docAt<S extends FieldSpecs, D extends BareDoc<S, JsonValue>>(
   const past = new Class({ actor, incarnation, keepUnknownTypes: true, types: site.types, schema } as NewDocOptions<S>)
   replay(past, partsAt(doc, version))
   return past
+}
+
+/** See `SchemaDoc.diff`. */
+export function diffOf<S extends FieldSpecs>(
+  doc: BareDoc<S, JsonValue>,
+  from: VersionVector,
+  to: VersionVector,
+): readonly Patch[] {
+  if (!includes(to, from)) refuse('CORE_PRECONDITION_FAILED', 'the versions are out of order')
+  const changes = doc[$.replica].history.changesUpTo(to)
+  return patchesOf(docAt(doc, from, BareDoc<S>), changes)
 }

@@ -1,6 +1,8 @@
 /** Connects the parts that keep a decrypted document and its carrier in step, and starts and closes them. */
+
 import type { FieldSpecs, SchemaDoc } from '@joinery/core'
 import type { ClientContext, ReplicaOptions } from '../../client/context.ts'
+import { hookOf } from '../../client/features.ts'
 import { Listeners } from '../../client/listeners.ts'
 import type { DocReplica } from '../../client/storage-provider.ts'
 import { mayWrite } from '../../document/access.ts'
@@ -74,7 +76,7 @@ export class Bridge<S extends FieldSpecs> {
       carrier: () => this.carrier,
       onSealed: (...sealed) => this.inbox.noteOwn(...sealed),
     })
-    this.unconfirmed = options.context.extend && new Unconfirmed(this)
+    this.unconfirmed = hookOf(options.context.features, 'takesProvisional') && new Unconfirmed(this)
     const carrierOptions: CarrierOptions<CarrierFields> = {
       ...options,
       content: this.unconfirmed,

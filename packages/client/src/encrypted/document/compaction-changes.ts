@@ -1,5 +1,7 @@
 /** Recognizes the changes of a carrier that only compact it, and so are nobody's edits. */
+
 import { CoreError, type Patch } from '@joinery/core'
+import { diffOf } from '@joinery/core/internal'
 import type { DocReplica } from '../../client/storage-provider.ts'
 import { type Contents, storedVersion } from '../../local/replica-state.ts'
 import { type Carrier, type CarrierFields, ENVELOPES, envelopeAt, idOf, REVISION } from '../content/carrier.ts'
@@ -32,7 +34,7 @@ export function onlyCompactionIsUnsent({ state, pending, isLive, held }: DocRepl
 function isCompactionAt({ doc, pending }: Contents<CarrierFields>, index: number): boolean {
   const before = (at: number) => storedVersion({ doc, pending: pending.slice(at) })
   try {
-    return isCompaction(doc.root, doc.diff(before(index), before(index + 1)))
+    return isCompaction(doc.root, diffOf(doc, before(index), before(index + 1)))
   } catch (error) {
     // The history does not go back far enough, so the change may be an edit.
     if (error instanceof CoreError) return false

@@ -1,5 +1,7 @@
 /** Tracks what has changed in a carrier, and opens its key log and envelopes. */
-import { type ChangeRecord, CoreError, type JsonValue, openSnapshot, type SchemaDoc } from '@joinery/core'
+
+import { type ChangeRecord, CoreError, type JsonValue, openSnapshot } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import { randomBytes } from '@noble/hashes/utils.js'
 import type { LiveDocEvent } from '../../document/types.ts'
 import {
@@ -23,7 +25,7 @@ import { DocumentKeys, writtenEpochs } from '../keys/document-keys.ts'
 import { type Decision, Trust } from '../keys/trust.ts'
 import type { EncryptionState } from '../types.ts'
 
-type CarrierDoc = SchemaDoc<CarrierFields, JsonValue>
+type CarrierDoc = BareDoc<CarrierFields, JsonValue>
 
 /** The result of one pass over the carrier. */
 export interface Reading {

@@ -4,7 +4,6 @@ import { formatOf } from '@joinery/core/format-2'
 import { inTurns, watchCopies } from '@joinery/core/internal'
 import type { Round } from '@joinery/core/internal/forward-rounds'
 import { randomBytes } from '@noble/hashes/utils.js'
-import type { ClientContext } from '../../client/context.ts'
 import { loadLater } from '../../full/load-later.ts'
 import { INCARNATION } from '../content/parts.ts'
 import { replay, type Step } from '../content/replay.ts'
@@ -19,7 +18,7 @@ const FAILURES_MAX = 3
 
 export class Repairer<S extends FieldSpecs> implements Repairs {
   readonly #bridge: Bridge<S>
-  readonly #migrate: ClientContext['migrate']
+  readonly #migrate: (id: string, change: Uint8Array) => Promise<void>
   readonly #serial = new Serial()
   /** Counts the signs of a missed edit. */
   #alerts = 0
@@ -28,7 +27,7 @@ export class Repairer<S extends FieldSpecs> implements Repairs {
   #stopWaiting: (() => void) | undefined
 
   /** @param migrate submits a migration of the carrier. */
-  constructor(bridge: Bridge<S>, migrate: ClientContext['migrate']) {
+  constructor(bridge: Bridge<S>, migrate: (id: string, change: Uint8Array) => Promise<void>) {
     this.#migrate = migrate
     this.#bridge = bridge
   }

@@ -4,18 +4,17 @@ import { idRangesOf, joinPatches } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import { fetchVersion } from '@joinery/http-client/internal'
-import type { ClientContext } from '../../client/context.ts'
 import type { EncryptedReplica } from '../document/replica.ts'
 import { request } from '../requests.ts'
 import { type Edit, Past } from './past.ts'
 
 type Replica = EncryptedReplica<FieldSpecs>
-type Read = ClientContext['readHistory']
+type Read = (query: HistoryQuery) => Promise<HistoryPage>
 type Run = [Edit, ...Edit[]]
 
 /** Skips pages that have nothing to show, such as those with only compaction and key log entries. */
 export async function decryptHistory(replica: Replica, read: Read, query: HistoryQuery): Promise<HistoryPage> {
-  const { entries: stored, next } = await read(replica.bridge.options.id, { ...query, ids: false })
+  const { entries: stored, next } = await read({ ...query, ids: false })
   const oldest = stored.at(-1)
   const past = await Past.load(replica, oldest && (await carrierBefore(replica, read, oldest)))
   const entries: HistoryEntry[] = []
@@ -37,7 +36,7 @@ async function carrierBefore(replica: Replica, read: Read, entry: HistoryEntry):
   } catch (error) {
     if (!(error instanceof ClientError && error.problem?.code === 'VERSION_GONE')) throw error
     // If the whole entry is still in the log, the version was not compacted: it is of a deleted document.
-    const { entries } = await read(id, { before: entry.version + 1, limit: 1, together: entry.authors !== undefined })
+    const { entries } = await read({ before: entry.version + 1, limit: 1, together: entry.authors !== undefined })
     if (entries[0]?.changes !== entry.changes) throw error
     return undefined
   }

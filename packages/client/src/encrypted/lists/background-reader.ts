@@ -1,5 +1,7 @@
 /** Opens documents for lists, and gives way whenever the application opens or forgets one. */
+
 import type { FieldSpecs } from '@joinery/core'
+import type { ClientParts } from '../../client/parts.ts'
 import type { Documents } from '../../document/documents.ts'
 import type { ListRequest } from '../../lists/device-lists.ts'
 import { replicaOfDocument } from '../client-encryption.ts'
@@ -9,17 +11,9 @@ export class BackgroundReader {
   readonly #documents: Documents
   readonly #held = new Map<string, ReturnType<ListRequest['open']>>()
 
-  constructor(documents: Documents) {
+  constructor({ documents, attach }: ClientParts) {
     this.#documents = documents
-    const [open, remove] = [documents.open.bind(documents), documents.remove.bind(documents)]
-    documents.open = (id, schema, options) => {
-      this.#release(id)
-      return open(id, schema, options)
-    }
-    documents.remove = (id, run) => {
-      this.#release(id)
-      return remove(id, run)
-    }
+    attach({ giveWay: (id) => this.#release(id) })
   }
 
   /** Calls `use` once the server has sent or refused the document, unless it is closed before. */

@@ -1,5 +1,5 @@
 /** Takes over the lists of a client that may include encrypted documents. */
-import type { Documents } from '../../document/documents.ts'
+import type { ClientParts } from '../../client/parts.ts'
 import type { DeviceLists, ListRequest } from '../../lists/device-lists.ts'
 import type { ClientEncryption } from '../client-encryption.ts'
 import type { EncryptionOptions } from '../types.ts'
@@ -9,11 +9,12 @@ import { RowSource } from './row-source.ts'
 
 export function encryptedLists(
   encryption: ClientEncryption,
-  documents: Documents,
+  parts: ClientParts,
   selected: EncryptionOptions['documents'],
 ): DeviceLists {
   const { isEncrypted } = encryption
-  const reader = new BackgroundReader(documents)
+  const { documents } = parts
+  const reader = new BackgroundReader(parts)
   const sources = new Map<string, RowSource>()
 
   function sourceFor(request: ListRequest): RowSource {

@@ -1,0 +1,51 @@
+/** Sends the HTTP requests of a client's features with its credentials. */
+import { ClientError, type Fetch, systemFetch } from '@joinery/http-client/common'
+import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
+import { hookOf } from '../client/features.ts'
+import type { ClientOptions } from '../client/types.ts'
+import type { Connections, ConnectionsOptions } from './connections.ts'
+
+/** Calls `send` with the server URL and the current credential. If that is rejected, retries once with a new one. */
+export async function request<A>(
+  send: (options: DocumentRequestOptions) => Promise<A>,
+  options: ClientOptions & Pick<ConnectionsOptions, 'host' | 'limits' | 'features'>,
+  connections: Connections,
+): Promise<A> {
+  const { url, tenant, nodeId, host, limits, fetch = systemFetch } = options
+  const { subject, auth } = connections
+  const offline = hookOf(options.features, 'offline')
+  if (offline) throw offline
+  const attempt = (): Promise<A> =>
+    send({
+      url,
+      tenant,
+      nodeId,
+      host,
+      // `send` may load code first, during which a new client gets its key.
+      get apiKey() {
+        return connections.key || undefined
+      },
+      fetch: subject ? onlyAs(subject, fetch) : fetch,
+      requestTimeoutMs: limits.deleteTimeoutMs,
+    })
+  try {
+    return await attempt()
+  } catch (error) {
+    // If the key was rejected, retry with a new one: it may have expired since the connection was opened.
+    const isRefused = error instanceof ClientError && error.problem?.code === 'UNAUTHENTICATED'
+    if (!isRefused || typeof auth !== 'function') throw error
+    connections.key = await auth()
+    return attempt()
+  }
+}
+
+/**
+ * Wraps `fetch` so that the server refuses requests authenticated as anyone but `subject`; only the server knows who
+ * owns a cookie or token. Uses an `Accept` parameter, which older servers ignore and any origin may send.
+ */
+function onlyAs(subject: string, fetch: Fetch): Fetch {
+  return (url, init) => {
+    const Accept = `${init.headers.Accept ?? '*/*'};by=${encodeURIComponent(subject)}`
+    return fetch(url, { ...init, headers: { ...init.headers, Accept } })
+  }
+}

@@ -1,0 +1,44 @@
+/** What one feature adds to one document handle. Its functions are called without `this`. */
+import type { FieldSpecs, Path, RootFields } from '@joinery/core'
+import type { ClientError } from '@joinery/http-client/common'
+import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
+import type { ReplicaOptions } from '../client/context.ts'
+import type { DocPresence } from './presence-types.ts'
+import type { DocUndo, EditOptions, OpenOptions } from './types.ts'
+
+type Events = ReplicaOptions<FieldSpecs>
+
+export interface HandlePart extends Partial<Pick<Events, 'onPeers' | 'onEvent'>> {
+  readonly presence?: DocPresence
+  readonly migration?: MigrationStatus | undefined
+  undo?(): DocUndo
+  select?(what: Path | ((root: RootFields<FieldSpecs>) => unknown), listener: (value: unknown) => void): () => void
+  history?(query: HistoryQuery): Promise<HistoryPage>
+  /** Called for each `client.open`. */
+  open?(options: OpenOptions): void
+  /** Called once a replica has loaded. `ready` waits for the result. */
+  load?(): Promise<void>
+  /** Wraps the making of a change. */
+  change?(run: () => boolean, options: EditOptions): boolean
+  /** Wraps the call of the application's listeners. */
+  emit?(run: () => void, ...event: Parameters<Events['onChange']>): void
+  /** Called when the connection or the document may have changed. */
+  touch?(): void
+  /** Called when another user has signed in. */
+  changeUser?(): void
+  /** Called once that user's copy is shown. */
+  onSwitch?(): void
+  /** The replica stays open until the result has resolved. */
+  close?(): Promise<void> | void
+}
+
+export interface MigrationStatus {
+  /** Whether the document still needs a migration. */
+  readonly isBehind: boolean
+  /** Whether `loaded` must wait while the client is online. */
+  readonly isWaiting: boolean
+  /** The error with which `loaded` rejects. */
+  readonly error?: ClientError | undefined
+  /** An error despite which the document is usable. */
+  failure?: ClientError | undefined
+}

@@ -1,0 +1,38 @@
+/** The hooks through which features take part in a replica. */
+import type { FieldSpecs } from '@joinery/core'
+import type { ClientContext, ReplicaOptions } from '../client/context.ts'
+import type { LocalCopy } from '../local/local-copy.ts'
+import type { ParkedEdits } from '../refusals/parked-edits.ts'
+import type { ReplicaExtension } from './extension.ts'
+import type { Subscription, SubscriptionHooks } from './subscription.ts'
+
+/** What a replica offers the features that take part in it. */
+export interface ReplicaParts<S extends FieldSpecs> {
+  readonly copy: LocalCopy<S>
+  readonly parked: ParkedEdits<S>
+  readonly subscription: Subscription<S>
+  readonly onStatus: () => void
+}
+
+/** Rewrites the pending edits of one replica. Functions that replace its state also subscribe again. */
+export interface Recovery {
+  /** Corrects timestamps that the server has refused. Returns false if the history is too short. */
+  retime(): boolean
+  /**
+   * Corrects the timestamps of edits made before the clock was first compared with the server's. Returns whether it has
+   * replaced the state. @param isLoaded whether the state has just come from the storage.
+   */
+  correctTimes(isLoaded?: true): boolean
+  /** Returns false if the edit cannot be sent ahead of the others. */
+  retryFirst(id: string): Promise<boolean>
+  discard(id?: string): Promise<void>
+  /** Called when the application is about to learn of a refusal. */
+  onRefusal(): void
+}
+
+export interface ReplicaHooks extends SubscriptionHooks {
+  recovery?<S extends FieldSpecs>(parts: ReplicaParts<S>, context: ClientContext): Recovery
+  /** Discards refused edits if there is no `recovery`. */
+  discard?<S extends FieldSpecs>(parts: ReplicaParts<S>, id?: string): Promise<void>
+  extend?<S extends FieldSpecs>(options: ReplicaOptions<S>, parts: ReplicaParts<S>): ReplicaExtension
+}

@@ -1,0 +1,18 @@
+/** Implements `doc.history()`. */
+import type { HistoryPage, HistoryQuery, readHistory } from '@joinery/http-client/document-requests'
+import { type ClientContext, contentCipherOf } from '../client/context.ts'
+import type { ClientFeature } from '../client/parts.ts'
+
+export function historyWith(read: typeof readHistory): ClientFeature {
+  return { handle: ({ id, context }) => ({ history: (query) => historyOf(context, id, query, read) }) }
+}
+
+export function historyOf(
+  context: ClientContext,
+  id: string,
+  query: HistoryQuery,
+  read: typeof readHistory,
+): Promise<HistoryPage> {
+  const stored = (each: HistoryQuery) => context.request((options) => read(id, each, options))
+  return contentCipherOf(context, id)?.history(stored, query) ?? stored(query)
+}

@@ -1,0 +1,34 @@
+import { refuse } from '@joinery/http-client/common'
+import { missing } from '../client/features.ts'
+import { LiveClient } from '../client/live-client.ts'
+import type { ClientFeature } from '../client/parts.ts'
+import type { Client, ClientOptions } from '../client/types.ts'
+import { countEdits, editIdOf, splitSeed } from '../local/pending-changes.ts'
+import { discard } from '../refusals/discard.ts'
+import { storedState } from '../refusals/rebuild.ts'
+import type { Feature } from './features.ts'
+
+/** Options of `createClient` from `@joinery/client/lite`. */
+export interface LiteClientOptions extends ClientOptions {
+  /** The features to include, such as `[presence, undo]`. Default: none. */
+  readonly features?: readonly Feature[]
+}
+
+/** Without `recovery`, refused edits can be discarded only together, since the others would have to be rebased. */
+const discarding: ClientFeature = {
+  discard(parts, id) {
+    const withoutEdit = () => (countEdits(parts.copy.state.pending) > 1 ? missing('recovery') : storedState(parts.copy))
+    return discard({ ...parts, tools: { editIdOf, splitSeed, storedState }, withoutEdit }, id)
+  },
+}
+
+/**
+ * Creates a client, like `createClient` from `@joinery/client`, but with the listed features only. A call that needs
+ * another one fails with `CLIENT_ARGUMENT`, and names it.
+ */
+export function createClient(options: LiteClientOptions): Client {
+  const hooks = [...new Set(options.features)].map(
+    (feature) => feature?.hooks?.() ?? refuse('CLIENT_ARGUMENT', 'import the `features` from joinery/client/lite'),
+  )
+  return new LiveClient(options, [...hooks, discarding]).facade
+}

@@ -1,0 +1,63 @@
+/** Discards refused edits. It has few imports, because `@joinery/client` loads it on demand. */
+import type { FieldSpecs } from '@joinery/core'
+import { refuse } from '@joinery/http-client/internal/errors'
+import type { SessionRefusal } from '@joinery/sync'
+import type { ReplicaParts } from '../document/replica-hooks.ts'
+import type { editIdOf, splitSeed } from '../local/pending-changes.ts'
+import type { RebuiltState } from '../local/replica-state.ts'
+import type { storedState } from './rebuild.ts'
+
+interface Refused<S extends FieldSpecs> extends ReplicaParts<S> {
+  readonly tools: {
+    readonly editIdOf: typeof editIdOf
+    readonly splitSeed: typeof splitSeed
+    readonly storedState: typeof storedState
+  }
+  /** Returns the state without one of several pending edits, or undefined if the history is too short. */
+  withoutEdit(index: number): RebuiltState<S> | undefined
+}
+
+/** @param which an edit's id, or `all`. Defaults to all parked edits and the first refused pending one. */
+export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: string): Promise<void> {
+  const { copy, parked, subscription, onStatus } = refused
+  const { refusal } = copy.state
+  const id = which === 'all' ? undefined : which
+  const index = id === undefined ? 0 : placeOf(refused, id)
+  const isWaiting = refusal !== undefined && copy.state.pending.length > 0 && index >= 0
+  const rebuilt = isWaiting && tryWithout(refused, index, which)
+  const removed = parked.remove(id)
+  const hadParked = removed.length > 0
+  if (id !== undefined && !hadParked && !isWaiting) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
+  const replaced = isWaiting ? subscription.replace(rebuilt || parkOthers(refused, index, refusal)) : undefined
+  onStatus()
+  const [isWritten] = await Promise.all([replaced, hadParked && copy.log?.unpark(removed)])
+  // Another tab has made an edit at the same moment, which the next attempt takes into account.
+  if (isWritten === false && copy.state.refusal === refusal) await discard(refused, which)
+}
+
+function tryWithout<S extends FieldSpecs>(
+  { copy, tools, withoutEdit }: Refused<S>,
+  index: number,
+  id: string | undefined,
+): RebuiltState<S> | undefined {
+  // If the document itself is refused, so are all its edits.
+  const isWhole = !copy.state.remote?.followable || copy.access?.role === 'none'
+  if (id === 'all' || (id === undefined && isWhole)) return tools.storedState(copy)
+  return withoutEdit(index)
+}
+
+function parkOthers<S extends FieldSpecs>(
+  { copy, parked, tools }: Refused<S>,
+  index: number,
+  refusal: SessionRefusal,
+): RebuiltState<S> {
+  const edits = parked.take(refusal)
+  const dropped = edits[index]?.id
+  parked.remove(dropped)
+  return { ...tools.storedState(copy), parked: edits.filter((edit) => edit.id !== dropped) }
+}
+
+/** Returns the index of a pending edit, or -1 if there is none with this id. */
+export function placeOf<S extends FieldSpecs>({ copy, tools }: Pick<Refused<S>, 'copy' | 'tools'>, id: string): number {
+  return tools.splitSeed(copy.state.pending)[1].findIndex((edit) => tools.editIdOf(edit) === id)
+}
