@@ -1,11 +1,13 @@
 /** Edits that were made on one seed, put on a document that began with another: for every type, and random seeds. */
+
 import { Doc, defineSeed, type FieldSpecs, type LwwRegister, type Seed } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { kinds, randomEdits, schemaOf } from '../../core/test/document/seeded-kinds.ts'
 import { testActor } from '../../core/test/fuzz/actors.ts'
 import type { LocalCopy } from '../src/local/local-copy.ts'
 import { localChange } from '../src/local/pending-changes.ts'
-import { ownOnTop } from '../src/seeds/seeds.ts'
+import { ParkedEdits } from '../src/refusals/parked-edits.ts'
+import { seeds } from '../src/seeds/seeds.ts'
 
 const RUNS = 4
 
@@ -30,8 +32,14 @@ test.each(kinds)('$name: a second seed is added only if an edit needs it, and no
     const edit = doc.change(randomEdits(kind, run, 2, 1 + (run % 2)))
     if (edit === undefined) continue
     const pending = [seed.change('here'), edit].map((bytes, i) => localChange(bytes, i, 'made'))
-    const copy = { seed, state: { doc, pending }, load, drawActor: () => testActor('scratch') }
-    const sent = ownOnTop(copy as unknown as LocalCopy<FieldSpecs>, server, base).pending.map(({ bytes }) => bytes)
+    const copy = {
+      seed,
+      state: { doc, pending },
+      load,
+      drawActor: () => testActor('scratch'),
+    } as unknown as LocalCopy<FieldSpecs>
+    const moved = seeds.reseed?.(copy, new ParkedEdits(copy), server, base, pending) ?? expect.fail()
+    const sent = moved.pending.map(({ bytes }) => bytes)
     const [merged, both] = [load([...base, ...sent]), load([...base, seed.change('here'), edit])]
     expect(merged.missing(), `run ${run}`).toEqual([])
     expect(load([merged.snapshot()]).toJSON(), `run ${run}`).toEqual(merged.toJSON())
