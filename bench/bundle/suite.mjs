@@ -33,7 +33,7 @@ const bundles = [
   { subject: 'joinery', has: 'the same with text', source: ours(ALL_TYPES, CLIENT) },
   {
     subject: 'joinery',
-    has: 'the same with IndexedDB, and one connection for all tabs',
+    has: 'the same with IndexedDB, shared by all tabs',
     source: ours(ALL_TYPES, `${CLIENT}\n${STORAGE}`),
   },
   {
@@ -96,7 +96,7 @@ ${markdown(table)}
 ## Small pages, split into chunks
 
 First load / all files, from the packed package, each file compressed by itself. A page shows stored content and takes edits after
-its first load. "lazy" pages import \`joinery/client/lazy\`.
+its first load. "lite" pages import \`joinery/client/lite\`.
 
 ${markdown(pages)}
 

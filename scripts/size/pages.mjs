@@ -9,8 +9,12 @@ const clients = {
       import { browserStorage, deviceId } from 'joinery/client/browser'`,
     options: OPTIONS,
   },
-  lazy: { imports: "import { browserStorage, createClient, deviceId } from 'joinery/client/lazy'", options: OPTIONS },
 }
+
+const lite = (feature) => ({
+  imports: `import { browserStorage, createClient, deviceId, ${feature} } from 'joinery/client/lite'`,
+  options: `${OPTIONS}, features: [${feature}]`,
+})
 
 const text = { types: 'text', field: 'text()', edit: 'insert(0, key)' }
 const records = { types: 'list, lww, struct', field: 'list(struct({ key: lww() }))', edit: 'create({ key })' }
@@ -27,7 +31,7 @@ const page = ({ types, field, edit }, { imports, options }) => `
 export const pages = {
   'text, no storage': page(text, clients.memory),
   'text, storage, tabs': page(text, clients.stored),
-  'text, storage, tabs, lazy': page(text, clients.lazy),
+  'text, storage, tabs, presence, lite': page(text, lite('presence')),
   'records, storage, tabs': page(records, clients.stored),
-  'records, storage, tabs, lazy': page(records, clients.lazy),
+  'records, storage, tabs, undo, lite': page(records, lite('undo')),
 }
