@@ -29,6 +29,8 @@ export class Grafting {
   readonly again: RepeatedEdits
   /** Values that are still to be compared. */
   readonly queue: Versions[] = []
+  /** Whether all values so far were lists or trees that another seed has filled with other records. */
+  isUnrelated = true
   /** The ids to which the edits added a reference. */
   readonly #referenced = new Set<string | undefined>()
   readonly #byId = new Map<string | undefined, Graft>()

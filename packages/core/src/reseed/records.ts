@@ -20,6 +20,7 @@ export function compareLists({ own, edited, stored }: Versions, grafting: Grafti
   const { again, queue } = grafting
   const [items, kept] = [elementsOf(own), new Map(elementsOf(edited).map((item) => [item.id, item]))]
   const found = match(items, elementsOf(stored), (id) => kept.has(id))
+  grafting.isUnrelated &&= found.size === 0 && stored.ids().some(isSeeded)
   for (const [i, item] of items.entries()) {
     const { id, container, value } = item
     const [other, now] = [found.get(item), kept.get(id)]
@@ -101,6 +102,8 @@ export function compareTrees({ own, edited, stored }: Versions<Tree>, grafting: 
   const itemsOf = (tree: Tree): Item[] =>
     nodesOf(tree).flatMap(({ id }) => (isSeeded(id) || !own.has(id) ? itemOf(id, contentOf(tree, id)) : []))
   for (const [a, b] of match(itemsOf(own), itemsOf(stored), (id) => !!edited?.has(id))) names.pair(a.id, b.id)
+  grafting.isUnrelated &&=
+    nodesOf(stored).some(({ id }) => isSeeded(id)) && !nodesOf(own).some(({ id }) => stored.has(names.rename(id)))
   const grafts = new Map<TreeNode | undefined, Graft>()
   for (const node of nodesOf(own)) {
     const { id, parent } = node

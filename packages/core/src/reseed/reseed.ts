@@ -35,10 +35,12 @@ export function reseed<S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Re
   if (opened.some(({ actors }) => actors.some((each) => isSeedActor(each) && each !== actor))) return addSeed(reseeding)
   const final = load(history)
   const isUpgrade = wouldUpgrade(target, history)
-  const { again, grafted }: Paired =
+  const { again, grafted, isUnrelated }: Paired =
     target.known(actor) > 0
       ? { again: new RepeatedEdits({ anchoring: anchoringIn(schema) }) }
       : pair(reseeding, final, target)
+  // An unrelated seed doubles nothing, and unlike a graft, it is added only once if several devices bring it.
+  if (grafted && isUnrelated && !isUpgrade) return addSeed(reseeding)
   const series = new RepeatedSeries<S, { bytes: Uint8Array; index: number }>({
     load: () => load([seed]),
     tools: concurrentTools(final, isSeedActor),
@@ -71,6 +73,7 @@ interface Paired {
   readonly again: RepeatedEdits
   /** The change that added the missing parts of the seed. */
   readonly grafted?: Uint8Array | undefined
+  readonly isUnrelated?: boolean
 }
 
 /** Prepares a document that lacks the seed for the edits that were made on it. */
@@ -90,7 +93,9 @@ function pair<S extends FieldSpecs>(
   const root = { own, edited, stored }
   // The edits keep their times, and must win over the seeded values that come with them.
   const timeMicros = Math.max(1, firstEdit ? openChange(firstEdit).header.timeMicros - 1 : 0)
-  return { again, grafted: target.change(() => graft(root, new Grafting(names, again, root)), { timeMicros }) }
+  const grafting = new Grafting(names, again, root)
+  const grafted = target.change(() => graft(root, grafting), { timeMicros })
+  return { again, grafted, isUnrelated: grafting.isUnrelated }
 }
 
 const renamingAnchors = (hooks: Anchoring | undefined): Anchoring | undefined =>
@@ -112,6 +117,7 @@ function compare(versions: Versions, grafting: Grafting): void {
   const { own, edited, stored } = versions
   const tag = own[$.tag]
   if (!isComposite(own)) return
+  grafting.isUnrelated &&= (tag === tags.rga || tag === tags.tree) && !stored.isBottom()
   if (tag === tags.ormap) compareMaps(versions, grafting)
   else if (tag === tags.struct && !isRichText(own)) compareFields(versions, grafting)
   else if (stored.isBottom() && isEdited(own, edited)) {

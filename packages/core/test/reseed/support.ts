@@ -23,8 +23,8 @@ export function reseeded<S extends FieldSpecs>(schema: Schema<S>, stored: Beginn
     return [seed, ...changes]
   }
   const [base, history] = [load(historyOf(stored, 'ben')).snapshot(), historyOf(own, 'ann')]
-  const { changes, failed, doc } = reseed({ history, schema, load, base: [base] })
+  const { changes, failed = [], doc } = reseed({ history, schema, load, base: [base] })
   const merged = load([base, ...changes], 'another')
-  expect(merged.toJSON()).toEqual(doc?.toJSON())
+  if (doc) expect(merged.toJSON()).toEqual(doc.toJSON())
   return { merged, failed, own: load(history), stored: load([base]) }
 }
