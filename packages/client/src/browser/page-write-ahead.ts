@@ -1,8 +1,9 @@
 /** Extends `localWriteAhead` with what a page keeps in `localStorage` while it defers its writes to IndexedDB. */
 import type { ActorId } from '@joinery/core'
-import { readUpdates, UnwrittenUpdates } from '../local/unwritten-updates.ts'
-import { type PageWriteAhead, WriteBehind } from '../local/write-behind.ts'
+import type { PageWriteAhead } from '../local/deferred-writes.ts'
 import { keysIn, localWriteAhead, prefixOf } from './local-write-ahead.ts'
+import { readUpdates, UnwrittenUpdates } from './unwritten-updates.ts'
+import { WriteBehind } from './write-behind.ts'
 
 export function pageWriteAhead(name: string, isGone: (actor: ActorId) => Promise<boolean>): PageWriteAhead | undefined {
   const edits = localWriteAhead(name, isGone)

@@ -1,5 +1,5 @@
 /** The interfaces that a platform implements to store documents and, in browsers, to coordinate tabs. */
-import type { ActorId, ChangeNote, FieldSpecs, JsonValue, Seed } from '@joinery/core'
+import type { ChangeNote, FieldSpecs, JsonValue, Seed } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
@@ -62,31 +62,6 @@ export interface TabChannel<M> {
   close(): void
 }
 
-/** A replica, as the other tabs of its document see it. @internal */
-export interface TabMember {
-  /** An actor that no other replica has had. */
-  readonly actor: ActorId
-  /** Reads what the log has gained, and writes what it lacks. */
-  sync(): void
-  /** Called when another replica has closed or crashed. */
-  onLeft(): void
-  /** Publishes the device's presence. */
-  present(state: Uint8Array): void
-}
-
-/** The other tabs that have a document open. @internal */
-export interface DocumentTabs {
-  /** Waits until no other tab reads or writes the stored document. Returns a function that releases the lock. */
-  lock(): Promise<() => void>
-  /** Says that the stored document has changed. */
-  announce(): void
-  /** Locks an actor until `close`. Resolves to false if it is in use. */
-  claim(actor: ActorId): Promise<boolean>
-  /** Sets this tab's presence. */
-  present(state: Uint8Array): void
-  close(): void
-}
-
 /** A client that sends the edits which other tabs leave. @internal */
 export interface TabWatcher {
   /** Unique among all tabs. */
@@ -107,8 +82,6 @@ export interface Tabs {
   onOnline?(listener: () => void): () => void
   /** @internal */
   channel?<M>(topic: string, listener: (message: M) => void): TabChannel<M>
-  /** @internal */
-  join?(scope: string, id: string, member: TabMember): Promise<DocumentTabs>
   /** Resolves to a function that calls `onEdits` in the other tabs. @internal */
   watch?(watcher: TabWatcher): Promise<(id: string) => void>
   /** Releases all locks and channels. @internal */

@@ -73,5 +73,10 @@ export function carry<S extends FieldSpecs>(
   }
   let failed = edits
   for (let count = Infinity; failed.length < count; failed = failed.filter(fails)) count = failed.length
-  return { updates, kept: [...kept.values()], failed: failed.filter(({ actor }) => isOfNode(actor, node)) }
+  return {
+    // Updates that all wait for their dependencies do not make a document.
+    updates: doc.version().size > 0 ? updates : [],
+    kept: [...kept.values()],
+    failed: failed.filter(({ actor }) => isOfNode(actor, node)),
+  }
 }

@@ -27,13 +27,13 @@ import type { LiveDocEvent } from '../document/types.ts'
 import { refusedError } from '../refusals/refused-error.ts'
 import { isReadyFor } from './carry.ts'
 import type { CopyObserver } from './copy-observer.ts'
+import type { DeferredWrites } from './deferred-writes.ts'
 import type { LogSource, LogWriter } from './log-writer.ts'
 import { type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
 import type { DocFacts } from './records.ts'
 import { baseSnapshotOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
 import { SaveWaiters } from './save-waiters.ts'
 import { writePosition } from './stored-log.ts'
-import type { WriteBehind } from './write-behind.ts'
 
 const RESET: LiveDocEvent = { origin: 'reset', patches: [] }
 
@@ -54,7 +54,7 @@ export class LocalCopy<S extends FieldSpecs> {
   #made = 0
   declare extension?: ReplicaExtension | undefined
   /** Decides when the log is written. Set only in browsers. */
-  behind: WriteBehind<S> | undefined
+  behind: DeferredWrites | undefined
   readonly observers: Set<CopyObserver<S>> = new Set()
   storedAtMs: number | undefined
   /** Whether this device has ever received the server's copy, or learned that there is none. */

@@ -66,7 +66,6 @@ export class LogWriter {
   /** The last counter that the server has acknowledged, by actor. */
   readonly #stored = new Map<ActorId, number>()
   #saves = 0
-  #cancelDelay: (() => void) | undefined
   #cancelMark: (() => void) | undefined
 
   constructor(options: LogWriterOptions) {
@@ -82,8 +81,6 @@ export class LogWriter {
 
   /** Writes everything outstanding, and resolves when that is done. */
   write(): Promise<void> {
-    this.#cancelDelay?.()
-    this.#cancelDelay = undefined
     return this.loop.request()
   }
 
@@ -93,10 +90,8 @@ export class LogWriter {
     void this.write()
   }
 
-  /** Queues an entry for the next write, which happens within `markDelayMs`. */
+  /** Queues an entry for the next round, without starting one. */
   defer(entry: NewEntry, onWritten: () => void): void {
-    const { host, limits } = this.#options
-    this.#cancelDelay ??= host.setTimer(limits.markDelayMs, () => void this.write())
     this.#queued.push(entry)
     this.#onWritten.push(onWritten)
   }
@@ -158,7 +153,6 @@ export class LogWriter {
   /** Resolves when everything so far is written. Rejects with `CLIENT_STORAGE` if an edit was abandoned. */
   async flush(): Promise<void> {
     if (this.#cancelMark) void this.save()
-    if (this.#cancelDelay) void this.write()
     while (this.loop.running) await this.loop.running
     if (this.loop.failures && this.#hasEdits) refuse('CLIENT_STORAGE', 'the document was closed with unsaved edits')
   }

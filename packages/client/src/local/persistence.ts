@@ -1,18 +1,17 @@
 /** Keeps a replica and its stored document in step, while other tabs write to that document too. */
-import type { FieldSpecs } from '@joinery/core'
+import type { ActorId, FieldSpecs } from '@joinery/core'
 import type { ReplicaOptions } from '../client/context.ts'
-import type { DocumentTabs, OpenStorage } from '../client/storage-provider.ts'
+import type { OpenStorage, Tabs } from '../client/storage-provider.ts'
 import type { ParkedEdits } from '../refusals/parked-edits.ts'
 import { refusedError } from '../refusals/refused-error.ts'
-import { absorb } from './absorb.ts'
 import { loadRecord, loadReplica } from './load.ts'
 import type { LocalCopy } from './local-copy.ts'
 import { LogWriter } from './log-writer.ts'
 import { type Claim, mergeStored } from './merge.ts'
-import { editIdOf, localChange } from './pending-changes.ts'
-import { actorsOf, type DocRecord, leftName } from './records.ts'
+import { editIdOf } from './pending-changes.ts'
+import { actorsOf, type DocRecord, leftName, type ParkedEdit } from './records.ts'
 import type { ReplicaState } from './replica-state.ts'
-import { type News, StoredDocument } from './stored-document.ts'
+import { type ReadOn, StoredDocument } from './stored-document.ts'
 
 /** Granularity of the last-opened time in a document's record. */
 const OPENED_MS = 86_400_000
@@ -25,17 +24,36 @@ interface PersistenceEvents<S extends FieldSpecs> {
   present(state: Uint8Array): void
 }
 
+/** The other tabs that have a document open. */
+export interface DocumentTabs {
+  /** Waits until no other tab reads or writes the stored document. Returns a function that releases the lock. */
+  lock(): Promise<() => void>
+  readonly readOn: ReadOn
+  /** Locks an actor until `close`. Resolves to false if it is in use. */
+  claim(actor: ActorId): Promise<boolean>
+  /** Sets this tab's presence. */
+  present(state: Uint8Array): void
+  /** Returns a function that tells the other tabs if the stored document may have changed in the meantime. */
+  announcer(stored: StoredDocument): () => void
+  close(): void
+}
+
+/** The storage supplies the code for tabs, so that other clients do not bundle it. */
+export interface JoinableTabs extends Tabs {
+  join?<S extends FieldSpecs>(member: Persistence<S>): Promise<DocumentTabs>
+}
+
 export class Persistence<S extends FieldSpecs> {
   readonly log: LogWriter
   tabs: DocumentTabs | undefined
   /** Edits of closed pages either wait for changes from the server, or are due to be merged in the next round. */
   leftBehind: 'waiting' | 'due' | undefined
-  readonly #options: ReplicaOptions<S>
-  readonly #copy: LocalCopy<S>
+  readonly options: ReplicaOptions<S>
+  readonly copy: LocalCopy<S>
   readonly #parked: ParkedEdits<S>
-  readonly #events: PersistenceEvents<S>
+  readonly events: PersistenceEvents<S>
   /** Stays fixed, even if another user signs in. */
-  readonly #scope: string
+  readonly scope: string
   #storage: OpenStorage
   #stored: StoredDocument | undefined
   /** Removes the other copies of what the last merge has added to the log. */
@@ -48,12 +66,12 @@ export class Persistence<S extends FieldSpecs> {
     events: PersistenceEvents<S>,
   ) {
     const { scope, host, limits, onStorageError: onError } = options.context
-    this.#options = options
+    this.options = options
     this.#storage = storage
-    this.#copy = copy
+    this.copy = copy
     this.#parked = parked
-    this.#events = events
-    this.#scope = scope
+    this.events = events
+    this.scope = scope
     this.log = new LogWriter({
       host,
       limits,
@@ -66,11 +84,11 @@ export class Persistence<S extends FieldSpecs> {
 
   /** Loads the document, and continues under an earlier actor if one is free. */
   async load(): Promise<void> {
-    const { id, context } = this.#options
+    const { id, context } = this.options
     const storage = this.#storage
     const release = await this.#lock()
     try {
-      await this.#merge(storage, await this.#claim(await loadRecord(storage.store, this.#scope, id)))
+      await this.#merge(storage, await this.#claim(await loadRecord(storage.store, this.scope, id)))
     } finally {
       release?.()
     }
@@ -97,68 +115,36 @@ export class Persistence<S extends FieldSpecs> {
 
   /** Locks the actor of a new state, so that other tabs neither reuse it nor take its edits for left behind. */
   lockActor(): void {
-    this.tabs?.claim(this.#copy.state.actor.id).catch(() => {
+    this.tabs?.claim(this.copy.state.actor.id).catch(() => {
       // The client was closed, and makes no further edits.
     })
   }
 
   async #lock(): Promise<(() => void) | undefined> {
-    const { id, context } = this.#options
-    this.tabs ??= await context.tabs?.join?.(this.#scope, id, {
-      actor: this.#copy.state.actor.id,
-      present: this.#events.present,
-      sync: () => this.#copy.log && void this.log.write(),
-      onLeft: () =>
-        void this.#collect().catch(() => {
-          // A round reads the same data, reports the error, and is repeated until it succeeds.
-          if (this.log.loop.state === 'open') void this.recover()
-        }),
-    })
+    const tabs: JoinableTabs | undefined = this.options.context.tabs
+    this.tabs ??= await tabs?.join?.(this)
     return this.tabs?.lock()
   }
 
   /** Reusing actors keeps version vectors short. */
   async #claim(record: DocRecord | undefined): Promise<Claim | undefined> {
-    const { id, context } = this.#options
+    const { id, context } = this.options
     const { epoch: current } = this.#storage
     for (const { actor, epoch } of actorsOf(record)) {
       if (!epoch?.startsWith(current)) continue
       const suffix = epoch.slice(current.length)
-      const last = suffix ? context.writeAhead?.endOfBurst?.(this.#scope, id, actor, suffix) : 0
+      const last = suffix ? context.writeAhead?.endOfBurst?.(this.scope, id, actor, suffix) : 0
       if (last !== undefined && (await this.tabs?.claim(actor)) !== false) return [actor, last]
     }
     return undefined
-  }
-
-  /** Looks for what a tab has left behind. It may also have ended between a write and its announcement. */
-  async #collect(): Promise<void> {
-    const { id, context } = this.#options
-    const copy = this.#copy
-    // The first load may still be running.
-    const release = await this.#lock()
-    release?.()
-    if (!copy.log || this.log.loop.state !== 'open') return
-    const left = ((await context.writeAhead?.leftBehind(this.#scope, id)) ?? []).map((each) =>
-      localChange(each, 0, 'made'),
-    )
-    await this.log.write()
-    const imported = await this.#storage.store.value(leftName(this.#scope, id))
-    if (imported || left.some(({ actor, last }) => copy.state.doc.known(actor) < last)) await this.recover()
-    else copy.dropWrittenAhead(left)
   }
 
   async #round(write: (stored: StoredDocument, epoch: string) => Promise<void>): Promise<void> {
     const release = await this.#lock()
     try {
       const storage = this.#storage
-      const current = await this.#catchUp(storage)
-      const stored = current ?? (await this.#merge(storage))
-      const { record, version } = stored
-      try {
-        await write(stored, storage.epoch)
-      } finally {
-        if (record !== stored.record || version !== stored.version || this.log.loop.failures) this.tabs?.announce()
-      }
+      const stored = (await this.#catchUp(storage)) ?? (await this.#merge(storage))
+      await write(stored, storage.epoch).finally(this.tabs?.announcer(stored))
       await this.#cleanUp?.()
       this.#cleanUp = undefined
       if (this.leftBehind === 'due') void this.log.write()
@@ -173,34 +159,27 @@ export class Persistence<S extends FieldSpecs> {
     if (stored?.store !== store) return undefined
     // A failed write may have taken effect.
     const mayHaveGrown = this.tabs || this.log.loop.failures > 0
-    if (mayHaveGrown && !(await stored.read((news) => this.#absorb(news)))) return undefined
+    if (mayHaveGrown && !(await stored.catchUp(this.tabs?.readOn))) return undefined
     return this.leftBehind === 'due' && !this.log.replacement ? undefined : stored
   }
 
-  #absorb(news: News): boolean {
-    const copy = this.#copy
-    const [oldest] = copy.state.pending
-    if (!absorb(copy, news, this.#options.context.nodeId)) return false
-    this.#hear(news.record, news.parked)
-    if (oldest && !copy.state.pending.includes(oldest)) this.#events.onDelivered()
-    return true
-  }
-
-  #hear(record: DocRecord | undefined, parked: News['parked']): void {
-    const { context, type, isBackground, isPinned, onStatus } = this.#options
+  /** Takes note of the stored record, and of the parked edits if they have changed. */
+  hear(record: DocRecord | undefined, parked: readonly ParkedEdit[] | undefined): void {
+    const { context, type, isBackground, isPinned, onStatus } = this.options
     const { timed = context.clock.isKnown } = this.log.record
     const openedAtMs = (isBackground && !isPinned && record?.openedAtMs) || context.host.nowMs()
     this.log.heard({ type, ...(record ?? { ...this.log.record, timed }), openedAtMs })
-    this.#copy.hear(this.log.record)
+    this.copy.hear(this.log.record)
     if (parked) this.#parked.resume(this.log.parkedAfter(parked))
     onStatus()
   }
 
   /** Replaces the replica's state with the stored one, plus everything that the storage lacks. */
   async #merge(storage: OpenStorage, claim?: Claim): Promise<StoredDocument> {
-    const { id, context } = this.#options
+    const { id, context } = this.options
     const { writeAhead } = context
-    const [copy, scope, { store }] = [this.#copy, this.#scope, storage]
+    const { copy, scope } = this
+    const { store } = storage
     const remains = await writeAhead?.updatesLeftBehind?.(scope, id)
     const loaded = await loadReplica(storage, { id, context: { scope, writeAhead } })
     // Do not `await` below this point: an edit made in the meantime would be missed.
@@ -218,12 +197,12 @@ export class Persistence<S extends FieldSpecs> {
     this.leftBehind = waiting ? 'waiting' : undefined
     this.log.restart()
     copy.attach(this.log, scope)
-    this.#hear(loaded.found, loaded.parked)
+    this.hear(loaded.found, loaded.parked)
     for (const update of updates) this.log.receive(update, undefined)
     void this.#parked.park(parked)
     this.#report(state)
     copy.resume(state, loaded.parts)
-    this.#events.onMerged(before)
+    this.events.onMerged(before)
     if (settled.length === 0 && !remains && !loaded.imported) return stored
     this.#cleanUp = async () => {
       copy.dropWrittenAhead(settled)
@@ -238,7 +217,7 @@ export class Persistence<S extends FieldSpecs> {
 
   /** Rejects the callers of `saved()` whose edits the next state has parked or discarded. */
   #report({ doc, pending }: ReplicaState<S>): void {
-    const { own, waiters, state } = this.#copy
+    const { own, waiters, state } = this.copy
     const gone = new Set(own.filter(({ actor, last }) => doc.known(actor) < last).map(editIdOf))
     const parked = this.#parked.parked.find(({ id }) => gone.has(id))
     if (parked) waiters.rejectParked(refusedError(parked))

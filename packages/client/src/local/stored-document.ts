@@ -2,11 +2,9 @@
  * One replica's cursor in a stored document: the log of its current generation, its record, and its parked edits. The
  * caller holds the document's lock, and reads what other tabs have written before it writes.
  */
-import { checksum32 } from '@joinery/core/internal'
-import type { DocumentKey, NewEntry, Store, StoredContent } from '@joinery/sync'
-import { readContent, readLog } from '@joinery/sync/internal/device'
+import type { DocumentHead, DocumentKey, NewEntry, Store } from '@joinery/sync'
 import type { LiveLimits } from '../client/limits.ts'
-import { type LoadedReplica, loadParked, loadRecord } from './load.ts'
+import { type LoadedReplica, loadRecord } from './load.ts'
 import {
   type DocRecord,
   documentKey,
@@ -19,18 +17,10 @@ import {
 } from './records.ts'
 import { freeGeneration } from './stored-log.ts'
 
-/** What the storage has beyond the cursor. */
-export interface News extends StoredContent {
-  readonly record: DocRecord | undefined
-  /** Undefined while the log is empty. */
-  readonly incarnation: string | undefined
-  /** All parked edits, if they have changed. */
-  readonly parked: readonly ParkedEdit[] | undefined
-}
+/** Advances a cursor to the given head. Resolves to false if the document has to be loaded instead. */
+export type ReadOn = (stored: StoredDocument, record?: DocRecord, head?: DocumentHead) => Promise<boolean>
 
 type Start = Pick<LoadedReplica, 'found' | 'generation' | 'head' | 'parts'>
-
-const keyOfEntry = ({ change, attributes }: NewEntry): string => attributes + checksum32(change)
 
 export class StoredDocument {
   readonly store: Store
@@ -38,13 +28,13 @@ export class StoredDocument {
   record: DocRecord | undefined
   generation: number
   version: number
+  snapshotVersion: number
+  /** Entries that were read from the log, and are not appended again. */
+  seen: { add(entry: NewEntry): void; has(entry: NewEntry): boolean } | undefined
   readonly #scope: string
   readonly #id: string
-  #snapshotVersion: number
   /** The size of the entries after the snapshot. */
   #bytes = 0
-  /** Entries that this replica may be about to write too, such as an update that every tab has received. */
-  readonly #seen = new Map<string, Uint8Array>()
   /** Completes a switch of generations whose last write has failed, but may have taken effect. */
   #switch: { readonly generation: number; complete(): void } | undefined
 
@@ -55,46 +45,32 @@ export class StoredDocument {
     this.record = found
     this.generation = generation
     this.version = head?.version ?? 0
-    this.#snapshotVersion = head?.snapshotVersion ?? 0
-    for (const { length } of parts.slice(this.#snapshotVersion && 1)) this.#bytes += length
+    this.snapshotVersion = head?.snapshotVersion ?? 0
+    for (const { length } of parts.slice(this.snapshotVersion && 1)) this.#bytes += length
   }
 
   readonly #key = (generation = this.generation): DocumentKey => documentKey(this.#scope, this.#id, generation)
 
-  /** Passes the news to `absorb`, and advances the cursor. Returns false if the document has to be loaded instead. */
-  async read(absorb: (news: News) => boolean): Promise<boolean> {
+  /** Returns whether the cursor is at the end of the log. Otherwise the document has to be loaded again. */
+  async catchUp(readOn?: ReadOn): Promise<boolean> {
     const { store } = this
     const record = await loadRecord(store, this.#scope, this.#id)
     if (record?.generation === this.#switch?.generation) this.#switch?.complete()
     this.#switch = undefined
     if (record && record.generation > this.generation) return false
     const head = await store.head(this.#key())
-    const { version = 0, snapshotVersion = 0, incarnation } = head ?? {}
-    const content =
-      head && snapshotVersion > this.version
-        ? await readContent(store, head)
-        : { snapshot: undefined, log: head ? await readLog(store, head, { after: this.version }) : [] }
-    const parked = record?.parked === this.record?.parked ? undefined : await loadParked(store, this.#scope, this.#id)
-    const { snapshot, log } = content ?? {}
-    if (!log || !absorb({ snapshot, log, record, incarnation, parked })) return false
-    if (snapshotVersion > this.#snapshotVersion) this.#restart(snapshotVersion)
-    this.#count(log)
-    for (const entry of log) this.#seen.set(keyOfEntry(entry), entry.change)
-    this.version = version
+    if (!(readOn ? await readOn(this, record, head) : (head?.version ?? 0) === this.version)) return false
     this.record = record
     return true
   }
 
   /** Appends the entries that the log does not have yet. */
   async append(incarnation: string, all: readonly NewEntry[]): Promise<void> {
-    const entries = all.filter((entry) => {
-      const seen = this.#seen.size > 0 && this.#seen.get(keyOfEntry(entry))
-      return !(seen && isSame(seen, entry.change))
-    })
+    const entries = all.filter((entry) => !this.seen?.has(entry))
     if (entries.length === 0) return
     const kind = this.version === 0 ? 'begin' : 'append'
     await this.store.commit({ key: this.#key(), expectedVersion: this.version, kind, incarnation, entries })
-    this.#count(entries)
+    this.advance(entries)
   }
 
   /** Writes a new generation, and then the record that names it, so that a crash leaves one of the two intact. */
@@ -107,8 +83,8 @@ export class StoredDocument {
     const complete = (): void => {
       this.#switch = undefined
       this.generation = generation
-      this.#restart(0)
-      this.#count(entries)
+      this.restart(0)
+      this.advance(entries)
       onWritten()
     }
     this.#switch = { generation, complete }
@@ -139,26 +115,28 @@ export class StoredDocument {
   }
 
   isLong({ journalEntriesMax, journalBytesMax }: LiveLimits): boolean {
-    return this.version - this.#snapshotVersion > journalEntriesMax || this.#bytes > journalBytesMax
+    return this.version - this.snapshotVersion > journalEntriesMax || this.#bytes > journalBytesMax
   }
 
   /** Compacts the log into a snapshot that contains all of it. */
   async fold(incarnation: string, { change: bytes, attributes }: NewEntry): Promise<void> {
     const { version } = this
-    this.#restart(version)
+    this.restart(version)
     await this.store.compact(this.#key(), { version, incarnation, bytes, attributes }, version).catch(() => {
       // Ignore the error: the log is intact, and compaction is retried after the log has grown again.
     })
   }
 
-  #restart(snapshotVersion: number): void {
+  /** Moves the cursor to a snapshot. */
+  restart(snapshotVersion: number): void {
     this.version = snapshotVersion
-    this.#snapshotVersion = snapshotVersion
+    this.snapshotVersion = snapshotVersion
     this.#bytes = 0
-    this.#seen.clear()
+    this.seen = undefined
   }
 
-  #count(entries: readonly NewEntry[]): void {
+  /** Moves the cursor past entries. */
+  advance(entries: readonly NewEntry[]): void {
     this.version += entries.length
     for (const { change } of entries) this.#bytes += change.length
   }

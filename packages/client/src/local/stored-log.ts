@@ -1,4 +1,4 @@
-/** Reads a document's stored log, which the previous leader may still be compacting, and finds free generations. */
+/** Reads a document's stored log, which another tab may be compacting, and finds free generations. */
 import type { DocumentHead, DocumentKey, Position, Store, StoredContent } from '@joinery/sync'
 import { readConsistently, readContent } from '@joinery/sync/internal/device'
 

@@ -1,15 +1,21 @@
 /** Connects the replicas that have one document open. They exchange its content only through the stored log. */
-import type { ActorId } from '@joinery/core'
-import type { DocumentTabs, TabMember } from '../client/storage-provider.ts'
+import type { ActorId, FieldSpecs } from '@joinery/core'
+import type { AuthorName } from '@joinery/sync'
+import type { TabChannel } from '../client/storage-provider.ts'
+import type { DocumentTabs, Persistence } from '../local/persistence.ts'
+import type { ReadOn, StoredDocument } from '../local/stored-document.ts'
 import { type Bus, logLock } from './bus.ts'
 import { DevicePresence } from './presence.ts'
+import { collect, readOn } from './read-on.ts'
 
 interface Message {
   /** The sender's first actor, which stays locked for as long as the sender is open. */
   readonly from: ActorId
   /** The rank of the sender's presence. */
   readonly rank: number
-  readonly hasWritten: boolean
+  readonly hasWritten?: true
+  /** A tab may read a change from the log before its own connection has named the author. */
+  readonly authors?: readonly AuthorName[]
 }
 
 /** Returns the name of the lock that all replicas of a document hold in shared mode. */
@@ -25,49 +31,103 @@ export function announceLeft(bus: Bus, scope: string, id: string): void {
   outboxes.close()
 }
 
-export async function joinDocument(bus: Bus, scope: string, id: string, member: TabMember): Promise<DocumentTabs> {
-  const { actor: self } = member
-  const releases = await Promise.all([bus.hold(openLock(scope, id), { mode: 'shared' }), bus.hold(`actor/${self}`)])
-  const held = new Set(releases)
-  const post = (hasWritten = false): void => channel.post({ from: self, rank: presence.rank, hasWritten })
-  const presence = new DevicePresence(self, member.present, post)
+export async function joinDocument<S extends FieldSpecs>(bus: Bus, member: Persistence<S>): Promise<DocumentTabs> {
+  const self = member.copy.state.actor.id
+  const open = bus.hold(openLock(member.scope, member.options.id), { mode: 'shared' })
+  return new SharedDocument(bus, member, self, await Promise.all([open, bus.hold(`actor/${self}`)]))
+}
 
-  async function watch(other: ActorId): Promise<void> {
-    const release = await bus.hold(`actor/${other}`, { mode: 'shared' }).catch(() => {
-      // Closing this tab aborts the wait.
-    })
-    release?.()
-    if (!release || held.size === 0) return
-    presence.hear(other, undefined)
-    member.onLeft()
+class SharedDocument<S extends FieldSpecs> implements DocumentTabs {
+  readonly #bus: Bus
+  readonly #member: Persistence<S>
+  readonly #self: ActorId
+  readonly #name: string
+  /** Releases the replica's locks. Empty once it is closed. */
+  readonly #held: (() => void)[]
+  readonly #presence: DevicePresence
+  readonly #channel: TabChannel<Message>
+  #toldAuthors: readonly AuthorName[] | undefined
+  /** The number of closed tabs whose edits have not been looked for. */
+  #departures = 0
+
+  constructor(bus: Bus, member: Persistence<S>, self: ActorId, held: (() => void)[]) {
+    this.#bus = bus
+    this.#member = member
+    this.#self = self
+    this.#held = held
+    this.#name = logLock(member.scope, member.options.id)
+    this.#presence = new DevicePresence(self, member.events.present, () => this.#post())
+    this.#channel = bus.channel<Message>(this.#name, (message) => this.#hear(message))
+    this.#post()
   }
 
-  const channel = bus.channel<Message>(logLock(scope, id), ({ from, rank, hasWritten }) => {
-    const isNew = !presence.others.has(from)
-    presence.hear(from, rank)
+  lock(): Promise<() => void> {
+    return this.#bus.hold(this.#name)
+  }
+
+  readonly readOn: ReadOn = async (stored, record, head) => {
+    const departures = this.#departures
+    if (!(await readOn(this.#member, stored, record, head))) return false
+    if (departures > 0) await collect(this.#member, stored.store)
+    this.#departures -= departures
+    return true
+  }
+
+  announcer(stored: StoredDocument): () => void {
+    const { record, version } = stored
+    const { copy, log } = this.#member
+    const authors = copy.authors.all
+    if (authors !== this.#toldAuthors) this.#post({ authors })
+    this.#toldAuthors = authors
+    return () => {
+      if (record !== stored.record || version !== stored.version || log.loop.failures) this.#post({ hasWritten: true })
+    }
+  }
+
+  present(state: Uint8Array): void {
+    this.#presence.set(state)
+  }
+
+  async claim(actor: ActorId): Promise<boolean> {
+    const release = await this.#bus.hold(`actor/${actor}`, { ifAvailable: true })
+    if (this.#held.length === 0) release?.()
+    else if (release) this.#held.push(release)
+    return !!release
+  }
+
+  close(): void {
+    this.#channel.close()
+    for (const release of this.#held.splice(0).reverse()) release()
+  }
+
+  #post(news?: Partial<Message>): void {
+    this.#channel.post({ from: this.#self, rank: this.#presence.rank, ...news })
+  }
+
+  #hear({ from, rank, hasWritten, authors }: Message): void {
+    const { copy, log } = this.#member
+    const isNew = !this.#presence.others.has(from)
+    this.#presence.hear(from, rank)
+    const unknown = authors?.filter((a) => !copy.authors.all.some((b) => a.first === b.first && a.actor === b.actor))
+    if (unknown?.length) copy.authors.add(unknown)
     if (isNew) {
-      void watch(from)
-      post()
+      this.#watch(from).catch(() => {
+        // Closing this tab aborts the wait.
+      })
+      this.#post({ authors: copy.authors.all })
     }
     // A new tab needs the edits whose commit has been deferred.
-    if (isNew || hasWritten) member.sync()
-  })
-  post()
+    if (copy.log && (isNew || hasWritten)) void log.write()
+  }
 
-  return {
-    lock: () => bus.hold(logLock(scope, id)),
-    announce: () => post(true),
-    present: (state) => presence.set(state),
-    async claim(actor) {
-      const release = await bus.hold(`actor/${actor}`, { ifAvailable: true })
-      if (held.size === 0) release?.()
-      else if (release) held.add(release)
-      return release !== undefined
-    },
-    close() {
-      channel.close()
-      for (const release of [...held].reverse()) release()
-      held.clear()
-    },
+  /** Starts a round when a tab has closed. It may have left edits, or ended between a write and its announcement. */
+  async #watch(other: ActorId): Promise<void> {
+    const { copy, log } = this.#member
+    // The second lock waits for this replica's first load.
+    for (const name of [`actor/${other}`, this.#name]) (await this.#bus.hold(name, { mode: 'shared' }))()
+    if (log.loop.state !== 'open') return
+    this.#presence.hear(other, undefined)
+    this.#departures += 1
+    if (copy.log) void log.write()
   }
 }

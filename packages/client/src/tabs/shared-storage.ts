@@ -3,25 +3,24 @@ import type { FieldSpecs } from '@joinery/core'
 import { type Store, StoreError } from '@joinery/sync'
 import type { ReplicaOptions } from '../client/context.ts'
 import type { StorageProvider } from '../client/storage-provider.ts'
+import type { JoinableTabs } from '../local/persistence.ts'
 import type { Bus } from './bus.ts'
 import { watchTabs } from './left-edits.ts'
 import { joinDocument, openLock } from './shared-document.ts'
 
 export function sharedStorage(bus: Bus, openStore: () => Promise<Store>): StorageProvider {
-  return {
-    open: () => orNothing(openStore()),
-    tabs: {
-      alone: async (scope, id) => (await bus.hold(openLock(scope, id), { ifAvailable: true })) ?? 'taken',
-      lock: (name) => bus.hold(name),
-      channel: (topic, listener) => bus.channel(topic, listener),
-      join: (scope, id, member) => joinDocument(bus, scope, id, member),
-      watch: (watcher) => watchTabs(bus, watcher),
-      close: () => bus.close(),
-      shareSocket: (open) => open,
-      replica: <S extends FieldSpecs>(options: unknown) =>
-        (options as ReplicaOptions<S>).context.replica(options as ReplicaOptions<S>),
-    },
+  const tabs: JoinableTabs = {
+    alone: async (scope, id) => (await bus.hold(openLock(scope, id), { ifAvailable: true })) ?? 'taken',
+    lock: (name) => bus.hold(name),
+    channel: (topic, listener) => bus.channel(topic, listener),
+    join: (member) => joinDocument(bus, member),
+    watch: (watcher) => watchTabs(bus, watcher),
+    close: () => bus.close(),
+    shareSocket: (open) => open,
+    replica: <S extends FieldSpecs>(options: unknown) =>
+      (options as ReplicaOptions<S>).context.replica(options as ReplicaOptions<S>),
   }
+  return { open: () => orNothing(openStore()), tabs }
 }
 
 export async function orNothing(opening: Promise<Store>): Promise<Store | undefined> {

@@ -355,12 +355,9 @@ it.each([
   await origin.close()
 })
 
-it.each([
-  ['leads next', 1],
-  ['never leads', 2],
-])('what was kept is saved though the tab that led is closed before, in a tab that %s', async (_which, by) => {
+it('what was kept can be retried after the first tab has closed', async () => {
   const { origin, docs } = await offlineTabs(3)
-  const [one, doc] = [docs[0], docs[by]] as [Doc, Doc]
+  const [one, doc, third] = docs as [Doc, Doc, Doc]
   for (const name of ['a', 'b']) doc.change(({ cards }) => cards.get(0)?.name.set(name))
   await doc.durable()
   line.restore()
@@ -369,7 +366,8 @@ it.each([
   await until(() => doc.status.refused === 1, 'the next one')
   isGranted = true
   await one.close()
-  await until(() => witness.root.cards.get(0)?.name.value === 'b', 'sent by the next tab')
+  await third.refused.retry()
+  await until(() => witness.root.cards.get(0)?.name.value === 'b', 'sent by another tab')
   await until(() => doc.status.pending === 0, 'known to be saved')
   await doc.saved()
   await origin.close()

@@ -46,7 +46,7 @@ async function openLog(store: Store, { limits, host = fakeHost(), onError }: Wri
     source: () => source,
     drawName: () => 'name',
     async exclusively(write) {
-      await stored.read(() => true)
+      await stored.catchUp()
       await write(stored, 'epoch')
     },
     onError: (error) => {
@@ -175,30 +175,6 @@ describe('the log', () => {
     void edit('a')
     await writer.flush()
     expect(await texts()).toEqual(['a'])
-  })
-
-  it('does not get twice what was written though the write failed', async () => {
-    const memory = memoryStore()
-    let failing = true
-    const store = new Proxy(memory, {
-      get(target, name) {
-        const value: unknown = Reflect.get(target, name, target)
-        if (typeof value !== 'function') return value
-        if (name !== 'commit' || !failing) return value.bind(target)
-        return async (...args: unknown[]) => {
-          await value.apply(target, args)
-          throw new Error('nobody knows')
-        }
-      },
-    })
-    const { host, edit, texts } = await openLog(store, { limits: { storageRetryMsMin: 10 } })
-    void edit('a')
-    await settle()
-    void edit('b')
-    failing = false
-    await host.advance(10)
-    await edit('c')
-    expect(await texts()).toEqual(['a', 'b', 'c'])
   })
 
   it('has a state that replaces another whole, or not at all, wherever the storage dies', async () => {

@@ -7,11 +7,13 @@ import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import { DamagedRecordError, StoreError } from '@joinery/sync'
 import { expect, test, vi } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startPeople } from '../../../server/test/live/people.ts'
 import type { Client } from '../../src/index.ts'
 import { KeptDocuments } from '../../src/lists/kept-documents.ts'
 import { sharedDocuments } from '../../src/lists/shared.ts'
 import { documentKey, recordName, sharedName, userName } from '../../src/local/records.ts'
+import { client } from './support.ts'
 
 const schema = defineSchema({ body: text() })
 
@@ -118,4 +120,22 @@ test('a document whose record fails its checksum is reported, and can be forgott
   const doc = ann.open('diary', schema)
   await doc.loaded
   expect(`${doc.root.body}`).toBe('hello')
+})
+
+test('an edit is stored once if its write took effect but was reported as failed', async () => {
+  const storage = memoryStore()
+  const commit = storage.commit.bind(storage)
+  vi.spyOn(storage, 'commit').mockImplementationOnce(async (written) => {
+    await commit(written)
+    doc.change(({ body }) => body.insert(1, 'b'))
+    throw new StoreError('STORE_UNKNOWN', 'no answer')
+  })
+  const doc = client(closedUrl, 'ann', { storage, limits: { storageRetryMsMin: 1 } }).open('diary', schema)
+  await doc.ready
+  const { undo } = doc
+  doc.change(({ body }) => body.insert(0, 'a'))
+  await doc.durable()
+  expect([doc.toJSON(), (await storage.head(documentKey('acme', 'diary', 0)))?.version]).toEqual([{ body: 'ab' }, 2])
+  while (undo.canUndo) undo.undo()
+  expect(doc.root.body.toString()).toBe('')
 })

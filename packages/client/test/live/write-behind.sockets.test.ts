@@ -165,9 +165,9 @@ it('keeps one actor over many visits, whether or not they end during a burst', a
   let { doc } = await start()
   for (let visit = 0; visit < visits; visit += 1) {
     await until(() => doc.status.connection === 'live')
-    if (visit % 4 === 0) {
-      for (const item of ['', '', '']) push(doc, item)
-      await until(isInBurst)
+    while (visit % 4 === 0 && !(await isInBurst())) {
+      push(doc, '')
+      await until(() => doc.status.pending === 0)
     }
     doc.change(({ items }) => items.delete(0, items.length))
     push(doc, `${visit}`)
@@ -198,6 +198,7 @@ it('sends the edit of a burst from a tab that was opened just before a crash', a
   await until(() => failures > 3)
   first.crash()
   computer.onWrite = () => {}
+  line.cut()
   line.restore()
   await opening
   await shows(ben, 'a')

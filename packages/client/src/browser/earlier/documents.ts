@@ -19,11 +19,11 @@ import {
 } from '../../local/records.ts'
 import { storeCode } from '../../local/storage-error.ts'
 import { endGeneration } from '../../local/stored-document.ts'
-import { readUpdates } from '../../local/unwritten-updates.ts'
 import { logLock } from '../../tabs/bus.ts'
 import { announceLeft } from '../../tabs/shared-document.ts'
 import { changeOf } from '../local-write-ahead.ts'
 import type { StoreInPage } from '../page-storage.ts'
+import { readUpdates } from '../unwritten-updates.ts'
 import { hashOf, type Ledger } from './ledger.ts'
 import type { EarlierDocument } from './listing.ts'
 

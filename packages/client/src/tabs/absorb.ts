@@ -1,15 +1,22 @@
 /** Applies to a replica what other tabs have appended to its log. */
 import { type FieldSpecs, isSnapshot, openSnapshot } from '@joinery/core'
-import { isAccepted } from './carry.ts'
-import { isPending } from './load.ts'
-import type { LocalCopy } from './local-copy.ts'
-import { nameOf } from './pending-changes.ts'
-import { storedOf } from './records.ts'
-import type { News } from './stored-document.ts'
-import { OWN } from './stored-log.ts'
-import { isMadeBy } from './unsent.ts'
+import type { StoredContent } from '@joinery/sync'
+import { isAccepted } from '../local/carry.ts'
+import { isPending } from '../local/load.ts'
+import type { LocalCopy } from '../local/local-copy.ts'
+import { nameOf } from '../local/pending-changes.ts'
+import { type DocRecord, storedOf } from '../local/records.ts'
+import { OWN } from '../local/stored-log.ts'
+import { isMadeBy } from '../local/unsent.ts'
 
-/** Returns false if the news do not continue the replica's state, which then has to be merged with the stored one. */
+/** What the storage has beyond the replica's cursor. */
+interface News extends StoredContent {
+  readonly record: DocRecord | undefined
+  /** Undefined while the log is empty. */
+  readonly incarnation: string | undefined
+}
+
+/** Returns false if the news does not continue the replica's state, which then has to be merged with the stored one. */
 export function absorb<S extends FieldSpecs>(copy: LocalCopy<S>, news: News, node: string): boolean {
   const { state, logged } = copy
   const { record, snapshot, log, incarnation = logged.doc.incarnation } = news

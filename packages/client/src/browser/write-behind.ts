@@ -1,41 +1,19 @@
 /**
- * Lets a live document commit about once a second instead of per keystroke. `DESIGN.md` explains why this is safe.
+ * Lets a live document commit about once a second instead of per keystroke. `../local/DESIGN.md` explains why.
  *
  * Writes are deferred only during a burst. The stored record then marks the actor as retired, so that its operation ids
  * are not reused if the page crashes or the power fails.
  */
-import type { ActorId, FieldSpecs } from '@joinery/core'
+import type { FieldSpecs } from '@joinery/core'
 import type { Position } from '@joinery/sync'
 import { onHide } from '../client/host.ts'
-import type { WriteAhead } from '../client/storage-provider.ts'
-import type { LogWriter } from './log-writer.ts'
-import { type LocalChange, unwritten } from './pending-changes.ts'
-import type { ReplicaState } from './replica-state.ts'
-import type { Timing } from './retry.ts'
-import { OWN, writePosition } from './stored-log.ts'
+import type { DeferredWrites, WriteBehindOptions } from '../local/deferred-writes.ts'
+import { type LocalChange, unwritten } from '../local/pending-changes.ts'
+import { OWN, writePosition } from '../local/stored-log.ts'
 import type { UnwrittenUpdates } from './unwritten-updates.ts'
 
 /** The number of commits within `markDelayMs` that starts a burst. A burst itself costs two extra commits. */
 const BURST_COMMITS_MIN = 3
-
-/** The browser's write-ahead log. It supplies `writeBehind`, so that non-browser bundles can omit this module. */
-export interface PageWriteAhead extends WriteAhead {
-  writeBehind?<S extends FieldSpecs>(tenant: string, id: string, options: WriteBehindOptions<S>): WriteBehind<S>
-  /** Returns the last counter of an actor whose page was left during the burst that `suffix` identifies. */
-  endOfBurst?(tenant: string, id: string, actor: ActorId, suffix: string): number | undefined
-  updatesLeftBehind?(tenant: string, id: string): Promise<{ readonly updates: Uint8Array[]; clear(): void } | undefined>
-}
-
-interface WriteBehindOptions<S extends FieldSpecs> {
-  readonly context: Timing
-  readonly copy: {
-    readonly state: ReplicaState<S>
-    readonly isEntering: boolean
-    drawName(): string
-  }
-  readonly onStatus: () => void
-  readonly log: LogWriter
-}
 
 /** One document's data in `localStorage`. */
 interface Interim {
@@ -47,8 +25,7 @@ interface Interim {
   setEnd(end?: readonly [suffix: string, last: number]): void
 }
 
-export class WriteBehind<S extends FieldSpecs> {
-  /** Edits that may already have been sent to the server but are not yet committed to the local storage. */
+export class WriteBehind<S extends FieldSpecs> implements DeferredWrites {
   readonly ahead: Set<LocalChange> = new Set()
   readonly #options: WriteBehindOptions<S>
   readonly #interim: Interim
@@ -149,8 +126,9 @@ export class WriteBehind<S extends FieldSpecs> {
     const { host, limits } = this.#options.context
     this.#entries = 0
     this.#cancelPeriod = host.setTimer(limits.markDelayMs, () => {
-      if (this.#entries > 0) this.#beginPeriod()
-      else this.endBurst()
+      if (this.#entries === 0) return this.endBurst()
+      this.#beginPeriod()
+      if (this.#burst) void this.#options.log.write()
     })
   }
 
