@@ -65,6 +65,13 @@ async function openTab(release: string, name: string, url = closedUrl, compress 
     /** The version of the earlier database, if there is one. */
     format: () =>
       page.evaluate(`indexedDB.databases().then((all) => all.find((db) => db.name === '${name}')?.version)`),
+    earlierValues: () =>
+      page.evaluate(`new Promise((resolve) => {
+        indexedDB.open('${name}').onsuccess = ({ target: { result } }) => {
+          result.transaction('values').objectStore('values').count().onsuccess = ({ target }) => resolve(target.result)
+          result.close()
+        }
+      })`),
     close: () => page.close(),
   }
 }
@@ -94,7 +101,7 @@ test.each(RELEASES)('a tab of %s edits offline beside new ones, which take over 
   expect(await one.format()).toBe(format)
   await forgotten.close()
   for (const tab of [one, two]) await tab.shows('a', 'b', 'c', 'd')
-  await expect.poll(one.format).toBeUndefined()
+  await expect.poll(one.earlierValues).toBe(0)
   await expectDelivered(name, 'a', 'b', 'c', 'd')
 })
 
@@ -107,7 +114,7 @@ test.each(RELEASES)('a tab of %s that opens after the upgrade syncs, and keeps i
   await online.add('b')
   await today.shows('a', 'b')
   await online.close()
-  await expect.poll(today.format).toBeUndefined()
+  await expect.poll(today.earlierValues).toBe(0)
   await today.close()
   const offline = await openTab(release, name)
   await offline.add('c')
@@ -157,6 +164,21 @@ test('a forgotten document does not return when the earlier tab closes', async (
   const today = await openTab('today', name)
   await today.page.evaluate(`doc.close().then(() => client.forget('${name}', { unsent: 'drop' }))`)
   await earlier.close()
-  await expect.poll(today.format).toBeUndefined()
+  await expect.poll(today.earlierValues).toBe(0)
   await (await openTab('today', name)).shows()
+})
+
+test.each([LAST, 'today'])('deleting the database by its name erases what %s has stored', async (release) => {
+  const name = `erased-${release}`
+  const erase = `new Promise((resolve) => { indexedDB.deleteDatabase('${name}').onsuccess = () => resolve() })`
+  const first = await openTab(release, name)
+  await first.add('a')
+  await first.page.evaluate(`client.close().then(() => ${erase})`)
+  await expect.poll(() => first.page.evaluate('indexedDB.databases().then(JSON.stringify)')).not.toContain(name)
+  const second = await openTab(release, name)
+  await second.add('b')
+  await second.shows('b')
+  await Promise.all([first.close(), second.close()])
+  await (await openTab(release, `unrelated-${release}`)).page.evaluate(erase)
+  for (const tab of await Promise.all([openTab(release, name), openTab(release, name)])) await tab.shows()
 })

@@ -23,7 +23,9 @@ const disk = () => indexedDB as unknown as Disk
 const openEarlier = () => disk().open(undefined, disk().earlier)
 
 export const valuesInOrigin = async () => []
-export const hasDatabase = async () => disk().earlier !== undefined
+export const watchAnchor = async () => 'anchor'
+export const pageDatabaseName = (name: string) => name
+export const hasValues = async () => disk().earlier !== undefined
 
 export async function openPageStore(): Promise<object> {
   const store = disk().open()
@@ -41,7 +43,7 @@ export async function openReader(): Promise<StoreReader | undefined> {
       return stored?.head.deleted === false ? { head: stored.head, ...stored.content } : undefined
     },
     close() {},
-    async remove() {
+    async clear() {
       await delayed.value('')
       disk().earlier = undefined
     },

@@ -1,6 +1,7 @@
 /** A tab with the real SDK. It tells the ledger what the SDK tells its user. */
 import type { Client, OpenOptions } from '@joinery/client'
 import type { Files } from '@joinery/client/files'
+import { pageStorage } from '../../../packages/client/src/browser/page-storage.ts'
 import type { FakeNetwork } from '../../../packages/client/test/webrtc/fake-rtc.ts'
 import type { Features } from '../history.ts'
 import type { Edit, Ledger } from '../oracle/ledger.ts'
@@ -170,9 +171,12 @@ function createClient({ sdk, device, features }: PageOptions): Client {
     fetch: line.fetch,
     limits: { connectRetryMsMax: 2_000, storageRetryMsMax: 2_000, ...(isCompacting && { journalEntriesMax: 8 }) },
   }
-  const client = features.has('lazy')
-    ? sdk.lazy.createClient({ ...options, storage: sdk.lazy.browserStorage({ name }) })
-    : sdk.client.createClient({ ...options, storage: sdk.browser.browserStorage({ name }) })
+  // Today's lazy client is an alias, so the feature selects the light storage instead.
+  const openStorage = features.has('lazy') ? pageStorage : sdk.browser.browserStorage
+  const client =
+    features.has('lazy') && features.has('released')
+      ? sdk.lazy.createClient({ ...options, storage: sdk.lazy.browserStorage({ name }) })
+      : sdk.client.createClient({ ...options, storage: openStorage({ name }) })
   if (features.has('webrtc')) sdk.webrtc.connectPages(client)
   if (features.has('relay')) sdk.early.receiveEarly(client, { waitMsMax: 1_000 })
   if (features.has('encryption')) {

@@ -1,6 +1,8 @@
 import type { StorageProvider } from '../client/storage-provider.ts'
+import { openAnchored } from './earlier/anchor.ts'
 import { followEarlier } from './earlier/follow.ts'
 import { type BrowserStorageOptions, storageWith } from './page-storage.ts'
+import { pageWriteAhead } from './page-write-ahead.ts'
 
 /**
  * Stores documents in IndexedDB, with one client per tab. All tabs share the storage, and each has its own connection.
@@ -10,5 +12,5 @@ import { type BrowserStorageOptions, storageWith } from './page-storage.ts'
  * Locks only one tab works; documents in other tabs fail with `CLIENT_STORAGE_LOCKED`.
  */
 export function browserStorage(options: BrowserStorageOptions): StorageProvider {
-  return storageWith(options, followEarlier)
+  return storageWith(options, { openStore: openAnchored, upgrade: followEarlier, writeAhead: pageWriteAhead })
 }

@@ -1,9 +1,9 @@
 /** Browser storage, shared by all tabs of an application. */
-import { ClientError } from '@joinery/http-client/common'
+import { refuse } from '@joinery/http-client/common'
 import type { IndexedDbStoreOptions } from '@joinery/storage/indexeddb'
 import { ANSWER_MS_MAX, withTimeout } from '@joinery/storage/indexeddb/timeout'
-import { hasDatabase } from '@joinery/storage/internal/indexeddb-existing'
-import { openPageStore } from '@joinery/storage/internal/page-store'
+import { hasValues } from '@joinery/storage/internal/indexeddb-existing'
+import { openPageStore, type PageStore } from '@joinery/storage/internal/page-store'
 import { type Store, StoreError } from '@joinery/sync'
 import type { StorageProvider } from '../client/storage-provider.ts'
 import { NODES_PREFIX } from '../local/records.ts'
@@ -12,8 +12,7 @@ import { whenPutAside } from '../tabs/page-locks.ts'
 import { orNothing, sharedStorage } from '../tabs/shared-storage.ts'
 import { tabShelf } from '../tabs/tab-shelf.ts'
 import { tabsPlatform } from '../tabs/tabs-platform.ts'
-import { keysIn, localTexts } from './local-write-ahead.ts'
-import { pageWriteAhead } from './page-write-ahead.ts'
+import { keysIn, localTexts, localWriteAhead } from './local-write-ahead.ts'
 import { becomeSoleTab } from './sole-tab.ts'
 
 /** Options of `browserStorage`. */
@@ -26,71 +25,78 @@ export interface BrowserStorageOptions extends Pick<IndexedDbStoreOptions, 'limi
   readonly platform?: IndexedDbStoreOptions['platform'] & Partial<TabsPlatform>
 }
 
-/** An open store, and the page around it. */
-export interface StoreInPage {
+export interface Page {
   readonly name: string
-  readonly store: Store
   readonly factory: IDBFactory
   readonly answerMsMax: number
   /** Both are undefined without Web Locks. */
   readonly shared: TabsPlatform | undefined
   readonly bus: Bus | undefined
+}
+
+/** An open store, and the page around it. */
+export interface StoreInPage extends Page {
+  readonly store: Store
   /** Aborted when the store is closed or lost. */
   readonly signal: AbortSignal
 }
 
+/** What distinguishes `browserStorage` from `pageStorage`. */
+interface StorageParts {
+  openStore(options: BrowserStorageOptions, page: Page): Promise<PageStore>
+  /** Deals with the data of earlier releases. It must succeed once before the store is used. */
+  upgrade(page: StoreInPage): Promise<void>
+  writeAhead(...args: Parameters<typeof localWriteAhead>): StorageProvider['writeAhead']
+}
+
 /**
- * Stores documents in IndexedDB, like `browserStorage` of `joinery/client/browser`, but without the code that imports
- * the data of Joinery 0.3 and earlier. If the browser has only such data, documents fail with `CLIENT_STORAGE`.
+ * Stores documents in IndexedDB, like `browserStorage` of `joinery/client/browser`, with less code. It commits each edit
+ * before sending it, and cannot import the data of Joinery 0.3 and earlier. If the browser has only such data,
+ * documents fail with `CLIENT_STORAGE`.
  */
 export function pageStorage(options: BrowserStorageOptions): StorageProvider {
-  return storageWith(options, async (page) => {
-    if (!(await hasEarlierData(page))) return
-    throw new ClientError(
-      'CLIENT_STORAGE',
-      'found data of Joinery 0.3 or earlier: use browserStorage of joinery/client/browser',
-    )
-  })
+  return storageWith(options, { openStore: openPageStore, upgrade: refuseEarlierData, writeAhead: localWriteAhead })
 }
 
-export async function hasEarlierData({ name, factory, answerMsMax }: StoreInPage): Promise<boolean> {
+async function refuseEarlierData(page: Page): Promise<void> {
+  if (await hasEarlierData(page))
+    refuse('CLIENT_STORAGE', 'found data of Joinery 0.3 or earlier: use browserStorage of joinery/client/browser')
+}
+
+export async function hasEarlierData({ name, factory, answerMsMax }: Page): Promise<boolean> {
   const texts = localTexts()
-  return (
-    !!(texts && keysIn(texts, `joinery-edits:${name}/[`)[0]) || withTimeout(answerMsMax, hasDatabase(factory, name))
-  )
+  return !!(texts && keysIn(texts, `joinery-edits:${name}/[`)[0]) || withTimeout(answerMsMax, hasValues(factory, name))
 }
 
-/** @param upgrade deals with the data of earlier releases. It must succeed once before the store is used. */
 export function storageWith(
   options: BrowserStorageOptions,
-  upgrade: (page: StoreInPage) => Promise<void>,
+  { openStore, upgrade, writeAhead }: StorageParts,
 ): StorageProvider {
   const { name, platform, limits } = options
   const answerMsMax = limits?.answerMsMax ?? ANSWER_MS_MAX
   const shared = tabsPlatform(platform)
   const bus = shared && new Bus(name, shared)
 
+  async function requirePlatform(): Promise<IDBFactory> {
+    try {
+      if (bus) await withTimeout(answerMsMax, bus.isFree('probe'))
+      return platform?.indexedDB ?? indexedDB
+    } catch (cause) {
+      throw new StoreError('STORE_IO', 'the browser denies locks or IndexedDB', { cause })
+    }
+  }
+
   async function open(): Promise<Store> {
-    const opened = await openPageStore(options)
+    const around = { name, answerMsMax, shared, bus, factory: await requirePlatform() }
+    const opened = await openStore(options, around)
     const life = new AbortController()
     const close = () => opened.close().then(() => life.abort())
     const store = { ...opened, close } as Store
-    const page = {
-      name,
-      store,
-      factory: platform?.indexedDB ?? indexedDB,
-      answerMsMax,
-      shared,
-      bus,
-      signal: life.signal,
-    }
+    const page = { ...around, store, signal: life.signal }
     void store.lost?.then(close)
     try {
-      const [nodes] = await Promise.all([
-        store.values(NODES_PREFIX),
-        bus ? requireLocks(bus, answerMsMax) : becomeSoleTab(page),
-      ])
-      if (nodes.length === 0) await upgrade(page)
+      if (!bus) await becomeSoleTab(page)
+      if ((await store.values(NODES_PREFIX)).length === 0) await upgrade(page)
       else await withTimeout(answerMsMax, upgrade(page)).catch(console.warn)
       return store
     } catch (error) {
@@ -99,18 +105,12 @@ export function storageWith(
     }
   }
 
-  if (!bus) return { name, open: () => orNothing(open()), writeAhead: pageWriteAhead(name, async () => true) }
+  if (!bus) return { name, open: () => orNothing(open()), writeAhead: writeAhead(name, async () => true) }
   whenPutAside(() => bus.close())
   return {
     ...sharedStorage(bus, open),
     name,
     shelf: tabShelf(name),
-    writeAhead: pageWriteAhead(name, (actor) => bus.isFree(`actor/${actor}`)),
+    writeAhead: writeAhead(name, (actor) => bus.isFree(`actor/${actor}`)),
   }
-}
-
-function requireLocks(bus: Bus, answerMsMax: number): Promise<unknown> {
-  return withTimeout(answerMsMax, bus.isFree('probe')).catch((cause: unknown) => {
-    throw new StoreError('STORE_IO', 'the browser grants no locks', { cause })
-  })
 }

@@ -6,7 +6,7 @@ import { DamagedRecordError } from '@joinery/sync/internal/store'
 import { expect, test, vi } from 'vitest'
 import { openReader } from '../../../storage/src/indexeddb/reader.ts'
 import { importEarlier } from '../../src/browser/earlier/import-earlier.ts'
-import type { StoreInPage } from '../../src/browser/page-storage.ts'
+import { type ImportingPage, importTools as tools } from '../../src/browser/earlier/tools.ts'
 import { type Client, createClient } from '../../src/index.ts'
 import { loadParked, loadRecord } from '../../src/local/load.ts'
 import { listName, parkedPrefix } from '../../src/local/records.ts'
@@ -51,12 +51,12 @@ function device() {
     },
     content: vi.fn((key) => readStored(earlier, key).then((found) => found && { head: found.head, ...found.content })),
     close() {},
-    remove: vi.fn(async () => {}),
+    clear: vi.fn(async () => {}),
   }
   vi.mocked(openReader).mockResolvedValue(reader)
   const shared = { locks: { request: (_: string, __: object, use: (lock: object) => unknown) => use({}) } }
   const run = (...held: string[]) =>
-    importEarlier({ name: 'app', store, shared } as unknown as StoreInPage, async () => held)
+    importEarlier({ name: 'app', store, shared, tools } as unknown as ImportingPage, async () => held)
   return { earlier, store, reader, run }
 }
 
@@ -77,7 +77,7 @@ test('an import that ends at any write is completed by the next one', async () =
       () => false,
     )
     left = -1
-    expect([reader.remove.mock.calls.length, (await store.values('client/node/')).length]).toEqual([+isDone, +isDone])
+    expect([reader.clear.mock.calls.length, (await store.values('client/node/')).length]).toEqual([+isDone, +isDone])
     await run()
     expect(await visit(store, shown)).toEqual(['a', 'b'])
     expect(await loadParked(store, 'acme', 'doc')).toMatchObject([{ id: 'refused' }])
@@ -91,7 +91,7 @@ test('beside an open tab, only changes are read, and both sides keep their own a
   const { earlier, store, reader, run } = device()
   await visit(earlier, adding('a'))
   for (let i = 0; i < 2; i += 1) await run('tab/1')
-  expect([reader.content.mock.calls.length, reader.remove.mock.calls.length]).toEqual([1, 0])
+  expect([reader.content.mock.calls.length, reader.clear.mock.calls.length]).toEqual([1, 0])
   await visit(store, adding('b'))
   await visit(earlier, adding('c'))
   expect((await loadRecord(store, 'acme', 'doc'))?.actor).not.toBe((await loadRecord(earlier, 'acme', 'doc'))?.actor)
@@ -134,7 +134,7 @@ test('a damaged document is reported until it is forgotten, and its database sta
   await expect(visit(store, shown)).rejects.toMatchObject({ code: 'CLIENT_STORAGE_DAMAGED' })
   await visit(store, forgetting)
   await run()
-  expect([await visit(store, shown), reader.remove.mock.calls]).toEqual([[], []])
+  expect([await visit(store, shown), reader.clear.mock.calls]).toEqual([[], []])
 })
 
 test.each([
@@ -145,5 +145,5 @@ test.each([
   await visit(store, adding('a'))
   await fill(earlier)
   await run()
-  expect([await visit(store, shown), reader.remove.mock.calls]).toEqual([['a'], []])
+  expect([await visit(store, shown), reader.clear.mock.calls]).toEqual([['a'], []])
 })

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest'
 import { sdkPages, type Tab } from './pages.ts'
 
-const { line, newTab, started, stored } = sdkPages({ splitting: true })
+const { browser, line, newTab, started, stored } = sdkPages({ splitting: true })
 const named = (name: string) => ({ nodeId: name, database: name, id: name })
 
 /** Makes further chunks unavailable, as a deployment does. */
@@ -69,4 +69,22 @@ it.each([
   expect(await tab.start({ ...options, isLite })).toBe(code)
   await started(options)
   expect(await tab.start({ ...options, isLite })).toBeUndefined()
+})
+
+it('stores the edits of a service worker, which cannot load the import', async () => {
+  const options = { url: line().url, ...named('worker') }
+  line().cut()
+  const { page } = await newTab()
+  await page.evaluate(() => {
+    const request = indexedDB.open('worker')
+    request.onupgradeneeded = () => {
+      for (const name of ['mark', 'heads', 'values']) request.result.createObjectStore(name).put('', 'earlier')
+    }
+  })
+  const starting = browser().context.waitForEvent('serviceworker')
+  await page.evaluate(`navigator.serviceWorker.register('/page.js', { type: 'module' })`)
+  const worker = await starting
+  expect(await worker.evaluate(`sdk.start(${JSON.stringify(options)})`)).toBeUndefined()
+  await worker.evaluate(`sdk.edit(['shared']), sdk.durable().then(sdk.close)`)
+  expect(await (await started(options)).state()).toMatchObject({ items: ['shared'] })
 })

@@ -121,7 +121,7 @@ describe('what a browser does to the storage', () => {
     await tab.page.evaluate(
       () =>
         new Promise<void>((resolve) => {
-          indexedDB.deleteDatabase('joinery-pages:evicted').onsuccess = () => resolve()
+          indexedDB.deleteDatabase('evicted').onsuccess = () => resolve()
         }),
     )
     await tab.edit(['later'])

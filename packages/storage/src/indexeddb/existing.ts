@@ -16,23 +16,28 @@ export function openExisting(factory: IDBFactory, name: string): Promise<IDBData
   })
 }
 
-export async function hasDatabase(factory: IDBFactory, name: string): Promise<boolean> {
+/** Returns whether a database is a store with values, as every store is that a client has used. */
+export async function hasValues(factory: IDBFactory, name: string): Promise<boolean> {
   // Firefox has had `databases` only since version 126.
   if ((await factory.databases?.())?.every((each) => each.name !== name)) return false
-  const database = await openExisting(factory, name)
-  database?.close()
-  return database !== undefined
+  return !!(await readValues(factory, name, (values) => values.count()))
 }
 
 /** Returns the values whose names start with an ASCII prefix, from every store of formats 2 to 5 in this origin. */
 export async function valuesInOrigin(factory: IDBFactory, prefix: string): Promise<unknown[]> {
-  const read = async ({ name = '' }: IDBDatabaseInfo): Promise<unknown[]> => {
-    const database = await openExisting(factory, name)
-    const isStore = ['heads', 'values'].every((each) => database?.objectStoreNames.contains(each))
-    const range = IDBKeyRange.bound(prefix, `${prefix}\uffff`)
-    const request = isStore && database?.transaction('values').objectStore('values').getAll(range)
-    database?.close()
-    return request ? answered(request) : []
-  }
+  const read = async ({ name = '' }: IDBDatabaseInfo): Promise<unknown[]> =>
+    (await readValues(factory, name, (values) => values.getAll(IDBKeyRange.bound(prefix, `${prefix}\uffff`)))) ?? []
   return (await Promise.all((await factory.databases()).map(read))).flat()
+}
+
+async function readValues<T>(
+  factory: IDBFactory,
+  name: string,
+  read: (values: IDBObjectStore) => IDBRequest<T>,
+): Promise<T | undefined> {
+  const database = await openExisting(factory, name)
+  const isStore = database && ['heads', 'values'].every((each) => database.objectStoreNames.contains(each))
+  const request = isStore && read(database.transaction('values').objectStore('values'))
+  database?.close()
+  return request ? answered(request) : undefined
 }

@@ -23,7 +23,7 @@ interface Layout {
   readonly unique?: boolean
 }
 
-const emptyMark: MarkRecord = { storeId: '', owner: '', lastPosition: 0, leaseUntilMs: 0 }
+export const emptyMark: MarkRecord = { storeId: '', owner: '', lastPosition: 0, leaseUntilMs: 0 }
 
 export function layOut(database: IDBDatabase, names: readonly StoreName[]): void {
   for (const name of names) {

@@ -1,4 +1,4 @@
-/** Reads formats 1 to 4 without owning the database. Nothing is upgraded or written, and the owner may write meanwhile. */
+/** Reads formats 1 to 4 without owning the database. Nothing is upgraded, and the owner may write meanwhile. */
 import type { DocumentHead, DocumentKey, StoredContent } from '@joinery/sync'
 import { checkedEntry, checkedHead, checkedSnapshot, damaged, type HostValue } from '../common/checked-records.ts'
 import { decompressed } from '../common/compression.ts'
@@ -6,11 +6,13 @@ import { openExisting } from './existing.ts'
 import { storeFailure } from './failure.ts'
 import { compressedFormat, markKey } from './format.ts'
 import { documentKey, toText, versionsAfter } from './keys.ts'
+import { emptyMark } from './layout.ts'
 import { abortOnPageExit } from './page-exit.ts'
 import { type HeadRecord, headOf, snapshotOf } from './records.ts'
 import { answered } from './request.ts'
 import { streamCodec } from './stream-codec.ts'
 import { withTimeout } from './timeout.ts'
+import { completed } from './transaction-end.ts'
 
 const STORES = ['mark', 'heads', 'log', 'snapshots', 'values']
 
@@ -29,8 +31,8 @@ export interface StoreReader {
   /** Resolves to undefined if the document is absent or deleted. Rejects with `STORE_DAMAGED` if it is damaged. */
   content(key: DocumentKey): Promise<HeadAndContent | undefined>
   close(): void
-  /** Deletes the database. */
-  remove(): Promise<unknown>
+  /** Removes the documents and values. The next owner gives the store a new id. */
+  clear(): Promise<unknown>
 }
 
 /** Resolves to undefined if the database is missing, or is not a store of a known format. */
@@ -64,7 +66,13 @@ export async function openReader(
       stopWatching()
       database.close()
     },
-    remove: () => withTimeout(answerMsMax, answered(factory.deleteDatabase(name))),
+    async clear() {
+      const transaction = database.transaction(STORES, 'readwrite')
+      const [mark, ...others] = STORES.map((each) => transaction.objectStore(each))
+      mark!.put(emptyMark, markKey)
+      for (const store of others) store.clear()
+      await withTimeout(answerMsMax, completed(transaction))
+    },
   }
 }
 

@@ -1,34 +1,13 @@
 /** Imports one document: its whole log the first time, and afterwards only new edits, which a replica then merges. */
-import { type ActorId, CoreError, isSeedActor, openChange } from '@joinery/core'
-import { toBase64 } from '@joinery/core/base64'
-import { ClientError } from '@joinery/http-client/common'
+import type { ActorId } from '@joinery/core'
 import type { StoreReader } from '@joinery/storage/internal/indexeddb-reader'
 import type { NewEntry } from '@joinery/sync'
-import { isPending, loadParked, loadRecord } from '../../local/load.ts'
-import {
-  type DocRecord,
-  documentKey,
-  leftName,
-  type ParkedEdit,
-  parkedPrefix,
-  readLeft,
-  readParked,
-  readRecord,
-  recordName,
-  writeRecord,
-} from '../../local/records.ts'
-import { storeCode } from '../../local/storage-error.ts'
-import { endGeneration } from '../../local/stored-document.ts'
-import { logLock } from '../../tabs/bus.ts'
-import { announceLeft } from '../../tabs/shared-document.ts'
-import { changeOf } from '../local-write-ahead.ts'
-import type { StoreInPage } from '../page-storage.ts'
-import { readUpdates } from '../unwritten-updates.ts'
+import type { DocRecord, ParkedEdit } from '../../local/records.ts'
 import { hashOf, type Ledger } from './ledger.ts'
 import type { EarlierDocument } from './listing.ts'
+import type { ImportingPage } from './tools.ts'
 
-interface Target {
-  readonly page: StoreInPage
+interface Target extends ImportingPage {
   readonly reader: StoreReader | undefined
   readonly ledger: Ledger
   /** The document's scope in the new store. */
@@ -65,33 +44,34 @@ export async function importDocument(
   target: Target,
   document: EarlierDocument,
 ): Promise<'done' | 'edited' | 'replaced' | 'damaged'> {
-  const { page, reader, ledger, scope } = target
+  const { bus, ledger, scope, tools } = target
   const { id } = document
   const state = hashOf(document)
   if (ledger.get([scope, id]) === state) return 'done'
-  const copy = await readCopy(reader, document).catch((error: unknown) => {
-    if (storeCode(error) === 'STORE_DAMAGED' || error instanceof CoreError || error instanceof ClientError)
+  const copy = await readCopy(target, document).catch((error: { code?: unknown }) => {
+    if (error.code === 'STORE_DAMAGED' || error instanceof tools.CoreError || error.code === 'CLIENT_STORAGE')
       return DAMAGED
     throw error
   })
   if (!copy) return 'replaced'
-  const release = await page.bus?.hold(logLock(scope, id))
+  const release = await bus?.hold(tools.logLock(scope, id))
   const isEdited = await writeCopy(target, id, copy).finally(release)
-  if (page.bus) announceLeft(page.bus, scope, id)
+  if (bus) tools.announceLeft(bus, scope, id)
   ledger.set([scope, id], copy === DAMAGED ? '' : state)
   if (copy === DAMAGED) return 'damaged'
   return isEdited ? 'edited' : 'done'
 }
 
-async function readCopy(reader: StoreReader | undefined, document: EarlierDocument): Promise<Copy | undefined> {
+async function readCopy({ reader, tools }: Target, document: EarlierDocument): Promise<Copy | undefined> {
   const { scope, id, doc, versions } = document
-  const record = doc[0] === undefined ? BLANK : readRecord(doc[0])
-  const content = record.generation in versions && (await reader?.content(documentKey(scope, id, record.generation)))
+  const record = doc[0] === undefined ? BLANK : tools.readRecord(doc[0])
+  const content =
+    record.generation in versions && (await reader?.content(tools.documentKey(scope, id, record.generation)))
   if (content === undefined) return undefined
   const { head, snapshot, log = [] } = content || {}
   const entries = [...(snapshot ? [{ change: snapshot.bytes, attributes: snapshot.attributes }] : []), ...log]
-  const pending = new Set(log.filter((entry) => isPending(entry, record)).map(({ change }) => change))
-  const edits = document.edits.flatMap(changeOf).sort((a, b) => a.timeMicros - b.timeMicros || a.first - b.first)
+  const pending = new Set(log.filter((entry) => tools.isPending(entry, record)).map(({ change }) => change))
+  const edits = document.edits.flatMap(tools.changeOf).sort((a, b) => a.timeMicros - b.timeMicros || a.first - b.first)
   const prefix = `${record.generation},`
   return {
     record,
@@ -103,28 +83,26 @@ async function readCopy(reader: StoreReader | undefined, document: EarlierDocume
     writtenAhead: {
       edits: edits.map(({ bytes }) => bytes),
       updates: document.updates.flatMap((text) =>
-        text.startsWith(prefix) ? readUpdates(text.slice(prefix.length)) : [],
+        text.startsWith(prefix) ? tools.readUpdates(text.slice(prefix.length)) : [],
       ),
     },
-    parked: document.parked.flatMap(readParked),
+    parked: document.parked.flatMap(tools.readParked),
   }
 }
 
 /** Returns whether the copy had new edits. The record is written last, and every step before it can be repeated. */
 async function writeCopy(target: Target, id: string, copy: Copy): Promise<boolean> {
-  const {
-    page: { store },
-    ledger,
-    scope,
-  } = target
+  const { store, tools, ledger, scope } = target
   const { inLog, writtenAhead } = copy
   const isNew = (change: string) => ledger.get([id, change]) === undefined
-  const unseen = ({ edits }: Left) => edits.filter((bytes) => isNew(toBase64(bytes)))
+  const unseen = ({ edits }: Left) => edits.filter((bytes) => isNew(tools.toBase64(bytes)))
   // A seed has the same bytes in every copy, so it is never noted as imported.
-  const edits = [inLog, writtenAhead].flatMap(unseen).filter((bytes) => !isSeedActor(openChange(bytes).header.actor))
+  const edits = [inLog, writtenAhead]
+    .flatMap(unseen)
+    .filter((bytes) => !tools.isSeedActor(tools.openChange(bytes).header.actor))
   const parked = copy.parked.filter(({ change }) => isNew(change))
   const isEdited = edits.length + parked.length > 0
-  const current = await loadRecord(store, scope, id)
+  const current = await tools.loadRecord(store, scope, id)
   const isFirst = !current && ledger.get([scope, id]) === undefined
   // A copy with changes that the server has lost may be the only one.
   if (!isFirst && !isEdited && !(current && copy.record.access?.lacking)) return false
@@ -133,17 +111,17 @@ async function writeCopy(target: Target, id: string, copy: Copy): Promise<boolea
   await addLeft(target, id, { edits: left.flatMap(unseen), updates: left.flatMap(({ updates }) => updates) })
   const record = current ?? { ...copy.record, generation: await startLog(target, id, isFirst ? copy.log : undefined) }
   const name = parked.length > 0 ? await addParked(target, id, parked) : record.parked
-  await store.setValue(recordName(scope, id), writeRecord({ ...record, parked: name }))
-  for (const bytes of edits) ledger.set([id, toBase64(bytes)])
+  await store.setValue(tools.recordName(scope, id), JSON.stringify({ ...record, parked: name }))
+  for (const bytes of edits) ledger.set([id, tools.toBase64(bytes)])
   for (const { change } of parked) ledger.set([id, change])
   return isEdited
 }
 
 /** Returns the new generation. Those before it are the remains of interrupted imports. */
-async function startLog({ page: { store }, scope }: Target, id: string, log: Copy['log']): Promise<number> {
+async function startLog({ store, tools, scope }: Target, id: string, log: Copy['log']): Promise<number> {
   for (let generation = 0; ; generation += 1) {
-    const key = documentKey(scope, id, generation)
-    if (await store.head(key)) await endGeneration(store, key)
+    const key = tools.documentKey(scope, id, generation)
+    if (await store.head(key)) await tools.endGeneration(store, key)
     else {
       if (log) await store.commit({ key, expectedVersion: 0, kind: 'begin', ...log })
       return generation
@@ -151,24 +129,20 @@ async function startLog({ page: { store }, scope }: Target, id: string, log: Cop
   }
 }
 
-async function addLeft({ page: { store }, scope }: Target, id: string, { edits, updates }: Left): Promise<void> {
+async function addLeft({ store, tools, scope }: Target, id: string, { edits, updates }: Left): Promise<void> {
   if (edits.length + updates.length === 0) return
-  const before = readLeft(await store.value(leftName(scope, id)))
+  const before = tools.readLeft(await store.value(tools.leftName(scope, id)))
   const lists = [edits, updates].map((added, i) => [
-    ...new Set([...(before[i] ?? []), ...added.map((bytes) => toBase64(bytes))]),
+    ...new Set([...(before[i] ?? []), ...added.map((bytes) => tools.toBase64(bytes))]),
   ])
-  await store.setValue(leftName(scope, id), lists.join(';'))
+  await store.setValue(tools.leftName(scope, id), lists.join(';'))
 }
 
 /** Returns the name under which the edits are stored. It sorts before those that replicas choose. */
-async function addParked(
-  { page: { store }, scope }: Target,
-  id: string,
-  edits: readonly ParkedEdit[],
-): Promise<string> {
-  const known = new Set((await loadParked(store, scope, id)).map(({ change }) => change))
+async function addParked({ store, tools, scope }: Target, id: string, edits: readonly ParkedEdit[]): Promise<string> {
+  const known = new Set((await tools.loadParked(store, scope, id)).map(({ change }) => change))
   const added = edits.filter(({ change }) => !known.has(change))
   const name = `!${hashOf(added)}`
-  if (added.length > 0) await store.setValue(parkedPrefix(scope, id) + name, JSON.stringify(added))
+  if (added.length > 0) await store.setValue(tools.parkedPrefix(scope, id) + name, JSON.stringify(added))
   return name
 }

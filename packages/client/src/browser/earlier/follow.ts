@@ -1,6 +1,7 @@
 /** Decides when to import: at the start, and whenever a tab of an earlier release closes. */
 import { loadLater } from '../../full/load-later.ts'
 import { hasEarlierData, type StoreInPage } from '../page-storage.ts'
+import { importTools } from './tools.ts'
 
 const RETRY_MS = 10_000
 
@@ -34,7 +35,7 @@ export async function followEarlier(page: StoreInPage): Promise<void> {
     try {
       if (signal.aborted || !(await hasEarlierData(page))) return
       const { importEarlier } = await loadLater(() => import('./import-earlier.ts'))
-      await importEarlier(page, heldLocks)
+      await importEarlier({ ...page, tools: importTools }, heldLocks)
     } catch (error) {
       clearTimeout(retry)
       retry = setTimeout(() => run().catch(report), RETRY_MS)
@@ -51,5 +52,6 @@ export async function followEarlier(page: StoreInPage): Promise<void> {
     channel.onmessage = ({ data }) => watch(`tab/${data.from}`)
     signal.addEventListener('abort', () => channel.close())
   }
-  await run()
+  // A service worker may be unable to load chunks. It works without the earlier data until a page has imported that.
+  await ('ServiceWorkerGlobalScope' in globalThis ? run().catch(report) : run())
 }

@@ -1,10 +1,9 @@
-/** Imports what has changed in the storage of earlier releases, and removes it once none of their tabs is open. */
+/** Imports what has changed in the storage of earlier releases, and empties it once none of their tabs is open. */
 import { openReader, type StoreListing, type StoreReader } from '@joinery/storage/internal/indexeddb-reader'
-import { NODES_PREFIX } from '../../local/records.ts'
-import type { StoreInPage } from '../page-storage.ts'
 import { importDocument } from './documents.ts'
 import { Ledger } from './ledger.ts'
 import { documentsIn, localItems } from './listing.ts'
+import type { ImportingPage } from './tools.ts'
 import { importUsers, importValues } from './values.ts'
 
 /** Documents imported at once: enough to hide the latency of requests, and few enough to fit in memory. */
@@ -14,12 +13,12 @@ const EMPTY: StoreListing = { storeId: '', values: [], documents: [] }
 type HeldLocks = () => Promise<readonly string[]>
 
 /** @param heldLocks lists the locks of earlier tabs. */
-export async function importEarlier(page: StoreInPage, heldLocks: HeldLocks): Promise<void> {
+export async function importEarlier(page: ImportingPage, heldLocks: HeldLocks): Promise<void> {
   const { name, bus, shared } = page
   const release = await bus?.hold('import')
   try {
     if (!shared || (await heldLocks()).length > 0) return await importOnce(page, heldLocks, false)
-    // The owner's lock keeps a tab that opens now from writing to a database that is about to be removed.
+    // The owner's lock keeps a tab that opens now from writing to a database that is about to be emptied.
     await shared.locks.request(`joinery:${name}`, { ifAvailable: true }, (lock) =>
       importOnce(page, heldLocks, lock !== null),
     )
@@ -28,15 +27,15 @@ export async function importEarlier(page: StoreInPage, heldLocks: HeldLocks): Pr
   }
 }
 
-async function importOnce(page: StoreInPage, heldLocks: HeldLocks, isOwner: boolean): Promise<void> {
+async function importOnce(page: ImportingPage, heldLocks: HeldLocks, isOwner: boolean): Promise<void> {
   const reader = await openReader(page.factory, page.name, page.answerMsMax)
   try {
     // Edits move from `localStorage` to the database, so reading in this order misses none.
-    const items = localItems(page.name, await heldLocks())
+    const items = localItems(page, await heldLocks())
     const isComplete = await importAll(page, reader, items)
     if (!isComplete || !isOwner || (await heldLocks()).length > 0) return
     for (const { name } of items) localStorage.removeItem(name)
-    await reader?.remove().catch(console.warn)
+    await reader?.clear().catch(console.warn)
   } finally {
     reader?.close()
   }
@@ -44,14 +43,14 @@ async function importOnce(page: StoreInPage, heldLocks: HeldLocks, isOwner: bool
 
 /** Returns whether the new store now has everything. */
 async function importAll(
-  page: StoreInPage,
+  page: ImportingPage,
   reader: StoreReader | undefined,
   items: StoreListing['values'],
 ): Promise<boolean> {
-  const { store } = page
+  const { store, tools } = page
   const listing = (await reader?.list()) ?? EMPTY
-  const owners = new Map((await store.values(NODES_PREFIX)).map(({ name, value }) => [name, value]))
-  const nodes = listing.values.filter(({ name }) => name.startsWith(NODES_PREFIX))
+  const owners = new Map((await store.values(tools.NODES_PREFIX)).map(({ name, value }) => [name, value]))
+  const nodes = listing.values.filter(({ name }) => name.startsWith(tools.NODES_PREFIX))
   if (nodes.some(({ name, value }) => (owners.get(name) ?? value) !== value)) {
     console.warn(`database ${page.name} belongs to another node id, and is not imported`)
     return false
@@ -66,14 +65,14 @@ async function importAll(
     const outcomes = await Promise.all(
       documents
         .splice(0, BATCH)
-        .map((each) => importDocument({ page, reader, ledger, scope: scopeOf(each.scope) }, each)),
+        .map((each) => importDocument({ ...page, reader, ledger, scope: scopeOf(each.scope) }, each)),
     )
     if (outcomes.includes('replaced')) return ledger.save().then(() => importAll(page, reader, items))
     // Other tabs may discard these edits at once.
     if (outcomes.includes('edited') && owners.size > 0) await ledger.save()
     isComplete &&= !outcomes.includes('damaged')
   }
-  await importValues(store, listing, ledger, scopeOf)
+  await importValues(page, listing, ledger, scopeOf)
   await ledger.save()
   // The node ids go last, because a store that has one counts as usable.
   for (const { name, value } of nodes) if (!owners.has(name)) await store.setValue(name, value)

@@ -1,12 +1,23 @@
 /** Remembers what has been imported, so that nothing returns once it is discarded or forgotten. */
-import { encodeUtf8 } from '@joinery/core'
-import { toBase64 } from '@joinery/core/base64'
-import { sha256 } from '@joinery/core/sha256'
 import type { Store } from '@joinery/sync'
 
 const NAME = 'client/imported'
 
-export const hashOf = (value: unknown): string => toBase64(sha256(encodeUtf8(JSON.stringify(value))).subarray(0, 9))
+const MULTIPLIERS = [0x9e3779b1, 0x85ebca6b, 0xc2b2ae35]
+
+/** A 96-bit hash. Importing SHA-256 would make bundlers move it into the page's first load. */
+export function hashOf(value: unknown): string {
+  const text = JSON.stringify(value)
+  const lanes = MULTIPLIERS.map((multiplier) => {
+    let hash = text.length
+    for (let i = 0; i < text.length; i += 1) {
+      hash = Math.imul(hash ^ text.charCodeAt(i), multiplier)
+      hash ^= hash >>> 15
+    }
+    return (hash >>> 0).toString(36)
+  })
+  return lanes.join('-')
+}
 
 export class Ledger {
   readonly #store: Store

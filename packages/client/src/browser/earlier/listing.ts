@@ -1,7 +1,6 @@
 /** Groups by document what earlier releases have stored in values and in `localStorage`. */
 import type { StoreListing } from '@joinery/storage/internal/indexeddb-reader'
-import { documentOf, scopeOf } from '../../local/record-listing.ts'
-import { changeOf, keysIn, localTexts } from '../local-write-ahead.ts'
+import type { ImportingPage } from './tools.ts'
 
 type Items = StoreListing['values']
 
@@ -15,13 +14,13 @@ export interface EarlierDocument extends Readonly<Record<'doc' | 'parked' | 'edi
 }
 
 /** Returns the write-ahead log, without the edits of open tabs: after a power cut, those could reuse their dots. */
-export function localItems(storage: string, heldLocks: readonly string[]): Items {
-  const texts = localTexts()
+export function localItems({ name: storage, tools }: ImportingPage, heldLocks: readonly string[]): Items {
+  const texts = tools.localTexts()
   if (!texts) return []
   return ['edits', 'updates']
-    .flatMap((kind) => keysIn(texts, `joinery-${kind}:${storage}/["`).sort())
+    .flatMap((kind) => tools.keysIn(texts, `joinery-${kind}:${storage}/["`).sort())
     .map((name) => ({ name, value: texts.getItem(name) ?? '' }))
-    .filter(({ value }) => !changeOf(value).some(({ actor }) => heldLocks.includes(`actor/${actor}`)))
+    .filter(({ value }) => !tools.changeOf(value).some(({ actor }) => heldLocks.includes(`actor/${actor}`)))
 }
 
 export function documentsIn({ storeId, values, documents }: StoreListing, items: Items): Iterable<EarlierDocument> {
@@ -32,7 +31,7 @@ export function documentsIn({ storeId, values, documents }: StoreListing, items:
         name,
       ) ?? []
     if (!key) continue
-    const [scope, id] = [scopeOf(key), documentOf(key)]
+    const [scope, id] = JSON.parse(key) as [string, string]
     const document = found.get(key) ?? { storeId, scope, id, versions: {}, doc: [], parked: [], edits: [], updates: [] }
     found.set(key, document)
     document[kind as 'doc'].push(value)

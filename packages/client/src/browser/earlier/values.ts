@@ -1,9 +1,7 @@
 /** Imports the values that are not part of a document. */
 import type { StoreListing } from '@joinery/storage/internal/indexeddb-reader'
-import type { Store } from '@joinery/sync'
-import { CLOCK_NAME, NO_CONTACT, userName } from '../../local/records.ts'
-import type { StoreInPage } from '../page-storage.ts'
 import { hashOf, type Ledger } from './ledger.ts'
+import type { ImportingPage } from './tools.ts'
 
 const USERS_PREFIX = 'client/user/'
 /** Without the epoch, no imported actor is reused. */
@@ -16,7 +14,7 @@ type Users = { readonly first?: string; readonly last?: string }
 type ScopeMap = (scope: string) => string
 
 export async function importUsers(
-  { store, bus }: StoreInPage,
+  { store, bus, tools }: ImportingPage,
   { storeId, values }: StoreListing,
   ledger: Ledger,
 ): Promise<ScopeMap> {
@@ -38,11 +36,11 @@ export async function importUsers(
     }
     return (scope) => {
       const [tenant = ''] = scope.split('\n')
-      const { first, last = null } = current.get(userName(tenant)) ?? {}
+      const { first, last = null } = current.get(tools.userName(tenant)) ?? {}
       // A tab that has never connected works for the device's last user, or for its first if there is none yet.
-      const assumed = () => JSON.parse(ledger.once([userName(tenant), storeId], JSON.stringify(last))) ?? first
+      const assumed = () => JSON.parse(ledger.once([tools.userName(tenant), storeId], JSON.stringify(last))) ?? first
       const person =
-        scope === tenant ? (earlier.get(userName(tenant))?.first ?? assumed()) : scope.slice(tenant.length + 1)
+        scope === tenant ? (earlier.get(tools.userName(tenant))?.first ?? assumed()) : scope.slice(tenant.length + 1)
       return person === first ? tenant : `${tenant}\n${person}`
     }
   } finally {
@@ -52,16 +50,16 @@ export async function importUsers(
 
 /** Copies each value once. The new store's own values stay, because they describe its copies of the documents. */
 export async function importValues(
-  store: Store,
+  { store, tools }: ImportingPage,
   { values }: StoreListing,
   ledger: Ledger,
   scopeOf: ScopeMap,
 ): Promise<void> {
   for (const { name: earlier, value } of values) {
     const name = earlier.replace(SCOPED, (_, prefix, scope) => prefix + JSON.stringify(scopeOf(JSON.parse(scope))))
-    if (!COPIED.test(name) || (name !== CLOCK_NAME && ledger.get(name) !== undefined)) continue
+    if (!COPIED.test(name) || (name !== tools.CLOCK_NAME && ledger.get(name) !== undefined)) continue
     const current = await store.value(name)
-    if (current === undefined || current === NO_CONTACT) await store.setValue(name, value)
+    if (current === undefined || current === tools.NO_CONTACT) await store.setValue(name, value)
     ledger.set(name)
   }
 }

@@ -20,13 +20,15 @@ export type PageStoreOptions = Pick<IndexedDbStoreOptions, 'name' | 'limits' | '
 type CommitFields = readonly [after: number, attributes: readonly string[]]
 type SnapshotFields = readonly [snapshot: Omit<StoredSnapshot, 'bytes'>, isCompressed: boolean]
 
+export const pageDatabaseName = (name: string): string => `joinery-pages:${name}`
+
 /** Opens or creates the database `joinery-pages:NAME`. Rejects with `STORE_FORMAT`, `STORE_FULL` or `STORE_IO`. */
 export async function openPageStore(options: PageStoreOptions): Promise<PageStore> {
   const { name, limits, persist = true, compress = false, platform } = options
   try {
     const { indexedDB, storage } = { indexedDB: globalThis.indexedDB, storage: navigator.storage, ...platform }
     if (!indexedDB) throw new Error('IndexedDB is not available')
-    const database = await openDatabase(indexedDB, `joinery-pages:${name}`, limits?.answerMsMax ?? ANSWER_MS_MAX)
+    const database = await openDatabase(indexedDB, pageDatabaseName(name), limits?.answerMsMax ?? ANSWER_MS_MAX)
     if (persist)
       storage?.persist?.().catch(() => {
         // The store also works without persistent storage.
