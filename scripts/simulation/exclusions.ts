@@ -46,7 +46,6 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   },
   'damaged-device-starts-a-private-epoch': { features: ['encryption', 'deviceDamage', 'turnover'] },
   'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: 'doubled' },
-  'unwritten-edits-have-two-incarnations': { features: ['jointCreation', 'failingDisks'] },
 }
 
 function applyingTo(present: readonly Feature[]): Exclusion[] {

@@ -10,6 +10,8 @@ import type { PageState, SdkPage } from './sdk-page.ts'
 
 interface PageGlobal {
   readonly sdk: SdkPage
+  /** A tab that this one has opened. */
+  readonly other: Window & PageGlobal
 }
 
 const labels = Array.from({ length: 50 }, (_, i) => `last ${String(i).padStart(2, '0')}`)
@@ -69,6 +71,32 @@ describe.each(['firefox', 'webkit'] as const)('%s', (name) => {
     // Nobody answers there, so what is shown is what was kept.
     const { items } = await start('left', closedUrl)
     expect(items.toSorted()).toEqual(labels)
+  })
+
+  it('two tabs share offline edits, and one keeps the last edit of the other', async () => {
+    await start('tabs', closedUrl)
+    await engine.evaluate(() => void Object.assign(globalThis, { other: window.open(location.href) }))
+    await expect.poll(() => engine.evaluate(() => 'sdk' in (globalThis as unknown as PageGlobal).other)).toBe(true)
+    await engine.evaluate(async (url) => {
+      const { sdk, other } = globalThis as unknown as PageGlobal
+      await other.sdk.start({ url, nodeId: 'tabs', database: 'tabs', id: 'tabs' })
+      sdk.edit(['a'])
+      other.sdk.edit(['b'])
+    }, closedUrl)
+    const shown = (isOther: boolean) =>
+      engine.evaluate(async (inOther) => {
+        const page = globalThis as unknown as PageGlobal
+        return (await (inOther ? page.other : page).sdk.state()).items.toSorted().join()
+      }, isOther)
+    for (const isOther of [false, true]) await expect.poll(() => shown(isOther)).toBe('a,b')
+    await engine.evaluate(() => {
+      const { other } = globalThis as unknown as PageGlobal
+      other.sdk.edit(['c'])
+      other.close()
+    })
+    await expect.poll(() => shown(false)).toBe('a,b,c')
+    expect((await start('tabs')).items.toSorted()).toEqual(['a', 'b', 'c'])
+    expect(await engine.evaluate(() => (globalThis as unknown as PageGlobal).sdk.saved())).toBeFalsy()
   })
 
   it('a large document travels both ways, compressed in Firefox', async () => {

@@ -102,6 +102,8 @@ it.each([0, 1])('the loss of edit %i in localStorage costs no earlier edit, and 
     for (const key of found) if (key.includes(`edits:${database}`)) keys.add(key)
   }
   await tab.app.evaluate((_, key) => localStorage.removeItem(key), [...keys][lost]!)
+  // Otherwise the page writes the edit again when it is left.
+  await tab.app.evaluate(() => void Object.assign(Storage.prototype, { setItem() {} }))
   await tab.leave()
   const next = await open()
   await next.add('later')
@@ -143,7 +145,8 @@ it.each([[[]], [['next']]])('saved() waits for edits whose stored document was d
 })
 
 it.each(['none', 'open', 'closed'])('edits of a deleted document are refused (other tab: %s)', async (kind) => {
-  const { tab, open, server } = await editedEarly()
+  const { tab, open, server, line } = await editedEarly()
+  line.cut()
   const elsewhere = server.client('ann')
   await elsewhere.delete('notes/1')
   await server.call('ann', 'PUT', 'docs/notes%2F1', { type: 'doc', value: {} })
@@ -151,6 +154,7 @@ it.each(['none', 'open', 'closed'])('edits of a deleted document are refused (ot
   await doc.loaded
   doc.change(({ items }) => items.push('anew'))
   await doc.saved()
+  line.restore()
   const other = kind === 'none' ? undefined : await open()
   await other?.shows({ items: ['anew'] })
   if (kind === 'closed') await other?.close()

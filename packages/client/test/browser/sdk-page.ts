@@ -86,7 +86,7 @@ async function codeOf(promise: Promise<unknown>): Promise<string | undefined> {
 /** A transaction on everything, which ends when nobody holds any more: others wait for it. */
 async function hold(name: string): Promise<void> {
   const database = await new Promise<IDBDatabase>((resolve, reject) => {
-    const opening = indexedDB.open(`joinery-pages:${name}`)
+    const opening = indexedDB.open(name)
     opening.onsuccess = () => resolve(opening.result)
     opening.onerror = () => reject(opening.error)
   })
