@@ -3,6 +3,7 @@ import { HybridClock, type Schema, SchemaDoc } from '@joinery/core'
 import { plainValueOf, type Store } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import { documentOf, rowName } from '../local/record-listing.ts'
+import { withoutDamaged } from '../removal/forget.ts'
 import { type Shown, shownRow } from './shown-fields.ts'
 
 /** A row, and when it was known to be current. */
@@ -25,7 +26,17 @@ export function keepRow(store: Store, context: ClientContext, { id, schema, part
   return store.setValue(rowName(context.scope, id), JSON.stringify([row, context.host.nowMs()] satisfies DatedRow))
 }
 
+/** Skips damaged rows, which their documents' next fetch replaces. */
 export async function fetchedRows(store: Store, scope: string, prefix: string): Promise<[string, ...DatedRow][]> {
-  const values = await store.values(rowName(scope, prefix).slice(0, -'"]'.length))
-  return values.map(({ name, value }) => [documentOf(name), ...(JSON.parse(value) as DatedRow)])
+  const report = (name: string, error: unknown) => console.warn(`Joinery: skipping the damaged row ${name}`, error)
+  const values = await withoutDamaged(store, () => store.values(rowName(scope, prefix).slice(0, -'"]'.length)), report)
+  return values.flatMap(({ name, value }): [string, ...DatedRow][] => {
+    try {
+      const [row, atMs] = JSON.parse(value) as DatedRow
+      return [[documentOf(name), { ...row }, atMs]]
+    } catch (error) {
+      report(name, error)
+      return []
+    }
+  })
 }

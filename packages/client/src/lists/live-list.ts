@@ -1,10 +1,12 @@
 /** A live list: the server's rows, or the cached rows when offline, with local edits applied on top. */
+
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { LiveQuery, QueryError, type Where } from '@joinery/query'
 import { type ListQuery, type ListUpdate, RemoteList } from '@joinery/sync'
 import { supports } from '@joinery/sync/internal'
 import { Watched } from '../client/listeners.ts'
+import { storeCode } from '../local/storage-error.ts'
 import type { DocumentList, ListItem, PlainField } from './collection-types.ts'
 import type { KeptDocuments } from './kept-documents.ts'
 import type { ListSource, OpenList } from './list-source.ts'
@@ -143,8 +145,9 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     this.#source.known
       .addFetched()
       .then(() => this.#rows === undefined && this.#showAll())
-      .catch(() => {
-        // Ignore read errors: the list keeps showing its cached rows.
+      .catch((error) => {
+        if (storeCode(error) !== 'STORE_CLOSED')
+          console.warn('Joinery: cannot read the prefetched rows of a list', error)
       })
   }
 

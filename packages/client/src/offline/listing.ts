@@ -1,6 +1,7 @@
 /** Lists the server's documents with their revisions, and records what has changed since the last listing. */
 import { ClientError } from '@joinery/http-client/common'
 import { send } from '@joinery/http-client/internal/send'
+import { supports } from '@joinery/sync/internal'
 import type { ClientContext } from '../client/context.ts'
 import type { Catalog, Entry, Revision } from './catalog.ts'
 import { type Listed, LiveRevisions } from './revisions.ts'
@@ -55,7 +56,8 @@ export class Listings {
       // Another tab may have recorded a later listing, which must not be mistaken for a restore.
       if (before !== this.#lists || !isBehind(listing, catalog)) return listing
     }
-    this.#lists = this.#settings.collections.map(({ prefix }) => new LiveRevisions(context, prefix, this.#onChange))
+    const collections = supports(context.session.welcome, 'revisions') ? this.#settings.collections : []
+    this.#lists = collections.map(({ prefix }) => new LiveRevisions(context, prefix, this.#onChange))
     // Closing them last lets the server keep its index.
     for (const list of before) list.close()
     return listDocuments(context, this.#settings, this.#lists)
@@ -67,7 +69,7 @@ export class Listings {
   }
 }
 
-/** Uses HTTP where a live list is refused. Returns a partial listing if that is refused too. Throws other errors. */
+/** Uses HTTP where a live list is missing or refused. Returns a partial listing if that is refused too. Throws other errors. */
 async function listDocuments(
   context: ClientContext,
   settings: Settings,

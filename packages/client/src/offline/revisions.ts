@@ -16,7 +16,7 @@ export class LiveRevisions {
   readonly #context: ClientContext
   readonly #remote: RemoteList
   readonly #rows = new Map<string, Listed>()
-  #end: 'closed' | 'unsupported' | undefined
+  #isClosed = false
   #wake: (() => void) | undefined
 
   constructor(context: ClientContext, prefix: string, onChange: () => void) {
@@ -28,7 +28,7 @@ export class LiveRevisions {
         get query() {
           return { fields: {}, revisions: remote.state === 'live' ? 'undated' : 'dated' } as const
         },
-        isServed: () => supports(context.session.welcome, 'lists'),
+        isServed: () => supports(context.session.welcome, 'revisions'),
       },
       {
         onUpdate: (update) => {
@@ -42,9 +42,9 @@ export class LiveRevisions {
     context.session.add(remote)
   }
 
-  /** Waits for the list. Returns undefined if the server is too old for it, refuses it, or keeps putting it off. */
+  /** Waits for the list. Returns undefined if the server refuses it, or keeps putting it off. */
   async read(timeoutMs: number): Promise<Listed[] | undefined> {
-    if (!this.#end && this.#remote.state === 'connecting') {
+    if (!this.#isClosed && this.#remote.state === 'connecting') {
       let cancel: (() => void) | undefined
       await new Promise<void>((resolve) => {
         this.#wake?.()
@@ -53,13 +53,12 @@ export class LiveRevisions {
       })
       cancel?.()
     }
-    if (this.#end === 'closed') refuse('CLIENT_CLOSED', 'the list was closed')
-    if (this.#end) this.#context.session.unfollow(this.#remote)
+    if (this.#isClosed) refuse('CLIENT_CLOSED', 'the list was closed')
     return this.#remote.state === 'live' ? [...this.#rows.values()] : undefined
   }
 
   close(): void {
-    this.#end = 'closed'
+    this.#isClosed = true
     this.#wake?.()
     this.#context.session.unfollow(this.#remote)
   }
@@ -67,7 +66,6 @@ export class LiveRevisions {
   #take({ isWhole, rows, gone }: ListUpdate): void {
     const { session, host, clock } = this.#context
     const aheadMs = host.nowMs() - clock.nowMs()
-    if (rows[0]?.[1].length === 0) this.#end ??= 'unsupported'
     if (isWhole) this.#rows.clear()
     for (const id of gone) this.#rows.delete(id)
     for (const [id, values] of rows) {

@@ -13,6 +13,9 @@ import { abortable } from './watchdog.ts'
 
 type SchedulerOptions = Omit<RefreshOptions, 'catalog' | 'signal'>
 
+/** `routine`: nothing but time has passed since the last refresh. */
+type Cause = 'request' | 'event' | 'routine'
+
 const INITIAL: OfflineStatus = { isRefreshing: false, documents: 0, bytes: 0, error: undefined }
 
 /** Changes on the server start at most this many refreshes per `refreshMs`. */
@@ -39,6 +42,8 @@ export class Scheduler {
   /** Whether the server has reported a change since the last refresh began. */
   #hasNews = false
   #endedAtMs = 0
+  /** The end of the last complete refresh that this tab knows of. */
+  #completedAtMs: number | undefined
 
   constructor(options: SchedulerOptions) {
     this.#options = options
@@ -107,17 +112,17 @@ export class Scheduler {
     }
   }
 
-  #start(): void {
+  #start(cause: Cause = 'event'): void {
     this.#cancelTimer?.()
-    if (!this.#isClosed && this.#session !== undefined) this.#running ??= this.#run(this.#connection.signal)
+    if (!this.#isClosed && this.#session !== undefined) this.#running ??= this.#run(this.#connection.signal, cause)
   }
 
-  async #run(signal: AbortSignal): Promise<void> {
+  async #run(signal: AbortSignal, cause: Cause): Promise<void> {
     const waiting = this.#waiting.splice(0)
     this.#hasNews = false
     this.report({ isRefreshing: true })
     let failure: Error | undefined
-    const outcome = await this.#refreshLocked(signal, waiting.length > 0).catch((error: Error) => {
+    const outcome = await this.#refreshLocked(signal, waiting.length > 0 ? 'request' : cause).catch((error: Error) => {
       failure = error
       return { error }
     })
@@ -139,10 +144,11 @@ export class Scheduler {
     const delayMs = Math.min(retryMs, this.#hasNews ? refreshMs / REFRESHES_MAX : refreshMs)
     const passedMs = Math.abs(context.host.nowMs() - this.#endedAtMs)
     this.#cancelTimer?.()
-    this.#cancelTimer = context.host.setTimer(Math.max(0, delayMs - passedMs), () => this.#start())
+    const cause = this.#hasNews ? 'event' : 'routine'
+    this.#cancelTimer = context.host.setTimer(Math.max(0, delayMs - passedMs), () => this.#start(cause))
   }
 
-  async #refreshLocked(signal: AbortSignal, isRequested: boolean): Promise<Partial<OfflineStatus>> {
+  async #refreshLocked(signal: AbortSignal, cause: Cause): Promise<Partial<OfflineStatus>> {
     const context = ofPresentPerson(this.#options.context)
     const { store } = await abortable(requireStorage(context), signal)
     const lock = Promise.resolve(context.tabs?.lock?.(`offline/${context.scope}`))
@@ -151,9 +157,12 @@ export class Scheduler {
       const catalog = new Catalog(store, context.scope)
       await catalog.load()
       signal.throwIfAborted()
-      const listing = await abortable(this.#listings.read(context, catalog, isRequested), signal)
       const options = { ...this.#options, context, catalog, signal }
-      const error = await new Refresh(options).run(listing)
+      const { completed } = catalog.summary
+      const isDoneByOtherTab = cause === 'routine' && completed && completed.atMs !== this.#completedAtMs
+      const list = () => abortable(this.#listings.read(context, catalog, cause === 'request'), signal)
+      const error = isDoneByOtherTab ? undefined : await new Refresh(options).run(await list())
+      this.#completedAtMs = catalog.summary.completed?.atMs
       const totals = await totalsOf(options)
       if (!signal.aborted) this.#counting.abort()
       return { ...totals, error }

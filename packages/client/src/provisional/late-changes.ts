@@ -1,6 +1,6 @@
 /**
  * Has provisional changes delivered if their author does not send them. A change is lost if the server refuses it, or
- * if it stays undeliverable for `waitMs`, and a new subscription on the same connection then shows that it is missing.
+ * if it stays undelivered for `waitMs`, and a new subscription on the same connection then shows that it is missing.
  */
 import type { FieldSpecs } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
@@ -68,8 +68,8 @@ export class LateChanges {
     const outcome = courier && changes.length > 0 ? await courier.deliver(changes) : 'undeliverable'
     if (wait !== this.#wait) return
     wait.leftMs = Math.max(0, wait.leftMs - waitedMs)
-    const isDue = wait.leftMs === 0 || ledger.overtaken.has(nameOf(wait.change))
-    const isLost = outcome === 'refused' || (outcome === 'undeliverable' && isDue)
+    const isDue = wait.leftMs === 0 || (outcome === 'undeliverable' && ledger.overtaken.has(nameOf(wait.change)))
+    const isLost = outcome === 'refused' || (outcome !== 'done' && isDue)
     // Nobody must deliver the own edits behind it once they have been repeated.
     const mustRevoke = isLost && courier?.isSigning && ledger.pending.own.length > 0
     const isOver = mustRevoke ? await courier.revoke() : isLost

@@ -112,8 +112,12 @@ async function remove({ store, epoch }: OpenStorage, context: ClientContext, id:
   }
 }
 
-/** Reads values that are about to be removed. If one is damaged, removes it right away and retries the read. */
-async function withoutDamaged<T>(store: OpenStorage['store'], read: () => Promise<T>): Promise<T> {
+/** Reads dispensable values. If one is damaged, removes it right away and retries the read. */
+export async function withoutDamaged<T>(
+  store: OpenStorage['store'],
+  read: () => Promise<T>,
+  report?: (name: string, error: unknown) => void,
+): Promise<T> {
   for (const removed = new Set<string>(); ; ) {
     try {
       return await read()
@@ -121,6 +125,7 @@ async function withoutDamaged<T>(store: OpenStorage['store'], read: () => Promis
       const name = (error as Partial<DamagedRecordError>).record?.id
       if (name === undefined || removed.has(name)) throw error
       removed.add(name)
+      report?.(name, error)
       await store.setValue(name, undefined)
     }
   }

@@ -19,7 +19,7 @@ import type { Courier, ProvisionalDocument } from '../provisional/types.ts'
 import type { SignatureList } from './messages.ts'
 import { Signatures, type Signed } from './signatures.ts'
 
-/** A server without the delivery channel never answers. */
+/** A server that has WebRTC turned off never answers. */
 const ANSWER_MS_MAX = 10_000
 /** Room for a request's members other than its ticket and changes. */
 const ENVELOPE_BYTES = 80
@@ -116,7 +116,7 @@ export class SigningCourier implements Courier {
     const subscription = this.#subscription
     if (subscription === undefined) return 'later'
     const { session, handle } = subscription
-    if (!supports(session.welcome, 'extensions')) return 'undeliverable'
+    if (!supports(session.welcome, 'delivery')) return 'undeliverable'
     const id = ++this.#lastId
     const payload = encodeUtf8(JSON.stringify({ id, ...request }))
     return new Promise((resolve) => {

@@ -33,8 +33,8 @@ async function startBrowser(
   const line = await startProxy(port)
   const [origin, deviceKey] = [newOrigin(line.url), randomBytes(32)]
   onTestFinished(() => origin.close().then(line.close))
-  async function openTab() {
-    const client = origin.openTab({ auth: user, nodeId: user, ...more })
+  async function openTab(own?: TabOptions) {
+    const client = origin.openTab({ auth: user, nodeId: user, ...more, ...own })
     onTab?.(client)
     const options = { deviceKey, acceptFrom: () => true, limits: { identityRetryMs: 50, ...limits } }
     const keys = openEncryption(client, { documents: 'private/', ...options })
@@ -53,9 +53,9 @@ async function startBrowser(
       return tabs.at(-1)!
     },
     /** Opens a second tab, or closes the first of two. */
-    async toggleTab() {
+    async toggleTab(options?: TabOptions) {
       if (tabs.length > 1) await tabs.shift()?.client.close()
-      else tabs.push(await openTab())
+      else tabs.push(await openTab(options))
     },
     async close() {
       for (const { client } of tabs.splice(0).reverse()) await client.close()

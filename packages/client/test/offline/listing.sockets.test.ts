@@ -1,8 +1,13 @@
 import { systemHost } from '@joinery/http-client/common'
-import { RemoteList } from '@joinery/sync'
+import { memoryStore } from '@joinery/storage/memory'
+import { kinds } from '@joinery/sync'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { WebSocket } from 'ws'
+import { partsOf } from '../../src/client/parts.ts'
 import { type Client, collection } from '../../src/index.ts'
+import { rowName } from '../../src/local/record-listing.ts'
 import { keepOffline } from '../../src/offline.ts'
+import { newOrigin } from '../live/origin.ts'
 import { until } from '../live/support.ts'
 import { append, keep, reasons, schema, startWorld, storedBody } from './world.ts'
 
@@ -34,14 +39,57 @@ test('edits, new documents and revocations arrive without a request', async () =
   expect([await storedBody(ann, 'n1'), requests.mock.calls]).toEqual(['n1!', []])
 })
 
-test('a server that ignores the request for revisions is listed over HTTP', async () => {
-  const { request } = RemoteList.prototype
-  const earlier = vi.spyOn(RemoteList.prototype, 'request').mockImplementation(function (this: RemoteList, number) {
-    return { ...request.call(this, number), query: '{"fields":{}}' }
-  })
-  onTestFinished(() => earlier.mockRestore())
+/** Negotiates the last protocol version without revisions. */
+function openSocket(url: string) {
+  const socket = new WebSocket(url)
+  const send = socket.send.bind(socket)
+  socket.send = (frame: Uint8Array) => send(frame[0] === kinds.hello ? frame.with(6, 9) : frame)
+  return socket as never
+}
+
+test('only one tab polls an older server', async () => {
   const world = await startWorld()
-  const offline = keep(world.start(), { limits: { refreshMs: 30 } })
+  const origin = newOrigin(world.line.url)
+  onTestFinished(() => origin.close())
+  let aheadMs = 0
+  async function openTab() {
+    const requests = vi.fn(fetch)
+    const timers = vi.fn(systemHost.setTimer)
+    const host = { ...systemHost, setTimer: timers, nowMs: () => Date.now() + aheadMs }
+    const offline = keep(origin.openTab({ auth: 'ann', fetch: requests, openSocket, host }), {
+      limits: { refreshMs: 1e9 },
+    })
+    await offline.refresh()
+    return async function poll() {
+      aheadMs += 1
+      requests.mockClear()
+      timers.mock.calls.findLast(([delayMs]) => delayMs > 1e8)![1]()
+      await until(() => !offline.status.isRefreshing)
+      return requests.mock.calls.length
+    }
+  }
+  const [one, two] = [await openTab(), await openTab()]
+  expect([await two(), await one(), await two(), await one()]).toEqual([1, 0, 1, 0])
+  expect(await one()).toBe(1)
+})
+
+test('a damaged row is reported, and does not hide the others', async () => {
+  const world = await startWorld()
+  for (const id of ['n1', 'n2']) await world.share(id)
+  const storage = memoryStore()
+  const ann = world.start({ storage })
+  await keep(ann).refresh()
+  await world.disconnect(ann)
+  await storage.setValue(rowName(partsOf(ann).context.scope, 'n1'), '[{')
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  await expect.poll(bodies(ann).read).toEqual(['n2'])
+  expect(warn.mock.calls[0]?.[0]).toContain('"n1"')
+})
+
+test('an older server is listed over HTTP', async () => {
+  const world = await startWorld()
+  const offline = keep(world.start({ openSocket }), { limits: { refreshMs: 30 } })
   await offline.refresh()
   for (const id of ['n1', 'n2']) {
     await world.share(id)

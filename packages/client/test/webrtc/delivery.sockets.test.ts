@@ -1,6 +1,7 @@
 /** Ann and Ben work together during an outage, and Ben returns alone. */
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { SigningCourier } from '../../src/webrtc/courier.ts'
 import { startProxy } from '../support/proxy.ts'
 import { bodyOf, linked, shows, startPages, type } from './pages.ts'
 
@@ -60,6 +61,15 @@ it("repeats Ben's edits at once if Ann's are refused, and saves them only once i
 it('waits no longer than waitMsMax for an author who was signed out', async () => {
   const { at, ben, line, stored } = await workTogether(50)
   await at.call('backend', 'DELETE', 'people/user:ann/tokens')
+  line.restore()
+  await ben.doc.saved()
+  expect(await stored()).toBe('Yes. No.')
+})
+
+it('waits no longer than waitMsMax for a server that keeps putting a delivery off', async () => {
+  const deliver = vi.spyOn(SigningCourier.prototype, 'deliver').mockResolvedValue('later')
+  onTestFinished(() => deliver.mockRestore())
+  const { ben, line, stored } = await workTogether(50)
   line.restore()
   await ben.doc.saved()
   expect(await stored()).toBe('Yes. No.')

@@ -35,6 +35,8 @@ import { afterToken } from './token-end.ts'
 export interface SessionEvents extends LinkEvents {
   /** Undefined until the handshake completes. */
   readonly tenant: string | undefined
+  /** The client's node id. Undefined until the handshake completes. */
+  readonly node?: string | undefined
   /** Sets the connection's remote address and HTTP request. Must be called before the first frame. */
   sentBy(sender: Sender): void
 }
@@ -121,6 +123,9 @@ export function liveSessions(options: SessionsOptions): Sessions {
       return {
         get tenant() {
           return session.principal?.tenant
+        },
+        get node() {
+          return session.principal?.node
         },
         sentBy(from) {
           sender = from

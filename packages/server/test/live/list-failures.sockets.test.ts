@@ -1,5 +1,7 @@
 /** Lists of documents catch up with another server although the store fails at first. */
 import { sharedDocuments } from '@joinery/client'
+import { keepOffline } from '@joinery/client/offline'
+import { defineSchema } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { StoreError, type StoreEvent } from '@joinery/sync'
 import { expect, test, vi } from 'vitest'
@@ -25,4 +27,16 @@ test.each([
   for (const listener of listeners) listener(event)
   await expect.poll(() => shared.list).toMatchObject([{ id: 'plan' }])
   expect(logged.find((line) => line.includes('could not be brought up to date'))).toContain('acme')
+})
+
+test('a failure to date a revision is logged, and the document is still listed', async () => {
+  const store = memoryStore()
+  const { call, client, logged } = await startPeople({ store })
+  await call('backend', 'PUT', 'docs/plan', { type: 'doc', value: {} })
+  vi.spyOn(store, 'log').mockRejectedValueOnce(new StoreError('STORE_IO', 'the connection was lost'))
+  const collections = [{ prefix: 'p', schema: defineSchema({}) }]
+  const offline = keepOffline(client('backend', { storage: memoryStore() }), { collections, bytesMax: 1e6 })
+  await offline.refresh()
+  expect(offline.status.documents).toBe(1)
+  expect(logged.join()).toMatch(/last change.*plan/)
 })

@@ -83,7 +83,7 @@ describe('a server of the version before', () => {
     connect('s', 1)
     const offered = said.flatMap((frame) => (frame.kind === 'hello' ? [frame.versions] : []))
     expect(offered).toEqual([
-      [1, 9],
+      [1, 10],
       [1, 1],
     ])
     hear(subscribed(2))

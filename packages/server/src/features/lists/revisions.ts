@@ -1,6 +1,7 @@
 /** Tracks the revisions of the documents with an id prefix, for devices that keep copies of them up to date. */
 import type { ListQuery } from '@joinery/sync'
 import { authorOf } from '../../documents/attributes.ts'
+import { labelOf } from '../../documents/document-name.ts'
 import { askAll } from '../../policy/ask-all.ts'
 import type { CollectionOptions } from './collection.ts'
 import type { Directory } from './directory.ts'
@@ -64,11 +65,12 @@ export class Revisions {
   }
 
   async #date(id: string): Promise<void> {
-    const { store, tenant } = this.#options
+    const { store, tenant, onWarning } = this.#options
     const fields = this.shared.get(id)
     if (!fields || 'time' in fields) return
-    const [last] = await store.log({ tenant, id }, { after: Number(fields.version) - 1, limit: 1 }).catch(() => {
-      // The time only affects the order of prefetching. Opening the document reports the failure.
+    const [last] = await store.log({ tenant, id }, { after: Number(fields.version) - 1, limit: 1 }).catch((error) => {
+      // The time only affects the order of prefetching.
+      onWarning?.(`cannot read the last change of ${labelOf({ tenant, id })}`, error)
       return []
     })
     const time = last ? Date.parse(authorOf(last).time) : 0

@@ -4,6 +4,7 @@
  * header, never in a URL. This is documented in docs/protocol/sync.md, not in the OpenAPI description.
  */
 import { type HttpEnv, mayConnect, originRefusal } from '@joinery/http'
+import { Budget } from '@joinery/sync'
 import { LINK_HEADER, TURN_HEADER } from '@joinery/transport/http-link'
 import type { HttpLinkEnd, HttpLinks } from '@joinery/transport/http-link-server'
 import type { Context } from 'hono'
@@ -16,10 +17,15 @@ export const LINK_PATH = '/v1/sync/frames'
 const FRAMES = 'application/octet-stream'
 /** The placeholder tenant charged for requests on connections that have not completed the handshake. */
 const NOBODY = ''
+/** A browser's tabs share six HTTP/1.1 connections. A device's further polls are short, so that they cannot block all. */
+const LONG_POLLS_MAX = 4
+const SHORT_POLL_MS = 500
 
 type SessionLink = HttpLinkEnd<SessionEvents>
 
 export function addLinkRoutes({ app, load, bodies, options }: Endpoints, links: HttpLinks<SessionEvents>): void {
+  /** The number of waiting long polls, by device. */
+  const longPolls = new Budget(Infinity, LONG_POLLS_MAX)
   app.use(LINK_PATH, async (c, next) => {
     checkOrigin(c, options)
     await next()
@@ -42,11 +48,15 @@ export function addLinkRoutes({ app, load, bodies, options }: Endpoints, links: 
   app.get(LINK_PATH, async (c) => {
     const link = nextOf(c, links, 'asked')
     const visit = load.enter(link.events.tenant ?? NOBODY)
+    const device = JSON.stringify([link.events.tenant, link.events.node])
+    const release = longPolls.take(device, 1)
+    const waitMs = Math.min(options.limits.waitMsMax, release ? Infinity : SHORT_POLL_MS)
     try {
       // On shutdown the server ends the session, which also completes this poll.
-      const body = await visit.apart(() => link.take(options.limits.waitMsMax, c.req.raw.signal))
+      const body = await visit.apart(() => link.take(waitMs, c.req.raw.signal))
       return c.body(body, 200, { 'Content-Type': FRAMES })
     } finally {
+      release?.()
       visit.leave()
     }
   })

@@ -59,7 +59,7 @@ export class SyncSession implements DocumentSession {
   readonly #packer: Packer | undefined
   #state: LinkState = { phase: 'offline' }
   /** The newest protocol version that this client offers. */
-  #newest: number = protocolVersions.parking
+  #newest: number = protocolVersions.revisions
   #goodbye: Goodbye | undefined
   #failures = 0
   readonly #uploads = new Uploads(this, () => this.#state.link)

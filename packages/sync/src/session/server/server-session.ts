@@ -115,8 +115,8 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.pending = pending
     this.following = subscriptions
     this.#heardMs = scheduler.nowMs()
-    const { oldest, parking } = protocolVersions
-    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : parking)
+    const { oldest, revisions } = protocolVersions
+    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : revisions)
     this.#subscriptions = new Subscriptions(this, this.#batches)
     this.#frames = new TokenBucket(limits.framesPerSecondMax, limits.framesBurstMax, this.#heardMs)
     this.#timer = scheduler.after(limits.helloMsMax, () =>

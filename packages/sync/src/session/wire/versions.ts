@@ -10,6 +10,7 @@
  * - 7: one-off events: `broadcast`, `event` and `dropped`. `subscribe` may say whether the client is an owner.
  * - 8: extension channels: `request-extension` and `extension`.
  * - 9: parked connections: `park` and `wake`.
+ * - 10: `revisions` in list queries. The extension channel that delivers signed changes.
  */
 export const protocolVersions = {
   oldest: 1,
@@ -26,6 +27,8 @@ export const protocolVersions = {
   owning: 7,
   extensions: 8,
   parking: 9,
+  revisions: 10,
+  delivery: 10,
 } as const
 
 /** Whether a negotiated protocol version has a feature. False before the handshake. */
