@@ -8,7 +8,7 @@ import {
   nameOfKey,
   type TabNote,
 } from '../files/storage.ts'
-import { pageLocks, whenPutAside } from '../tabs/page-locks.ts'
+import { whenPutAside } from '../tabs/page-locks.ts'
 import { ReadBlobs } from './read-blobs.ts'
 
 const RECORDS = 'records'
@@ -113,17 +113,19 @@ function tabsOf(name: string): (FileTabs & { readonly close: () => void }) | und
   const { locks } = navigator as { readonly locks?: LockManager }
   if (locks === undefined || !('BroadcastChannel' in globalThis) || globalThis.origin === 'null') return undefined
   const channel = new BroadcastChannel(`joinery-files/${name}`)
-  const own = pageLocks(locks)
+  const life = new AbortController()
+  const { signal } = life
+  const closed = new Promise((resolve) => signal.addEventListener('abort', resolve))
   const turn = (scope: string): Promise<() => void> =>
     new Promise((resolve) => {
-      const held = (): Promise<void> => new Promise((release) => resolve(release))
-      own.locks.request(`joinery-files/${name}/${scope}`, {}, held).catch(() => {
+      const held = () => Promise.race([new Promise<void>((release) => resolve(release)), closed])
+      locks.request(`joinery-files/${name}/${scope}`, { signal }, held).catch(() => {
         // Closing aborts the lock request.
       })
     })
   const close = (): void => {
     channel.close()
-    own.letGo()
+    life.abort()
   }
   whenPutAside(close)
   return {

@@ -17,7 +17,7 @@ import { hookOf } from '../client/features.ts'
 import type { SyncedDocument } from '../client/file-cipher.ts'
 import type { ClientParts } from '../client/parts.ts'
 import type { Document } from '../document/documents.ts'
-import type { DocRecord } from '../local/records.ts'
+import { actorsOf, type DocRecord } from '../local/records.ts'
 import { OWN } from '../local/stored-log.ts'
 import { cipherOf } from './cipher.ts'
 import { isInOwnEdit } from './earlier-files.ts'
@@ -60,8 +60,7 @@ export async function presentOrigin(parts: ClientParts, id: string): Promise<Ori
   }
   const copy = await storedCopy(context, id)
   if (copy === undefined || !isSynced(copy)) return undefined
-  const received = [...receivedDots(copy), ...shownDots(open, copy.head.incarnation).filter(isCertain)]
-  const stored = [...received.filter(isForeign), ...ownDots(copy.record)]
+  const stored = [...receivedDots(copy).filter(isForeign), ...ownDots(copy.record)]
   return { incarnation: copy.head.incarnation, seen: seenOf(stored, context.nodeId) }
 }
 
@@ -70,7 +69,7 @@ export async function isInCopy(parts: ClientParts, id: string, { incarnation, se
   const open = syncedDocument(parts, id)
   const copy = open?.incarnation === undefined ? await storedCopy(parts.context, id) : undefined
   if ((copy?.head.incarnation ?? open?.incarnation) !== incarnation) return false
-  const dots = [...shownDots(open, incarnation), ...(copy === undefined ? [] : blocksOf(copy).flatMap(dotsIn))]
+  const dots = copy ? blocksOf(copy).flatMap(dotsIn) : [...(open?.shown.version().entries() ?? [])]
   return Object.entries(seen).every(([actor, last]) => dots.some((dot) => dot[0] === actor && dot[1] >= last))
 }
 
@@ -111,11 +110,7 @@ function seenOf(dots: readonly Dot[], nodeId: string): Seen {
 }
 
 function ownDots(record: DocRecord | undefined): Dot[] {
-  return record === undefined ? [] : [record, ...record.former].map(({ actor, stored }) => [actor, stored])
-}
-
-function shownDots(open: SyncedDocument | undefined, incarnation: string): Dot[] {
-  return open?.shown.incarnation === incarnation ? [...open.shown.version().entries()] : []
+  return actorsOf(record).map(({ actor, stored }) => [actor, stored])
 }
 
 function receivedDots({ snapshot, log }: StoredCopy): Dot[] {

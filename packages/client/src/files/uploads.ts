@@ -6,7 +6,6 @@ import { ClientError } from '@joinery/http-client/common'
 import { Watched } from '../client/listeners.ts'
 import type { ClientParts } from '../client/parts.ts'
 import type { Turn } from '../connection/device-user.ts'
-import type { Document } from '../document/documents.ts'
 import { storageError } from '../local/storage-error.ts'
 import { outboxOf } from '../outbox/outbox.ts'
 import { Attempt, type Pending, type Wait } from './attempt.ts'
@@ -78,7 +77,7 @@ export class UploadQueue implements Uploads {
     this.#watched = new Watched(() => ({ list: this.#list }))
     this.#holds = new Holds(transfer, () => void this.#send())
     this.#unwatch = [
-      watchDocuments(parts, (document) => void this.#follow(document.id, document)),
+      watchDocuments(parts, ({ id }) => void this.#follow(id)),
       outboxOf(parts).settled.add((id) => void this.#follow(id)),
     ]
     tabs?.listen((note) => this.#hear(note))
@@ -136,13 +135,11 @@ export class UploadQueue implements Uploads {
   }
 
   /** Re-evaluates a document's files after its sync state or permissions have changed. */
-  async #follow(id: string, document?: Document): Promise<void> {
+  async #follow(id: string): Promise<void> {
     const { owner, parts, transfer } = this.#options
     try {
       const files = await this.#filesOf(await owner.scope(), id)
       if (files.length === 0) return
-      // If tabs share the document, its incarnation is read from the storage, so wait until it has been written.
-      if (document?.isReady && document.incarnation === undefined) await document.durable()
       await bindFiles(this.#options, files)
       await this.changed()
       // If an upload in flight is refused after this call, `#try` sees the new release count and rechecks permissions.

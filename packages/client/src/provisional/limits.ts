@@ -2,7 +2,7 @@
 export const provisionalLimits = {
   /** How long a change's author has to send it before another device delivers it. */
   deliverAfterMs: 1_000,
-  /** How long a connected device waits for a change that it cannot deliver. Covers its author's reconnect delay. */
+  /** How long a connected device waits for a change that the server lacks. Covers its author's reconnect delay. */
   waitMsMax: 30_000,
   /** Maximum provisional changes per document. Further ones appear once the server has them. */
   changesMax: 20_000,

@@ -157,15 +157,15 @@ it('takes only new envelopes with edits', async () => {
 
 it('repeats the edits of two tabs once, and parks what was not written yet', async () => {
   const { ann, ben, witness } = await startRoom()
-  const { doc: leader, port } = ben
+  const { doc: firstTab, port } = ben
   await ben.browser.toggleTab()
   await show(ann, ben, 'A')
-  await expectBody(leader, '>A')
-  type(leader, '1')
+  await expectBody(firstTab, '>A')
+  type(firstTab, '1')
   await expectBody(ben.doc, '>A1')
   type(ben.doc, '2')
   await ben.doc.durable()
-  const end = leader.subscribe(({ origin }) => {
+  const end = firstTab.subscribe(({ origin }) => {
     if (origin !== 'reset') return
     end()
     type(ben.doc, '3')
@@ -174,25 +174,25 @@ it('repeats the edits of two tabs once, and parks what was not written yet', asy
   ben.giveUp(port)
   await expectBody(ben.doc, '>12')
   expect(await converge(witness, ben.browser)).toBe('>12')
-  await expect.poll(() => leader.refused.list).toMatchObject([{ patches: [{ value: '3' }] }])
+  await expect.poll(() => firstTab.refused.list).toMatchObject([{ patches: [{ value: '3' }] }])
   await ben.browser.restart()
   expect(ben.doc.refused.list).toMatchObject([{ patches: [{ value: '3' }] }])
   await ben.doc.refused.discard(ben.doc.refused.list[0]?.id ?? '')
   expect(ben.doc.refused.list).toEqual([])
 })
 
-describe.each(['leader', 'follower'])('provisional content in a %s tab', (role) => {
+describe.each(['first', 'second'])('provisional content in a %s tab', (role) => {
   async function start() {
     const room = await startRoom(undefined, { ...manual, looseEnvelopesMax: 2 })
-    const leader = room.ben.doc
-    if (role === 'follower') await room.ben.browser.toggleTab()
+    const firstTab = room.ben.doc
+    if (role === 'second') await room.ben.browser.toggleTab()
     await converge(room.witness, room.ben.browser)
     await show(room.ann, room.ben, 'A')
-    return { ...room, leader }
+    return { ...room, firstTab }
   }
 
   it('is not compacted', async () => {
-    const { ben, witness, leader } = await start()
+    const { ben, witness, firstTab } = await start()
     for (const word of 'ww') await write(witness.tab.doc, word)
     await until(() => bodyOf(ben.doc).length === 4)
     const before = kindsOf(ben.doc)
@@ -201,8 +201,8 @@ describe.each(['leader', 'follower'])('provisional content in a %s tab', (role) 
     expect(kindsOf(ben.doc)).toEqual(before)
     ben.giveUp()
     expect(await converge(witness, ben.browser)).toBe('>ww')
-    await compact(leader)
-    expect(kindsOf(leader)).toContain('pack')
+    await compact(firstTab)
+    expect(kindsOf(firstTab)).toContain('pack')
   })
 
   it('does not stay in the snapshot for a new key', async () => {

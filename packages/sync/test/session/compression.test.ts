@@ -121,7 +121,8 @@ describe('a session', () => {
     [1, true, 1],
     [2, true, 2],
     [5, true, 5],
-    [10, true, 9],
+    [9, true, 9],
+    [11, true, 10],
     [2, false, 1],
   ])('of a client that speaks up to %i, with a packer: %s, speaks %i', async (max, hasPacker, version) => {
     const host = new TestHost(hasPacker ? { packer: packer() } : {})

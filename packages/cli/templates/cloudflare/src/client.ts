@@ -1,4 +1,4 @@
-import { browserStorage, createClient, deviceId } from 'joinery/client/lazy'
+import { browserStorage, createClient, deviceId, outbox, presence, recovery, renewal, undo } from 'joinery/client/lite'
 import { fetchToken } from './sign-in.ts'
 import { tenant } from './tenant.ts'
 
@@ -12,6 +12,8 @@ export const client = createClient({
   auth: fetchToken,
   nodeId: await deviceId(),
   storage: browserStorage({ name: 'my-app' }),
+  // The page carries only these. Add others as you need them, such as `seeds`, `migrations`, `history` or `removal`.
+  features: [outbox, presence, recovery, renewal, undo],
 })
 
 inspector?.inspect(client)

@@ -20,7 +20,7 @@ export function isCompaction(carrier: Carrier, patches: readonly Patch[]): boole
 
 const verdicts = new WeakMap<Uint8Array, boolean>()
 
-/** Whether all unsent changes are known to be compaction. Only the tab that writes the storage has them all. */
+/** Whether all unsent changes are known to be compaction. False while there are provisional changes. */
 export function onlyCompactionIsUnsent({ state, pending, isLive, held }: DocReplica<CarrierFields>): boolean {
   if (state?.pending.length !== pending) return false
   // Finding a change's patches replays the history, which is not worthwhile just before an acknowledgement.

@@ -26,7 +26,7 @@ export async function carrierMigration<S extends FieldSpecs>(
   const { carrier, outbox, plaintext, unconfirmed } = bridge
   const { doc } = plaintext
   if (carrier.pending > 0) await carrier.saved()
-  // In a follower tab, `saved()` does not wait for the changes of other tabs.
+  // More changes may have been made meanwhile, in this tab or another.
   await bridge.until(() => carrier.pending === 0)
   carrier.requireWritable()
   const sealer = outbox.sealer ?? refuse('CLIENT_REFUSED', 'this device has no key for the document')
