@@ -27,7 +27,7 @@ import type { ApplyOptions, ApplyResult, ChangeOptions, DocEvent, NewDocOptions,
 import { findContainer } from './find.ts'
 import { includes, PAST_ACTOR, patchesOf, replay } from './history.ts'
 import { Replica } from './replica.ts'
-import { type FieldSpecs, type Fields, type JsonOf, type Schema, struct, typesIn } from './schema.ts'
+import { type FieldSpecs, type Fields, type JsonOf, recordSpec, type Schema, typesIn } from './schema.ts'
 import { encodeSnapshot } from './snapshot.ts'
 
 /** The base class of `SchemaDoc`: a document that can be edited, merged and stored, without undo. */
@@ -77,7 +77,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
 
   /** The root fields. They can be read at any time, and modified only inside `change`. */
   get root(): Fields<S> {
-    this.#fields ??= (this.#schema ?? (struct({}) as unknown as Schema<S>)).handle(this.#replica.root)
+    this.#fields ??= (this.#schema ?? (recordSpec({}) as unknown as Schema<S>)).handle(this.#replica.root)
     return this.#fields
   }
 

@@ -3,12 +3,12 @@
  * size depends on what was edited rather than on the number of changes.
  */
 import type { JsonValue } from '../codec/json.ts'
-import { valueKey } from '../codec/value-key.ts'
-import type { Inverse } from '../kernel/container.ts'
+import type { Effect, Inverse } from '../kernel/container.ts'
 import type { Deleted } from '../kernel/lists/local-edits.ts'
+import * as $ from '../kernel/members.ts'
 import * as limits from '../limits.ts'
 import * as tags from '../types/tag-numbers.ts'
-import type { AddressedEffect } from './address.ts'
+import { type AddressedEffect, addressed } from './address.ts'
 
 /** Mergeable effects, which change only their target. Any other effect, such as a key removal, is a barrier. */
 const MERGEABLE = ['write', 'up', 'down', 'move', 'insert', 'delete', 'assign']
@@ -29,17 +29,19 @@ export class Gesture {
   }
 
   /** Adds a change's effects to `step`, merging each with the previous effect on its target if possible. */
-  add(step: AddressedEffect[], effects: readonly AddressedEffect[], micros: number): void {
+  add(step: AddressedEffect[], effects: readonly Effect[], micros: number): void {
     this.#lastMicros = micros
-    for (const effect of effects) {
+    for (const noted of effects) {
+      const [container, later] = noted
+      const effect = addressed(noted)
       const key = keyOf(effect)
       const index = this.#latest.get(key) ?? -1
-      const earlier = step[index]
-      const inverse = earlier && merged(earlier.inverse, effect.inverse)
+      const earlier = step[index]?.inverse
+      const inverse = earlier && (container[$.merge]?.(earlier, later) ?? merged(earlier, later))
       const at = inverse ? index : step.length
-      step[at] = { address: effect.address, inverse: inverse ?? effect.inverse }
+      step[at] = { address: effect.address, inverse: inverse ?? later }
       this.#latest.delete(key)
-      if (MERGEABLE.includes(effect.inverse[0])) this.#latest.set(keyOf(effect, true), at)
+      if (MERGEABLE.includes(later[0])) this.#latest.set(keyOf(effect, true), at)
       else this.#latest.clear()
     }
   }
@@ -55,25 +57,10 @@ function keyOf({ address, inverse }: AddressedEffect, isAfter = false): string {
   return JSON.stringify(address.at(-1) === tags.tree ? [address, inverse[1]] : address)
 }
 
-/** Combines the inverses of two successive effects at an address. Returns undefined if that is not possible. */
+/** Merges successive effects on a text, list or counter. `kernel/merge-inverses.ts` has the other rules. */
 function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
-  const [did, first, second, ...rest] = earlier as readonly [string, JsonValue, JsonValue, ...JsonValue[]]
-  const [does, subject, detail] = later as readonly [string, JsonValue, JsonValue]
-  if (did === 'write' && does === did) {
-    // If another user wrote or removed the value between the two writes, undo restores what that user left.
-    const former = detail as JsonValue[]
-    const others = former.filter((value) => valueKey(value) !== valueKey(first))
-    const isOwn = others.length === 0 && former.length > 0
-    return isOwn ? [did, subject, second, ...rest] : [did, subject, others, ...(later.slice(3) as JsonValue[])]
-  }
-  if (did === 'move' && does === did) {
-    // The merged inverse takes the node's new parent from the later move.
-    return later[4] === second ? [did, first, detail, ...rest.slice(0, 3), ...later.slice(6)] : undefined
-  }
-  if (does === 'assign') {
-    const [former, written, replaced] = rest as [JsonValue, JsonValue[], JsonValue]
-    return written.length === 1 ? [does, subject, 0, former, later[4] as JsonValue, replaced] : undefined
-  }
+  const [did, first, second] = earlier as readonly [string, JsonValue, JsonValue]
+  const [does, subject] = later
   if (did === 'delete') {
     // An insertion that was later deleted leaves an empty run, which the next insertion replaces.
     if (does === did) return second === 0 ? later : undefined

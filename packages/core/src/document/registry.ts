@@ -1,5 +1,7 @@
 /** All supported container types by tag, for documents and tools without a schema. */
+
 import type { Container, Place } from '../kernel/container.ts'
+import { enableDeferral } from '../kernel/deferral.ts'
 import { classFor } from '../kernel/later-format.ts'
 import { requireResettable, type Spec, specIn } from '../kernel/spec.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
@@ -42,6 +44,7 @@ export function allTypes(tag: number, place: Place): Container | undefined {
 export function createContainer(tag: number, place: Place): Container | undefined {
   if (place.removable) requireResettable({ resettable: numbers.isResettable(tag) })
   if (isRegister(tag)) return openRegister(tag, place)
+  enableDeferral()
   const Type = constructors.get(tag)
   return Type && new (classFor(tag, Type))(place)
 }

@@ -7,8 +7,11 @@
  */
 
 import type { JsonValue } from '../codec/json.ts'
+import { Struct, type ViewClass } from '../containers/struct.ts'
+import { Text as TextContainer } from '../containers/text.ts'
 import { refuse } from '../errors.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
+import { enableDeferral } from '../kernel/deferral.ts'
 import { Handle } from '../kernel/handle.ts'
 import { classFor, laterFormat } from '../kernel/later-format.ts'
 import { enableAssignments } from '../kernel/lists/assign.ts'
@@ -29,9 +32,8 @@ import { OrMap } from '../types/or-map.ts'
 import { OrSet } from '../types/or-set.ts'
 import { PnCounter } from '../types/pn-counter.ts'
 import { Rga } from '../types/rga.ts'
-import { Struct, type ViewClass } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
-import { Text } from '../types/text.ts'
+import type { Text } from '../types/text.ts'
 import { Tree } from '../types/tree.ts'
 import { TwoPhaseSet } from '../types/two-phase-set.ts'
 
@@ -148,7 +150,7 @@ export const ewFlag = (): Spec<EnableWinsFlag> => specBy(tags.ewflag, EnableWins
 /** A boolean flag. Disabling wins over a concurrent enable. */
 export const dwFlag = (): Spec<DisableWinsFlag> => specBy(tags.dwflag, DisableWinsFlag)
 /** A plain-text field for collaborative editing. */
-export const text = (): Spec<Text> => specBy(tags.text, Text)
+export const text = (): Spec<Text> => specBy(tags.text, TextContainer)
 
 /** The types whose content cannot be reset, and which therefore cannot be nested under a removable key. */
 type Lasting = GSet | TwoPhaseSet | BoundedCounter
@@ -234,14 +236,19 @@ export interface StructOptions<S extends FieldSpecs> {
  * struct is inside a map and has a field that cannot be reset.
  */
 export function struct<S extends FieldSpecs>(fields: S, { required = [] }: StructOptions<S> = {}): StructSpec<S> {
-  const View = viewOf(fields)
+  enableDeferral()
   for (const name of required) {
     // Only registers can be required: a field of another type may be empty just because a user cleared it.
     const isValue = [tags.lww, tags.mvreg].includes(fields[name]?.tag as number)
     if (!isValue) refuse('CORE_SCHEMA_INVALID', `required field "${name}" must be lww or mvRegister`)
   }
+  return Object.assign(recordSpec(fields), required.length > 0 && { required })
+}
+
+/** The spec of a document's root or of a nested record. */
+export function recordSpec<S extends FieldSpecs>(fields: S): StructSpec<S> {
+  const View = viewOf(fields)
   const spec: StructSpec<S> = {
-    ...(required.length > 0 && { required }),
     tag: tags.struct,
     fields,
     resettable: Object.values(fields).every((field) => field.resettable),
@@ -266,7 +273,7 @@ export function defineSchema<S extends FieldSpecs>(fields: S): Schema<S>
 export function defineSchema<S extends FieldSpecs>(fields: S, options: SchemaOptions = {}): Schema<S> {
   const choice =
     options.format === 2 && (laterFormat?.choice ?? refuse('CORE_FORMAT_UNSUPPORTED', 'call enableFormat2()'))
-  return Object.assign(struct(fields), choice)
+  return Object.assign(recordSpec(fields), choice)
 }
 
 /**

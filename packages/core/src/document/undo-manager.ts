@@ -259,7 +259,7 @@ export class UndoManager {
       step = { effects: [], timeMicros, dots: [actor, from, to] }
       steps.push(step)
     }
-    if (this.#gesture) this.#gesture.add(step.effects, effects, timeMicros)
+    if (this.#gesture) this.#gesture.add(step.effects, noted, timeMicros)
     else for (const effect of effects) step.effects.push(effect)
     step.timeMicros = timeMicros
     step.dots = step.dots?.[0] === actor ? [actor, step.dots[1], to] : undefined

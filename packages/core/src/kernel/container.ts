@@ -8,13 +8,11 @@
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import type { Reader } from '../codec/reader.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
-import type { Claim, Decoder as DecoderOf, Encoder as EncoderOf, Frame } from './codec.ts'
-import type { Apply, Encodable } from './contract.ts'
+import type { Decoder as DecoderOf, Encoder as EncoderOf } from './codec.ts'
+import type { Apply, Encodable, StandaloneCodec } from './contract.ts'
 import type { CounterState } from './counters/counter-state.ts'
-import { encodeDelta, encodeState, joinEncoded } from './frame.ts'
 import type { Ids, Run } from './lists/runs.ts'
 import * as $ from './members.ts'
 import type { Patch, Path } from './patch.ts'
@@ -136,9 +134,6 @@ export class ContainerSite extends Site {
 export type Encoder = EncoderOf<ContainerSite>
 export type Decoder = DecoderOf<ContainerSite>
 
-/** The empty dot set, for blocks that declare no dots. */
-const NOTHING: Claim = { has: () => false, covers: () => false }
-
 /**
  * The base class of the replicated types. A container is a value in a document, or stands alone and exchanges its own
  * states and deltas.
@@ -190,6 +185,8 @@ export abstract class Container extends RetiredMembers implements Encodable {
   [$.paste]?(copied: JsonValue): void
   /** Undoes the effects of a mutation that are still visible. `inverse` comes from `noteInverse`. @internal */
   [$.revert]?(inverse: Inverse): void
+  /** Combines the inverses of two successive edits of one target during a gesture, if possible. @internal */
+  [$.merge]?(earlier: Inverse, later: Inverse): Inverse | undefined
   /** Returns the child container for a path segment. Only implemented by parent containers. @internal */
   [$.find]?(step: string | number, tag?: number): Container | undefined
   /** Converts a process-local path segment to a stable name that can be persisted. @internal */
@@ -208,21 +205,12 @@ export abstract class Container extends RetiredMembers implements Encodable {
   [$.refersTo](actor: number): boolean {
     return this[$.mentions](actor)
   }
-  /** Writes the causal context of a full state or delta, if the type needs one. @internal */
-  [$.writeContext](_out: Encoder, _whole: boolean): void {}
-  /** Reads the output of `writeContext` and returns the frame for decoding the payload. @internal */
-  [$.readFrame](_reader: Reader, actors: readonly number[], _whole: boolean): Frame {
-    return { actors, context: undefined, claim: NOTHING, ownLast: this[$.place].site.last }
-  }
-  /** Applies a validated block to a standalone value. @internal */
-  [$.applyRead](_input: Decoder, apply: Apply): void {
-    apply()
-  }
+  /** Returns the codec of a standalone value. Documents do not need it. @internal */
+  [$.codec]?(): StandaloneCodec
 
   /** Encodes the full state canonically: equal states produce equal bytes. Standalone values only. */
   encode(): Uint8Array {
-    this.#requireStandalone()
-    return encodeState(this)
+    return this.#codec().encode(this)
   }
 
   /**
@@ -230,8 +218,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
    * cost depends on the size of the changes, not of the value. Standalone values only.
    */
   takeDelta(): Uint8Array {
-    this.#requireStandalone()
-    return encodeDelta(this)
+    return this.#codec().takeDelta(this)
   }
 
   /**
@@ -239,12 +226,12 @@ export abstract class Container extends RetiredMembers implements Encodable {
    * Throws `CORE_ACTOR_REUSED` if the input contains dots of the local actor that this replica never wrote.
    */
   join(encoded: Uint8Array): void {
-    this.#requireStandalone()
-    joinEncoded(this, encoded)
+    this.#codec().join(this, encoded)
   }
 
-  #requireStandalone(): void {
-    if (!this[$.place].site.standalone) refuse('CORE_NOT_IN_CHANGE', 'call this on the document, not a field')
+  #codec(): StandaloneCodec {
+    const codec = this[$.place].site.standalone && this[$.codec]?.()
+    return codec || refuse('CORE_NOT_IN_CHANGE', 'call this on the document, not a field')
   }
 
   /**

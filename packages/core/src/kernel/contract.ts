@@ -1,6 +1,4 @@
-/** The container interfaces used by the encoding and merging code. Kept separate to avoid import cycles. */
-import type { Reader } from '../codec/reader.ts'
-import type { Decoder, Encoder, Frame } from './codec.ts'
+import type { Decoder, Encoder } from './codec.ts'
 import * as $ from './members.ts'
 import type { Site } from './site.ts'
 
@@ -26,12 +24,13 @@ export interface Encodable extends State {
   readonly [$.tag]: number
   /** Writes the changes made since the last delta and clears them. @internal */
   [$.writePending](out: Encoder): void
-  /** Writes the causal context of a full state or delta, if the type needs one. @internal */
-  [$.writeContext](out: Encoder, whole: boolean): void
-  /** Reads the output of `writeContext` and returns the frame for decoding the payload. @internal */
-  [$.readFrame](reader: Reader, actors: readonly number[], whole: boolean): Frame
   /** Validates an encoded delta or full state and returns a function that merges it. @internal */
   [$.read](input: Decoder): Apply
-  /** Applies a validated block to a standalone value. @internal */
-  [$.applyRead](input: Decoder, apply: Apply): void
+}
+
+/** Implements the methods of `Container` that only standalone values support. */
+export interface StandaloneCodec {
+  encode(value: Encodable): Uint8Array
+  takeDelta(value: Encodable): Uint8Array
+  join(value: Encodable, encoded: Uint8Array): void
 }

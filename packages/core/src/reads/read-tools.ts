@@ -5,7 +5,7 @@
 import { findContainer } from '../document/find.ts'
 import { childOf, placeOf, tagOf } from '../engine-access.ts'
 import { recordSpecs } from '../kernel/spec.ts'
-import { ormap, rga, struct, tree } from '../types/tag-numbers.ts'
+import { ormap, rga, struct, tree } from '../kernel/tags.ts'
 import { isPlain } from './is-plain.ts'
 import { observe, recordOf, rootKeyOf } from './root-fields.ts'
 

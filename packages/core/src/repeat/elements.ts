@@ -1,5 +1,5 @@
 /** Reapplies edits to a list or text. */
-import * as tags from '../types/tag-numbers.ts'
+import * as tags from '../kernel/tags.ts'
 import * as $ from './keys.ts'
 import { isSame, type Repetition, specFrom, type Target } from './target.ts'
 

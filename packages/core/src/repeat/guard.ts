@@ -1,5 +1,5 @@
 /** Refuses the parts of an edit that would mean something else in the target. */
-import * as tags from '../types/tag-numbers.ts'
+import * as tags from '../kernel/tags.ts'
 import type { Tree } from '../types/tree.ts'
 import * as $ from './keys.ts'
 import { withOwnBlocks } from './rich/blocks.ts'

@@ -1,6 +1,6 @@
 import type { SchemaDoc } from '../document/doc.ts'
 import type { Patch } from '../kernel/patch.ts'
-import * as tags from '../types/tag-numbers.ts'
+import * as tags from '../kernel/tags.ts'
 import * as $ from './keys.ts'
 import type { Target } from './target.ts'
 

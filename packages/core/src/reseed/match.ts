@@ -3,10 +3,10 @@ import { isSeedActor } from '../causality/reserved-actors.ts'
 import { gapsOf } from '../diff/gaps.ts'
 import { unmoved } from '../diff/order.ts'
 import { commonPairs, type Pair, uniqueKeys } from '../diff/sequence.ts'
+import * as tags from '../kernel/tags.ts'
 import * as $ from '../repeat/keys.ts'
 import type { Target } from '../repeat/target.ts'
 import { WritesSince } from '../repeat/writes.ts'
-import * as tags from '../types/tag-numbers.ts'
 import { isSeeded, withoutIds } from './names.ts'
 
 export interface Item {

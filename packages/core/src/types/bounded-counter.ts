@@ -17,9 +17,9 @@ import type { ContainerSite, Decoder, Encoder, Place } from '../kernel/container
 import type { Apply } from '../kernel/contract.ts'
 import { Counter } from '../kernel/counters/counter.ts'
 import type { CounterState } from '../kernel/counters/counter-state.ts'
-import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
+import { loadEncoded } from '../kernel/standalone.ts'
 import * as tags from './tag-numbers.ts'
 
 /** The actor indices of a transfer's sender and receiver, packed into one number. */

@@ -5,10 +5,10 @@
  * See `DisableWinsFlag` for the opposite rule.
  */
 import type { Actor } from '../causality/actor.ts'
-import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { Flag } from '../kernel/registers/flag.ts'
 import { withoutFallbacks } from '../kernel/registers/writes.ts'
+import { loadEncoded } from '../kernel/standalone.ts'
 import * as tags from './tag-numbers.ts'
 
 /** A boolean that ends up true if one replica enables it while another disables it. */

@@ -9,8 +9,8 @@
 import type { Actor } from '../causality/actor.ts'
 import type { Place } from '../kernel/container.ts'
 import { Counter } from '../kernel/counters/counter.ts'
-import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
+import { loadEncoded } from '../kernel/standalone.ts'
 import * as tags from './tag-numbers.ts'
 
 /** A counter that only increases. Its value is the sum of the increments of all replicas. */

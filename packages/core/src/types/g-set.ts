@@ -6,9 +6,9 @@
  */
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { GrowingSet } from '../kernel/sets/growing-set.ts'
+import { loadEncoded } from '../kernel/standalone.ts'
 import * as tags from './tag-numbers.ts'
 
 /** A set of JSON values from which nothing can be removed. */

@@ -6,9 +6,11 @@
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { causalCodec } from '../kernel/causal-codec.ts'
 import type { Container, Decoder, Encoder, Inverse, Parent, Place, TypeTable } from '../kernel/container.ts'
-import type { Apply } from '../kernel/contract.ts'
+import type { Apply, StandaloneCodec } from '../kernel/contract.ts'
 import { RemovableCounterState } from '../kernel/counters/removable-counter-state.ts'
+import { enableDeferral } from '../kernel/deferral.ts'
 import { LazyContainer } from '../kernel/lazy-container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
@@ -58,6 +60,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     this.#values = values
     if (values !== undefined) requireResettable(values)
     const { site } = this[$.place]
+    enableDeferral()
     site.cutTally ??= (place) => new RemovableCounterState(place)
     if (site.standalone) site.types ??= types ?? typesOf(values)
   }
@@ -334,5 +337,10 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
       site.patches = patches
       this[$.tell](slot.key, was, changed && !slot.child)
     }
+  }
+
+  /** @internal */
+  override [$.codec](): StandaloneCodec {
+    return causalCodec
   }
 }

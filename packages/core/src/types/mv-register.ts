@@ -8,11 +8,11 @@
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Place } from '../kernel/container.ts'
-import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { Register } from '../kernel/registers/register.ts'
 import type { RegisterState } from '../kernel/registers/register-state.ts'
 import { type Stamp, withoutFallbacks } from '../kernel/registers/writes.ts'
+import { loadEncoded } from '../kernel/standalone.ts'
 import * as tags from './tag-numbers.ts'
 
 /** Holds one JSON value, but keeps all concurrent writes in `values` until a later write replaces them. */

@@ -16,11 +16,11 @@ import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import { type JsonValue, normalizeJson, readJson, writeJson } from '../codec/json.ts'
 import { type ValueKey, valueKey } from '../codec/value-key.ts'
+import { causalCodec } from '../kernel/causal-codec.ts'
 import { CausalContainer } from '../kernel/causal-container.ts'
 import { type Decoder, type Encoder, emit, type Inverse, isOwn, noteInverse } from '../kernel/container.ts'
-import type { Apply } from '../kernel/contract.ts'
+import type { Apply, StandaloneCodec } from '../kernel/contract.ts'
 import { dotOrder, readDots, readOwnDot, writeDot, writeDots } from '../kernel/dots.ts'
-import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import * as $ from '../kernel/members.ts'
 import { mentionsActor } from '../kernel/registers/writes.ts'
@@ -28,6 +28,7 @@ import { isPending, isPrivate, knows, sees } from '../kernel/seen.ts'
 import { type Additions, readAdditions, writeAdditions } from '../kernel/sets/additions.ts'
 import { ElementTable } from '../kernel/sets/element-table.ts'
 import { isKeptByUndo, isSharedEdit, markSharedEdit, unmarkSharedEdit } from '../kernel/shared-edit-marks.ts'
+import { loadEncoded } from '../kernel/standalone.ts'
 import * as tags from './tag-numbers.ts'
 
 /** A copied element, and whether another user also added that element. */
@@ -325,6 +326,11 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
       row,
       this.#table.dotsOf(row).filter((other) => other !== dot),
     )
+  }
+
+  /** @internal */
+  override [$.codec](): StandaloneCodec {
+    return causalCodec
   }
 }
 

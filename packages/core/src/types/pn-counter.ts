@@ -7,8 +7,8 @@
 import type { Actor } from '../causality/actor.ts'
 import type { Place } from '../kernel/container.ts'
 import { Counter } from '../kernel/counters/counter.ts'
-import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
+import { loadEncoded } from '../kernel/standalone.ts'
 import * as tags from './tag-numbers.ts'
 
 /** A counter in which the increments and decrements of all replicas add up. It may become negative. */

@@ -11,15 +11,18 @@
 import type { Actor } from '../causality/actor.ts'
 import { type JsonValue, normalizeAll } from '../codec/json.ts'
 import { CoreError, refuse } from '../errors.ts'
+import { causalCodec } from '../kernel/causal-codec.ts'
 import type { Container, Inverse, Place, TypeTable } from '../kernel/container.ts'
-import { loadEncoded } from '../kernel/frame.ts'
+import type { StandaloneCodec } from '../kernel/contract.ts'
 import { ArrayMethods } from '../kernel/lists/array-methods.ts'
 import { assignments } from '../kernel/lists/assign-undo.ts'
 import { lookUpElementId } from '../kernel/lists/element-id.ts'
 import { type Item, Nested } from '../kernel/lists/items.ts'
 import { isOthersAt, renewElements, sparedElements } from '../kernel/lists/list-undo.ts'
 import * as $ from '../kernel/members.ts'
+import { mergeInverses } from '../kernel/merge-inverses.ts'
 import { type Spec, typesOf } from '../kernel/spec.ts'
+import { loadEncoded } from '../kernel/standalone.ts'
 import * as limits from '../limits.ts'
 import type { fill } from './fill.ts'
 import type { ElementJson, ElementWithId, InitialValues } from './json-of.ts'
@@ -286,6 +289,16 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
       const value = withIds(element, item)
       return element?.[$.tag] === tags.struct ? value : { id: this.idAt(i), value }
     })
+  }
+
+  /** @internal */
+  override [$.codec](): StandaloneCodec {
+    return causalCodec
+  }
+
+  /** @internal */
+  override [$.merge](earlier: Inverse, later: Inverse): Inverse | undefined {
+    return mergeInverses(earlier, later)
   }
 }
 

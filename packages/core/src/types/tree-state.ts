@@ -1,11 +1,14 @@
 /** Implements `Container` for trees: encoding and merging of the `TreeParts`, plus paths, patches and undo. */
+
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { causalCodec } from '../kernel/causal-codec.ts'
 import type { Container, Decoder, Encoder, Inverse, Parent, Place, TypeTable } from '../kernel/container.ts'
-import type { Apply } from '../kernel/contract.ts'
+import type { Apply, StandaloneCodec } from '../kernel/contract.ts'
 import { RemovableCounterState } from '../kernel/counters/removable-counter-state.ts'
 import * as $ from '../kernel/members.ts'
+import { mergeInverses } from '../kernel/merge-inverses.ts'
 import type { Path } from '../kernel/patch.ts'
 import { readRegister } from '../kernel/registers/register-block.ts'
 import { readWrites } from '../kernel/registers/writes-delta.ts'
@@ -280,5 +283,15 @@ export abstract class TreeState extends TreeOperations implements Parent {
       apply?.()
       if (wasPresent !== (slot.state.dot !== 0)) this[$.nodes].layout.noteChanged(slot.key)
     }
+  }
+
+  /** @internal */
+  override [$.codec](): StandaloneCodec {
+    return causalCodec
+  }
+
+  /** @internal */
+  override [$.merge](earlier: Inverse, later: Inverse): Inverse | undefined {
+    return mergeInverses(earlier, later)
   }
 }

@@ -10,10 +10,10 @@ import { valueKey } from '../codec/value-key.ts'
 import { refuse } from '../errors.ts'
 import { type Decoder, type Encoder, emit } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
-import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { Elems, readElems } from '../kernel/sets/elems.ts'
 import { GrowingSet } from '../kernel/sets/growing-set.ts'
+import { loadEncoded } from '../kernel/standalone.ts'
 import * as tags from './tag-numbers.ts'
 
 /** A set of JSON values in which a removal is final: the element cannot be added again. */

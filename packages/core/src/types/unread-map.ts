@@ -1,7 +1,7 @@
 /** Skips the encoded maps of a loaded document, or decodes them directly to JSON. */
 import type { JsonValue } from '../codec/json.ts'
 import type { Container, Decoder } from '../kernel/container.ts'
-import { childJson, passPart } from '../kernel/lazy-container.ts'
+import { childJson, passPart } from '../kernel/deferral.ts'
 import * as $ from '../kernel/members.ts'
 import { readPart } from '../kernel/parts.ts'
 import { readRegister } from '../kernel/registers/register-block.ts'

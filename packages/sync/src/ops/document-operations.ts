@@ -107,7 +107,8 @@ export interface PathTypes {
 
 const PLAIN_TYPES: PathTypes = { named: operationType, absent: () => 'ormap' }
 
-const names = new Map<number, TypeName>(Object.entries(tags).map(([name, tag]) => [tag, name as TypeName]))
+const nameOf = (tag: number): TypeName | undefined =>
+  (Object.keys(tags) as TypeName[]).find((name) => tags[name] === tag)
 
 /** Returns the container at an operation's `path`, creating missing containers on the way. */
 export function openPath(doc: Doc, op: Operation, context: OperationContext, types: PathTypes): Container {
@@ -132,7 +133,7 @@ function openStep(at: Container, step: JsonValue, named: TypeName | undefined, t
   }
   if (at instanceof Tree) return childOf(at, step) ?? invalid(`node ${JSON.stringify(step)} does not exist`)
   const present = named === undefined ? childOf(at, step) : undefined
-  const spec = containerSpec<Container>(named ?? (present && names.get(tagOf(present))) ?? types.absent(at, step))
+  const spec = containerSpec<Container>(named ?? (present && nameOf(tagOf(present))) ?? types.absent(at, step))
   return at instanceof Struct ? at.field(step, spec) : at.open(step, spec)
 }
 

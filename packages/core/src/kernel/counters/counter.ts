@@ -1,4 +1,5 @@
 /** Base class of the three counters: one state for increments and, if supported, one for decrements. */
+
 import type { Actor } from '../../causality/actor.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { refuse } from '../../errors.ts'
@@ -13,8 +14,9 @@ import {
   type Place,
   unrecorded,
 } from '../container.ts'
-import type { Apply } from '../contract.ts'
+import type { Apply, StandaloneCodec } from '../contract.ts'
 import * as $ from '../members.ts'
+import { plainCodec } from '../standalone.ts'
 import { CounterState } from './counter-state.ts'
 
 /** The totals of either the increments or the decrements. */
@@ -172,5 +174,10 @@ export abstract class Counter extends Container {
   /** @internal */
   [$.clear](): void {
     for (const state of this.#states) state.clear()
+  }
+
+  /** @internal */
+  override [$.codec](): StandaloneCodec {
+    return plainCodec
   }
 }

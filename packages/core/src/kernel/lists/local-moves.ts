@@ -7,6 +7,8 @@
 
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
+import type { RunColumns } from '../../sequence/run-columns.ts'
+import type { RunVisitor } from '../../sequence/runs.ts'
 import { type Encoder, type Inverse, noteInverse } from '../container.ts'
 import * as $ from '../members.ts'
 import { after } from '../registers/writes.ts'
@@ -17,6 +19,7 @@ import { type Item, MOVED_ITEM } from './items.ts'
 import { writeMoves } from './move-codec.ts'
 import { type Move, Moves } from './moves.ts'
 import { Ordered } from './ordered.ts'
+import type { Source } from './pending-runs.ts'
 import { revertSequence } from './sequence-undo.ts'
 
 /** A move's undo record: ids of the element, new position, old predecessor and (in newer records) old position. */
@@ -161,8 +164,23 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     return this[$.moves].size > 0
   }
 
-  /** @internal */
-  protected override [$.showsElsewhere](element: number): number | undefined {
+  /** Encodes new ids as visible if only a remote move hides them. @internal */
+  protected override [$.collector](runs: RunColumns, sources: Source<readonly Item[]>[]): RunVisitor {
+    const collect = super[$.collector](runs, sources)
+    if (!this[$.hasMoves]) return collect
+    return (actor, counter, count, deleted, ...parent) => {
+      if (!deleted) return collect(actor, counter, count, deleted, ...parent)
+      for (let i = 0; i < count; i += 1) {
+        const from = this[$.showsElsewhere](packDot(actor, counter + i))
+        const placement: typeof parent = i === 0 ? parent : [actor, counter + i - 1, 1]
+        runs.add(actor, counter + i, 1, from === undefined, ...placement)
+        if (from !== undefined) sources.push({ content: undefined, from, count: 1 })
+      }
+    }
+  }
+
+  /** Returns the position of a pending element that another replica has already moved. @internal */
+  protected [$.showsElsewhere](element: number): number | undefined {
     const slot = this[$.moves].slotOf(element)
     return slot === element || isPending(this[$.place].site, slot) ? undefined : this[$.shownAt](element)
   }

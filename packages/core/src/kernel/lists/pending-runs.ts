@@ -1,7 +1,8 @@
 /** Encodes the next delta of a list or text: the ids that the local actor has inserted and deleted. */
-import { packDot } from '../../causality/dot.ts'
+
 import { NOTHING_YET } from '../../lists.ts'
 import { RunColumns } from '../../sequence/run-columns.ts'
+import type { RunVisitor } from '../../sequence/runs.ts'
 import type { Encoder } from '../container.ts'
 import * as $ from '../members.ts'
 import { SELF } from '../site.ts'
@@ -55,43 +56,16 @@ export abstract class PendingRuns<C> extends Undoable<C> {
   #writeOwn(out: Encoder, first: number, last: number): void {
     const runs = new RunColumns()
     const sources: Source<C>[] = []
-    const hasMoves = this[$.hasMoves]
-    this[$.sequence].forEachRunOf(
-      SELF,
-      first,
-      last,
-      (actor, counter, count, deleted, parentActor, parentCounter, side) => {
-        if (deleted && hasMoves) {
-          this.#writeHidden(runs, sources, actor, counter, count, [parentActor, parentCounter, side])
-          return
-        }
-        runs.add(actor, counter, count, deleted, parentActor, parentCounter, side)
-        if (!deleted) sources.push({ content: undefined, from: this[$.sequence].positionOf(actor, counter), count })
-      },
-    )
+    this[$.sequence].forEachRunOf(SELF, first, last, this[$.collector](runs, sources))
     this[$.writeRuns](out, runs, sources)
   }
 
-  /** Appends new but hidden ids to `runs`. Ids hidden only by a remote move are encoded as visible. */
-  #writeHidden(
-    runs: RunColumns,
-    sources: Source<C>[],
-    actor: number,
-    counter: number,
-    count: number,
-    parent: [number, number, 0 | 1],
-  ): void {
-    for (let i = 0; i < count; i += 1) {
-      const from = this[$.showsElsewhere](packDot(actor, counter + i))
-      const placement: [number, number, 0 | 1] = i === 0 ? parent : [actor, counter + i - 1, 1]
-      runs.add(actor, counter + i, 1, from === undefined, ...placement)
-      if (from !== undefined) sources.push({ content: undefined, from, count: 1 })
+  /** Returns a visitor that appends new ids to `runs`, and the ranges of their content to `sources`. @internal */
+  protected [$.collector](runs: RunColumns, sources: Source<C>[]): RunVisitor {
+    return (actor, counter, count, deleted, parentActor, parentCounter, side) => {
+      runs.add(actor, counter, count, deleted, parentActor, parentCounter, side)
+      if (!deleted) sources.push({ content: undefined, from: this[$.sequence].positionOf(actor, counter), count })
     }
-  }
-
-  /** Returns the position of a pending element that another replica has already moved. @internal */
-  protected [$.showsElsewhere](_element: number): number | undefined {
-    return undefined
   }
 
   /** Writes runs with their content. @internal */

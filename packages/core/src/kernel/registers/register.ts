@@ -5,6 +5,7 @@ import { dotActor } from '../../causality/dot.ts'
 import { type JsonValue, normalizeJson } from '../../codec/json.ts'
 import { valueKey } from '../../codec/value-key.ts'
 import { refuse } from '../../errors.ts'
+import { causalCodec } from '../causal-codec.ts'
 import { CausalContainer } from '../causal-container.ts'
 import {
   type Decoder,
@@ -16,8 +17,9 @@ import {
   type Place,
   unrecorded,
 } from '../container.ts'
-import type { Apply } from '../contract.ts'
+import type { Apply, StandaloneCodec } from '../contract.ts'
 import * as $ from '../members.ts'
+import { mergeInverses } from '../merge-inverses.ts'
 import { sees } from '../seen.ts'
 import { isSelfIn, isSharedEdit, markSharedEdit, unmarkSharedEdit } from '../shared-edit-marks.ts'
 import { readRegister } from './register-block.ts'
@@ -317,5 +319,15 @@ export abstract class Register extends CausalContainer {
   /** @internal */
   [$.clear](): void {
     this.#state.clear()
+  }
+
+  /** @internal */
+  override [$.codec](): StandaloneCodec {
+    return causalCodec
+  }
+
+  /** @internal */
+  override [$.merge](earlier: Inverse, later: Inverse): Inverse | undefined {
+    return mergeInverses(earlier, later)
   }
 }

@@ -1,10 +1,12 @@
 /** Base class of G-Set and 2P-Set: a grow-only collection of elements. */
+
 import { type JsonValue, normalizeJson } from '../../codec/json.ts'
 import { valueKey } from '../../codec/value-key.ts'
 import { refuse } from '../../errors.ts'
 import { Container, type Decoder, type Encoder, emit } from '../container.ts'
-import type { Apply } from '../contract.ts'
+import type { Apply, StandaloneCodec } from '../contract.ts'
 import * as $ from '../members.ts'
+import { plainCodec } from '../standalone.ts'
 import { Elems, readElems } from './elems.ts'
 
 export abstract class GrowingSet<T extends JsonValue> extends Container {
@@ -115,5 +117,10 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
   /** @internal */
   [$.clear](): void {
     this[$.elems] = new Elems()
+  }
+
+  /** @internal */
+  override [$.codec](): StandaloneCodec {
+    return plainCodec
   }
 }

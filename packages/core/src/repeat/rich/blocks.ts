@@ -1,11 +1,11 @@
 /** Recreates the lost blocks, lists and quotes in which an edit was made, without their text. */
 import { formatElementId } from '../../kernel/lists/element-id.ts'
+import * as tags from '../../kernel/tags.ts'
 import { endUnitAt } from '../../rich/block-ends.ts'
 import { MARKER } from '../../rich/blocks.ts'
 import { Anchors } from '../../rich/formats.ts'
 import { INSIDE, PLACE, REMOVED } from '../../rich/names.ts'
 import { takenIds } from '../../types/new-ids.ts'
-import * as tags from '../../types/tag-numbers.ts'
 import type { Text } from '../../types/text.ts'
 import * as $ from '../keys.ts'
 import { type IdMap, isSame, type StructEdit, type Target } from '../target.ts'
