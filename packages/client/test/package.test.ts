@@ -37,7 +37,6 @@ test('the main entry imports nothing of Node', () => {
     '@joinery/http-client/internal',
     '@joinery/http-client/internal/documents',
     '@joinery/http-client/internal/errors',
-    '@joinery/http-client/internal/fetch',
     '@joinery/http-client/internal/send',
     '@joinery/sync/internal',
     '@joinery/sync/internal/device',

@@ -1,6 +1,10 @@
+// Exported first, because this order of modules compresses better in a bundle.
+export { createHttpClient, type HttpClientOptions } from './http-client.ts'
+
+// The remaining exports are in alphabetical order.
+
 export { ClientError, type ClientErrorCode, clientErrorTable, type Problem } from './errors.ts'
 export { type Fetch, type FetchAnswer, type Host, systemFetch, systemHost } from './host.ts'
-export { createHttpClient, type HttpClientOptions } from './http-client.ts'
 export { type ClientLimits, defaultClientLimits } from './limits.ts'
 export { type MemoryQueueMedium, memoryQueue, memoryQueueMedium } from './queue/memory.ts'
 export type { Queue, QueueChange } from './queue/port.ts'

@@ -116,27 +116,16 @@ function insertRun(runs: number[], first: number, last: number): void {
   const from = firstEndingAt(runs, first - 1)
   let to = from
   while (to < runs.length && (runs[to] as number) <= last + 1) to += 2
-  if (to === from) runs.splice(from, 0, first, last)
-  else {
-    const start = Math.min(first, runs[from] as number)
-    runs.splice(from, to - from, start, Math.max(last, runs[to - 1] as number))
-  }
+  // A neighbour that the run does not touch cannot extend it.
+  runs.splice(from, to - from, Math.min(first, runs[from] ?? first), Math.max(last, runs[to - 1] ?? last))
 }
 
 /** Union of two ascending lists of runs. */
 function uniteRuns(a: readonly number[], b: readonly number[]): number[] {
   const union: number[] = []
-  let i = 0
-  let j = 0
-  while (i < a.length || j < b.length) {
-    const fromA = j >= b.length || (i < a.length && (a[i] as number) <= (b[j] as number))
-    const first = (fromA ? a[i] : b[j]) as number
-    const last = (fromA ? a[i + 1] : b[j + 1]) as number
-    if (fromA) i += 2
-    else j += 2
-    const end = union.length - 1
-    if (end > 0 && first <= (union[end] as number) + 1) union[end] = Math.max(union[end] as number, last)
-    else union.push(first, last)
+  for (let i = 0, j = 0; i < a.length || j < b.length; ) {
+    if ((a[i] ?? Infinity) <= (b[j] ?? Infinity)) insertRun(union, a[i++] as number, a[i++] as number)
+    else insertRun(union, b[j++] as number, b[j++] as number)
   }
   return union
 }

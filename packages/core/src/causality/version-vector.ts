@@ -48,16 +48,18 @@ export class VersionVector {
 
   /** `before` means that `other` includes this version and more. */
   compare(other: VersionVector): CausalOrder {
-    let less = false
-    let more = false
-    for (const [actor, counter] of this.entries()) if (counter > other.get(actor)) more = true
-    for (const [actor, counter] of other.entries()) if (counter > this.get(actor)) less = true
-    if (less) return more ? 'concurrent' : 'before'
-    return more ? 'after' : 'equal'
+    if (includes(this, other)) return includes(other, this) ? 'equal' : 'after'
+    return includes(other, this) ? 'before' : 'concurrent'
   }
 
   /** Returns the counters as an object keyed by actor id. */
   toJSON(): Record<string, number> {
     return Object.fromEntries(this.entries())
   }
+}
+
+/** Whether `version` has every change of `other`. */
+export function includes(version: VersionVector, other: VersionVector): boolean {
+  for (const [actor, counter] of other.entries()) if (version.get(actor) < counter) return false
+  return true
 }

@@ -139,12 +139,7 @@ export function compareUtf8(a: string, b: string, aLength: number = a.length, bL
 export function takesMore(text: string, bytesMax: number): boolean {
   // A code unit takes three bytes at most.
   if (text.length * 3 <= bytesMax) return false
-  let bytes = 0
-  for (const character of text) {
-    const point = character.codePointAt(0) as number
-    bytes += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4
-  }
-  return bytes > bytesMax
+  return text.length > bytesMax || writeUtf8(text, new Uint8Array(text.length * 3), 0) > bytesMax
 }
 
 /** Throws unless a string is well-formed and fits in `bytesMax`, the value of the limit named `limit`. */

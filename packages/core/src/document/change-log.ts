@@ -4,7 +4,7 @@
  */
 
 import { Slab } from '../codec/slab.ts'
-import { firstWhere } from '../lists.ts'
+import { firstWhere, grown } from '../lists.ts'
 import {
   ACTOR,
   CELL_BYTES,
@@ -62,7 +62,7 @@ export class ChangeLog {
     const { writer } = this.slab
     if (slab === writer.bytes) writer.length = to
     const at = this.#count * ENTRY
-    if (at === this.#entries.length) this.#grow()
+    if (at === this.#entries.length) this.#entries = grown(this.#entries, Math.max(ENTRIES_NEXT * ENTRY, 2 * at))
     this.#count += 1
     if (at === 0 || this.#slabs[this.#slabs.length - 1] !== slab) this.#slabs.push(slab)
     const entries = this.#entries
@@ -129,12 +129,6 @@ export class ChangeLog {
     this.#slabs.length = count === 0 ? 0 : (entries[(count - 1) * ENTRY + SLAB] as number) + 1
     this.#byActor = []
     this.#indexed = 0
-  }
-
-  #grow(): void {
-    const entries = new Int32Array(Math.max(ENTRIES_NEXT * ENTRY, 2 * this.#entries.length))
-    entries.set(this.#entries)
-    this.#entries = entries
   }
 }
 

@@ -1,6 +1,7 @@
 /** A document's retained history: a base state and the log of changes since then. */
+
 import { type ActorId, type ActorTable, chanceOf } from '../causality/actor.ts'
-import { VersionVector } from '../causality/version-vector.ts'
+import { includes, VersionVector } from '../causality/version-vector.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { refuse } from '../errors.ts'
 import type { Patch } from '../kernel/patch.ts'
@@ -126,10 +127,4 @@ export function patchesOf(past: Replayed, changes: readonly Uint8Array[]): Patch
   })
   replay(past, changes)
   return patches
-}
-
-/** Whether `version` has every change of `other`. */
-export function includes(version: VersionVector, other: VersionVector): boolean {
-  for (const [actor, counter] of other.entries()) if (version.get(actor) < counter) return false
-  return true
 }

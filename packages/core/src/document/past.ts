@@ -135,16 +135,12 @@ export class Past implements PastState {
     if (this.heads.size === 1) for (const actor of this.heads) this.#onlyHead = actor
   }
 
-  /** Resets the version to that of a snapshot. */
-  restore(saved: PastState): void {
+  /** Forgets all changes. */
+  clear(): void {
     this.context.clear()
-    this.context.join(saved.context)
-    // Avoids `push(...checks)`, because engines limit the number of arguments.
     this.checks.length = 0
-    for (const check of saved.checks) this.checks.push(check)
-    this.heads = new Set(saved.heads)
-    this.#countHeads()
-    this.timeMicros = saved.timeMicros
+    this.followAll()
+    this.timeMicros = 0
   }
 
   /** Merges the version of a snapshot. @param news the actors for which the snapshot has newer changes. */

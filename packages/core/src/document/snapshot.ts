@@ -10,6 +10,7 @@ import { VersionVector } from '../causality/version-vector.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { readUint32, writeUint32 } from '../codec/numbers.ts'
 import { Reader } from '../codec/reader.ts'
+import { viewOf } from '../codec/words.ts'
 import { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import { Decoder, Encoder } from '../kernel/codec.ts'
@@ -62,8 +63,7 @@ export function encodeSnapshot(root: State, incarnation: string, past: PastState
   for (const actor of heads) out.actor(actor)
   root[$.writeState](out)
   const snapshot = writer.finish()
-  const check = checksum32(snapshot.subarray(checkAt + 4))
-  for (let i = 0; i < 4; i += 1) snapshot[checkAt + i] = check >>> (8 * i)
+  viewOf(snapshot).setUint32(checkAt, checksum32(snapshot.subarray(checkAt + 4)), true)
   return snapshot
 }
 

@@ -1,4 +1,5 @@
 /** Detects typing from the effects of a change, so that undo can group keystrokes. */
+import { difference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { AddressedEffect } from './address.ts'
@@ -25,9 +26,8 @@ function isTyped(now: JsonValue | undefined, before: JsonValue | undefined): boo
   const a = now
   const b = before ?? ''
   if (typeof a !== 'string' || typeof b !== 'string') return false
-  const [long, short] = a.length > b.length ? [a, b] : [b, a]
-  let same = 0
-  while (same < short.length && short[same] === long[same]) same += 1
-  const more = long.length - short.length
-  return (more === 1 || more === 2) && long.endsWith(short.slice(same))
+  const more = Math.abs(a.length - b.length)
+  if (more !== 1 && more !== 2) return false
+  const { start, end } = difference(a, b, Object.is)
+  return start + end === Math.min(a.length, b.length)
 }

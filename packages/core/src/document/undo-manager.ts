@@ -9,6 +9,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import type { Container, Effect } from '../kernel/container.ts'
 import { laterFormat } from '../kernel/later-format.ts'
+import { noteDeleted } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { type Address, SharedEdits } from '../kernel/shared-edits.ts'
 import { SELF, type Site } from '../kernel/site.ts'
@@ -95,6 +96,7 @@ export class UndoManager {
     this.#root = root
     this.#schema = schema
     site.anchoring = anchoringIn(schema)
+    site.noteDeleted = noteDeleted
     site.joint ??= new SharedEdits()
     site.joint.isProvisional = isProvisional
     this.#sharedEdits = site.joint

@@ -126,6 +126,8 @@ export class ContainerSite extends Site {
   declare migration: { readonly deleted: Set<Container> } | undefined
   /** The undo records of the current change. Only set if there is an undo manager. */
   inverses: Effect[] | undefined
+  /** Records how to undo a deletion from a list or text. Set by the undo manager. @internal */
+  noteDeleted?(list: Container, position: number, count: number): void
   /** Set by the undo manager if the schema has a rich-text field. @internal */
   anchoring: Anchoring | undefined
 }

@@ -71,24 +71,19 @@ export class PlainCodec implements StandaloneCodec {
     site.settle()
     const known = site.actors.ids.length
     try {
-      this.#joinBody(container, reader, kind)
+      const actors = readActors(reader, site.actors).map((id) => site.actors.intern(id))
+      const input = new Decoder(reader, site, this[$.readFrame](site, actors, reader, kind === KIND_STATE))
+      const apply = container[$.read](input)
+      reader.finish()
+      if (input.opaque) unknownTypes()
+      this[$.applyRead](input, apply)
+      // Later mutations causally follow this block, so they must mark their enclosing keys as present again.
+      site.stamp += 1
     } catch (error) {
       // Drop the actors that the rejected input added, so that a sender cannot fill the table with invalid blocks.
       site.actors.truncate(known)
       throw error
     }
-  }
-
-  #joinBody(container: Encodable, reader: Reader, kind: number): void {
-    const { site } = container[$.place]
-    const actors = readActors(reader, site.actors).map((id) => site.actors.intern(id))
-    const input = new Decoder(reader, site, this[$.readFrame](site, actors, reader, kind === KIND_STATE))
-    const apply = container[$.read](input)
-    reader.finish()
-    if (input.opaque) unknownTypes()
-    this[$.applyRead](input, apply)
-    // Later mutations causally follow this block, so they must mark their enclosing keys as present again.
-    site.stamp += 1
   }
 }
 

@@ -9,9 +9,9 @@
  * Nodes are not rebalanced after removals. Spans only disappear when adjacent tombstones merge, a node is freed with
  * its last child, and the height is bounded by the peak number of spans.
  */
-import { added, NOTHING_YET } from '../lists.ts'
+import { added, grown, NOTHING_YET } from '../lists.ts'
 import { FEW, FILL, KIDS, NODE, NOTHING, SUM, UP, WIDTH } from './order-nodes.ts'
-import { doubled, LEAF, NEXT, PREV, ROOT, type Spans, WEIGHT } from './spans.ts'
+import { LEAF, NEXT, PREV, ROOT, type Spans, WEIGHT } from './spans.ts'
 
 export class OrderTree {
   /** The number of visible ids before the span most recently returned by `find`. */
@@ -222,9 +222,7 @@ export class OrderTree {
 
   /** Grows the initial, undersized node to full size. */
   #complete(): void {
-    const nodes = new Int32Array(NODE)
-    nodes.set(this.#nodes)
-    this.#nodes = nodes
+    this.#nodes = grown(this.#nodes, NODE)
   }
 
   /** Allocates an empty node. */
@@ -233,7 +231,7 @@ export class OrderTree {
     if (node === undefined) {
       node = this.#used
       this.#used += NODE
-      if (node === this.#nodes.length) this.#nodes = doubled(this.#nodes)
+      if (node === this.#nodes.length) this.#nodes = grown(this.#nodes)
     }
     this.#nodes[node + SUM] = 0
     return node

@@ -316,22 +316,16 @@ export class Sequence {
     return actors
   }
 
-  /** Appends an actor's ids in `first..last` to `runs`, in counter order. */
-  collect(runs: RunColumns, actor: number, first = 1, last: number = COUNTER_MAX): void {
+  /** Appends an actor's ids to `runs`, in counter order. */
+  collect(runs: RunColumns, actor: number): void {
     const spans = this.#spans
+    const { cells } = spans
     const { ids } = this.#tree
-    for (let row = ids.ceil(actor, first); spans.actor(row) === actor && spans.counter(row) <= last; row = ids.next()) {
-      const start = spans.counter(row)
-      const from = Math.max(start, first)
-      const end = start + spans.count(row)
-      const count = Math.min(end, last + 1) - from
+    for (let row = ids.ceil(actor, 1); spans.actor(row) === actor; row = ids.next()) {
       const deleted = spans.weight(row) === 0
-      if (from > start) runs.add(actor, from, count, deleted, actor, from - 1, RIGHT)
-      else {
-        const { cells } = spans
-        const side = cells[row + SIDE] as 0 | 1
-        runs.add(actor, from, count, deleted, cells[row + PARENT_ACTOR]!, spans.parentCounter(row), side)
-      }
+      const parentActor = cells[row + PARENT_ACTOR]!
+      const side = cells[row + SIDE] as 0 | 1
+      runs.add(actor, spans.counter(row), spans.count(row), deleted, parentActor, spans.parentCounter(row), side)
     }
   }
 

@@ -12,6 +12,7 @@
  * Cost: 48 bytes per span, one array per sequence. Rows beat columns here, because an edit uses most cells of a few
  * spans: one cache line instead of ten. A dozen arrays would also cost a short text 4 kB.
  */
+import { grown } from '../lists.ts'
 
 /** Handle of the root span. In a child reference it means "no child", since the root is never a child. */
 export const ROOT = 0
@@ -40,12 +41,6 @@ export const LEAF = 11
 export const ROW = 12
 
 const ROWS_MIN = 2
-
-export function doubled(cells: Int32Array): Int32Array<ArrayBuffer> {
-  const copy = new Int32Array(2 * cells.length)
-  copy.set(cells)
-  return copy
-}
 
 export class Spans {
   cells: Int32Array = new Int32Array(ROWS_MIN * ROW)
@@ -123,7 +118,7 @@ export class Spans {
     else {
       row = this.#used
       this.#used += ROW
-      if (row >= this.cells.length) this.cells = doubled(this.cells)
+      if (row >= this.cells.length) this.cells = grown(this.cells)
     }
     const { cells } = this
     cells[row + ACTOR] = actor
@@ -140,9 +135,7 @@ export class Spans {
     const needed = this.#used + rows * ROW
     if (needed <= this.cells.length) return
     // Leave spare capacity, because a loaded document is likely to be edited.
-    const cells = new Int32Array((needed / ROW + ROWS_MIN + (rows >>> 3)) * ROW)
-    cells.set(this.cells)
-    this.cells = cells
+    this.cells = grown(this.cells, (needed / ROW + ROWS_MIN + (rows >>> 3)) * ROW)
   }
 
   /** Links a row after another one. */

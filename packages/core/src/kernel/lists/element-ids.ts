@@ -33,11 +33,8 @@ export abstract class ElementIds extends CausalContainer {
 
   /** Returns the dots of all visible elements, in order. O(n). @internal */
   protected [$.visibleDots](): number[] {
-    const dots: number[] = []
-    this[$.sequence].forEachRun((actor, counter, count, deleted) => {
-      if (!deleted) for (let i = 0; i < count; i += 1) dots.push(this[$.elementOf](packDot(actor, counter + i)))
-    })
-    return dots
+    const slots = visibleIds(this[$.sequence])
+    return this[$.hasMoves] ? slots.map((slot) => this[$.elementOf](slot)) : slots
   }
 
   /** @internal */
@@ -125,4 +122,13 @@ export abstract class ElementIds extends CausalContainer {
       refuse('CORE_POSITION_INVALID', `index ${index} with count ${count} is out of range (length ${this.length})`)
     }
   }
+}
+
+/** Returns the ids of all visible positions, in order. O(n). */
+export function visibleIds(sequence: Sequence): number[] {
+  const ids: number[] = []
+  sequence.forEachRun((actor, counter, count, deleted) => {
+    if (!deleted) for (let i = 0; i < count; i += 1) ids.push(packDot(actor, counter + i))
+  })
+  return ids
 }

@@ -1,6 +1,6 @@
 /** Local edits to a list or text, by position or id, and their undo records. */
 
-import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
+import { dotActor, dotCounter } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
 import { emit, noteInverse } from '../container.ts'
@@ -9,7 +9,6 @@ import { isPrivate } from '../seen.ts'
 import { SELF } from '../site.ts'
 import { formatElementId } from './element-id.ts'
 import { ElementIds } from './element-ids.ts'
-import { runSizeAt } from './id-runs.ts'
 import type { Ids } from './runs.ts'
 
 /** A deleted run: its first id, length, index and content, and the element id if the element had been moved. */
@@ -56,24 +55,6 @@ export abstract class LocalEdits<C> extends ElementIds {
     if (this[$.place].site.inverses) noteInverse(this, 'delete', formatElementId(this[$.place].site, first), count)
   }
 
-  /** Records how to undo a deletion: by reinserting the content next to its tombstones. */
-  #noteDeleted(position: number, count: number): void {
-    const { site } = this[$.place]
-    if (!site.inverses) return
-    const runs: Deleted[] = []
-    for (let at = position; at < position + count; ) {
-      const { actor, counter } = this[$.sequence].idAt(at)
-      const slot = packDot(actor, counter)
-      const element = this[$.elementOf](slot)
-      const size = runSizeAt(this, at, position + count)
-      const run = [formatElementId(site, slot), size, at, this[$.copyContent](at, size)] as const
-      runs.push(element === slot ? run : [...run, formatElementId(site, element)])
-      at += size
-    }
-    // Bypass `noteInverse`, because spreading many runs could exceed the engine's argument limit.
-    site.inverses.push([this, ['insert', ...(runs as unknown as JsonValue[])]])
-  }
-
   /** Serializes a range of content as JSON, for `pasteContent`. @internal */
   protected abstract [$.copyContent](position: number, count: number): JsonValue
   /** Inserts content after an element, which may be deleted, or at the start. Returns the new ids. @internal */
@@ -110,7 +91,7 @@ export abstract class LocalEdits<C> extends ElementIds {
   protected [$.deleteRange](position: number, count: number): void {
     const { site } = this[$.place]
     site.mark()
-    this.#noteDeleted(position, count)
+    site.noteDeleted?.(this, position, count)
     this.#forgets ??= (actor, counter, size) => this[$.forget](actor, counter, size)
     this[$.sequence].delete(position, count, this.#forgets)
     this[$.cut](position, count)
@@ -123,7 +104,7 @@ export abstract class LocalEdits<C> extends ElementIds {
   protected [$.removeElement](element: number): void {
     const slot = this[$.slotOf](element)
     this[$.place].site.mark()
-    this.#noteDeleted(this[$.sequence].positionOf(dotActor(slot), dotCounter(slot)), 1)
+    this[$.place].site.noteDeleted?.(this, this[$.sequence].positionOf(dotActor(slot), dotCounter(slot)), 1)
     this[$.hide](dotActor(slot), dotCounter(slot), 1)
     this[$.forget](dotActor(slot), dotCounter(slot), 1)
   }

@@ -7,7 +7,7 @@ import { Copies } from '../copies.ts'
 import * as $ from '../members.ts'
 import { isSelfIn, markSharedEdit } from '../shared-edit-marks.ts'
 import { findElementId, formatElementId } from './element-id.ts'
-import { type IdRun, idRuns } from './id-runs.ts'
+import { type IdRun, idRuns, runSizeAt } from './id-runs.ts'
 import type { Content, Deleted } from './local-edits.ts'
 import { announceCopy } from './restored.ts'
 import type { Undoable } from './undoable.ts'
@@ -16,6 +16,24 @@ type List = Undoable<unknown>
 
 /** A run of original ids, as saved by `copy`. */
 type CopiedRun = [first: string, size: number, isDeleted?: true]
+
+/** Records how to undo a deletion: by reinserting the content next to its tombstones. */
+export function noteDeleted(list: List, position: number, count: number): void {
+  const { site } = list[$.place]
+  if (!site.inverses) return
+  const runs: Deleted[] = []
+  for (let at = position; at < position + count; ) {
+    const { actor, counter } = list[$.sequence].idAt(at)
+    const slot = packDot(actor, counter)
+    const element = list[$.elementOf](slot)
+    const size = runSizeAt(list, at, position + count)
+    const run = [formatElementId(site, slot), size, at, list[$.copyContent](at, size)] as const
+    runs.push(element === slot ? run : [...run, formatElementId(site, element)])
+    at += size
+  }
+  // Bypass `noteInverse`, because spreading many runs could exceed the engine's argument limit.
+  site.inverses.push([list, ['insert', ...(runs as unknown as JsonValue[])]])
+}
 
 /** Undoes an insertion or a deletion. */
 export function revertSequence(list: List, [does, ...needs]: Inverse): void {

@@ -1,12 +1,12 @@
 /** Skips the encoded lists of a loaded document, or decodes them directly to JSON. */
-import { packDot } from '../../causality/dot.ts'
+
 import type { JsonValue } from '../../codec/json.ts'
-import type { Sequence } from '../../sequence/sequence.ts'
 import type { Container, Decoder } from '../container.ts'
 import { childJson, emptyJson, passPart } from '../deferral.ts'
 import { readDot } from '../dots.ts'
 import * as $ from '../members.ts'
 import { readPart } from '../parts.ts'
+import { visibleIds } from './element-ids.ts'
 import { type Item, Nested, readItems } from './items.ts'
 import { readMoves } from './move-codec.ts'
 import { loadRuns, readEntries } from './run-block.ts'
@@ -64,12 +64,4 @@ function readRest(input: Decoder): number {
   readIds(input)
   readEntries(input, ({ reader }, count) => readItems(reader, count))
   return readMoves(input).moves.length
-}
-
-function visibleIds(sequence: Sequence): number[] {
-  const ids: number[] = []
-  sequence.forEachRun((actor, counter, count, deleted) => {
-    if (!deleted) for (let i = 0; i < count; i += 1) ids.push(packDot(actor, counter + i))
-  })
-  return ids
 }

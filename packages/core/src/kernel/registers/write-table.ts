@@ -2,7 +2,9 @@
  * A columnar table of writes by key. Each row holds a stamp index and a value. A key maps to the row of its winning
  * write; concurrent writes are chained through `#next`, in any order.
  */
+
 import type { JsonValue } from '../../codec/json.ts'
+import { grown } from '../../lists.ts'
 import { KeyRows, NONE } from '../key-rows.ts'
 import type { Site } from '../site.ts'
 import { Stamps } from './stamps.ts'
@@ -280,10 +282,4 @@ export class WriteTable {
     }
     return { block, table: isFarFromOrder(rows) ? WriteTable.of(site, block, true) : this }
   }
-}
-
-function grown(column: Int32Array, length: number): Int32Array {
-  const longer = new Int32Array(length)
-  longer.set(column)
-  return longer
 }
