@@ -38,10 +38,3 @@ export function firstWhere(count: number, holds: (place: number) => boolean): nu
   }
   return low
 }
-
-/** Returns a longer copy of an array, by default twice as long. */
-export function grown(cells: Int32Array, length: number = 2 * cells.length): Int32Array<ArrayBuffer> {
-  const copy = new Int32Array(length)
-  copy.set(cells)
-  return copy
-}

@@ -2,9 +2,11 @@
  * JSON values in one canonical binary form: object keys ascending by code unit, integers as varints, everything else as
  * doubles. Two values are the same value exactly when their bytes are equal.
  */
+
 import { CoreError, refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import * as JsonKind from './json-kinds.ts'
+import { located } from './located.ts'
 import { readFloat64, readSigned, writeFloat64, writeSigned } from './numbers.ts'
 import type { Reader } from './reader.ts'
 import { checkString } from './utf8.ts'
@@ -15,8 +17,6 @@ export type JsonValue = null | boolean | number | string | readonly JsonValue[] 
 
 /** Integers below this magnitude are encoded as varints. Larger ones are not safe integers after zigzag encoding. */
 const INTEGER_LIMIT = 2 ** 52
-/** Maximum length of the path to an invalid value in an error message. */
-const PATH_UNITS_MAX = 200
 
 function isVarint(value: number): boolean {
   return Number.isInteger(value) && Math.abs(value) < INTEGER_LIMIT
@@ -60,7 +60,7 @@ export function normalizeAll<T>(values: readonly T[]): T[] {
   try {
     return Array.from(values, (value) => normalizeJson(value))
   } catch (error) {
-    throw located(error, values, -1)
+    throw withPath(error, values, -1)
   }
 }
 
@@ -70,30 +70,29 @@ function normalizeWhole(value: unknown): JsonValue {
     checkSize(normal)
     return normal
   } catch (error) {
-    throw located(error, value, 0)
+    throw withPath(error, value, 0)
   }
 }
 
 /** Returns the error with the path of the invalid part appended to its message. */
-function located(error: unknown, value: unknown, depth: number): unknown {
+function withPath(error: unknown, value: unknown, depth: number): unknown {
   const { cause: reason = error } = error as Error
-  const path = faultIn(value, depth).slice(0, PATH_UNITS_MAX)
-  if (!(reason instanceof CoreError) || path === '') return error
-  return new CoreError(reason.code, `${reason.message}, at ${path.replace(/^\./, '')}`, { cause: reason })
+  const path = faultIn(value, depth)
+  return reason instanceof CoreError && path.length > 0 ? located(reason, path) : error
 }
 
 /** Returns the path of the first invalid part of a value. Only called after an error. */
-function faultIn(value: unknown, depth: number): string {
-  if (typeof value !== 'object' || value === null || depth >= limits.jsonDepthMax) return ''
+function faultIn(value: unknown, depth: number): (string | number)[] {
+  if (typeof value !== 'object' || value === null || depth >= limits.jsonDepthMax) return []
   for (const [step, item] of Array.isArray(value) ? value.entries() : sortedEntries(value)) {
     try {
       normalizeJson(item, depth + 1)
     } catch {
       // This item caused the original error.
-      return (typeof step === 'number' ? `[${step}]` : `.${step}`) + faultIn(item, depth + 1)
+      return [step, ...faultIn(item, depth + 1)]
     }
   }
-  return ''
+  return []
 }
 
 /** Throws if the encoded value exceeds `limits.valueBytesMax`. */

@@ -13,7 +13,7 @@ import * as JsonKind from './json-kinds.ts'
 import { writeSigned } from './numbers.ts'
 import type { Reader } from './reader.ts'
 import { readTexts, writeTexts } from './texts.ts'
-import type { Writer } from './writer.ts'
+import { putVarint, type Writer } from './writer.ts'
 
 /** Writes normalised values. */
 export function writeValues(writer: Writer, values: readonly JsonValue[]): void {
@@ -66,12 +66,7 @@ function writeIntegers(writer: Writer, values: readonly JsonValue[], from: numbe
       at = writer.length
       continue
     }
-    let rest = ((value << 1) ^ (value >> 31)) >>> 0
-    while (rest > 127) {
-      bytes[at++] = (rest & 127) | 128
-      rest >>>= 7
-    }
-    bytes[at++] = rest
+    at = putVarint(bytes, at, (value << 1) ^ (value >> 31))
   }
   writer.length = at
 }

@@ -4,7 +4,8 @@
  */
 
 import { Slab } from '../codec/slab.ts'
-import { firstWhere, grown } from '../lists.ts'
+import { firstWhere } from '../lists.ts'
+import { grown } from '../sequence/spans.ts'
 import {
   ACTOR,
   CELL_BYTES,

@@ -2,9 +2,11 @@
  * Mergeable JSON without a schema. It is stored as maps, lists and texts, so generic tools can read it. The code that
  * reads, validates, diffs and writes values is in `json/`.
  */
+
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { isArray, isObject, isScalar, type JsonObject } from '../codec/json-shapes.ts'
+import { formatPath } from '../codec/located.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
@@ -16,7 +18,7 @@ import type { OrMap } from '../types/or-map.ts'
 import type { Rga } from '../types/rga.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
-import { checkElements, checkValue, formatPath } from './json/check-value.ts'
+import { checkElements, checkValue } from './json/check-value.ts'
 import { below, type Found, isContainer, isList, isMap, jsonOf } from './json/values.ts'
 import { insertAll, LIST, MAP, replaceMember, unfold, writeElement, writeInto, writeMember } from './json/write.ts'
 import { text } from './schema.ts'

@@ -69,6 +69,6 @@ export const causalCodec: StandaloneCodec = /* @__PURE__ */ new CausalCodec()
 
 /** Gives a class of `containers/` its codec, and returns that same class. */
 export function withCodec<T extends { readonly prototype: Container }>(Type: T): T {
-  Object.defineProperty(Type.prototype, $.codec, { value: () => causalCodec })
+  Type.prototype[$.codec] = () => causalCodec
   return Type
 }

@@ -28,33 +28,28 @@ export class Copies {
 
   /** Returns the copy of an element, or undefined if it has none. O(1). */
   get(element: number): number | undefined {
-    const runs = this.#groups.get(Math.floor(element / GROUP)) ?? NONE
-    const run = runs[firstWhere(runs.length, (i) => endOf(runs[i] as CopyRun) > element)]
+    const run = this.#runFrom(element)
     return !run || run.first > element ? undefined : run.copy + element - run.first
+  }
+
+  /** Returns the run that holds an element, or else the next one in its bucket. */
+  #runFrom(element: number): CopyRun | undefined {
+    const runs = this.#groups.get(Math.floor(element / GROUP)) ?? NONE
+    return runs[firstWhere(runs.length, (i) => endOf(runs[i] as CopyRun) > element)]
   }
 
   /** Splits a range of element ids into pieces that have either consecutive copies or no copies. */
   static pieces(copies: Copies, first: number, count: number): readonly Readonly<Piece>[] {
     const found: Piece[] = []
-    const add = (piece: Piece): void => {
+    for (let at = first; at < first + count; ) {
+      const run = copies.#runFrom(at)
+      const copy = run && copies.get(at)
+      const end = !run ? (Math.floor(at / GROUP) + 1) * GROUP : run.first > at ? run.first : endOf(run)
+      const size = Math.min(first + count, end) - at
       const last = found.at(-1)
-      if (last && last.copy === (piece.copy && piece.copy - last.count)) last.count += piece.count
-      else found.push({ ...piece })
-    }
-    const end = first + count
-    for (let at = first; at < end; ) {
-      const to = Math.min(end, (Math.floor(at / GROUP) + 1) * GROUP)
-      const runs = copies.#groups.get(Math.floor(at / GROUP)) ?? NONE
-      for (let i = firstWhere(runs.length, (run) => endOf(runs[run] as CopyRun) > at); at < to; i += 1) {
-        const run = runs[i]
-        const from = Math.min(to, run?.first ?? to)
-        if (from > at) add({ first: at, copy: undefined, count: from - at })
-        at = Math.max(at, from)
-        const part = cut(run, at, to)
-        if (!part) break
-        add(part)
-        at += part.count
-      }
+      if (last && last.copy === (copy && copy - last.count)) last.count += size
+      else found.push({ first: at, copy, count: size })
+      at += size
     }
     return found
   }

@@ -5,9 +5,11 @@
  * Cost: O(n log n) in the number of runs, without the tree search that each single insertion needs. The per-run work is
  * in separate functions, because loading runs cold code and one long loop would end before the JIT has compiled it.
  */
+
 import { assert } from './assert.ts'
 import { type CompareActors, FugueTree } from './fugue-tree.ts'
 import type { RunColumns } from './run-columns.ts'
+import { groupsOf } from './run-columns.ts'
 import { CHILDREN, LEFT, RIGHT, ROOT, type Spans, WEIGHT } from './spans.ts'
 
 /** Builds a tree from runs grouped by actor, in `compareActors` order. Throws if they do not form a tree. */
@@ -20,14 +22,6 @@ export function loadTree(runs: RunColumns, compareActors: CompareActors): FugueT
   for (let run = 0; run < runs.length; run += 1) registerRun(tree, run, runs, parents, created)
   linkInOrder(tree, created.handles.length)
   return tree
-}
-
-/** Returns the index of each actor's first run, followed by the total number of runs. */
-function groupsOf({ actors }: RunColumns): number[] {
-  const groups: number[] = []
-  for (let i = 0; i < actors.length; i += 1) if (i === 0 || actors[i] !== actors[i - 1]) groups.push(i)
-  groups.push(actors.length)
-  return groups
 }
 
 /** The parent of each run. An id's offset is its index among all ids, in column order. */

@@ -9,9 +9,10 @@
  * Nodes are not rebalanced after removals. Spans only disappear when adjacent tombstones merge, a node is freed with
  * its last child, and the height is bounded by the peak number of spans.
  */
-import { added, grown, NOTHING_YET } from '../lists.ts'
+
+import { added, NOTHING_YET } from '../lists.ts'
 import { FEW, FILL, KIDS, NODE, NOTHING, SUM, UP, WIDTH } from './order-nodes.ts'
-import { LEAF, NEXT, PREV, ROOT, type Spans, WEIGHT } from './spans.ts'
+import { grown, LEAF, NEXT, PREV, ROOT, type Spans, WEIGHT } from './spans.ts'
 
 export class OrderTree {
   /** The number of visible ids before the span most recently returned by `find`. */

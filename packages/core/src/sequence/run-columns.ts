@@ -70,3 +70,11 @@ export class RunColumns {
  * class is collected, and other instances exist only while a document is loaded or written.
  */
 export const NO_RUNS: RunColumns = new RunColumns()
+
+/** Returns the index of each actor's first run, followed by the total number of runs. */
+export function groupsOf({ actors }: RunColumns): number[] {
+  const groups: number[] = []
+  for (let i = 0; i < actors.length; i += 1) if (i === 0 || actors[i] !== actors[i - 1]) groups.push(i)
+  groups.push(actors.length)
+  return groups
+}

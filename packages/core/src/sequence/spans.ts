@@ -12,7 +12,6 @@
  * Cost: 48 bytes per span, one array per sequence. Rows beat columns here, because an edit uses most cells of a few
  * spans: one cache line instead of ten. A dozen arrays would also cost a short text 4 kB.
  */
-import { grown } from '../lists.ts'
 
 /** Handle of the root span. In a child reference it means "no child", since the root is never a child. */
 export const ROOT = 0
@@ -157,4 +156,11 @@ export class Spans {
     cells[row + NEXT] = this.#free
     this.#free = row
   }
+}
+
+/** Returns a longer copy. Declared here, because bundlers inline constants only from modules without imports. */
+export function grown(cells: Int32Array, length: number = 2 * cells.length): Int32Array<ArrayBuffer> {
+  const copy = new Int32Array(length)
+  copy.set(cells)
+  return copy
 }

@@ -3,23 +3,12 @@
 import { definedEntries, type JsonValue, jsonKind, normalizeJson } from '../../codec/json.ts'
 import * as JsonKind from '../../codec/json-kinds.ts'
 import { isArray, isObject } from '../../codec/json-shapes.ts'
+import { formatPath, located } from '../../codec/located.ts'
 import { isWellFormed } from '../../codec/utf8.ts'
-import { CoreError, refuse } from '../../errors.ts'
+import { refuse } from '../../errors.ts'
 import type { Path } from '../../kernel/patch.ts'
 import * as limits from '../../limits.ts'
-import { ARRAY_IN_ARRAY_BYTES, ARRAY_IN_OBJECT_BYTES, OBJECT_BYTES, PATH_UNITS_MAX } from './sizes.ts'
-
-/** Formats a path in JavaScript notation, such as `cells[1].outputs`. */
-export function formatPath(path: Path): string {
-  const text = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`)).join('')
-  return text.replace(/^\./, '').slice(0, PATH_UNITS_MAX) || 'the root'
-}
-
-/** Returns a copy of a `CoreError` with the path added to its message. Other errors are returned unchanged. */
-export function located(error: unknown, path: Path): unknown {
-  if (!(error instanceof CoreError)) return error
-  return new CoreError(error.code, `${error.message}, at ${formatPath(path)}`, { cause: error })
-}
+import { ARRAY_IN_ARRAY_BYTES, ARRAY_IN_OBJECT_BYTES, OBJECT_BYTES } from './sizes.ts'
 
 /**
  * Throws `CORE_VALUE_INVALID` if a value is not JSON, and `CORE_LIMIT_EXCEEDED` if it cannot fit in one change.

@@ -1,7 +1,5 @@
 /** Size constants for `check-value.ts`. Bundlers inline constants only from modules without imports. */
 
-/** The maximum length of a path in an error message. */
-export const PATH_UNITS_MAX = 200
 /** The minimum encoded overhead of a non-empty container, excluding the counters for its id and position. */
 export const ARRAY_IN_ARRAY_BYTES = 18
 export const ARRAY_IN_OBJECT_BYTES = 12

@@ -12,7 +12,7 @@ import type { Reader } from '../../codec/reader.ts'
 import { putVarint } from '../../codec/writer.ts'
 import * as limits from '../../limits.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
-import { RunColumns } from '../../sequence/run-columns.ts'
+import { groupsOf, RunColumns } from '../../sequence/run-columns.ts'
 import type { Placement, VisibleRun } from '../../sequence/sequence.ts'
 import { OTHER, RIGHT } from '../block-layout.ts'
 import type { Decoder, Encoder } from '../codec.ts'
@@ -58,7 +58,7 @@ export function sliceRun(run: Run, from: number, to: number): Run {
 export function writeColumns(out: Encoder, runs: RunColumns): void {
   const { writer } = out
   const { actors, counters, counts, stretches } = runs
-  writeGroups(out, actors)
+  writeGroups(out, runs)
   for (let i = 0; i < actors.length; i += 1) {
     const before = i > 0 && actors[i - 1] === actors[i] ? (counters[i - 1] as number) + (counts[i - 1] as number) : 1
     writer.varint((counters[i] as number) - before)
@@ -77,16 +77,13 @@ export function writeColumns(out: Encoder, runs: RunColumns): void {
   for (const length of stretches) writer.varint(length)
 }
 
-function writeGroups(out: Encoder, actors: readonly number[]): void {
-  const groups: number[] = []
-  for (let i = 0; i < actors.length; i += 1) {
-    if (i > 0 && actors[i] === actors[i - 1]) (groups[groups.length - 1] as number) += 1
-    else groups.push(actors[i] as number, 1)
-  }
-  out.writer.varint(groups.length / 2)
-  for (let i = 0; i < groups.length; i += 2) {
-    out.actor(groups[i] as number)
-    out.writer.varint(groups[i + 1] as number)
+function writeGroups(out: Encoder, runs: RunColumns): void {
+  const groups = groupsOf(runs)
+  out.writer.varint(groups.length - 1)
+  for (let i = 1; i < groups.length; i += 1) {
+    const from = groups[i - 1] as number
+    out.actor(runs.actors[from] as number)
+    out.writer.varint((groups[i] as number) - from)
   }
 }
 

@@ -65,13 +65,7 @@ function sortByKey(rows: Int32Array, keys: readonly string[]): void {
 /** Returns a numeric sort key for each dot, ordered by actor id, then counter. */
 function places(site: Site, dots: readonly number[]): Float64Array {
   const ranks: number[] = []
-  const actors: number[] = []
-  for (const dot of dots) {
-    const actor = dotActor(dot)
-    if (ranks[actor] !== undefined) continue
-    ranks[actor] = 0
-    actors.push(actor)
-  }
+  const actors = [...new Set(dots.map(dotActor))]
   for (const [rank, actor] of actors.sort(site.actors.compare).entries()) ranks[actor] = rank
   return Float64Array.from(dots, (dot) => packDot(ranks[dotActor(dot)] as number, dotCounter(dot)))
 }

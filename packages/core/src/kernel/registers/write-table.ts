@@ -4,7 +4,7 @@
  */
 
 import type { JsonValue } from '../../codec/json.ts'
-import { grown } from '../../lists.ts'
+import { grown } from '../../sequence/spans.ts'
 import { KeyRows, NONE } from '../key-rows.ts'
 import type { Site } from '../site.ts'
 import { Stamps } from './stamps.ts'
