@@ -66,7 +66,7 @@ export const mutants = [
   },
   {
     name: 'delta-claims-what-its-author-had-seen',
-    file: `${core}/kernel/causal-container.ts`,
+    file: `${core}/kernel/causal-codec.ts`,
     find: 'actor === SELF ? own : []',
     replace: 'actor === SELF ? own : (site.context?.runs(actor) ?? [])',
     tests: lattice,
@@ -74,7 +74,7 @@ export const mutants = [
   },
   {
     name: 'delta-claims-its-author-s-past',
-    file: `${core}/kernel/causal-container.ts`,
+    file: `${core}/kernel/causal-codec.ts`,
     find: '[site.first, site.last]',
     replace: '[1, site.last]',
     tests: lattice,
@@ -98,7 +98,7 @@ export const mutants = [
   },
   {
     name: 'shown-state-still-private',
-    file: `${core}/kernel/frame.ts`,
+    file: `${core}/kernel/standalone.ts`,
     find: 'site.show()',
     replace: 'site.settle()',
     tests: [...lattice, ...named],

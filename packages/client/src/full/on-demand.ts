@@ -1,4 +1,6 @@
 /** The requests and the recovery of `@joinery/client`, which load when they are first used. */
+import { toBase64 } from '@joinery/core/base64'
+import type { migrateDocument as migrate } from '@joinery/http-client/document-requests'
 import type { ClientFeature } from '../client/parts.ts'
 import { recoveryWith } from '../recovery/recovery.ts'
 import { loadLater } from './load-later.ts'
@@ -9,8 +11,8 @@ const requests = () => loadLater(() => import('./requests.ts'))
 export const deleteDocument: typeof Requests.deleteDocument = async (...args) =>
   (await requests()).deleteDocument(...args)
 
-export const migrateDocument: typeof Requests.migrateDocument = async (...args) =>
-  (await requests()).migrateDocument(...args)
+export const migrateDocument: typeof migrate = async (id, change, options) =>
+  (await requests()).sendMigration(id, toBase64(change), options)
 
 export const readHistory: typeof Requests.readHistory = async (...args) => (await requests()).readHistory(...args)
 

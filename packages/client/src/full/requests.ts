@@ -1,5 +1,5 @@
 /** The HTTP requests of the features, as one module that can be loaded on demand. */
-import { deleteDocument, migrateDocument, readHistory } from '@joinery/http-client/document-requests'
+import { deleteDocument, readHistory, sendMigration } from '@joinery/http-client/internal/documents'
 import { send } from '@joinery/http-client/internal/send'
 
-export { deleteDocument, migrateDocument, readHistory, send }
+export { deleteDocument, readHistory, send, sendMigration }

@@ -9,7 +9,7 @@
  */
 import type { Actor, ActorId } from '../causality/actor.ts'
 import { dotActor, dotCounter } from '../causality/dot.ts'
-import type { VersionVector } from '../causality/version-vector.ts'
+import { includes, type VersionVector } from '../causality/version-vector.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { plainBytes } from '../codec/reader.ts'
 import { refuse } from '../errors.ts'
@@ -25,7 +25,7 @@ import { type ChangeRecord, checkIncarnation, checkNote, copyOf } from './change
 import { ChangeWriter, NO_NOTE } from './change-writer.ts'
 import type { ApplyOptions, ApplyResult, ChangeOptions, DocEvent, NewDocOptions, Observed } from './doc-types.ts'
 import { findContainer } from './find.ts'
-import { includes, PAST_ACTOR, patchesOf, replay } from './history.ts'
+import { PAST_ACTOR, patchesOf, replay } from './history.ts'
 import { Replica } from './replica.ts'
 import { type FieldSpecs, type Fields, type JsonOf, recordSpec, type Schema, typesIn } from './schema.ts'
 import { encodeSnapshot } from './snapshot.ts'

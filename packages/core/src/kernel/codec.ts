@@ -124,7 +124,7 @@ export class Decoder<S extends Site = Site> implements Frame {
   /** @internal */
   declare format: number | undefined
   /**
-   * `ALL_PASSED` if the whole block can be decoded lazily (see `lazy-container.ts`). This property's name and type are
+   * `ALL_PASSED` if the whole block can be decoded lazily (see `deferral.ts`). This property's name and type are
    * published API and must not change.
    */
   selfContained: Map<number, boolean> | undefined

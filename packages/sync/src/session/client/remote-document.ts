@@ -3,8 +3,7 @@
  * stores its changes first, and owns the list of unacknowledged changes.
  */
 
-import { applyRecords, CoreError, encodeBundle } from '@joinery/core'
-import { BareDoc } from '@joinery/core/internal'
+import { CoreError, encodeBundle, ShortBundleReader, ShortBundleWriter } from '@joinery/core'
 import type { EventFrame } from '../wire/event-frames.ts'
 import type { AuthorName, Chunk, From, Known, Peers, Refused, Subscribe, Subscribed, Update } from '../wire/frames.ts'
 import { encodeHistory } from '../wire/history-payload.ts'
@@ -27,7 +26,7 @@ import type {
 } from './remote-types.ts'
 import type { Outgoing } from './send-window.ts'
 import { Sender } from './sender.ts'
-import { type ShortBundles, shortBundles } from './short-bundles.ts'
+import type { ShortBundles } from './short-bundles.ts'
 import { Signals } from './signals.ts'
 
 /** Default flow-control window, large enough for a 1 MB document without waiting for credit. */
@@ -296,9 +295,7 @@ export class BareRemote {
 
   #apply({ payload, records }: Restored, version: number): void {
     const doc = this.#doc
-    // Use the decoded records only if `apply` is not overridden, because an override must see every update.
-    const takesRecords = doc instanceof BareDoc && doc.apply === BareDoc.prototype.apply
-    const { waiting = 0 } = (records && takesRecords ? applyRecords(doc, records) : doc?.apply(payload)) ?? {}
+    const { waiting = 0 } = (records && this.#short?.apply?.(doc, records)) ?? doc?.apply(payload) ?? {}
     const before = this.position?.version
     // An update was lost in transit. Throwing forces a reconnect, which resumes after the last complete update.
     if (waiting > 0 && before !== this.#lackingAt) {
@@ -433,6 +430,6 @@ export class BareRemote {
  */
 export class RemoteDocument extends BareRemote {
   constructor(options: RemoteOptions, events: FollowedEvents) {
-    super(options, events, shortBundles)
+    super(options, events, { Reader: ShortBundleReader, Writer: ShortBundleWriter })
   }
 }
