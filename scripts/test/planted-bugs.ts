@@ -11,28 +11,28 @@ const client = 'packages/client/src'
 export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   'edit-ends-with-its-page': {
     file: `${client}/browser/local-write-ahead.ts`,
-    find: 'texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))',
+    find: 'texts.setItem(key, toBase64(change))',
     replace: '',
   },
   'failed-write-had-taken-effect': {
-    file: `${client}/local/stored-document.ts`,
-    find: 'if (this.isUnsure) {',
-    replace: 'if (false) {',
+    file: `${client}/local/persistence.ts`,
+    find: 'this.tabs || this.log.loop.failures > 0',
+    replace: 'this.tabs && this.log.loop.failures === 0',
   },
   'actor-is-reused-after-a-power-cut': {
-    file: `${client}/local/stored-document.ts`,
-    find: 'this.isAhead ? { ...record, epoch: AHEAD_EPOCH } : record',
-    replace: 'record',
-  },
-  'left-behind-edits-wait-for-others': {
-    file: `${client}/local/load.ts`,
-    find: ' || mayBeUnfinished(found.actor, leftBehind)',
+    file: `${client}/browser/write-behind.ts`,
+    find: 'log.epochSuffix = this.#suffix',
     replace: '',
   },
-  'leader-ends-with-unstored-updates': {
-    file: `${client}/local/take-over.ts`,
-    find: 'lacking.length === 0 ? [] : [encodeBundle(lacking)]',
-    replace: '[]',
+  'left-behind-edits-wait-for-others': {
+    file: `${client}/local/merge.ts`,
+    find: 'new Set(waiting ? orphans : [])',
+    replace: 'new Set()',
+  },
+  'tab-ends-with-unstored-edits': {
+    file: `${client}/tabs/shared-document.ts`,
+    find: 'this.#departures += 1',
+    replace: '',
   },
   'restored-server-lacks-changes': {
     file: 'packages/sync/src/session/client/remote-document.ts',
@@ -40,8 +40,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: 'true',
   },
   'edit-precedes-the-first-sync': {
-    file: `${client}/recovery/own-on-top.ts`,
-    find: 'forIncarnation(copy.state.pending, there.incarnation)',
+    file: `${client}/document/subscription.ts`,
+    find: 'forIncarnation(this.#copy.state.pending, there.incarnation)',
     replace: '[]',
   },
   'edit-waits-for-a-lost-change': {
@@ -56,8 +56,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   'snapshot-swallows-pending-edits': {
     file: `${client}/local/log-writer.ts`,
-    find: 'isLong && pending.length === 0',
-    replace: 'isLong',
+    find: ' && source.pending.length === 0',
+    replace: '',
   },
   'repair-hides-a-restore': {
     file: 'packages/server/src/damage/repair.ts',
@@ -95,7 +95,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: 'changeUser(): void { return;',
   },
   'two-devices-create-the-document': {
-    file: `${client}/recovery/refusal-policy.ts`,
+    file: `${client}/refusals/refusal-policy.ts`,
     find: "attempts === 0 ? 'resubscribe' : 'wait'",
     replace: "'begin-again'",
   },

@@ -164,7 +164,7 @@ export class Subscription<S extends FieldSpecs> {
         // The other tabs of this device are not peers.
         onPeers: (peers) => onPeers(context.tabs ? peers.filter(({ node }) => node !== context.nodeId) : peers),
         onEvent,
-        onAuthors: (authors) => this.#copy.onAuthors(authors),
+        onAuthors: (authors) => this.#copy.authors.add(authors),
         onAccess: (access) => {
           this.#restorer.permitted?.(access)
           this.#parts.onAccess(access)

@@ -4,8 +4,6 @@
  */
 import {
   type Actor,
-  type ApplyOptions,
-  applyRecords,
   type ChangeRecord,
   type DocOptions,
   type FieldSpecs,
@@ -16,7 +14,7 @@ import {
 import type { FormatChoice } from '@joinery/core/internal'
 import { BareDoc } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
-import type { AccessState, AuthorName, Position } from '@joinery/sync'
+import type { AccessState, Position } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
 import type { ReplicaOptions } from '../client/context.ts'
 import { drawActor, randomName } from '../client/host.ts'
@@ -25,8 +23,6 @@ import { ChangeAuthors } from '../document/change-authors.ts'
 import type { ReplicaExtension } from '../document/extension.ts'
 import type { LiveDocEvent } from '../document/types.ts'
 import { refusedError } from '../refusals/refused-error.ts'
-import { isReadyFor } from './carry.ts'
-import type { CopyObserver } from './copy-observer.ts'
 import type { DeferredWrites } from './deferred-writes.ts'
 import type { LogSource, LogWriter } from './log-writer.ts'
 import { type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
@@ -37,77 +33,69 @@ import { writePosition } from './stored-log.ts'
 
 const RESET: LiveDocEvent = { origin: 'reset', patches: [] }
 
+/** Observes the local copy of a document. */
+interface CopyObserver<S extends FieldSpecs> {
+  /** Called when changes have been written, received or acknowledged. */
+  changed(): void
+  /** Called once a replacement state has been written, by this tab or another. */
+  replaced(state: ReplicaState<S>, before: ReplicaState<S>): void
+}
+
 export class LocalCopy<S extends FieldSpecs> {
   readonly waiters: SaveWaiters = new SaveWaiters()
   readonly authors: ChangeAuthors = new ChangeAuthors()
   readonly #options: ReplicaOptions<S>
-  #seed: Seed | undefined
-  #state: ReplicaState<S>
+  seed: Seed | undefined
+  state: ReplicaState<S>
   source: LogSource
-  #log: LogWriter | undefined
+  /** Undefined if there is no storage. */
+  log: LogWriter | undefined
   /** The storage scope that the document was loaded from. */
   #found: string | undefined
   /** The state that the stored log describes. It is an earlier one while a replacement is being written. */
   logged: ReplicaState<S>
-  /** Set while a change that was made elsewhere is being added to the pending ones. */
-  #taking: LocalChange['state'] | undefined
+  /** Adds the next change to the pending ones, although it was made elsewhere. See `take`. */
+  taking: ((record: ChangeRecord) => void) | undefined
   #made = 0
   declare extension?: ReplicaExtension | undefined
   /** Decides when the log is written. Set only in browsers. */
   behind: DeferredWrites | undefined
-  readonly observers: Set<CopyObserver<S>> = new Set()
+  declare observer?: CopyObserver<S>
   storedAtMs: number | undefined
   /** Whether this device has ever received the server's copy, or learned that there is none. */
   hasSeenServer = false
-  #access: AccessState | undefined
+  /** This device's permissions, or undefined until the server has reported them. */
+  access: AccessState | undefined
 
   constructor(options: ReplicaOptions<S>) {
     this.#options = options
-    this.#seed = options.seed
+    this.seed = options.seed
     const actor = this.drawActor()
-    this.#state = this.begin(this.blank(actor), actor, [])
-    this.logged = this.#state
-    this.source = this.#sourceOf(this.#state)
-  }
-
-  get state(): ReplicaState<S> {
-    return this.#state
+    this.state = this.begin(this.blank(actor), actor, [])
+    this.logged = this.state
+    this.source = this.#sourceOf(this.state)
   }
 
   /** The pending changes without the provisional ones of other devices. */
   get own(): readonly LocalChange[] {
-    return this.extension?.own ?? this.#state.pending
-  }
-
-  get seed(): Seed | undefined {
-    return this.#seed
-  }
-
-  /** This device's permissions, or undefined until the server has reported them. */
-  get access(): AccessState | undefined {
-    return this.#access
+    return this.extension?.own ?? this.state.pending
   }
 
   /** Records the permissions reported by the server. */
   permit(access: AccessState): void {
     // The server repeats the permissions on every connection, usually unchanged.
-    if (JSON.stringify(access) === JSON.stringify(this.#access)) return
-    const isNews = this.#access !== undefined || access.fields.length > 0 || !mayWrite(access)
-    this.#access = access
-    this.#log?.mark({ access })
+    if (JSON.stringify(access) === JSON.stringify(this.access)) return
+    const isNews = this.access !== undefined || access.fields.length > 0 || !mayWrite(access)
+    this.access = access
+    this.log?.mark({ access })
     // Save now, or a reload would restore the old permissions and accept edits that the server refuses.
-    if (isNews) void this.#log?.save()
+    if (isNews) void this.log?.save()
     this.#options.onStatus()
   }
 
   /** The storage scope. Stays fixed once the document has loaded, even if another user signs in. */
   get #scope(): string {
     return this.#found ?? this.#options.context.scope
-  }
-
-  /** The log writer. Undefined if there is no storage. */
-  get log(): LogWriter | undefined {
-    return this.#log
   }
 
   /** The number of local changes that would be lost if this process ended. */
@@ -140,7 +128,7 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Creates a document that is empty except for the seed. */
   blank(actor: Actor, incarnation?: string): BareDoc<S> {
     const doc = this.empty(actor, incarnation)
-    if (this.#seed) doc.apply(this.#seed.change(doc.incarnation))
+    if (this.seed) doc.apply(this.seed.change(doc.incarnation))
     return doc
   }
 
@@ -153,7 +141,7 @@ export class LocalCopy<S extends FieldSpecs> {
     const { schema, types } = this.#options
     // Until the server is reached, the document may exist there in format 1, and edits should not upgrade it. Edits of
     // a seed cannot wait for that, because others share its content.
-    const isNew = (): boolean => this.hasSeenServer || !!this.#seed
+    const isNew = (): boolean => this.hasSeenServer || !!this.seed
     return { actor, schema, isNew, copies: true, keepUnknownTypes: true, ...(types && { types }) }
   }
 
@@ -161,15 +149,15 @@ export class LocalCopy<S extends FieldSpecs> {
   attach(log: LogWriter, scope: string): void {
     const { id, context, onStatus } = this.#options
     this.#found = scope
-    this.#log = log
+    this.log = log
     this.behind ??= context.writeAhead?.writeBehind?.(scope, id, { copy: this, log, context, onStatus })
   }
 
   /** Takes over what an earlier page or another tab has learned from the server. */
   hear({ storedAtMs = this.storedAtMs, access }: DocFacts): void {
     this.storedAtMs = storedAtMs
-    const isOwnNewer = this.#state.remote?.handle || this.#state.refusal
-    if (access && !isOwnNewer && JSON.stringify(access) !== JSON.stringify(this.#access)) this.#access = access
+    const isOwnNewer = this.state.remote?.handle || this.state.refusal
+    if (access && !isOwnNewer && JSON.stringify(access) !== JSON.stringify(this.access)) this.access = access
   }
 
   /** Switches to a state that was built from the stored `parts`. */
@@ -193,7 +181,7 @@ export class LocalCopy<S extends FieldSpecs> {
         const [change] = baseSnapshotOf(state) ?? []
         return change && { change, attributes: writePosition((state.remote ?? state).position) }
       },
-      written: (changes) => this.#written(state, changes),
+      written: (changes) => this.written(state, changes),
     }
   }
 
@@ -214,10 +202,8 @@ export class LocalCopy<S extends FieldSpecs> {
       refusal: undefined,
       unsubscribe: doc.subscribe(({ origin, header, record, patches }) => {
         // Queue the change before notifying listeners, since their own changes would depend on it.
-        const taking = this.#taking
-        this.#taking = undefined
-        if (record && taking === 'written') this.#addWritten(state, record)
-        else if (record && (taking || origin === 'local')) this.#add(state, record)
+        if (record && this.taking) this.taking(record)
+        else if (record && origin === 'local') this.add(state, record)
         // Clear the seed, which the author of this change is responsible for sending.
         state.seed = undefined
         this.#options.onChange({ origin, patches, ...(header && { change: this.authors.describe(header) }) })
@@ -229,53 +215,40 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Returns the seed change if the document contains nothing else. */
   #seedOf(doc: BareDoc<S>): Uint8Array | undefined {
-    const seed = this.#seed
+    const seed = this.seed
     return seed && doc.known(seed.actor) > 0 && showsOnlySeed(doc) ? seed.change(doc.incarnation) : undefined
   }
 
   /** Shows a seed in a document that was opened without one, provided that it is empty. */
   showSeed(seed: Seed): void {
-    this.#seed = seed
-    const state = this.#state
+    this.seed = seed
+    const state = this.state
     if (state.doc.version().size > 0) return
     state.doc.apply(seed.change(state.doc.incarnation))
     state.seed = this.#seedOf(state.doc)
   }
 
-  #add(state: ReplicaState<S>, record: ChangeRecord): void {
+  add(state: ReplicaState<S>, record: ChangeRecord): void {
     const { id, context } = this.#options
     const { seed } = state
     state.seed = undefined
     // The seed becomes an ordinary pending change with the first edit.
-    if (seed) this.#add(state, readChangeRecord(seed))
+    if (seed) this.add(state, readChangeRecord(seed))
     const change = localChange(record, this.nextOrder(), 'made')
     state.pending.push(change)
     if (this.behind) this.behind.write(change)
-    else if (this.#log) {
+    else if (this.log) {
       context.writeAhead?.put(this.#scope, id, change)
-      void this.#log.write()
-    } else this.#written(state, [change])
+      void this.log.write()
+    } else this.written(state, [change])
   }
 
-  /** Adds a change from the log. It goes before the unwritten ones, as it does there. */
-  #addWritten(state: ReplicaState<S>, record: ChangeRecord): void {
-    const made = unwritten(state.pending)
-    const change = localChange(record, made[0]?.order ?? this.nextOrder(), 'written')
-    if (made.length === 0) state.pending.push(change)
-    else state.pending = state.pending.toSpliced(-made.length, 0, change)
-    this.#written(state, [])
-  }
-
-  #written(state: ReplicaState<S>, changes: readonly LocalChange[]): void {
+  written(state: ReplicaState<S>, changes: readonly LocalChange[]): void {
     this.dropWrittenAhead(changes)
     for (const change of changes) if (change.state === 'made') change.state = 'written'
-    this.#tellChanged()
-    if (state === this.#state) state.remote?.send()
+    this.observer?.changed()
+    if (state === this.state) state.remote?.send()
     this.#options.onStatus()
-  }
-
-  #tellChanged(): void {
-    for (const observer of this.observers) observer.changed()
   }
 
   dropWrittenAhead(changes: readonly LocalChange[]): void {
@@ -283,29 +256,10 @@ export class LocalCopy<S extends FieldSpecs> {
     for (const change of changes) context.writeAhead?.drop(this.#scope, id, change)
   }
 
-  /**
-   * Applies a change that was made elsewhere, and adds it to the pending ones. Returns false, without changing
-   * anything, if a dependency is missing. Throws `CoreError`.
-   */
-  take(bytes: Uint8Array, options?: ApplyOptions, state: LocalChange['state'] = 'made'): boolean {
-    const { doc } = this.#state
-    const record = readChangeRecord(bytes)
-    const { actor, first, length } = record.header
-    // Check dependencies first: a change that is buffered and applied later would never be queued for sending.
-    if (!isReadyFor(doc, record.header)) return false
-    this.#taking = state
-    try {
-      applyRecords(doc, [record], options)
-    } finally {
-      this.#taking = undefined
-    }
-    return doc.known(actor) >= first + length - 1
-  }
-
   /** Checks that another change is allowed. Throws `CLIENT_READ_ONLY` or `CLIENT_QUEUE_FULL`. */
   requireRoom(pending: number): void {
-    if (this.#access && !mayWrite(this.#access)) {
-      refuseReadOnly(`role ${this.#access.role} cannot edit: ${this.#access.reason}`)
+    if (this.access && !mayWrite(this.access)) {
+      refuseReadOnly(`role ${this.access.role} cannot edit: ${this.access.reason}`)
     }
     const { pendingChangesMax } = this.#options.context.limits
     if (pending < pendingChangesMax) return
@@ -314,17 +268,17 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Resolves when the server has stored all local changes made so far. */
   async saved(): Promise<void> {
-    const { refusal, pending } = this.#state
+    const { refusal, pending } = this.state
     if (refusal && pending.length > 0) throw refusedError(refusal)
     return this.waiters.until(this.own.at(-1)?.order)
   }
 
   /** Switches to a new state. `isWritten` indicates whether it is already in the storage. */
   enter(state: ReplicaState<S>, isWritten = true): void {
-    const before = this.#state
+    const before = this.state
     const names = new Set(state.pending.map(nameOf))
     before.unsubscribe()
-    this.#state = state
+    this.state = state
     this.source = this.#sourceOf(state)
     if (isWritten) this.#onLogged(state)
     this.#options.onChange(
@@ -337,12 +291,12 @@ export class LocalCopy<S extends FieldSpecs> {
   #onLogged(state: ReplicaState<S>): void {
     const before = this.logged
     this.logged = state
-    for (const observer of this.observers) observer.replaced(state, before)
+    this.observer?.replaced(state, before)
   }
 
   /** Whether a replacement state is still being written. */
   get isEntering(): boolean {
-    return this.logged !== this.#state
+    return this.logged !== this.state
   }
 
   /**
@@ -352,9 +306,9 @@ export class LocalCopy<S extends FieldSpecs> {
    */
   async replace(rebuilt: RebuiltState<S>, remote?: BareRemote): Promise<boolean> {
     const { doc, actor, base, pending, position, parked } = rebuilt
-    const before = this.#state.pending
+    const before = this.state.pending
     const state = Object.assign(this.begin(doc, actor, pending), { synced: base.length > 0, position, remote })
-    const log = this.#log
+    const log = this.log
     let isWritten = !log
     const onWritten = (): void => {
       isWritten = true
@@ -365,28 +319,23 @@ export class LocalCopy<S extends FieldSpecs> {
     log?.restart({ base, pending: [...pending], position, parked, onWritten })
     this.enter(state, isWritten)
     if (log) await log.write()
-    else this.#written(state, state.pending)
+    else this.written(state, state.pending)
     return isWritten
   }
 
   /** Called on each new connection. `last` is the highest counter that the server has stored for this actor. */
   onKnown(last: number): void {
-    const { actor, pending } = this.#state
+    const { actor, pending } = this.state
     this.#drop(pending.filter((change) => change.actor === actor.id && change.last <= last))
-    if (last > 0) this.#state.synced = true
+    if (last > 0) this.state.synced = true
     if (this.hasSeenServer) return
     this.hasSeenServer = true
     this.#options.onStatus()
   }
 
-  /** Records author names reported by the server. */
-  onAuthors(authors: readonly AuthorName[]): void {
-    this.authors.add(authors)
-  }
-
   /** Removes changes that the server has acknowledged from the pending list. */
   onStored(names: ReadonlySet<string>): void {
-    const state = this.#state
+    const state = this.state
     this.#drop(state.pending.filter((change) => names.has(nameOf(change))))
     if (!state.refusal || state.pending.length > 0) return
     // The refused changes were accepted after all, because other clients sent their dependencies.
@@ -396,7 +345,7 @@ export class LocalCopy<S extends FieldSpecs> {
 
   #drop(stored: readonly LocalChange[]): void {
     if (stored.length === 0) return
-    const state = this.#state
+    const state = this.state
     const done = new Set(stored)
     const isFirst = !state.synced
     state.synced = true
@@ -404,8 +353,8 @@ export class LocalCopy<S extends FieldSpecs> {
     const storedAtMs = this.#options.context.host.nowMs()
     this.storedAtMs = storedAtMs
     this.waiters.settle(this.own[0]?.order)
-    this.#tellChanged()
-    const log = this.#log
+    this.observer?.changed()
+    const log = this.log
     log?.mark({ storedAtMs }, stored)
     // Save the record right after the first sync, or the changes could be replayed into a later incarnation as unsent.
     if (isFirst) void log?.save()
@@ -414,9 +363,9 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Stores an update from the server after it has been applied. */
   onUpdate(payload: Uint8Array, position: Position): void {
-    this.#state.synced = true
-    this.#tellChanged()
-    const writer = this.behind ?? this.#log
+    this.state.synced = true
+    this.observer?.changed()
+    const writer = this.behind ?? this.log
     writer?.receive(payload.slice(), position)
   }
 }

@@ -8,6 +8,7 @@ import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import { isSame } from '../local/stored-document.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { refusedError } from '../refusals/refused-error.ts'
+import { take } from '../tabs/take.ts'
 import { changesIn, nameOfPart, reachOf } from './changes.ts'
 import { compare, repeatedIn } from './compare.ts'
 import type { CarrierOptions, Content } from './content.ts'
@@ -118,7 +119,7 @@ export class Ledger<S extends FieldSpecs> {
     if (header.timeMicros > timeMaxMicros) return 'rejected'
     try {
       if (this.#content?.admits(record) === false) return 'rejected'
-      return this.#copy.take(new Uint8Array(bytes), { timeMaxMicros }) ? 'applied' : 'early'
+      return take(this.#copy, new Uint8Array(bytes), { timeMaxMicros }) ? 'applied' : 'early'
     } catch (error) {
       if (error instanceof CoreError) return 'rejected'
       throw error

@@ -55,10 +55,10 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
       resubscribe: () => this.#connection && subscription.renew(copy.state),
     })
     const schedule = (): void => this.#schedule()
-    copy.observers.add({
+    copy.observer = {
       changed: schedule,
       replaced: (state, before) => this.#replaced(state, before),
-    })
+    }
     this.#sources = [this.#courier ?? {}, ...sources.map((source) => source(this))]
   }
 
@@ -107,7 +107,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   }
 
   name(authors: readonly AuthorName[]): void {
-    this.#copy.onAuthors(authors)
+    this.#copy.authors.add(authors)
   }
 
   resume(parts: readonly Uint8Array[]): void {

@@ -8,6 +8,7 @@ import { nameOf } from '../local/pending-changes.ts'
 import { type DocRecord, storedOf } from '../local/records.ts'
 import { OWN } from '../local/stored-log.ts'
 import { isMadeBy } from '../local/unsent.ts'
+import { take } from './take.ts'
 
 /** What the storage has beyond the replica's cursor. */
 interface News extends StoredContent {
@@ -40,7 +41,9 @@ export function absorb<S extends FieldSpecs>(copy: LocalCopy<S>, news: News, nod
   const isApplied = isAccepted(
     () =>
       (!snapshot || receive(snapshot.bytes)) &&
-      log.every((entry) => (isPending(entry, record) ? copy.take(entry.change, {}, 'written') : receive(entry.change))),
+      log.every((entry) =>
+        isPending(entry, record) ? take(copy, entry.change, { isWritten: true }) : receive(entry.change),
+      ),
   )
   if (isApplied && stored.length > 0) copy.onStored(new Set(stored.map(nameOf)))
   return isApplied
