@@ -44,7 +44,7 @@ export class Watched<T extends object> {
 
   get value(): T {
     const now = this.#read()
-    if (!isSame(now, this.#last)) this.#last = now
+    if ((Object.keys(now) as (keyof T)[]).some((key) => !Object.is(now[key], this.#last[key]))) this.#last = now
     return this.#last
   }
 
@@ -68,9 +68,4 @@ export class Watched<T extends object> {
   clear(): void {
     this.#listeners.clear()
   }
-}
-
-function isSame<T extends object>(a: T, b: T): boolean {
-  for (const key of Object.keys(a) as (keyof T)[]) if (!Object.is(a[key], b[key])) return false
-  return true
 }

@@ -21,7 +21,7 @@ export interface ConnectionOptions {
   readonly url: string
   readonly session: SyncSession
   readonly scheduler: Scheduler
-  readonly openSocket: OpenWebSocket | undefined
+  readonly open?: OpenWebSocket
   readonly auth: string | AskKey | undefined
   readonly host: Host
   readonly limits: LiveLimits
@@ -58,11 +58,6 @@ export class Connection {
 
   /** Called when the session connects or disconnects. */
   changed(): void {
-    this.#react()
-    this.#options.onChange()
-  }
-
-  #react(): void {
     const { session, auth, key, features } = this.#options
     this.#endSession?.()
     if (session.online) {
@@ -79,6 +74,7 @@ export class Connection {
       this.#refusedKey = isRefused ? key() : undefined
       if (isRefused && typeof auth === 'function') this.#askLater()
     }
+    this.#options.onChange()
   }
 
   /** Returns an error that explains why the connection failed. */
@@ -120,15 +116,6 @@ export class Connection {
     else this.#socket.retryNow()
   }
 
-  #open(): WebSocketConnection {
-    const { openSocket } = this.#options
-    return connectWebSocket({
-      ...this.#options,
-      onError: (cause) => this.failed(cause),
-      ...(openSocket && { open: openSocket }),
-    })
-  }
-
   close(): void {
     this.#closed = true
     this.#endSession?.()
@@ -147,7 +134,7 @@ export class Connection {
 
   /** Schedules a reconnect with a fresh key, backing off after repeated failures. */
   #askLater(): void {
-    const waitMs = this.#attempts === 0 ? 0 : connectWaitMs(this.#options, this.#attempts)
+    const waitMs = this.#attempts && connectWaitMs(this.#options, this.#attempts)
     this.#attempts += 1
     this.#cancelRetry?.()
     this.#cancelRetry = this.#options.host.setTimer(waitMs, () => this.again())
@@ -175,7 +162,8 @@ export class Connection {
     try {
       this.#setKey(typeof auth === 'function' ? await auth() : (auth ?? ''))
       if (hookOf(features, 'offline')) queueMicrotask(() => this.changed())
-      else if (!this.#closed) this.#socket = this.#open()
+      else if (!this.#closed)
+        this.#socket = connectWebSocket({ ...this.#options, onError: (cause) => this.failed(cause) })
     } catch (cause) {
       this.#failed = true
       this.error = new ClientError('CLIENT_UNAUTHENTICATED', `no usable key or token${reasonOf(cause)}`, { cause })
@@ -188,7 +176,7 @@ export class Connection {
 }
 
 function reasonOf(cause: unknown): string {
-  return cause instanceof Error && cause.message !== '' ? `: ${cause.message}` : ''
+  return cause instanceof Error && cause.message ? `: ${cause.message}` : ''
 }
 
 function bytesOf(key: string): number {

@@ -133,6 +133,7 @@ export class Connections {
       url: `${options.url.replace(/\/+$/, '').replace(/^http/, 'ws')}/v1/sync`,
       session,
       scheduler,
+      ...(options.openSocket && { open: options.openSocket }),
       auth: this.auth,
       key: () => this.key,
       onKey: (key) => {

@@ -52,7 +52,7 @@ export class DeviceUser {
   /** Loads the device's first and last user. If the current user is unknown, assumes that it is the last user. */
   async resume(store: Store): Promise<void> {
     this.#store = store
-    const stored = await this.read(store)
+    const stored = await this.#read(store)
     this.turn.person ??= stored?.last
     this.#isUnclaimed = this.turn.person === undefined
     if (this.turn.person === stored?.last) return
@@ -101,7 +101,7 @@ export class DeviceUser {
   }
 
   /** Reads the stored record of the device's first and last user. */
-  async read(store: Pick<Store, 'value'>): Promise<Users | undefined> {
+  async #read(store: Pick<Store, 'value'>): Promise<Users | undefined> {
     const text = await store.value(userName(this.#options.tenant))
     if (text === undefined) return undefined
     const stored = JSON.parse(text) as Users
@@ -111,10 +111,10 @@ export class DeviceUser {
 
   async #write(person?: string): Promise<void> {
     const store = this.#store
-    if (store === undefined) return
+    if (!store) return
     const unlock = await this.#options.lock()
     try {
-      await this.read(store)
+      await this.#read(store)
       const last = person ?? this.turn.person
       this.#first ??= last
       await store.setValue(userName(this.#options.tenant), JSON.stringify({ first: this.#first, last }))

@@ -31,14 +31,9 @@ export class ServerClock {
     return this.#known || this.#hadContact
   }
 
-  /** Loads the offset from `store` and saves future offsets there. */
-  resume(store: Store): Promise<void> {
+  /** Loads the stored offset, unless the server's time is known already, and saves future offsets in `store`. */
+  async resume(store: Store): Promise<void> {
     this.#store = store
-    return this.read(store)
-  }
-
-  /** Loads the stored offset, unless the server's time has already been received. */
-  async read(store: Pick<Store, 'value'>): Promise<void> {
     const kept = await store.value(CLOCK_NAME)
     this.#hadContact = kept !== NO_CONTACT
     if (this.#hadContact) this.firstOffsetMs = Number((await store.value(FIRST_OFFSET_NAME)) ?? 0)
@@ -63,7 +58,7 @@ export class ServerClock {
   /** Saves the offset on a best-effort basis. */
   #keep(): void {
     const store = this.#store
-    if (store === undefined) return
+    if (!store) return
     const first = this.firstOffsetMs === 0 ? undefined : String(this.firstOffsetMs)
     // Write `CLOCK_NAME` last, because it marks the value under `FIRST_OFFSET_NAME` as valid.
     store

@@ -13,12 +13,11 @@ export type Document = LiveDocument<FieldSpecs>
 export const handles: WeakMap<object, Document> = new WeakMap()
 
 export interface DocumentsHooks extends HandleHooks {
-  /** Called before the application opens or removes a document, so that a feature can close its own handle. */
-  giveWay?(id: string): void
-  /** The storage is not read for a new handle until the result has resolved. */
-  beforeOpen?(id: string): Promise<void> | undefined
-  /** A document is not removed from the device until the result has resolved. */
-  beforeRemove?(id: string): Promise<void> | undefined
+  /**
+   * Called before the application opens or removes a document, so that a feature can stop using it. The storage is not
+   * accessed until the result has resolved.
+   */
+  beforeUse?(id: string): Promise<void> | void
   /** Checks migrations, and returns the options that they require of a new replica. */
   migrating?(migrations: readonly Migration[], schema: Schema): Migrating
 }
@@ -36,8 +35,7 @@ export interface DocumentsOptions extends Pick<LiveDocumentOptions<FieldSpecs>, 
 
 interface Opened {
   readonly document: Document
-  readonly schema: Schema
-  options: OpenOptions
+  seed: Seed | undefined
   /** The application's open count. */
   count: number
 }
@@ -55,7 +53,7 @@ export class Documents {
   readonly removed: Listeners<[id: string, isDeleted?: true]> = new Listeners()
   /** Close and forget operations in progress, by document id. Reopening a document waits for them. */
   readonly #ending = new Map<string, Promise<void>>()
-  #tellClosing: () => void = () => {}
+  #tellClosing!: () => void
   /** Resolves when the client starts to close. */
   readonly closing: Promise<void> = new Promise<void>((resolve) => {
     this.#tellClosing = resolve
@@ -68,35 +66,34 @@ export class Documents {
   /** Throws `CLIENT_ARGUMENT` if the document is already open with another schema or seed. */
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions): OpenDoc<S> {
     const { seed, migrations } = options
-    const { features } = this.#options
-    for (const feature of features) feature.giveWay?.(id)
-    if (seed !== undefined && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed has a different schema')
+    const after = this.#acquire(id)
+    if (seed && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed has a different schema')
     const migrating =
-      migrations && (hookOf(features, 'migrating')?.(migrations, schema as Schema) ?? missing('migrations'))
-    let opened = this.#documents.get(id)
-    if (opened !== undefined && !isOpenWith(opened, schema as Schema, seed)) {
+      migrations &&
+      (hookOf(this.#options.features, 'migrating')?.(migrations, schema as Schema) ?? missing('migrations'))
+    const { type = 'doc', types = migrating?.types } = options
+    const opened =
+      this.#documents.get(id) ?? this.#begin({ ...migrating, id, schema: schema as Schema, type, types, seed, after })
+    const { document } = opened
+    if (document.options.schema !== (schema as Schema) || (seed && seed.actor !== (opened.seed ?? seed).actor)) {
       refuse('CLIENT_ARGUMENT', `"${id}" is open with another schema or seed`)
     }
-    opened ??= this.#begin(id, schema as Schema, options, migrating)
-    if (seed !== undefined && opened.options.seed === undefined) sow(opened, seed)
-    for (const part of opened.document.parts) part.open?.(options)
+    // Show a late seed in a microtask: the caller may be rendering while other components show the document.
+    if (seed && !opened.seed) void Promise.resolve().then(() => document.replicas.sow(seed))
+    opened.seed ??= seed
+    for (const part of document.parts) part.open?.(options)
     opened.count += 1
-    return opened.document.facade as unknown as OpenDoc<S>
+    return document.facade as unknown as OpenDoc<S>
   }
 
-  #begin(id: string, schema: Schema, options: OpenOptions, migrating: Migrating | undefined): Opened {
-    const document: Document = new LiveDocument<FieldSpecs>({
-      ...this.#options,
-      ...migrating,
-      id,
-      schema,
-      type: options.type ?? 'doc',
-      types: options.types ?? migrating?.types,
-      seed: options.seed,
-      release: () => this.#release(id, document),
-      after: this.#after(id, 'beforeOpen'),
-    })
-    const opened = { document, schema, options, count: 0 }
+  #begin(options: Omit<LiveDocumentOptions<FieldSpecs>, keyof DocumentsOptions | 'release'>): Opened {
+    const { id, seed } = options
+    const release = async (): Promise<void> => {
+      opened.count -= 1
+      if (opened.count === 0 && this.#documents.get(id) === opened) await this.#end(document)
+    }
+    const document: Document = new LiveDocument({ ...this.#options, ...options, release })
+    const opened = { document, seed, count: 0 }
     this.#documents.set(id, opened)
     handles.set(document.facade, document)
     this.living.add(document)
@@ -104,18 +101,13 @@ export class Documents {
     return opened
   }
 
-  async #after(id: string, hook: 'beforeOpen' | 'beforeRemove'): Promise<void> {
-    await Promise.all([this.#ending.get(id), ...[...this.#options.features].map((feature) => feature[hook]?.(id))])
+  /** Resolves when features and earlier handles have stopped using a document. */
+  async #acquire(id: string): Promise<void> {
+    await Promise.all([...[...this.#options.features].map((feature) => feature.beforeUse?.(id)), this.#ending.get(id)])
   }
 
-  async #release(id: string, document: Document): Promise<void> {
-    const opened = this.#documents.get(id)
-    if (opened?.document !== document) return
-    opened.count -= 1
-    if (opened.count === 0) await this.#end(id, opened)
-  }
-
-  #end(id: string, { document }: Opened): Promise<void> {
+  #end(document: Document): Promise<void> {
+    const { id } = document
     this.#documents.delete(id)
     const ended = this.#whenLoaded(document).finally(() => {
       this.living.delete(document)
@@ -135,7 +127,8 @@ export class Documents {
    * is closing.
    */
   async #whenLoaded(document: Document): Promise<void> {
-    if (!document.isReady) await Promise.race([loadingOf(document), this.closing])
+    // `doc.ready` reports load errors. Unsent edits then stay in the storage.
+    if (!document.isReady) await Promise.race([Promise.allSettled([document.ready]), this.closing])
     return document.end()
   }
 
@@ -156,9 +149,9 @@ export class Documents {
 
   /** Removes a document by calling `run`. Throws `CLIENT_DOCUMENT_OPEN` if the document is open. */
   async remove(id: string, run: () => Promise<void>): Promise<void> {
-    for (const feature of this.#options.features) feature.giveWay?.(id)
+    const after = this.#acquire(id)
     if (this.isOpen(id)) refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is still open`)
-    await this.#holdBack(id, this.#after(id, 'beforeRemove').then(run))
+    await this.#holdBack(id, after.then(run))
     this.removed.emit(id)
   }
 
@@ -175,24 +168,7 @@ export class Documents {
   /** Closes all documents and waits for their writes. */
   async close(): Promise<void> {
     this.#tellClosing()
-    for (const [id, opened] of [...this.#documents]) void this.#end(id, opened)
+    for (const { document } of this.#documents.values()) void this.#end(document)
     await Promise.all(this.#ending.values())
   }
-}
-
-function isOpenWith({ schema, options }: Opened, asked: Schema, seed = options.seed): boolean {
-  return schema === asked && seed?.actor === (options.seed ?? seed)?.actor
-}
-
-/** Applies a seed in a microtask: the caller may be rendering while other components show the document. */
-function sow(opened: Opened, seed: Seed): void {
-  opened.options = { ...opened.options, seed }
-  void Promise.resolve().then(() => opened.document.replicas.sow(seed))
-}
-
-/** Resolves when a document is loaded, or has failed to load. */
-function loadingOf(document: Document): Promise<void> {
-  return document.ready.catch(() => {
-    // Ignore load errors: `doc.ready` reports them. Unsent edits stay in the storage.
-  })
 }

@@ -231,10 +231,6 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     return this.replicas.context.turn
   }
 
-  get replicaOptions(): Replicas<S>['options'] {
-    return this.replicas.options
-  }
-
   /** Moves the document to a new storage after the previous one was lost. */
   async move(storage: OpenStorage): Promise<void> {
     await Promise.all([...this.replicas.all].map((replica) => replica.move(storage)))
@@ -273,7 +269,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   /** Refreshes derived state after a possible change to the connection or the document. */
   touch(): void {
     // Ignore status reports that the replica makes while this handle is still being constructed.
-    if (this.#status === undefined) return
+    if (!this.#status) return
     this.replica.touch?.()
     for (const part of this.parts) part.touch?.()
     this.#status.touch()
@@ -293,6 +289,6 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       (contact === 'refused' ? this.#statusReader.refusalError(this.replica) : undefined)
     // When offline, do not wait for migrations; show the unmigrated document.
     const isWaiting = this.options.connection() !== 'offline' && migration?.isWaiting
-    if (error !== undefined || (isReady && contact === 'seen' && !isWaiting)) this.loading.settle(error)
+    if (error || (isReady && contact === 'seen' && !isWaiting)) this.loading.settle(error)
   }
 }

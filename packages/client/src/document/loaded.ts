@@ -8,7 +8,7 @@ export class Loaded {
 
   #begin(): Promise<void> {
     const promise = new Promise<void>((resolve, reject) => {
-      this.#end = (error) => (error === undefined ? resolve() : reject(error))
+      this.#end = (error) => (error ? reject(error) : resolve())
     })
     promise.catch(() => {
       // Avoid an unhandled rejection if the application never reads `loaded`.
@@ -25,7 +25,7 @@ export class Loaded {
 
   /** Resolves the promise, or rejects it with `error` if the document cannot be read. */
   settle(error?: ClientError): void {
-    if (this.#error !== undefined && this.#error !== error) this.promise = this.#begin()
+    if (this.#error && this.#error !== error) this.promise = this.#begin()
     this.#error = error
     this.#end(error)
   }

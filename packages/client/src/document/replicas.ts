@@ -8,7 +8,7 @@ import { type ClientContext, ofPresentPerson, type ReplicaOptions } from '../cli
 import type { DocReplica } from '../client/storage-provider.ts'
 
 export class Replicas<S extends FieldSpecs> {
-  #options: ReplicaOptions<S>
+  options: ReplicaOptions<S>
   readonly #onSwitch: (error: unknown) => void
   /** Resolves when the latest user's replica is shown, even if it failed to load. */
   #switched: Promise<unknown>
@@ -23,15 +23,11 @@ export class Replicas<S extends FieldSpecs> {
 
   /** @param onSwitch called after switching replicas, with the error if the new one failed to load. */
   constructor(options: ReplicaOptions<S>, onSwitch: (error: unknown) => void) {
-    this.#options = options
+    this.options = options
     this.#onSwitch = onSwitch
     this.context = ofPresentPerson(options.context)
     this.shown = this.#open(this.context, options.after)
     this.#switched = failureOf(this.shown)
-  }
-
-  get options(): ReplicaOptions<S> {
-    return this.#options
   }
 
   /** Resolves when the current user's replica is loaded. */
@@ -43,7 +39,7 @@ export class Replicas<S extends FieldSpecs> {
   /** Switches to a replica for the user who has just signed in. */
   changeUser(): void {
     for (const replica of this.all) replica.changeUser?.()
-    const context = ofPresentPerson(this.#options.context)
+    const context = ofPresentPerson(this.options.context)
     // Run every switch in order: two replicas of the same user must never be open at once.
     this.#switched = this.#switched.then(() => this.#switchTo(context))
   }
@@ -67,14 +63,14 @@ export class Replicas<S extends FieldSpecs> {
   }
 
   #open(context: ClientContext, after: Promise<void> | undefined): DocReplica<S> {
-    const { onChange, onStatus, onPeers, onEvent } = this.#options
+    const { onChange, onStatus, onPeers, onEvent } = this.options
     const ifShown =
       <A extends unknown[]>(emit?: (...args: A) => void) =>
       (...args: A): void => {
         if (this.context === context) emit?.(...args)
       }
     const options: ReplicaOptions<S> = {
-      ...this.#options,
+      ...this.options,
       context,
       after,
       onChange: ifShown(onChange),
@@ -89,7 +85,7 @@ export class Replicas<S extends FieldSpecs> {
 
   /** Sets the seed for all current and future replicas. */
   sow(seed: Seed): void {
-    this.#options = { ...this.#options, seed }
+    this.options = { ...this.options, seed }
     for (const replica of this.all) replica.sow?.(seed)
   }
 }

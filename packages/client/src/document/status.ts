@@ -5,7 +5,7 @@ import type { DocReplica } from '../client/storage-provider.ts'
 import { showsOnlySeed } from '../local/replica-state.ts'
 import { refusedError } from '../refusals/refused-error.ts'
 import type { MigrationStatus } from './handle-part.ts'
-import type { DocConnection, DocStatus } from './types.ts'
+import type { DocStatus } from './types.ts'
 
 export type ClientConnection = 'connecting' | 'online' | 'offline'
 
@@ -21,8 +21,9 @@ export class StatusReader<S extends FieldSpecs> {
     migrator: MigrationStatus | undefined,
   ): DocStatus {
     this.#known ||= replica.isLive || (replica.isReady && !showsOnlySeed(replica.doc))
+    const progress = replica.isLive ? 'live' : 'connecting'
     return {
-      connection: loadError === undefined ? connectionOf(replica, connection) : 'refused',
+      connection: loadError || replica.refusal ? 'refused' : connection === 'online' ? progress : connection,
       known: this.#known,
       pending: replica.unsaved ?? replica.pending,
       storedAtMs: replica.storedAtMs,
@@ -44,10 +45,4 @@ export class StatusReader<S extends FieldSpecs> {
     }
     return this.#error.is
   }
-}
-
-function connectionOf<S extends FieldSpecs>(replica: DocReplica<S>, connection: ClientConnection): DocConnection {
-  if (replica.refusal !== undefined) return 'refused'
-  if (connection !== 'online') return connection
-  return replica.isLive ? 'live' : 'connecting'
 }

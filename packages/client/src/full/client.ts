@@ -21,8 +21,7 @@ import { renewal } from '../renewal/renewal.ts'
 import { seeds } from '../seeds/seeds.ts'
 import { selectorsWith } from '../selectors/selectors.ts'
 import { undo } from '../undo/undo.ts'
-import { loadLater } from './load-later.ts'
-import { deleteDocument, migrateDocument, readHistory, recovery } from './on-demand.ts'
+import { deleteDocument, migrateDocument, readHistory, recovery, requests } from './on-demand.ts'
 
 /**
  * Creates a client, which connects automatically. Throws `CLIENT_ARGUMENT`. Later failures, including failure to open
@@ -31,7 +30,7 @@ import { deleteDocument, migrateDocument, readHistory, recovery } from './on-dem
 export function createClient(options: ClientOptions): Client {
   return new LiveClient(options, [
     presence,
-    migrationsWith(() => loadLater(() => import('../migrations/migrator.ts')), migrateDocument),
+    migrationsWith(requests, migrateDocument),
     undo,
     selectorsWith(narrowReads),
     seeds,

@@ -6,7 +6,7 @@ import { recoveryWith } from '../recovery/recovery.ts'
 import { loadLater } from './load-later.ts'
 import type * as Requests from './requests.ts'
 
-const requests = () => loadLater(() => import('./requests.ts'))
+export const requests = (): Promise<typeof Requests> => loadLater(() => import('./requests.ts'))
 
 export const deleteDocument: typeof Requests.deleteDocument = async (...args) =>
   (await requests()).deleteDocument(...args)

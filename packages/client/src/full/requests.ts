@@ -1,5 +1,7 @@
-/** The HTTP requests of the features, as one module that can be loaded on demand. */
+/** The code that sends HTTP requests, migrations included, as one module that is loaded on demand. */
 import { deleteDocument, readHistory, sendMigration } from '@joinery/http-client/internal/documents'
 import { send } from '@joinery/http-client/internal/send'
 
-export { deleteDocument, readHistory, send, sendMigration }
+import { Migrator } from '../migrations/migrator.ts'
+
+export { deleteDocument, Migrator, readHistory, send, sendMigration }

@@ -65,7 +65,7 @@ export class StorageManager {
       // Ignore open errors: the status already reports them.
       return undefined
     })
-    if (storage === undefined) await this.provider?.close?.()
+    if (!storage) await this.provider?.close?.()
     else await storage.store.close()
     this.provider?.tabs?.close?.()
   }
@@ -73,7 +73,7 @@ export class StorageManager {
   async #begin(): Promise<OpenStorage | undefined> {
     try {
       const storage = await this.#open()
-      if (storage === undefined && this.provider !== undefined) {
+      if (!storage && this.provider) {
         this.status = statusOf(false)
         this.#tryLater()
       }
@@ -93,7 +93,7 @@ export class StorageManager {
     const opened = await this.provider?.open()
     const store = opened?.standIn?.() ?? opened
     this.#isDurable = store === opened
-    if (store === undefined) return undefined
+    if (!store) return undefined
     try {
       const release = await this.provider?.tabs?.lock?.('claim')
       const epoch = await claimStore(store, this.#options).finally(release)
@@ -103,7 +103,7 @@ export class StorageManager {
       return { store, epoch }
     } catch (error) {
       // Close the store, or it stays locked until this process ends.
-      if (this.provider?.close === undefined)
+      if (!this.provider?.close)
         await store.close().catch(() => {
           // Ignore close errors, so that the original error is rethrown below.
         })
@@ -118,7 +118,7 @@ export class StorageManager {
     try {
       const storage = await this.#open()
       if (this.#closed) return await storage?.store.close()
-      if (storage === undefined) return this.#tryLater()
+      if (!storage) return this.#tryLater()
       this.#failures = 0
       this.opened = Promise.resolve(storage)
       this.error = undefined
@@ -148,7 +148,7 @@ export class StorageManager {
 
 /** Wraps a store opened by the application. It cannot be reopened, and is left open if the client rejects it. */
 function providerOf(storage: ClientOptions['storage']): StorageProvider | undefined {
-  if (storage === undefined || 'open' in storage) return storage
+  if (!storage || 'open' in storage) return storage
   return { open: async () => storage, close: async () => {} }
 }
 

@@ -53,8 +53,7 @@ export class Outbox {
     this.background = new Background(documents)
     const cancel = (id: string) => this.background.cancel(id)
     parts.attach({
-      beforeOpen: cancel,
-      beforeRemove: cancel,
+      beforeUse: cancel,
       onConnection: () => this.#connect(),
       status: () => this.#count(),
       close: async () => {
@@ -118,10 +117,10 @@ export class Outbox {
   }
 
   /** Takes over from a handle that has been closed. */
-  #take({ id, status: { pending, refused }, replicaOptions, turn }: Document, isDue: boolean): void {
+  #take({ id, status: { pending, refused }, replicas, turn }: Document, isDue: boolean): void {
     if (turn !== this.#context?.turn || !this.#parts.isDurable()) return
     // The other options would keep the handle and its content in memory.
-    const { schema, type, types, seed, incarnationSuffix = '' } = replicaOptions
+    const { schema, type, types, seed, incarnationSuffix = '' } = replicas.options
     const options = { schema, type, types, seed, incarnationSuffix }
     const wasKnown = this.entries.has(id)
     const changes = Math.min(pending, refused)

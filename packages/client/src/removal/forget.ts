@@ -5,7 +5,7 @@ import type { DamagedRecordError } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import type { OpenStorage } from '../client/storage-provider.ts'
 import type { ForgetOptions } from '../client/types.ts'
-import { type LoadedReplica, loadReplica } from '../local/load.ts'
+import { loadReplica } from '../local/load.ts'
 import { documentOf, recordPrefix, rowName, scopeOf, scopePrefix } from '../local/record-listing.ts'
 import {
   documentKey,
@@ -64,17 +64,13 @@ export async function idleDocuments(
 
 /** Returns whether the copy was last synced with another store. After a server restore, it may be the only copy. */
 async function isFromAnotherStore(storage: OpenStorage, context: ClientContext, id: string): Promise<boolean> {
-  const { found, position } = await inspect(storage, context, id)
+  const { found, position } = await loadReplica(storage, { id, context })
   const storeId = found?.storeId ?? position?.storeId
   return storeId !== undefined && storeId !== context.session.storeId
 }
 
-function inspect(storage: OpenStorage, context: ClientContext, id: string): Promise<LoadedReplica> {
-  return loadReplica(storage, { id, context })
-}
-
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
-  const { pending, parked, leftBehind, found } = await inspect(storage, context, id)
+  const { pending, parked, leftBehind, found } = await loadReplica(storage, { id, context })
   const { lacking, role } = found?.access ?? {}
   // Refuse if the server has lost changes. Skip this check without a role, since the loss cannot be confirmed.
   if (lacking && role !== 'none') refuse('CLIENT_UNSENT', lacking)

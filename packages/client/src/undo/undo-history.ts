@@ -90,7 +90,7 @@ export class UndoHistory {
 
   #current(gone: readonly LocalChange[] = []): GestureUndoManager {
     const doc = this.#document.replica.doc
-    if (this.#manager === undefined || doc !== this.#of) {
+    if (!this.#manager || doc !== this.#of) {
       const before = this.#of
       const steps = before && goesOn(before, doc, gone) ? this.#manager?.steps() : undefined
       const isStepOpen = this.#manager?.isStepOpen
@@ -114,7 +114,7 @@ export class UndoHistory {
       this.#manager = this.#open(doc, kept.steps)
       this.#of = doc
     } else if (this.#isWanted) this.#current()
-    if (this.#end !== undefined) this.#manager?.beginStep()
+    if (this.#end) this.#manager?.beginStep()
   }
 
   /** Creates an undo manager from saved steps, ignoring them if they are unusable. */
@@ -160,7 +160,7 @@ export class UndoHistory {
 
   /** Called when the document changes or is replaced. `gone` lists local changes that the replacement dropped. */
   changed(gone?: readonly LocalChange[]): void {
-    if (this.#manager === undefined) return
+    if (!this.#manager) return
     // Create the undo manager for a replaced document now, so that it records the next change.
     this.#current(gone)
     this.#cancel ??= this.#document.context.host.setTimer(
@@ -189,7 +189,7 @@ export class UndoHistory {
 
   /** Saves the steps now, if they changed. */
   async flush(): Promise<void> {
-    if (this.#cancel === undefined) return
+    if (!this.#cancel) return
     this.#cancel()
     this.#cancel = undefined
     try {

@@ -13,7 +13,7 @@ export class BackgroundReader {
 
   constructor({ documents, attach }: ClientParts) {
     this.#documents = documents
-    attach({ giveWay: (id) => this.#release(id) })
+    attach({ beforeUse: (id) => this.#release(id) })
   }
 
   /** Calls `use` once the server has sent or refused the document, unless it is closed before. */
