@@ -1,5 +1,7 @@
 /** Finds and describes the unsent edits in the storage, without decoding their documents. */
-import { changedFields, openChange } from '@joinery/core'
+
+import { openChange } from '@joinery/core'
+import { writtenFields } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
 import { ROOT_FIELD } from '@joinery/sync'
 import { readConsistently, readLog } from '@joinery/sync/internal/device'
@@ -72,7 +74,7 @@ export async function readEdits(context: ClientContext, id: string): Promise<Sto
   const unique = [...new Map(all.map((change) => [nameOf(change), change])).values()]
   const own = unique.filter(({ actor }) => isOfNode(actor, context.nodeId))
   // Earlier releases recorded no type. All types but `doc` have a single field, always of the same name.
-  const isDoc = () => own.some(({ bytes }) => changedFields(openChange(bytes)).some(({ name }) => name !== ROOT_FIELD))
+  const isDoc = () => own.some(({ bytes }) => writtenFields(openChange(bytes)).some(({ name }) => name !== ROOT_FIELD))
   // Edits on top of another device's provisional changes may have to be repeated, which takes the schema.
   const type = own.length < unique.length ? undefined : (found?.type ?? (isDoc() ? 'doc' : undefined))
   return { pending: countForPeople(own), changes: countEdits(own), parked: parked.length, type }

@@ -1,6 +1,6 @@
 /**
  * Strict UTF-8 encoding and decoding. `core` is compiled without platform types, so `TextEncoder` and `TextDecoder` are
- * declared where they are used: here and in `utf16.ts`.
+ * declared where they are used: here and in `wtf8.ts`.
  */
 import { refuse } from '../errors.ts'
 import { SHORT_UNITS_MAX } from './writer-sizes.ts'

@@ -19,8 +19,7 @@ import type { FormatChoice, IsNew } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
 import { SELF } from '../kernel/site.ts'
-import { jsonBy, type Spec } from '../kernel/spec.ts'
-import type { TypeName } from '../types/tags.ts'
+import { jsonBy } from '../kernel/spec.ts'
 import { type ChangeRecord, checkIncarnation, checkNote, copyOf } from './change.ts'
 import { ChangeWriter, NO_NOTE } from './change-writer.ts'
 import type { ApplyOptions, ApplyResult, ChangeOptions, DocEvent, NewDocOptions, Observed } from './doc-types.ts'
@@ -81,14 +80,9 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     return this.#fields
   }
 
-  /** Returns a root field, which does not have to be in the schema. */
-  field<H>(name: string, spec: Spec<H>): H {
-    return spec.handle(this.#replica.root.field(name, spec))
-  }
-
   /** Returns the container at a path of field names, map keys and list indices, or undefined if there is none. */
-  find(path: Path, type?: TypeName): Container | undefined {
-    return findContainer(this.#replica.root, path, this.#schema, type)
+  find(path: Path): Container | undefined {
+    return findContainer(this.#replica.root, path, this.#schema)
   }
 
   /** Makes one atomic change, and returns what `mutate` returned, such as the id of a new record. */

@@ -4,7 +4,6 @@ import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import type { Spec } from '../kernel/spec.ts'
-import { type TypeName, tags } from '../types/tags.ts'
 
 /** A tree, in which the path step `children` leads to a node's child nodes. */
 interface TreeLike extends Container {
@@ -14,13 +13,13 @@ interface TreeLike extends Container {
 /**
  * Returns the container at a path. If several fields share a name, follows the one that `toJSON` shows.
  * @param schema the schema of the root.
- * @param type chooses among containers of different types that share the last name or key in the path.
+ * @param tag chooses among containers of different types that share the last name or key in the path.
  */
 export function findContainer(
   root: Container,
   path: Path,
   schema: Spec | undefined,
-  type?: TypeName,
+  tag?: number,
 ): Container | undefined {
   let at: Container | undefined = root
   let spec = schema
@@ -32,7 +31,7 @@ export function findContainer(
       at = above[$.childBelow](at, path[i])
       continue
     }
-    if (type !== undefined && i === path.length - 1) return at?.[$.find]?.(step, tags[type])
+    if (tag !== undefined && i === path.length - 1) return at?.[$.find]?.(step, tag)
     const inner: Spec | undefined = spec?.fields ? spec.fields[step] : spec?.inner?.[0]
     at = at && childOf(at, step, spec?.fields && inner?.tag)
     spec = inner?.tag === at?.[$.tag] ? inner : undefined

@@ -3,8 +3,8 @@
  * encoded form. The first non-ASCII unit widens the whole buffer to two bytes per unit.
  */
 import { readUtf8, writeAscii } from '../../codec/utf8.ts'
-import { textOfUnits } from '../../codec/utf16.ts'
 import type { Writer } from '../../codec/writer.ts'
+import { textOfUnits } from '../../codec/wtf8.ts'
 import { ChunkedBuffer } from './chunked-buffer.ts'
 
 type Units = Uint8Array | Uint16Array
