@@ -10,7 +10,6 @@
 
 import { shortBundles } from '@joinery/sync/internal'
 import { narrowReads } from '../binding/narrow-reads.ts'
-import { LiveClient } from '../client/live-client.ts'
 import type { Client, ClientOptions } from '../client/types.ts'
 import { historyWith } from '../history/history.ts'
 import { migrationsWith } from '../migrations/migrations.ts'
@@ -22,6 +21,10 @@ import { seeds } from '../seeds/seeds.ts'
 import { selectorsWith } from '../selectors/selectors.ts'
 import { undo } from '../undo/undo.ts'
 import { deleteDocument, migrateDocument, readHistory, recovery, requests } from './on-demand.ts'
+
+// Imported last, because this order of modules compresses better in a bundle.
+
+import { LiveClient } from '../client/live-client.ts'
 
 /**
  * Creates a client, which connects automatically. Throws `CLIENT_ARGUMENT`. Later failures, including failure to open

@@ -1,5 +1,5 @@
 /** Who joins may be sent what there is in several parts: an older snapshot, then what came since. */
-import { type Actor, Doc, defineSchema, encodeBundle, lww } from '@joinery/core'
+import { type Actor, Doc, defineSchema, encodeBundle, lww, ShortBundleWriter } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { describe, expect, it } from 'vitest'
 import {
@@ -117,6 +117,19 @@ describe('a client', () => {
     const tail = encodeBundle([doc.change(({ title }) => title.set('newer'))!])
     return { snapshot, tail, whole: doc as unknown as Doc, actor }
   }
+
+  it('gives listeners the bytes of a short bundle in a buffer of their own', async () => {
+    const doc = new Doc({ schema, actor: newActor('anna'), incarnation: 'life' })
+    const { followed, hear } = connectedClient(schema, newActor('ben'))
+    hear(subscribed(1), { kind: 'update', handle: 7, version: 2, payload: doc.snapshot() })
+    hear({ kind: 'synced', handle: 7, version: 2 })
+    const opened = await followed.opened()
+    const buffers: Uint8Array[] = []
+    opened.subscribe(({ bytes }) => buffers.push(new Uint8Array(bytes!.buffer)))
+    const made = doc.change(({ title }) => title.set('new'))!
+    hear({ kind: 'update', handle: 7, version: 3, payload: new ShortBundleWriter().write([made], 2).bytes })
+    expect(buffers).toEqual([made])
+  })
 
   it('shows a document when all of it has arrived, and not a part of it before', async () => {
     const { snapshot, tail, whole } = history()
