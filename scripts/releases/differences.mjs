@@ -187,6 +187,10 @@ export const differences = {
   ],
   e16ee86a: [
     {
+      reason: 'Clients offer newer versions of the protocol.',
+      tests: { 'sync/test/session/recovery': /is offered less by who cannot inflate/ },
+    },
+    {
       reason: 'A queue is a branch: these edits are merged instead of refused.',
       tests: { 'server/test/content/queued-positions.sockets': /^a (split range$|replaced record)/ },
     },

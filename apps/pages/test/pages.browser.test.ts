@@ -75,9 +75,9 @@ const keeps = (page: Page, address: string): Promise<boolean> =>
         Object.assign(request, { onsuccess: () => resolve(request.result), onerror: reject }),
       )
     // To open it before the application does would make an empty one.
-    if (!(await indexedDB.databases()).some(({ name }) => name === 'joinery-pages')) return false
-    const database = await answer(indexedDB.open('joinery-pages'))
-    const heads = await answer(database.transaction('heads').objectStore('heads').getAll())
+    if (!(await indexedDB.databases()).some(({ name }) => name === 'joinery-pages:joinery-pages')) return false
+    const database = await answer(indexedDB.open('joinery-pages:joinery-pages'))
+    const heads = await answer(database.transaction('heads').objectStore('heads').getAllKeys())
     database.close()
     return heads.some((head) => JSON.stringify(head).includes(`page-${id}`))
   }, address.split('/').at(-1))

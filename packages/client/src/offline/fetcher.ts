@@ -64,7 +64,8 @@ export class Fetcher {
     return this.#watched(signal, async (watchdog) => {
       for (let other = background.ending(id); other; other = background.ending(id))
         await abortable(other, watchdog.signal)
-      const fetched = await background.run(options, watchdog.signal, async (replica, until) => {
+      const isWanted = () => !watchdog.signal.aborted
+      const fetching = background.run(options, isWanted, async (replica, until) => {
         // An encrypted replica also reports missing keys as a refusal. Only its carrier has the server's response.
         const { bridge } = replica as Partial<EncryptedReplica<FieldSpecs>>
         const synced = bridge?.carrier ?? replica
@@ -82,8 +83,7 @@ export class Fetcher {
         const content = isPinned && !replica.refusal ? replica.doc.toJSON() : undefined
         return { refusal, isLacking: Boolean(access?.lacking), content }
       })
-      if (!fetched) watchdog.signal.throwIfAborted()
-      return fetched
+      return abortable(fetching, watchdog.signal).finally(() => isWanted() || background.cancel(id))
     })
   }
 

@@ -31,13 +31,13 @@ export class Background {
   }
 
   /**
-   * Returns undefined if `signal` is aborted, or the application needs the document. Storage errors are thrown, and not
-   * in `client.status`.
+   * Returns undefined if the task is cancelled. Storage errors are thrown, and not in `client.status`.
+   * @param isWanted is asked when the task's turn has come. From then on, `cancel` ends it.
    */
-  async run<T>(options: BackgroundOptions, signal: AbortSignal, task: Task<T>): Promise<T | undefined> {
+  async run<T>(options: BackgroundOptions, isWanted: () => boolean, task: Task<T>): Promise<T | undefined> {
     const { id } = options
     while (this.ending(id)) await this.ending(id)
-    if (signal.aborted || this.#documents.isOpen(id)) return undefined
+    if (!isWanted() || this.#documents.isOpen(id)) return undefined
     let [stop, wake] = [(): void => {}, (): void => {}]
     let failure: unknown
     const onStorageError = (error: unknown): void => {
@@ -64,11 +64,7 @@ export class Background {
       stop = () => resolve(undefined)
       replica.loaded.then(() => task(replica, until)).then(resolve, reject)
     }).finally(() => replica.close())
-    const end = (): void => {
-      signal.removeEventListener('abort', stop)
-      this.#running.delete(id)
-    }
-    signal.addEventListener('abort', stop)
+    const end = (): void => void this.#running.delete(id)
     this.#running.set(id, { stop, ended: result.then(end, end) })
     await result
     if (failure) throw storageError(failure)

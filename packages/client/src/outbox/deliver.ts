@@ -14,14 +14,14 @@ export type Outcome = 'attempted' | 'refused' | 'needs-handle'
 export interface Delivery extends Pick<ReplicaOptions<FieldSpecs>, 'id' | 'context'>, Pick<StoredEdits, 'type'> {
   /** Set if the application has opened the document since the client started. */
   readonly options?: Pick<ReplicaOptions<FieldSpecs>, 'schema' | 'type' | 'types' | 'seed' | 'incarnationSuffix'>
-  readonly signal: AbortSignal
+  readonly isWanted: () => boolean
   readonly saved: Listeners<[id: string, root: DocReplica<FieldSpecs>['doc']['root']]>
 }
 
-/** Returns undefined if the delivery was aborted, or the application has taken over. */
+/** Returns undefined if the delivery was cancelled, or the application has taken over. */
 export async function deliver(
   background: Background,
-  { id, context, type, options, signal, saved }: Delivery,
+  { id, context, type, options, isWanted, saved }: Delivery,
 ): Promise<Outcome | undefined> {
   let failure: Outcome = 'refused'
   const schemaless: ReplicaOptions<FieldSpecs>['schemaless'] = {
@@ -39,7 +39,7 @@ export async function deliver(
   }
   const shape = options ?? (type && { schema: defineSchema({}), type, types: undefined, seed: undefined, schemaless })
   if (!shape) return 'needs-handle'
-  return background.run({ ...shape, id, context }, signal, async (replica, until) => {
+  return background.run({ ...shape, id, context }, isWanted, async (replica, until) => {
     await until(() => replica.isLive || replica.refusal)
     try {
       await replica.saved()

@@ -40,8 +40,8 @@ export class Outbox {
   readonly #sending = new Map<string, Promise<void>>()
   /** The context of the user whose edits these are. Undefined after closing. */
   #context: ClientContext | undefined
-  /** Aborted when the connection or the user's turn ends. */
-  #connection = new AbortController()
+  /** Incremented when the connection or the user's turn ends. */
+  #period = 0
   #tell: ((id: string) => void) | undefined
   #failures = 0
   #cancelRetry: (() => void) | undefined
@@ -58,9 +58,8 @@ export class Outbox {
       status: () => this.#count(),
       close: async () => {
         this.#context = undefined
-        this.#connection.abort()
         this.#cancelRetry?.()
-        await Promise.all([...this.#sending.keys()].map(cancel))
+        await this.#interrupt()
       },
     })
     documents.ended.add((document, isDue) => this.#take(document, isDue))
@@ -152,10 +151,7 @@ export class Outbox {
     const { context } = this.#parts
     if (!this.#context) return
     const isOtherUser = context.turn !== this.#context.turn
-    if (isOtherUser || !context.session.online) {
-      this.#connection.abort()
-      this.#connection = new AbortController()
-    }
+    if (isOtherUser || !context.session.online) void this.#interrupt()
     if (isOtherUser) {
       this.entries.clear()
       this.#context = ofPresentPerson(context)
@@ -166,17 +162,23 @@ export class Outbox {
       if (this.#sending.size < context.limits.sendingDocumentsMax) void this.send(id)
   }
 
+  #interrupt(): Promise<unknown> {
+    this.#period += 1
+    return Promise.all([...this.#sending.keys()].map((id) => this.background.cancel(id)))
+  }
+
   async #attempt(id: string, entry: Entry, context: ClientContext): Promise<void> {
-    const { signal } = this.#connection
+    const period = this.#period
+    const isWanted = () => period === this.#period
     let next: Entry = { ...entry, state: 'attempted' }
     try {
-      const state = await deliver(this.background, { ...entry, id, context, signal, saved: this.saved })
+      const state = await deliver(this.background, { ...entry, id, context, isWanted, saved: this.saved })
       if (state) next = { ...entry, ...(await readEdits(context, id)), state }
     } catch {
       // The storage has failed. The edits stay there for the next attempt.
     }
     this.#sending.delete(id)
-    if (entry !== this.entries.get(id) || signal.aborted) return this.#connect()
+    if (entry !== this.entries.get(id) || !isWanted()) return this.#connect()
     this.#change(id, next)
     if (!next.pending) this.#failures = 0
     else if (next.state === 'attempted') this.#retryLater()
