@@ -14,13 +14,18 @@ context = WebKit2.WebContext(website_data_manager=manager)
 context.set_automation_allowed(True)
 
 
-def make_view(*_):
-    view = WebKit2.WebView(web_context=context, is_controlled_by_automation=True)
+def show(view):
+    view.get_settings().set_javascript_can_open_windows_automatically(True)
+    view.connect("create", lambda opener, _action: show(WebKit2.WebView(related_view=opener)))
     window = Gtk.Window(default_width=1100, default_height=800)
     window.add(view)
     window.show_all()
     view.connect("close", lambda _view: window.destroy())
     return view
+
+
+def make_view(*_):
+    return show(WebKit2.WebView(web_context=context, is_controlled_by_automation=True))
 
 
 def started(_context, session):

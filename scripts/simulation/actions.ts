@@ -165,8 +165,7 @@ export const actions: Readonly<Record<string, Action>> = {
     operator.revoke(device.user, choose(['reader', undefined] as const, choices[0])),
   ),
   grant: action(5, ['revocation'], ({ operator }, { device }) => operator.admit(device.user)),
-  // Only saved histories use this. It stands for an outage of over a day, which takes too long to simulate.
-  endTickets: action(0, ['webrtc'], async ({ server }) => {
+  endTickets: action(2, ['endedTickets'], async ({ server }) => {
     const { store } = server.disk.contents
     for (const { name } of await store.values('own/tickets/secret/')) await store.setValue(name, undefined)
   }),

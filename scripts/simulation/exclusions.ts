@@ -21,8 +21,6 @@ const incompatible: readonly (readonly Feature[])[] = [
 
 interface Exclusion {
   readonly features: readonly Feature[]
-  /** The fault also needs one of these. */
-  readonly withOneOf?: readonly Feature[]
   /** If set, seeds do pick the combination, and only this kind of violation is ignored. */
   readonly tolerates?: string
 }
@@ -34,16 +32,8 @@ interface Exclusion {
 export const exclusions: Readonly<Record<string, Exclusion>> = {
   'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
   'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },
-  'edits-behind-a-peer-change-places': {
-    features: [],
-    withOneOf: ['webrtc', 'relay'],
-    tolerates: 'reordered-by-repetition',
-  },
-  'repeated-edit-escapes-its-removal': {
-    features: [],
-    withOneOf: ['webrtc', 'relay'],
-    tolerates: 'revived-by-repetition',
-  },
+  'edits-behind-a-peer-change-places': { features: ['endedTickets'], tolerates: 'reordered-by-repetition' },
+  'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: 'revived-by-repetition' },
   'damaged-device-starts-a-private-epoch': { features: ['encryption', 'deviceDamage', 'turnover'] },
   'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: 'doubled' },
 }
@@ -51,7 +41,7 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
 function applyingTo(present: readonly Feature[]): Exclusion[] {
   const isPresent = (feature: Feature) => present.includes(feature)
   const all: Exclusion[] = [...incompatible.map((features) => ({ features })), ...Object.values(exclusions)]
-  return all.filter(({ features, withOneOf }) => features.every(isPresent) && (withOneOf?.some(isPresent) ?? true))
+  return all.filter(({ features }) => features.every(isPresent))
 }
 
 export function areCompatible(features: readonly Feature[]): boolean {

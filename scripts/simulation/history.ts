@@ -34,6 +34,8 @@ export const SHARES = {
   lazy: 20,
   encryption: 7,
   webrtc: 25,
+  /** The signatures of peers' changes expire, as after an outage of over a day. */
+  endedTickets: 25,
   relay: 25,
   parking: 15,
   released: 50,
@@ -72,6 +74,7 @@ export type Features = ReadonlySet<Feature>
 
 /** Features that are variants of others. */
 export const PREREQUISITES: Readonly<Partial<Record<Feature, readonly Feature[]>>> = {
+  endedTickets: ['webrtc'],
   changedSeed: ['seed'],
   earlyRemoval: ['seed', 'removal'],
   released: ['format1'],

@@ -24,7 +24,8 @@ export interface Page {
   crash(): void
 }
 
-const never = new Promise<never>(() => {})
+/** A shared promise would keep every crashed page in memory. */
+const never = () => new Promise<never>(() => {})
 
 export class Computer {
   readonly pages = new Set<Page>()
@@ -51,8 +52,8 @@ export class Computer {
     const locks = this.#locks
     const request = (...args: Parameters<LockManager['request']>) =>
       life.signal.aborted
-        ? never
-        : locks.request(...args).catch((error) => (life.signal.aborted ? never : Promise.reject(error)))
+        ? never()
+        : locks.request(...args).catch((error) => (life.signal.aborted ? never() : Promise.reject(error)))
     const bus = new Bus(this.#name, { locks: { request }, BroadcastChannel } as unknown as TabsPlatform)
     vi.stubGlobal('localStorage', this.#localStorageOf(life.signal))
     const storage = {
@@ -61,6 +62,7 @@ export class Computer {
     }
     const limits = {
       markDelayMs,
+      journalEntriesMax: 64,
       connectRetryMsMin: 5,
       connectRetryMsMax: 20,
       storageRetryMsMin: 2,
@@ -127,11 +129,11 @@ export class Computer {
     const call = async (name: string, run: () => unknown): Promise<unknown> => {
       const isWrite = ['commit', 'setValue', 'compact'].includes(name)
       if (isWrite) await this.onWrite()
-      if (life.aborted) return never
+      if (life.aborted) return never()
       if (name === 'commit') this.commits += 1
       const result = name === 'close' ? undefined : await run()
       if (isWrite) await this.onWrite()
-      return life.aborted ? never : result
+      return life.aborted ? never() : result
     }
     return new Proxy(this.disk, {
       get(disk, name: string) {

@@ -5,15 +5,15 @@ import { join } from 'node:path'
 import { defineSchema, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { sqliteStore } from '@joinery/storage/sqlite'
-import { DamagedRecordError, StoreError } from '@joinery/sync'
+import { DamagedRecordError, type Store, StoreError } from '@joinery/sync'
 import { expect, test, vi } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startPeople } from '../../../server/test/live/people.ts'
-import type { Client } from '../../src/index.ts'
+import type { Client, StorageProvider } from '../../src/index.ts'
 import { KeptDocuments } from '../../src/lists/kept-documents.ts'
 import { sharedDocuments } from '../../src/lists/shared.ts'
 import { documentKey, recordName, sharedName, userName } from '../../src/local/records.ts'
-import { client } from './support.ts'
+import { client, flakyStore } from './support.ts'
 
 const schema = defineSchema({ body: text() })
 
@@ -138,4 +138,26 @@ test('an edit is stored once if its write took effect but was reported as failed
   expect([doc.toJSON(), (await storage.head(documentKey('acme', 'diary', 0)))?.version]).toEqual([{ body: 'ab' }, 2])
   while (undo.canUndo) undo.undo()
   expect(doc.root.body.toString()).toBe('')
+})
+
+test("an application's own write-ahead log brings back an edit that the store never got", async () => {
+  const kept = new Map<number, Uint8Array>()
+  const writeAhead: StorageProvider['writeAhead'] = {
+    put: (_tenant, _id, { last, bytes }) => kept.set(last, bytes),
+    drop: (_tenant, _id, { last }) => kept.delete(last),
+    leftBehind: async () => [...kept.values()],
+    documents: () => [],
+    forget: () => kept.clear(),
+  }
+  const open = (store: Store) =>
+    client(closedUrl, 'ann', { storage: { open: async () => store, writeAhead } }).open('diary', schema)
+  const disk = flakyStore()
+  disk.isFull = true
+  const first = open(disk.store)
+  await first.ready
+  first.change(({ body }) => body.insert(0, 'kept'))
+  const next = open(memoryStore())
+  await next.durable()
+  expect([next.toJSON(), next.status.pending, kept.size]).toEqual([{ body: 'kept' }, 1, 0])
+  disk.isFull = false
 })
