@@ -96,7 +96,7 @@ export class UndoManager {
     this.#root = root
     this.#schema = schema
     site.anchoring = anchoringIn(schema)
-    site.noteDeleted = noteDeleted
+    site.noteDeleted = noteDeleted as typeof site.noteDeleted
     site.joint ??= new SharedEdits()
     site.joint.isProvisional = isProvisional
     this.#sharedEdits = site.joint

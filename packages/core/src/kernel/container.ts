@@ -127,7 +127,9 @@ export class ContainerSite extends Site {
   /** The undo records of the current change. Only set if there is an undo manager. */
   inverses: Effect[] | undefined
   /** Records how to undo a deletion from a list or text. Set by the undo manager. @internal */
-  noteDeleted?(list: Container, position: number, count: number): void
+  noteDeleted: ((list: Container, position: number, count: number) => void) | undefined
+  /** See `markOthers`. Set by lists, maps and trees, because only their undo reads these marks. @internal */
+  markOthers: ((list: Container, element: number) => void) | undefined
   /** Set by the undo manager if the schema has a rich-text field. @internal */
   anchoring: Anchoring | undefined
 }

@@ -1,5 +1,6 @@
 /** Tracks which containers other users have edited, so that undo does not delete them (see `shared-edits.ts`). */
 
+import { dotActor } from '../causality/dot.ts'
 import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Container } from './container.ts'
@@ -119,6 +120,11 @@ export function isKeptByUndo(container: Container, ...element: string[]): boolea
 /** Marks a container or set element as edited by other users, so that undo will not delete it. */
 export function markSharedEdit(container: Container, ...element: string[]): void {
   container[$.place].site.joint?.add([...addressOf(container), ...element])
+}
+
+/** Marks a list or text in which undo has restored an element of another user. */
+export function markOthers(list: Container, element: number): void {
+  if (!isSelfIn(list, dotActor(element))) markSharedEdit(list)
 }
 
 /** Removes the marker of a deleted or recreated container or element, so that its successor does not inherit it. */

@@ -21,6 +21,7 @@ import { readRegister } from '../kernel/registers/register-block.ts'
 import { readSingle } from '../kernel/registers/write-block.ts'
 import type { Write } from '../kernel/registers/writes.ts'
 import { namesRestored, readWrites, type WritesDelta, writesOf } from '../kernel/registers/writes-delta.ts'
+import { markOthers } from '../kernel/shared-edit-marks.ts'
 import { isRest, jsonBy, requireResettable, type Spec, typesOf } from '../kernel/spec.ts'
 import { beforeArrival } from '../map/last-editor.ts'
 import { noteRestoration } from '../map/restorations.ts'
@@ -62,6 +63,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     const { site } = this[$.place]
     enableDeferral()
     site.cutTally ??= (place) => new RemovableCounterState(place)
+    site.markOthers = markOthers
     if (site.standalone) site.types ??= types ?? typesOf(values)
   }
 

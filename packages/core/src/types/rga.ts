@@ -21,6 +21,7 @@ import { type Item, Nested } from '../kernel/lists/items.ts'
 import { isOthersAt, renewElements, sparedElements } from '../kernel/lists/list-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { mergeInverses } from '../kernel/merge-inverses.ts'
+import { markOthers } from '../kernel/shared-edit-marks.ts'
 import { type Spec, typesOf } from '../kernel/spec.ts'
 import { loadEncoded } from '../kernel/standalone.ts'
 import * as limits from '../limits.ts'
@@ -50,6 +51,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     super(at)
     this[$.elements] = elements
     const { site } = this[$.place]
+    site.markOthers = markOthers
     if (site.standalone) site.types ??= types ?? typesOf(elements)
   }
 

@@ -13,7 +13,7 @@ import type { Path } from '../kernel/patch.ts'
 import { readRegister } from '../kernel/registers/register-block.ts'
 import { readWrites } from '../kernel/registers/writes-delta.ts'
 import { isPrivate } from '../kernel/seen.ts'
-import { isShared, persistOthersEdit } from '../kernel/shared-edit-marks.ts'
+import { isShared, markOthers, persistOthersEdit } from '../kernel/shared-edit-marks.ts'
 import { beforeArrival, beforeOwnEdit } from '../map/last-editor.ts'
 import { copyNodes, eraseNodes, pasteNodes } from '../tree/copy.ts'
 import { TreeEdits } from '../tree/edits.ts'
@@ -47,6 +47,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     super(at)
     const { site } = this[$.place]
     site.cutTally ??= (place) => new RemovableCounterState(place)
+    site.markOthers = markOthers
     if (site.standalone) site.types ??= types
     this[$.treeJson] = new TreeJson(this, {
       shape: () => nodes.shape,

@@ -5,7 +5,6 @@ import type { JsonValue } from '../../codec/json.ts'
 import { type Container, type Inverse, isOwn } from '../container.ts'
 import { Copies } from '../copies.ts'
 import * as $ from '../members.ts'
-import { isSelfIn, markSharedEdit } from '../shared-edit-marks.ts'
 import { findElementId, formatElementId } from './element-id.ts'
 import { type IdRun, idRuns, runSizeAt } from './id-runs.ts'
 import type { Content, Deleted } from './local-edits.ts'
@@ -127,7 +126,7 @@ function insertDeleted(list: List, [id, size, at, copied, moved = id]: Deleted):
   if (here !== undefined) bringBack(list, here, size, copied as Content)
   // A list that was copied after the deletion has different ids, so fall back to the saved index.
   else list[$.isCopy](element, list[$.pasteContent](copied, idBefore(list, Math.min(at, list.length))), size)
-  if (here !== element) markOthers(list, element)
+  if (element !== undefined && here !== element) list[$.place].site.markOthers?.(list, element)
 }
 
 /** Returns the first id of a run or its copy in this sequence, or undefined if the run is missing or split. */
@@ -138,10 +137,6 @@ function runHere(list: List, first: number, size: number): number | undefined {
     return at
   })
   return from !== undefined && to === from + size - 1 ? from : undefined
-}
-
-function markOthers(list: List, element: number | undefined): void {
-  if (element !== undefined && !isSelfIn(list, dotActor(element))) markSharedEdit(list)
 }
 
 function hasAll(list: List, first: number, size: number): boolean {
@@ -171,7 +166,7 @@ export function insertCopies(list: List, first: number, size: number, content: C
     list[$.isCopy](first + offset, copy, count)
   }
   if (missing.length === 0) return
-  markOthers(list, first)
+  list[$.place].site.markOthers?.(list, first)
   list[$.copiesChanged]()
 }
 

@@ -29,9 +29,14 @@ interface Field<T> {
   write(writer: Writer, value: T, frame: Partial<Changes>): void
 }
 
+/** Half of a field that only clients write. `clientCodecs` has the other half, so that pages do not carry it. */
+type Written<T> = Pick<Field<T>, 'write'>
+
 type Layout<T> = { readonly [K in keyof T]-?: Field<T[K]> }
 type FrameOf<K, F = Frame> = F extends Frame ? (K extends F['kind'] ? F : never) : never
-type Layouts = { readonly [K in Frame['kind']]: Layout<Omit<FrameOf<K>, 'kind'>> }
+type Layouts = {
+  readonly [K in Frame['kind']]: { readonly [N in Exclude<keyof FrameOf<K>, 'kind'>]: Written<FrameOf<K>[N]> }
+}
 
 const number: Field<number> = numberUpTo(Number.MAX_SAFE_INTEGER)
 
@@ -107,11 +112,12 @@ function list<T>(item: Field<T>, bytesEach: number, countMax = Infinity): Field<
 /** The magic bytes `JNRY`, which identify this protocol. */
 const magic: readonly number[] = [0x4a, 0x4e, 0x52, 0x59]
 
-const versions: Field<readonly [number, number]> = {
-  read(reader) {
-    for (const byte of magic) if (reader.byte() !== byte) reader.invalid('bad magic number')
-    return [reader.varint(), reader.varint()]
-  },
+function readVersions(reader: Reader): readonly [number, number] {
+  for (const byte of magic) if (reader.byte() !== byte) reader.invalid('bad magic number')
+  return [reader.varint(), reader.varint()]
+}
+
+const versions: Written<readonly [number, number]> = {
   write(writer, [min, max]) {
     for (const byte of magic) writer.byte(byte)
     writer.varint(min)
@@ -140,12 +146,13 @@ const ways = [
 ]
 const wayNames: readonly From['by'][] = ['nothing', 'position', 'vector', 'position', 'vector']
 
-const from: Field<From> = {
-  read(reader) {
-    const way = reader.byte()
-    const by = wayNames[way] ?? reader.invalid('unknown resume mode')
-    return { by, ...ways[way]?.read(reader, {}) } as From
-  },
+function readFrom(reader: Reader): From {
+  const way = reader.byte()
+  const by = wayNames[way] ?? reader.invalid('unknown resume mode')
+  return { by, ...ways[way]?.read(reader, {}) } as From
+}
+
+const from: Written<From> = {
   write(writer, value, frame) {
     const isLater = value.by === 'position' ? value.entries : value.by === 'vector' && value.owns !== undefined
     const way = isLater ? wayNames.lastIndexOf(value.by) : wayNames.indexOf(value.by)
@@ -156,8 +163,8 @@ const from: Field<From> = {
 }
 
 const transferPart = record({ transfer: text, offset: number })
+const readResume = (reader: Reader) => (flag.read(reader, {}) ? transferPart.read(reader, {}) : undefined)
 const resume: Layouts['subscribe']['resume'] = {
-  read: (reader, frame) => (flag.read(reader, frame) ? transferPart.read(reader, {}) : undefined),
   write(writer, value, frame) {
     flag.write(writer, value !== undefined, frame)
     if (value !== undefined) transferPart.write(writer, value, frame)
@@ -180,14 +187,20 @@ const batch = {
   handle: number,
   batch: number,
   tellReceived: {
+    write: (writer, value, { restart }) => writer.varint((value ? 1 : 0) | (restart ? 2 : 0)),
+  } satisfies Written<boolean>,
+  restart: { write() {} },
+}
+
+const batchFlags: Record<'tellReceived' | 'restart', Pick<Field<boolean>, 'read'>> = {
+  tellReceived: {
     read(reader, frame) {
       const flags = reader.varint(3)
       Object.assign(frame, { restart: (flags & 2) !== 0 })
       return (flags & 1) !== 0
     },
-    write: (writer, value, { restart }) => writer.varint((value ? 1 : 0) | (restart ? 2 : 0)),
-  } satisfies Field<boolean>,
-  restart: { read: (_reader, { restart = false }) => restart, write() {} } satisfies Field<boolean>,
+  },
+  restart: { read: (_reader, { restart = false }) => restart },
 }
 
 const extension = { handle: number, channel: number, payload: rest }
@@ -275,6 +288,18 @@ const layouts: Layouts = {
 const codecs = Object.fromEntries(
   Object.entries(layouts).map(([kind, layout]) => [kind, record(layout as Layout<object>)]),
 ) as Readonly<Record<Frame['kind'], Field<object>>>
+
+const withReaders = (): typeof codecs => ({
+  ...codecs,
+  hello: record<object>({ ...layouts.hello, versions: { read: readVersions } }),
+  subscribe: record<object>({ ...layouts.subscribe, from: { read: readFrom }, resume: { read: readResume } }),
+  changes: record<object>({ ...layouts.changes, ...batchFlags }),
+  upload: record<object>({ ...layouts.upload, ...batchFlags }),
+})
+
+/** The codecs with which a server reads the frames of clients. */
+const clientCodecs = /* @__PURE__ */ withReaders()
+
 const kindNames = new Map(Object.entries(kinds).map(([name, kind]) => [kind as number, name as Frame['kind']]))
 
 /** Encodes a frame into a new buffer. */
@@ -288,12 +313,12 @@ export function encodeFrame(frame: Frame): Uint8Array {
 
 /** Reads a frame that a client sent. Throws `SessionRefusal` (`malformed`). Payloads are views of `bytes`. */
 export function readClientFrame(bytes: Uint8Array): ClientFrame | Broadcast | ExtensionRequest {
-  return decode(bytes, (kind) => kind < kinds.welcome) as ClientFrame | Broadcast | ExtensionRequest
+  return decode(bytes, clientCodecs, (kind) => kind < kinds.welcome) as ClientFrame | Broadcast | ExtensionRequest
 }
 
 /** Like `readClientFrame`, but refuses frames added in version 4 or later. Kept for compatibility. */
 export function decodeClientFrame(bytes: Uint8Array): Exclude<ClientFrame, Auth | List> {
-  return decode(bytes, (kind) => kind < kinds.auth) as Exclude<ClientFrame, Auth | List>
+  return decode(bytes, clientCodecs, (kind) => kind < kinds.auth) as Exclude<ClientFrame, Auth | List>
 }
 
 /** Reads a server frame, typed for versions 1 to 3. Payloads are views. Throws `SessionRefusal` (`malformed`). */
@@ -303,16 +328,20 @@ export function decodeServerFrame(bytes: Uint8Array): ServerFrame {
 
 /** Like `decodeServerFrame`, but typed for the frames of all protocol versions. */
 export function decodeAnyServerFrame(bytes: Uint8Array): ServerFrame | LaterServerFrame | EventFrame | ExtensionFrame {
-  return decode(bytes, (kind) => kind >= kinds.welcome || kind === kinds.ping || kind === kinds.pong) as ServerFrame
+  return decode(
+    bytes,
+    codecs,
+    (kind) => kind >= kinds.welcome || kind === kinds.ping || kind === kinds.pong,
+  ) as ServerFrame
 }
 
-function decode(bytes: Uint8Array, belongs: (kind: number) => boolean): Frame {
+function decode(bytes: Uint8Array, readers: typeof codecs, belongs: (kind: number) => boolean): Frame {
   const reader = new Reader(bytes)
   try {
     const number = reader.byte()
     const kind = belongs(number) ? kindNames.get(number) : undefined
     if (kind === undefined) return reader.invalid(`unexpected frame kind ${number}`)
-    const frame = codecs[kind].read(reader, { kind } as Partial<Changes>) as Frame
+    const frame = readers[kind].read(reader, { kind } as Partial<Changes>) as Frame
     reader.finish()
     return frame
   } catch (error) {
