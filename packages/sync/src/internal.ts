@@ -1,4 +1,10 @@
 /** Internal exports for the other Joinery packages. Not part of the public API. */
+
+// Exported first, because this order of modules compresses better in a bundle.
+export { readClientFrame } from './session/wire/frame-codec.ts'
+
+// The remaining exports are in alphabetical order.
+
 export { mapErrors } from './ops/apply-operation.ts'
 export { openPath, type PathTypes, putFields, resetField } from './ops/document-operations.ts'
 export { array, count, kindOf, member, onlyMembers, operation, stampOf, text } from './ops/operation.ts'
@@ -25,7 +31,6 @@ export {
 export { decodeRelayed, earlyRelayChannel, encodeRelayed } from './session/wire/early-relay.ts'
 export type { EventFrame, SentEvent } from './session/wire/event-frames.ts'
 export { type ExtensionFrame, signallingChannel } from './session/wire/extension-frames.ts'
-export { readClientFrame } from './session/wire/frame-codec.ts'
 export { frameOverheadBytes } from './session/wire/limits.ts'
 export { parkKind, wakeKind } from './session/wire/parking.ts'
 export type {
