@@ -1,12 +1,12 @@
 /** Scans the children of a loaded state without creating their containers, so that they can stay encoded. */
 import type { JsonValue } from '../codec/json.ts'
 import * as limits from '../limits.ts'
-import type { Container, Decoder } from './container.ts'
-import { skipWith } from './lazy-container.ts'
+import type { Container, Decoder, Encoder } from './container.ts'
+import { deferral, type LazyContainer } from './lazy-container.ts'
 import * as $ from './members.ts'
 import { readPart } from './parts.ts'
 import * as tags from './tags.ts'
-import { ALL_PASSED, type Unread } from './unread.ts'
+import { ALL_PASSED, copyUnread, openUnread, type Unread } from './unread.ts'
 
 /** Optional methods for lazy decoding. Not part of `Container`, whose published type must stay compatible. */
 interface PartReader {
@@ -28,7 +28,17 @@ const readers = new WeakMap<object, Map<number, Container & Partial<PartReader>>
 
 /** Lets maps and nested records stay encoded after loading. Called by the code that creates them. */
 export function enableDeferral(): void {
-  skipWith(skip)
+  deferral.skip = skip
+  deferral.write = write
+}
+
+function write(container: LazyContainer, out: Encoder, unread: Unread): void {
+  if (copyUnread(out, unread)) return
+  // Decode into a temporary container, so that taking a snapshot does not keep every decoded record in memory.
+  const temporary = out.site.types?.(container[$.tag], container[$.place]) as LazyContainer | undefined
+  if (temporary) openUnread(unread, (input) => temporary[$.readContent](input))
+  const source = temporary ?? container
+  source[$.writeContent](out)
 }
 
 function skip(container: Container, input: Decoder): Unread | undefined {

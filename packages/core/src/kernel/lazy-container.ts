@@ -7,17 +7,15 @@ import { CausalContainer } from './causal-container.ts'
 import type { Container, Decoder, Encoder } from './container.ts'
 import type { Apply } from './contract.ts'
 import * as $ from './members.ts'
-import { copyUnread, openUnread, readUnread, type Unread } from './unread.ts'
+import { openUnread, readUnread, type Unread } from './unread.ts'
 
-/** Skips a block that can be decoded lazily and returns its range. Otherwise consumes nothing. */
-type Skip = (container: Container, input: Decoder) => Unread | undefined
-
-/** Undefined in a program without maps or nested records, as the root is always decoded. See `deferral.ts`. */
-let skip: Skip | undefined
-
-export function skipWith(given: Skip): void {
-  skip = given
-}
+/** Set by `enableDeferral`. Empty in a program without maps or nested records, as the root is always decoded. */
+export const deferral: {
+  /** Skips a block that can be decoded lazily and returns its range. Otherwise consumes nothing. */
+  skip?(container: Container, input: Decoder): Unread | undefined
+  /** Writes the whole state of a container that `skip` has left encoded. */
+  write?(container: LazyContainer, out: Encoder, unread: Unread): void
+} = {}
 
 export abstract class LazyContainer extends CausalContainer {
   #unread: Unread | undefined = undefined
@@ -58,7 +56,7 @@ export abstract class LazyContainer extends CausalContainer {
   /** @internal */
   [$.read](input: Decoder): Apply {
     if (input.lazy && this[$.place].parent && this.isBottom()) {
-      const unread = skip?.(this, input)
+      const unread = deferral.skip?.(this, input)
       if (unread) {
         return () => {
           this.#unread = unread
@@ -72,13 +70,8 @@ export abstract class LazyContainer extends CausalContainer {
 
   /** @internal */
   [$.writeState](out: Encoder): void {
-    if (!this.#unread) this[$.writeContent](out)
-    else if (!copyUnread(out, this.#unread)) {
-      // Decode into a temporary container, so that taking a snapshot does not keep every decoded record in memory.
-      const reader = (out.site.types?.(this[$.tag], this[$.place]) ?? this) as LazyContainer
-      reader.#unread = this.#unread
-      reader[$.writeContent](out)
-    }
+    if (this.#unread) deferral.write?.(this, out, this.#unread)
+    else this[$.writeContent](out)
   }
 
   /** @internal */
