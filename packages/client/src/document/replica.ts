@@ -11,7 +11,6 @@ import type { BareRemote } from '@joinery/sync/internal'
 import type { ReplicaOptions } from '../client/context.ts'
 import { hookOf, missing } from '../client/features.ts'
 import type { DocReplica, OpenStorage, ServerContact } from '../client/storage-provider.ts'
-import { LocalCopy } from '../local/local-copy.ts'
 import { countEdits, countForPeople } from '../local/pending-changes.ts'
 import { Persistence } from '../local/persistence.ts'
 import type { ParkedEdit } from '../local/records.ts'
@@ -25,6 +24,10 @@ import { closedError, refusedError } from '../refusals/refused-error.ts'
 import { mayWrite } from './access.ts'
 import type { Recovery, ReplicaHooks, ReplicaParts } from './replica-hooks.ts'
 import { Subscription } from './subscription.ts'
+
+// Imported last, because this order of modules compresses better in a bundle.
+
+import { LocalCopy } from '../local/local-copy.ts'
 
 const UNCONFIRMED = 'the server was restored or migrated and may have lost edits'
 
