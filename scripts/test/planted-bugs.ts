@@ -16,8 +16,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   'failed-write-had-taken-effect': {
     file: `${client}/local/persistence.ts`,
-    find: 'this.tabs || this.log.loop.failures > 0',
-    replace: 'this.tabs && this.log.loop.failures === 0',
+    find: 'this.copy.tabs || this.log.loop.failures > 0',
+    replace: 'this.copy.tabs && this.log.loop.failures === 0',
   },
   'actor-is-reused-after-a-power-cut': {
     file: `${client}/browser/write-behind.ts`,
@@ -56,7 +56,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   'snapshot-swallows-pending-edits': {
     file: `${client}/local/log-writer.ts`,
-    find: ' && source.pending.length === 0',
+    find: ' && state.pending.length === 0',
     replace: '',
   },
   'repair-hides-a-restore': {

@@ -85,7 +85,7 @@ export class WriteBehind<S extends FieldSpecs> implements DeferredWrites {
     this.endBurst()
     this.#keepUpdates()
     // Skip edits while a replacement state is being written, or the next page would find both old and new edits.
-    if (copy.isEntering) return
+    if (copy.logged !== copy.state) return
     for (const change of [...this.ahead, ...unwritten(pending)]) this.#interim.put(change)
     try {
       if (suffix) this.#interim.setEnd([suffix, doc.known(actor.id)])
@@ -115,7 +115,7 @@ export class WriteBehind<S extends FieldSpecs> implements DeferredWrites {
   #joinBurst(): boolean {
     const { copy, log } = this.#options
     // Never defer while offline: the storage then holds the only durable copy of an edit.
-    if (!copy.state.synced || copy.state.remote?.state !== 'live' || !log.isSteady) return false
+    if (!copy.state.synced || copy.state.remote?.state !== 'live' || log.loop.failures || log.replacement) return false
     if (!this.#cancelPeriod) this.#beginPeriod()
     this.#entries += 1
     if (this.#entries >= BURST_COMMITS_MIN && !this.#burst) void this.#beginBurst()

@@ -5,13 +5,13 @@
 
 import type { ChangeNote, FieldSpecs, Seed } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
-import { refuse } from '@joinery/http-client/common'
+import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import { type AccessState, quotaExceeded, SessionRefusal } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
 import type { ReplicaOptions } from '../client/context.ts'
 import { hookOf, missing } from '../client/features.ts'
 import type { DocReplica, OpenStorage, ServerContact } from '../client/storage-provider.ts'
-import { countEdits, countForPeople } from '../local/pending-changes.ts'
+import { countEdits, countForPeople, unwritten } from '../local/pending-changes.ts'
 import { Persistence } from '../local/persistence.ts'
 import type { ParkedEdit } from '../local/records.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
@@ -50,20 +50,14 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   #held: string | undefined
   #retryIfWoken: (() => void) | undefined
   #cancelAttempt: (() => void) | undefined
-  #isReady = false
+  isReady = false
   #closed = false
   readonly loaded: Promise<void>
 
   constructor(options: ReplicaOptions<S>, features: Iterable<ReplicaHooks>) {
     this.#options = options
     this.#features = features
-    this.#copy = new LocalCopy({
-      ...options,
-      onChange: (event, gone) => {
-        if (event.origin === 'reset') this.#persistence?.lockActor()
-        options.onChange(event, gone)
-      },
-    })
+    this.#copy = new LocalCopy(options)
     this.#parked = new ParkedEdits(this.#copy)
     this.#subscription = new Subscription(options, this.#copy, {
       features,
@@ -95,10 +89,6 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.loaded = this.#load()
   }
 
-  get isReady(): boolean {
-    return this.#isReady
-  }
-
   /** @internal */
   get state(): ReplicaState<S> {
     return this.#copy.state
@@ -121,7 +111,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get undurable(): number {
-    return this.#copy.undurable
+    return unwritten(this.#copy.own).length + (this.#copy.behind?.ahead.size ?? 0)
   }
 
   get storedAtMs(): number | undefined {
@@ -159,14 +149,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   present(state: Uint8Array): void {
-    const tabs = this.#persistence?.tabs
-    if (tabs) tabs.present(state)
-    else this.#publish(state)
-  }
-
-  #publish(state: Uint8Array): void {
-    this.state.remote?.present(state)
-    this.#copy.extension?.present(state)
+    const publisher = this.#copy.tabs ?? this.#copy
+    publisher.present(state)
   }
 
   change(mutate: (root: BareDoc<S>['root']) => void, note?: ChangeNote): boolean {
@@ -176,30 +160,33 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   requireWritable(): void {
     if (this.#closed) refuse('CLIENT_CLOSED', 'the document was closed')
-    if (!this.#isReady) refuse('CLIENT_NOT_READY', 'the document is not loaded yet')
-    this.#copy.requireRoom(this.pending)
+    if (!this.isReady) refuse('CLIENT_NOT_READY', 'the document is not loaded yet')
+    const { access } = this
+    if (access && !mayWrite(access)) refuseReadOnly(`role ${access.role} cannot edit: ${access.reason}`)
+    const { pendingChangesMax } = this.#options.context.limits
+    if (this.pending < pendingChangesMax) return
+    refuse('CLIENT_QUEUE_FULL', `the document already has ${pendingChangesMax} unsynced changes`)
   }
 
   async saved(): Promise<void> {
-    if (this.#persistence?.leftBehind) await this.#takeLeftBehind()
+    const { waiters, behind, log } = this.#copy
+    if (this.#persistence?.leftBehind) {
+      // Wait until the edits that closed pages have left behind are pending or parked.
+      while (this.#persistence.leftBehind === 'waiting' && !this.#closed) await waiters.untilWoken()
+      await log?.flush()
+    }
     if (this.#closed) throw closedError()
-    const { behind, log } = this.#copy
     behind?.endBurst()
+    const { refusal, pending } = this.state
+    if (refusal && pending.length > 0) throw refusedError(refusal)
     // Also flush edits that were sent before being written, so that `saved()` implies they are stored locally.
-    await Promise.all([this.#copy.saved(), behind?.ahead.size && log?.flush()])
-    this.#copy.waiters.report(this.#parked.parked[0])
-  }
-
-  /** Waits until the edits that closed pages have left behind are pending or parked. */
-  async #takeLeftBehind(): Promise<void> {
-    const { waiters, log } = this.#copy
-    while (this.#persistence?.leftBehind === 'waiting' && !this.#closed) await waiters.untilWoken()
-    await log?.flush()
+    await Promise.all([waiters.until(this.#copy.own.at(-1)?.order), behind?.ahead.size && log?.flush()])
+    waiters.report(this.#parked.parked[0])
   }
 
   /** Called when the server has nothing more to send. */
   #recover(): void {
-    if (this.#persistence?.leftBehind === 'waiting') void this.#persistence.recover()
+    this.#persistence?.recover()
     this.#copy.waiters.wake()
   }
 
@@ -244,14 +231,14 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       // Ignore load errors: `doc.ready` reports them, and there is nothing to write.
     })
     await (this.#copy.behind ?? this.#persistence?.log)?.close()
-    this.#persistence?.tabs?.close()
+    this.#copy.tabs?.close()
   }
 
   async move(storage: OpenStorage): Promise<void> {
     await this.loaded.catch(() => {
       // Ignore load errors: `doc.ready` reports them, and the document has no data for the new storage.
     })
-    if (!this.#isReady) return
+    if (!this.isReady) return
     // Move the document even if it is closed, since it may still have unwritten changes.
     if (!this.#closed) this.#persistence ??= this.#persist(storage)
     await this.#persistence?.move(storage)
@@ -277,7 +264,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const storage = await context.storage()
     this.#persistence = storage && this.#persist(storage)
     await this.#persistence?.load().catch((error: unknown) => Promise.reject(storageError(error)))
-    this.#isReady = true
+    this.isReady = true
     this.#subscribe()
   }
 
@@ -290,10 +277,9 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return new Persistence(this.#options, storage, this.#parts, {
       onMerged: (before) => {
         this.#subscription.leave(before)
-        if (this.#isReady) this.#subscribe()
+        if (this.isReady) this.#subscribe()
       },
       onDelivered: () => this.state.remote?.refusal && this.#retrySoon(),
-      present: (state) => this.#publish(state),
     })
   }
 
@@ -305,7 +291,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   touch(): void {
-    if (!this.#isReady || this.#closed) return
+    if (!this.isReady || this.#closed) return
     this.#recovery?.correctTimes()
     const { storeId } = this.#subscription
     // While offline, queue a role check for the next connection.

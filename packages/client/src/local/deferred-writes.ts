@@ -24,7 +24,7 @@ export interface WriteBehindOptions<S extends FieldSpecs> {
   readonly context: Timing
   readonly copy: {
     readonly state: ReplicaState<S>
-    readonly isEntering: boolean
+    readonly logged: ReplicaState<S>
     drawName(): string
   }
   readonly onStatus: () => void

@@ -2,19 +2,10 @@
  * The local copy of a document: its current state, its pending changes, and their persistence. A change is stored
  * before it is sent, except during a burst (see `WriteBehind`). Updates from the server go into the same log.
  */
-import {
-  type Actor,
-  type ChangeRecord,
-  type DocOptions,
-  type FieldSpecs,
-  readChangeRecord,
-  type Schema,
-  type Seed,
-} from '@joinery/core'
+import { type Actor, type ChangeRecord, type FieldSpecs, readChangeRecord, type Schema, type Seed } from '@joinery/core'
 import type { FormatChoice } from '@joinery/core/internal'
 import { BareDoc } from '@joinery/core/internal'
-import { refuse, refuseReadOnly } from '@joinery/http-client/common'
-import type { AccessState, Position } from '@joinery/sync'
+import type { AccessState, NewEntry, Position } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
 import type { ReplicaOptions } from '../client/context.ts'
 import { drawActor, randomName } from '../client/host.ts'
@@ -22,9 +13,9 @@ import { mayWrite } from '../document/access.ts'
 import { ChangeAuthors } from '../document/change-authors.ts'
 import type { ReplicaExtension } from '../document/extension.ts'
 import type { LiveDocEvent } from '../document/types.ts'
-import { refusedError } from '../refusals/refused-error.ts'
 import type { DeferredWrites } from './deferred-writes.ts'
-import type { LogSource, LogWriter } from './log-writer.ts'
+import type { DocumentTabs } from './document-tabs.ts'
+import type { LogWriter } from './log-writer.ts'
 import { type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
 import type { DocFacts } from './records.ts'
 import { baseSnapshotOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
@@ -47,19 +38,19 @@ export class LocalCopy<S extends FieldSpecs> {
   readonly #options: ReplicaOptions<S>
   seed: Seed | undefined
   state: ReplicaState<S>
-  source: LogSource
+  declare tabs?: DocumentTabs | undefined
   /** Undefined if there is no storage. */
   log: LogWriter | undefined
   /** The storage scope that the document was loaded from. */
-  #found: string | undefined
+  #scope = ''
   /** The state that the stored log describes. It is an earlier one while a replacement is being written. */
   logged: ReplicaState<S>
   /** Adds the next change to the pending ones, although it was made elsewhere. See `take`. */
-  taking: ((record: ChangeRecord) => void) | undefined
+  declare taking?: ((record: ChangeRecord) => void) | undefined
   #made = 0
   declare extension?: ReplicaExtension | undefined
   /** Decides when the log is written. Set only in browsers. */
-  behind: DeferredWrites | undefined
+  declare behind?: DeferredWrites | undefined
   declare observer?: CopyObserver<S>
   storedAtMs: number | undefined
   /** Whether this device has ever received the server's copy, or learned that there is none. */
@@ -73,7 +64,6 @@ export class LocalCopy<S extends FieldSpecs> {
     const actor = this.drawActor()
     this.state = this.begin(this.blank(actor), actor, [])
     this.logged = this.state
-    this.source = this.#sourceOf(this.state)
   }
 
   /** The pending changes without the provisional ones of other devices. */
@@ -91,16 +81,6 @@ export class LocalCopy<S extends FieldSpecs> {
     // Save now, or a reload would restore the old permissions and accept edits that the server refuses.
     if (isNews) void this.log?.save()
     this.#options.onStatus()
-  }
-
-  /** The storage scope. Stays fixed once the document has loaded, even if another user signs in. */
-  get #scope(): string {
-    return this.#found ?? this.#options.context.scope
-  }
-
-  /** The number of local changes that would be lost if this process ended. */
-  get undurable(): number {
-    return unwritten(this.own).length + (this.behind?.ahead.size ?? 0)
   }
 
   drawActor(id?: Actor['id']): Actor {
@@ -122,7 +102,19 @@ export class LocalCopy<S extends FieldSpecs> {
     actor: Actor,
     incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '') + (this.schema.suffix ?? ''),
   ): BareDoc<S> {
-    return new BareDoc<S>({ ...this.#docOptions(actor), incarnation })
+    const { schema, types } = this.#options
+    // Until the server is reached, the document may exist there in format 1, and edits should not upgrade it. Edits of
+    // a seed cannot wait for that, because others share its content.
+    const isNew = (): boolean => this.hasSeenServer || !!this.seed
+    return new BareDoc<S>({
+      actor,
+      incarnation,
+      schema,
+      isNew,
+      copies: true,
+      keepUnknownTypes: true,
+      ...(types && { types }),
+    })
   }
 
   /** Creates a document that is empty except for the seed. */
@@ -137,18 +129,10 @@ export class LocalCopy<S extends FieldSpecs> {
     return parts.length > 0 ? this.empty(actor, '').resume(parts) : this.blank(actor, incarnation)
   }
 
-  #docOptions(actor: Actor): DocOptions<S> {
-    const { schema, types } = this.#options
-    // Until the server is reached, the document may exist there in format 1, and edits should not upgrade it. Edits of
-    // a seed cannot wait for that, because others share its content.
-    const isNew = (): boolean => this.hasSeenServer || !!this.seed
-    return { actor, schema, isNew, copies: true, keepUnknownTypes: true, ...(types && { types }) }
-  }
-
   /** Starts writing to a storage. */
   attach(log: LogWriter, scope: string): void {
     const { id, context, onStatus } = this.#options
-    this.#found = scope
+    this.#scope = scope
     this.log = log
     this.behind ??= context.writeAhead?.writeBehind?.(scope, id, { copy: this, log, context, onStatus })
   }
@@ -170,19 +154,16 @@ export class LocalCopy<S extends FieldSpecs> {
     this.waiters.settle(this.own[0]?.order)
   }
 
-  #sourceOf(state: ReplicaState<S>): LogSource {
-    return {
-      incarnation: state.doc.incarnation,
-      actor: state.actor.id,
-      get pending() {
-        return state.pending
-      },
-      snapshot() {
-        const [change] = baseSnapshotOf(state) ?? []
-        return change && { change, attributes: writePosition((state.remote ?? state).position) }
-      },
-      written: (changes) => this.written(state, changes),
-    }
+  snapshot(): NewEntry | undefined {
+    const { state } = this
+    const [change] = baseSnapshotOf(state) ?? []
+    return change && { change, attributes: writePosition((state.remote ?? state).position) }
+  }
+
+  /** Publishes the device's presence. */
+  present(state: Uint8Array): void {
+    this.state.remote?.present(state)
+    this.extension?.present(state)
   }
 
   nextOrder(): number {
@@ -253,24 +234,7 @@ export class LocalCopy<S extends FieldSpecs> {
 
   dropWrittenAhead(changes: readonly LocalChange[]): void {
     const { id, context } = this.#options
-    for (const change of changes) context.writeAhead?.drop(this.#scope, id, change)
-  }
-
-  /** Checks that another change is allowed. Throws `CLIENT_READ_ONLY` or `CLIENT_QUEUE_FULL`. */
-  requireRoom(pending: number): void {
-    if (this.access && !mayWrite(this.access)) {
-      refuseReadOnly(`role ${this.access.role} cannot edit: ${this.access.reason}`)
-    }
-    const { pendingChangesMax } = this.#options.context.limits
-    if (pending < pendingChangesMax) return
-    refuse('CLIENT_QUEUE_FULL', `the document already has ${pendingChangesMax} unsynced changes`)
-  }
-
-  /** Resolves when the server has stored all local changes made so far. */
-  async saved(): Promise<void> {
-    const { refusal, pending } = this.state
-    if (refusal && pending.length > 0) throw refusedError(refusal)
-    return this.waiters.until(this.own.at(-1)?.order)
+    if (this.log) for (const change of changes) context.writeAhead?.drop(this.#scope, id, change)
   }
 
   /** Switches to a new state. `isWritten` indicates whether it is already in the storage. */
@@ -279,7 +243,7 @@ export class LocalCopy<S extends FieldSpecs> {
     const names = new Set(state.pending.map(nameOf))
     before.unsubscribe()
     this.state = state
-    this.source = this.#sourceOf(state)
+    this.tabs?.enter()
     if (isWritten) this.#onLogged(state)
     this.#options.onChange(
       RESET,
@@ -292,11 +256,6 @@ export class LocalCopy<S extends FieldSpecs> {
     const before = this.logged
     this.logged = state
     this.observer?.replaced(state, before)
-  }
-
-  /** Whether a replacement state is still being written. */
-  get isEntering(): boolean {
-    return this.logged !== this.state
   }
 
   /**

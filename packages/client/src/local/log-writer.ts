@@ -7,21 +7,25 @@ import { refuse } from '@joinery/http-client/common'
 import type { NewEntry, Position } from '@joinery/sync'
 import { type LocalChange, unwritten } from './pending-changes.ts'
 import { actorsOf, type DocFacts, type DocRecord, type ParkedEdit } from './records.ts'
-import type { Timing } from './retry.ts'
 import { storageError } from './storage-error.ts'
 import type { StoredDocument } from './stored-document.ts'
 import { OWN, writePosition } from './stored-log.ts'
-import { WriteLoop } from './write-loop.ts'
+import { type WriteContext, WriteLoop } from './write-loop.ts'
 
-/** A live view of one state of the document. */
-export interface LogSource {
-  readonly incarnation: string
-  readonly actor: ActorId
+interface LoggedState {
+  readonly doc: { readonly incarnation: string }
+  readonly actor: { readonly id: ActorId }
   readonly pending: readonly LocalChange[]
-  /** Returns a snapshot, or undefined if the document has unknown types, which prevents log compaction. */
+}
+
+/** What the log needs of the local copy. */
+interface LogSource {
+  readonly state: LoggedState
+  /** Returns undefined if the document has unknown types, which prevents log compaction. */
   snapshot(): NewEntry | undefined
   /** Called when these changes have become durable. */
-  written(changes: readonly LocalChange[]): void
+  written(state: LoggedState, changes: readonly LocalChange[]): void
+  drawName(): string
 }
 
 /** A replacement state, split into its base content and its pending changes. */
@@ -38,13 +42,8 @@ interface Parking {
   write(stored: StoredDocument): Promise<void>
 }
 
-interface LogWriterOptions extends Timing {
-  readonly source: () => LogSource
-  readonly drawName: () => string
-  /** Calls `write` while no other tab can, once the replica has everything that is stored. */
-  readonly exclusively: (write: (stored: StoredDocument, epoch: string) => Promise<void>) => Promise<void>
-  readonly onError: (error: unknown) => void
-}
+/** Calls `write` while no other tab can, once the replica has everything that is stored. */
+type Exclusively = (write: (stored: StoredDocument, epoch: string) => Promise<void>) => Promise<void>
 
 const entryOf = ({ bytes }: LocalChange): NewEntry => ({ change: bytes, attributes: OWN })
 
@@ -55,9 +54,9 @@ export class LogWriter {
   replacement: Replacement | undefined
   /** Appended to the actor's epoch while it may have sent changes that the log lacks, so that nobody reuses it. */
   epochSuffix = ''
-  /** Runs once in the next round, when the replica has everything that is stored and no other tab can write. */
-  readonly tasks: (() => void)[] = []
-  readonly #options: LogWriterOptions
+  readonly #context: WriteContext
+  readonly #copy: LogSource
+  readonly #exclusively: Exclusively
   /** Entries waiting to be written, in the order applied: server updates, and local changes that were already sent. */
   #queued: NewEntry[] = []
   readonly #onWritten: (() => void)[] = []
@@ -68,15 +67,12 @@ export class LogWriter {
   #saves = 0
   #cancelMark: (() => void) | undefined
 
-  constructor(options: LogWriterOptions) {
-    this.#options = options
-    const round = () => options.exclusively((stored, epoch) => this.#write(stored, epoch))
-    this.loop = new WriteLoop({ ...options, round, hasEdits: () => this.#hasEdits })
-  }
-
-  /** Whether the storage holds a prefix of the current state's log and is accepting writes. */
-  get isSteady(): boolean {
-    return !(this.loop.failures || this.replacement)
+  constructor(context: WriteContext, copy: LogSource, exclusively: Exclusively) {
+    this.#context = context
+    this.#copy = copy
+    this.#exclusively = exclusively
+    const round = () => exclusively((stored, epoch) => this.#write(stored, epoch))
+    this.loop = new WriteLoop(context, round, () => this.#hasEdits)
   }
 
   /** Writes everything outstanding, and resolves when that is done. */
@@ -98,7 +94,7 @@ export class LogWriter {
 
   /** Schedules a delayed write of the record. @param stored changes that the server has acknowledged. */
   mark(facts: DocFacts, stored: readonly Pick<LocalChange, 'actor' | 'last'>[] = []): void {
-    const { host, limits } = this.#options
+    const { host, limits } = this.#context
     this.#marks = Object.assign({}, this.#marks, facts)
     Object.assign(this.record, facts)
     for (const { actor, last } of stored) this.#stored.set(actor, last)
@@ -128,7 +124,7 @@ export class LogWriter {
 
   /** Stores refused edits that were taken out of the document ("parked"). Resolves once they are written. */
   park(edits: readonly ParkedEdit[]): Promise<void> {
-    const name = this.#options.drawName()
+    const name = this.#copy.drawName()
     this.#parking.push({ apply: (all) => [...all, ...edits], write: (stored) => stored.park(name, edits) })
     return this.write()
   }
@@ -138,8 +134,7 @@ export class LogWriter {
     const isKept = ({ id }: ParkedEdit): boolean => !ids.has(id)
     const write = (stored: StoredDocument) => stored.filterParked(isKept)
     // A closed document may have lost its store for good, so a failure is then reported instead of retried.
-    if (this.loop.state !== 'open')
-      return this.#options.exclusively(write).catch((e) => Promise.reject(storageError(e)))
+    if (this.loop.state !== 'open') return this.#exclusively(write).catch((e) => Promise.reject(storageError(e)))
     this.#parking.push({ apply: (all) => all.filter(isKept), write })
     return this.write()
   }
@@ -161,84 +156,83 @@ export class LogWriter {
   close(): Promise<void> {
     this.loop.end('closing')
     return this.flush().catch(() => {
-      // Ignore the error: `onError` has reported it, and closing must succeed even if the storage fails.
+      // Ignore the error: `onStorageError` has reported it, and closing must succeed even if the storage fails.
     })
   }
 
   get #hasEdits(): boolean {
     const hasAhead = this.#queued.some(({ attributes }) => attributes === OWN)
-    return hasAhead || !!this.replacement || this.#parking.length + unwritten(this.#options.source().pending).length > 0
+    return hasAhead || !!this.replacement || this.#parking.length + unwritten(this.#copy.state.pending).length > 0
   }
 
   async #write(stored: StoredDocument, epoch: string): Promise<void> {
-    for (const run of this.tasks.splice(0)) run()
     const { length } = this.#onWritten
     while (this.replacement || this.#parking.length > 0) {
       if (this.replacement) await this.#replace(stored, epoch, this.replacement)
       else {
         // The record goes first, so that other tabs read the edits again even if this page ends in between.
-        await stored.writeRecord({ ...(stored.record ?? this.#compose(stored, '')), parked: this.#options.drawName() })
+        await stored.writeRecord({ ...(stored.record ?? this.#compose(stored, '')), parked: this.#copy.drawName() })
         await this.#parking[0]?.write(stored)
         this.#parking.shift()
       }
     }
-    const source = this.#options.source()
-    const isAppended = await this.#append(stored, source)
+    const { state } = this.#copy
+    const isAppended = await this.#append(stored, state)
     // The state was replaced meanwhile. Callers expect this round to make their edits durable.
-    if (source !== this.#options.source()) return this.#write(stored, epoch)
-    for (const run of this.#onWritten.splice(0, length)) run()
+    if (state !== this.#copy.state) return this.#write(stored, epoch)
     // Compact only if nothing is pending: a change that may be refused must stay removable.
-    const snapshot = stored.isLong(this.#options.limits) && source.pending.length === 0 && source.snapshot()
+    const snapshot = stored.isLong(this.#context.limits) && state.pending.length === 0 && this.#copy.snapshot()
     const own = epoch + this.epochSuffix
-    const isListed = actorsOf(stored.record).some((each) => each.actor === source.actor && each.epoch === own)
+    const isListed = actorsOf(stored.record).some((each) => each.actor === state.actor.id && each.epoch === own)
     const [marks, saves] = [this.#marks, this.#saves]
+    for (const run of this.#onWritten.splice(0, length)) run()
     if (saves > 0 || snapshot || (isAppended && !isListed)) {
       await stored.writeRecord(this.#compose(stored, own))
       if (marks === this.#marks) this.#marks = {}
       this.#saves -= saves
     }
-    if (snapshot) await stored.fold(source.incarnation, snapshot)
+    if (snapshot) await stored.fold(state.doc.incarnation, snapshot)
   }
 
   /** Returns whether there was anything to append. */
-  async #append(stored: StoredDocument, source: LogSource): Promise<boolean> {
+  async #append(stored: StoredDocument, state: LoggedState): Promise<boolean> {
     const queued = this.#queued
-    const made = [...unwritten(source.pending)]
+    const made = [...unwritten(state.pending)]
     // Queued entries go first: unsent changes may depend on them, but never the reverse.
     const entries = [...queued, ...made.map(entryOf)]
     if (entries.length === 0) return false
     // Documents are found by their records. The actor becomes reusable only once the log has all its changes.
     if (stored.record?.generation !== stored.generation) await stored.writeRecord(this.#compose(stored, ''))
     while (entries.length > 0) {
-      const part = entries.splice(0, this.#options.limits.stepEntriesMax)
-      await stored.append(source.incarnation, part)
+      const part = entries.splice(0, this.#context.limits.stepEntriesMax)
+      await stored.append(state.doc.incarnation, part)
       const changes = made.splice(0, made.length - entries.length)
       queued.splice(0, part.length - changes.length)
-      source.written(changes)
+      this.#copy.written(state, changes)
     }
     return true
   }
 
   async #replace(stored: StoredDocument, epoch: string, replacement: Replacement): Promise<void> {
     const { base, pending, position, parked } = replacement
-    const source = this.#options.source()
+    const { state } = this.#copy
     const entries = [
       ...base.map((change) => ({ change, attributes: writePosition(position) })),
       ...pending.map(entryOf),
     ]
     const record = { ...this.#compose(stored, epoch + this.epochSuffix), stored: 0, former: [], timed: true }
     if (parked?.length) await stored.park(stored.generation, parked)
-    await stored.replace(source.incarnation, entries, record, () => {
+    await stored.replace(state.doc.incarnation, entries, record, () => {
       if (this.replacement === replacement) this.replacement = undefined
       this.heard(record)
       replacement.onWritten()
-      source.written(pending)
+      this.#copy.written(state, pending)
     })
   }
 
   /** Adds what this replica knows to the stored record. */
   #compose({ record, generation }: StoredDocument, epoch: string): DocRecord {
-    const { actor } = this.#options.source()
+    const actor = this.#copy.state.actor.id
     const actors = new Map(actorsOf(record).map((each) => [each.actor, each]))
     for (const [id, last] of this.#stored) {
       const known = actors.get(id)

@@ -1,9 +1,10 @@
 /** Builds a replica's state from the stored document, its own unwritten edits, and those that closed pages left. */
-import { type ActorId, type FieldSpecs, isSeedActor, openChange } from '@joinery/core'
+import { type FieldSpecs, isSeedActor, openChange } from '@joinery/core'
 import { describeEdits } from '../refusals/describe-edits.ts'
 import { earliestBaseOf } from '../refusals/earliest-base.ts'
 import type { ParkedEdits } from '../refusals/parked-edits.ts'
 import { carry, updatesSince } from './carry.ts'
+import type { Claim } from './document-tabs.ts'
 import type { LoadedReplica } from './load.ts'
 import type { LocalCopy } from './local-copy.ts'
 import { editIdOf, type LocalChange, localChange, nameOf } from './pending-changes.ts'
@@ -11,9 +12,6 @@ import type { ParkedEdit } from './records.ts'
 import { baseOf, type ReplicaState, showsOnlySeed } from './replica-state.ts'
 
 const ORPHANED = { code: 'incarnation_mismatch', message: 'depends on state that another tab discarded' } as const
-
-/** An actor, and the last of its counters that others may have seen. */
-export type Claim = readonly [actor: ActorId, last: number]
 
 interface MergeOptions {
   /** The replica has `moved` to this storage, or another tab has `replaced` the state, or the two have `diverged`. */
@@ -48,7 +46,7 @@ export function mergeStored<S extends FieldSpecs>(
   const isUnwritten = (edit: LocalChange) => cause === 'moved' || edit.state === 'made' || copy.behind?.ahead.has(edit)
   const later = current.pending.filter(({ order }) => logged !== current && order > (logged.pending.at(-1)?.order ?? 0))
   const own = [...logged.pending.filter(isUnwritten), ...later]
-  const order = logged.pending[0]?.order ?? later[0]?.order ?? copy.nextOrder()
+  const order = (logged.pending[0] ?? later[0])?.order ?? copy.nextOrder()
   const left = loaded.leftBehind.map((bytes) => localChange(bytes, copy.nextOrder(), 'made'))
   const parkedIds = new Set([...loaded.parked, ...refused.parked].map(({ id }) => id))
   const ownIds = new Set(own.map(editIdOf))

@@ -1,17 +1,18 @@
 /** Keeps a replica and its stored document in step, while other tabs write to that document too. */
-import type { ActorId, FieldSpecs } from '@joinery/core'
+import type { FieldSpecs } from '@joinery/core'
 import type { ReplicaOptions } from '../client/context.ts'
 import type { OpenStorage, Tabs } from '../client/storage-provider.ts'
 import type { ParkedEdits } from '../refusals/parked-edits.ts'
 import { refusedError } from '../refusals/refused-error.ts'
-import { loadRecord, loadReplica } from './load.ts'
+import type { DocumentTabs } from './document-tabs.ts'
+import { loadReplica } from './load.ts'
 import type { LocalCopy } from './local-copy.ts'
 import { LogWriter } from './log-writer.ts'
-import { type Claim, mergeStored } from './merge.ts'
+import { mergeStored } from './merge.ts'
 import { editIdOf } from './pending-changes.ts'
-import { actorsOf, type DocRecord, leftName, type ParkedEdit } from './records.ts'
+import { type DocRecord, leftName, type ParkedEdit } from './records.ts'
 import type { ReplicaState } from './replica-state.ts'
-import { type ReadOn, StoredDocument } from './stored-document.ts'
+import { StoredDocument } from './stored-document.ts'
 
 /** Granularity of the last-opened time in a document's record. */
 const OPENED_MS = 86_400_000
@@ -21,21 +22,6 @@ interface PersistenceEvents<S extends FieldSpecs> {
   onMerged(before: ReplicaState<S>): void
   /** Called when another tab has delivered pending changes. */
   onDelivered(): void
-  present(state: Uint8Array): void
-}
-
-/** The other tabs that have a document open. */
-export interface DocumentTabs {
-  /** Waits until no other tab reads or writes the stored document. Returns a function that releases the lock. */
-  lock(): Promise<() => void>
-  readonly readOn: ReadOn
-  /** Locks an actor until `close`. Resolves to false if it is in use. */
-  claim(actor: ActorId): Promise<boolean>
-  /** Sets this tab's presence. */
-  present(state: Uint8Array): void
-  /** Returns a function that tells the other tabs if the stored document may have changed in the meantime. */
-  announcer(stored: StoredDocument): () => void
-  close(): void
 }
 
 /** The storage supplies the code for tabs, so that other clients do not bundle it. */
@@ -45,7 +31,6 @@ export interface JoinableTabs extends Tabs {
 
 export class Persistence<S extends FieldSpecs> {
   readonly log: LogWriter
-  tabs: DocumentTabs | undefined
   /** Edits of closed pages either wait for changes from the server, or are due to be merged in the next round. */
   leftBehind: 'waiting' | 'due' | undefined
   readonly options: ReplicaOptions<S>
@@ -65,36 +50,21 @@ export class Persistence<S extends FieldSpecs> {
     { copy, parked }: { readonly copy: LocalCopy<S>; readonly parked: ParkedEdits<S> },
     events: PersistenceEvents<S>,
   ) {
-    const { scope, host, limits, onStorageError: onError } = options.context
+    const { context } = options
     this.options = options
     this.#storage = storage
     this.copy = copy
     this.#parked = parked
     this.events = events
-    this.scope = scope
-    this.log = new LogWriter({
-      host,
-      limits,
-      onError,
-      source: () => copy.source,
-      drawName: () => copy.drawName(),
-      exclusively: (write) => this.#round(write),
-    })
+    this.scope = context.scope
+    this.log = new LogWriter(context, copy, (write) => this.#exclusively(() => this.#round(write)))
   }
 
-  /** Loads the document, and continues under an earlier actor if one is free. */
-  async load(): Promise<void> {
-    const { id, context } = this.options
-    const storage = this.#storage
-    const release = await this.#lock()
-    try {
-      await this.#merge(storage, await this.#claim(await loadRecord(storage.store, this.scope, id)))
-    } finally {
-      release?.()
-    }
-    if (context.host.nowMs() - (this.#stored?.record?.openedAtMs ?? 0) > OPENED_MS && this.#stored?.record) {
-      this.log.mark({})
-    }
+  load(): Promise<void> {
+    return this.#exclusively(async () => {
+      const { record } = await this.#merge(this.#storage, true)
+      if (record && this.options.context.host.nowMs() - (record.openedAtMs ?? 0) > OPENED_MS) this.log.mark({})
+    })
   }
 
   /** Continues in a storage that has become available or replaces a lost one. It may have the document already. */
@@ -107,50 +77,27 @@ export class Persistence<S extends FieldSpecs> {
     await written
   }
 
-  /** Merges the edits that were left behind, and resolves when they are pending or parked. */
-  recover(): Promise<void> {
+  /** Called when the server has nothing more to send. Merges or parks the edits that were waiting for it. */
+  recover(): void {
+    if (this.leftBehind !== 'waiting') return
     this.leftBehind = 'due'
-    return this.log.write()
+    void this.log.write()
   }
 
-  /** Locks the actor of a new state, so that other tabs neither reuse it nor take its edits for left behind. */
-  lockActor(): void {
-    this.tabs?.claim(this.copy.state.actor.id).catch(() => {
-      // The client was closed, and makes no further edits.
-    })
-  }
-
-  async #lock(): Promise<(() => void) | undefined> {
+  async #exclusively(work: () => Promise<void>): Promise<void> {
     const tabs: JoinableTabs | undefined = this.options.context.tabs
-    this.tabs ??= await tabs?.join?.(this)
-    return this.tabs?.lock()
-  }
-
-  /** Reusing actors keeps version vectors short. */
-  async #claim(record: DocRecord | undefined): Promise<Claim | undefined> {
-    const { id, context } = this.options
-    const { epoch: current } = this.#storage
-    for (const { actor, epoch } of actorsOf(record)) {
-      if (!epoch?.startsWith(current)) continue
-      const suffix = epoch.slice(current.length)
-      const last = suffix ? context.writeAhead?.endOfBurst?.(this.scope, id, actor, suffix) : 0
-      if (last !== undefined && (await this.tabs?.claim(actor)) !== false) return [actor, last]
-    }
-    return undefined
+    this.copy.tabs ??= await tabs?.join?.(this)
+    return this.copy.tabs?.exclusively(work) ?? work()
   }
 
   async #round(write: (stored: StoredDocument, epoch: string) => Promise<void>): Promise<void> {
-    const release = await this.#lock()
-    try {
-      const storage = this.#storage
-      const stored = (await this.#catchUp(storage)) ?? (await this.#merge(storage))
-      await write(stored, storage.epoch).finally(this.tabs?.announcer(stored))
-      await this.#cleanUp?.()
-      this.#cleanUp = undefined
-      if (this.leftBehind === 'due') void this.log.write()
-    } finally {
-      release?.()
-    }
+    const storage = this.#storage
+    const stored = (await this.#catchUp(storage)) ?? (await this.#merge(storage))
+    this.copy.tabs?.beforeWrite(stored)
+    await write(stored, storage.epoch)
+    await this.#cleanUp?.()
+    this.#cleanUp = undefined
+    if (this.leftBehind === 'due') void this.log.write()
   }
 
   /** Returns the cursor once it is at the end of the log, or undefined if the whole document has to be read. */
@@ -158,8 +105,8 @@ export class Persistence<S extends FieldSpecs> {
     const stored = this.#stored
     if (stored?.store !== store) return undefined
     // A failed write may have taken effect.
-    const mayHaveGrown = this.tabs || this.log.loop.failures > 0
-    if (mayHaveGrown && !(await stored.catchUp(this.tabs?.readOn))) return undefined
+    const mayHaveGrown = this.copy.tabs || this.log.loop.failures > 0
+    if (mayHaveGrown && !(await stored.catchUp(this.copy.tabs?.readOn))) return undefined
     return this.leftBehind === 'due' && !this.log.replacement ? undefined : stored
   }
 
@@ -175,15 +122,19 @@ export class Persistence<S extends FieldSpecs> {
   }
 
   /** Replaces the replica's state with the stored one, plus everything that the storage lacks. */
-  async #merge(storage: OpenStorage, claim?: Claim): Promise<StoredDocument> {
+  async #merge(storage: OpenStorage, isFirst?: true): Promise<StoredDocument> {
     const { id, context } = this.options
     const { writeAhead } = context
     const { copy, scope } = this
     const { store } = storage
+    const claimed = isFirst && (await copy.tabs?.claim(storage))
     const remains = await writeAhead?.updatesLeftBehind?.(scope, id)
     const loaded = await loadReplica(storage, { id, context: { scope, writeAhead } })
     // Do not `await` below this point: an edit made in the meantime would be missed.
     const before = copy.state
+    const { found } = loaded
+    // Reusing an actor keeps version vectors short.
+    const claim = isFirst && !copy.tabs && found?.epoch === storage.epoch ? ([found.actor, 0] as const) : claimed
     const cause =
       this.#stored?.store !== store ? 'moved' : loaded.generation > this.#stored.generation ? 'replaced' : 'diverged'
     const { state, updates, parked, waiting, settled } = mergeStored(copy, this.#parked, loaded, {
@@ -197,7 +148,7 @@ export class Persistence<S extends FieldSpecs> {
     this.leftBehind = waiting ? 'waiting' : undefined
     this.log.restart()
     copy.attach(this.log, scope)
-    this.hear(loaded.found, loaded.parked)
+    this.hear(found, loaded.parked)
     for (const update of updates) this.log.receive(update, undefined)
     void this.#parked.park(parked)
     this.#report(state)

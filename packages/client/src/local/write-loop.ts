@@ -1,13 +1,9 @@
 /** Runs one round of storage work at a time, and repeats a failed round until it succeeds or is given up. */
 import { storageWaitMs, type Timing } from './retry.ts'
 
-interface WriteLoopOptions extends Timing {
-  /** Does everything that is outstanding. */
-  readonly round: () => Promise<void>
-  /** Whether local edits would be lost without another round. */
-  readonly hasEdits: () => boolean
+export interface WriteContext extends Timing {
   /** Called when a round fails, and with undefined once that is resolved. */
-  readonly onError: (error: unknown) => void
+  readonly onStorageError: (error: unknown) => void
 }
 
 export class WriteLoop {
@@ -18,11 +14,17 @@ export class WriteLoop {
   running: Promise<void> | undefined
   /** Ends the pause after a failure. */
   wake: (() => void) | undefined
-  readonly #options: WriteLoopOptions
+  readonly #context: WriteContext
+  /** Does everything that is outstanding. */
+  readonly #round: () => Promise<void>
+  /** Whether local edits would be lost without another round. */
+  readonly #hasEdits: () => boolean
   readonly #waiting: (() => void)[] = []
 
-  constructor(options: WriteLoopOptions) {
-    this.#options = options
+  constructor(context: WriteContext, round: () => Promise<void>, hasEdits: () => boolean) {
+    this.#context = context
+    this.#round = round
+    this.#hasEdits = hasEdits
   }
 
   /** Resolves when a round that began after this call has succeeded. */
@@ -39,14 +41,14 @@ export class WriteLoop {
   }
 
   async #run(): Promise<void> {
-    const { round, hasEdits, onError } = this.#options
+    const { onStorageError: onError } = this.#context
     // Wait a microtask, so that changes made synchronously are written in one commit.
     await Promise.resolve()
     while (this.#waiting.length > 0) {
       const { length } = this.#waiting
       const isLast = this.state === 'abandoned'
       try {
-        await round()
+        await this.#round()
         for (const resolve of this.#waiting.splice(0, length)) resolve()
         if (this.failures > 0) onError(undefined)
         this.failures = 0
@@ -54,7 +56,7 @@ export class WriteLoop {
         this.failures += 1
         onError(error)
         if (isLast) break
-        if (this.state !== 'open' && !hasEdits()) {
+        if (this.state !== 'open' && !this.#hasEdits()) {
           onError(undefined)
           break
         }
@@ -65,7 +67,7 @@ export class WriteLoop {
   }
 
   #pause(): Promise<void> {
-    const { host, limits } = this.#options
+    const { host, limits } = this.#context
     return new Promise((resolve) => {
       const cancel = host.setTimer(storageWaitMs(limits, this.failures - 1), resolve)
       this.wake = () => {

@@ -152,7 +152,7 @@ export class Ledger<S extends FieldSpecs> {
   }
 
   repeat(changes: readonly LocalChange[], parts: readonly Uint8Array[]): Repeated | undefined {
-    if (this.isEmpty || changes.length === 0 || this.#copy.isEntering) return undefined
+    if (this.isEmpty || changes.length === 0 || this.#copy.logged !== this.#copy.state) return undefined
     try {
       return repeatUnwritten(this.#copy, { journal: this.#currentJournal(), content: this.#content, changes, parts })
     } catch (error) {
@@ -229,7 +229,7 @@ export class Ledger<S extends FieldSpecs> {
 
   /** Ends the subscription first, so that nothing is refused or offered while the content or another tab is busy. */
   #removeLater({ update, ...rest }: Removal): void {
-    const { state, log } = this.#copy
+    const { state, log, tabs } = this.#copy
     const removal = { ...rest, ...(update && { update: new Uint8Array(update) }) }
     state.position = (state.remote ?? state).position
     this.#parts.subscription.leave(state)
@@ -241,12 +241,7 @@ export class Ledger<S extends FieldSpecs> {
       if (removal.lost.every((change) => pending.has(change))) this.#removeNow(removal)
       else this.#parts.subscription.begin(state)
     }
-    const exclusively = (task: () => void): void => {
-      if (log && this.#context.tabs) {
-        log.tasks.push(task)
-        void log.write()
-      } else task()
-    }
+    const exclusively = (task: () => void): void => (log && tabs ? tabs.schedule(task) : task())
     if (this.#content) this.#content.prepare(remove, exclusively)
     else exclusively(remove)
   }

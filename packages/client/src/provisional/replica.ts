@@ -165,7 +165,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   /** Whether the state is loaded and written, so that it may be changed or replaced. */
   get #isSteady(): boolean {
-    return !this.#ledger.isClosed && !this.#copy.isEntering && this.#copy.state.remote !== undefined
+    return !this.#ledger.isClosed && this.#copy.logged === this.#copy.state && this.#copy.state.remote !== undefined
   }
 
   get #isExchanging(): boolean {

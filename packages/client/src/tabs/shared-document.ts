@@ -1,12 +1,19 @@
 /** Connects the replicas that have one document open. They exchange its content only through the stored log. */
 import type { ActorId, FieldSpecs } from '@joinery/core'
+import { ClientError } from '@joinery/http-client/common'
 import type { AuthorName } from '@joinery/sync'
-import type { TabChannel } from '../client/storage-provider.ts'
-import type { DocumentTabs, Persistence } from '../local/persistence.ts'
+import type { OpenStorage, TabChannel } from '../client/storage-provider.ts'
+import type { Claim, DocumentTabs } from '../local/document-tabs.ts'
+import { loadRecord } from '../local/load.ts'
+import type { Persistence } from '../local/persistence.ts'
+import { actorsOf } from '../local/records.ts'
 import type { ReadOn, StoredDocument } from '../local/stored-document.ts'
 import { type Bus, logLock } from './bus.ts'
 import { DevicePresence } from './presence.ts'
 import { collect, readOn } from './read-on.ts'
+
+/** A write takes milliseconds, so a tab that keeps the lock this long is paused, for example by `confirm()`. */
+const BLOCKED_MS = 5_000
 
 interface Message {
   /** The sender's first actor, which stays locked for as long as the sender is open. */
@@ -46,6 +53,9 @@ class SharedDocument<S extends FieldSpecs> implements DocumentTabs {
   readonly #held: (() => void)[]
   readonly #presence: DevicePresence
   readonly #channel: TabChannel<Message>
+  readonly #tasks: (() => void)[] = []
+  /** Whether the current round has changed the stored document. */
+  #hasWritten: (() => boolean) | undefined
   #toldAuthors: readonly AuthorName[] | undefined
   /** The number of closed tabs whose edits have not been looked for. */
   #departures = 0
@@ -56,13 +66,29 @@ class SharedDocument<S extends FieldSpecs> implements DocumentTabs {
     this.#self = self
     this.#held = held
     this.#name = logLock(member.scope, member.options.id)
-    this.#presence = new DevicePresence(self, member.events.present, () => this.#post())
+    this.#presence = new DevicePresence(
+      self,
+      (state) => member.copy.present(state),
+      () => this.#post(),
+    )
     this.#channel = bus.channel<Message>(this.#name, (message) => this.#hear(message))
     this.#post()
   }
 
-  lock(): Promise<() => void> {
-    return this.#bus.hold(this.#name)
+  async exclusively(work: () => Promise<void>): Promise<void> {
+    const { host, onStorageError } = this.#member.options.context
+    let endWait = host.setTimer(BLOCKED_MS, () => {
+      endWait = () => onStorageError(undefined)
+      onStorageError(new ClientError('CLIENT_STORAGE_LOCKED', 'waiting for another tab to finish writing'))
+    })
+    const release = await this.#bus.hold(this.#name).finally(() => endWait())
+    try {
+      await work()
+    } finally {
+      if (this.#hasWritten?.()) this.#post({ hasWritten: true })
+      this.#hasWritten = undefined
+      release()
+    }
   }
 
   readonly readOn: ReadOn = async (stored, record, head) => {
@@ -73,22 +99,43 @@ class SharedDocument<S extends FieldSpecs> implements DocumentTabs {
     return true
   }
 
-  announcer(stored: StoredDocument): () => void {
+  beforeWrite(stored: StoredDocument): void {
     const { record, version } = stored
     const { copy, log } = this.#member
     const authors = copy.authors.all
     if (authors !== this.#toldAuthors) this.#post({ authors })
     this.#toldAuthors = authors
-    return () => {
-      if (record !== stored.record || version !== stored.version || log.loop.failures) this.#post({ hasWritten: true })
-    }
+    this.#hasWritten = () => record !== stored.record || version !== stored.version || log.loop.failures > 0
+    for (const task of this.#tasks.splice(0)) task()
+  }
+
+  schedule(task: () => void): void {
+    this.#tasks.push(task)
+    void this.#member.log.write()
   }
 
   present(state: Uint8Array): void {
     this.#presence.set(state)
   }
 
-  async claim(actor: ActorId): Promise<boolean> {
+  async claim({ store, epoch: current }: OpenStorage): Promise<Claim | undefined> {
+    const { scope, options } = this.#member
+    for (const { actor, epoch } of actorsOf(await loadRecord(store, scope, options.id))) {
+      if (!epoch?.startsWith(current)) continue
+      const suffix = epoch.slice(current.length)
+      const last = suffix ? options.context.writeAhead?.endOfBurst?.(scope, options.id, actor, suffix) : 0
+      if (last !== undefined && (await this.#lockActor(actor))) return [actor, last]
+    }
+    return undefined
+  }
+
+  enter(): void {
+    this.#lockActor(this.#member.copy.state.actor.id).catch(() => {
+      // The client was closed, and makes no further edits.
+    })
+  }
+
+  async #lockActor(actor: ActorId): Promise<boolean> {
     const release = await this.#bus.hold(`actor/${actor}`, { ifAvailable: true })
     if (this.#held.length === 0) release?.()
     else if (release) this.#held.push(release)

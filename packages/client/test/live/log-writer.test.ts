@@ -31,28 +31,27 @@ async function openLog(store: Store, { limits, host = fakeHost(), onError }: Wri
   const head = await store.head(documentKey('acme', 'doc', generation))
   const stored = new StoredDocument(store, 'acme', 'doc', { found, generation, head, parts: [] })
   const source = {
-    actor,
-    incarnation: head?.incarnation ?? 'one',
+    actor: { id: actor },
+    doc: { incarnation: head?.incarnation ?? 'one' },
     pending: [] as LocalChange[],
     text: '',
+  }
+  const copy = {
+    state: source,
+    drawName: () => 'name',
     snapshot: () => ({ change: Buffer.from(source.text), attributes: '' }),
-    written(changes: readonly LocalChange[]) {
+    written(_: unknown, changes: readonly LocalChange[]) {
       for (const change of changes) change.state = 'written'
     },
   }
-  const writer: LogWriter = new LogWriter({
-    host,
-    limits: { ...defaultLiveLimits, ...limits },
-    source: () => source,
-    drawName: () => 'name',
-    async exclusively(write) {
-      await stored.catchUp()
-      await write(stored, 'epoch')
-    },
-    onError: (error) => {
-      errors.push(error)
-      onError?.(error)
-    },
+  const onStorageError = (error: unknown): void => {
+    errors.push(error)
+    onError?.(error)
+  }
+  const context = { host, limits: { ...defaultLiveLimits, ...limits }, onStorageError }
+  const writer = new LogWriter(context, copy, async (write) => {
+    await stored.catchUp()
+    await write(stored, 'epoch')
   })
   const changeOf = (text: string): LocalChange => ({
     ...{ bytes: Buffer.from(text), actor, first: 1, last: 1, timeMicros: 0, order: 0, restamped: false },
@@ -64,7 +63,7 @@ async function openLog(store: Store, { limits, host = fakeHost(), onError }: Wri
     return writer.write()
   }
   const replaceBy = (incarnation: string, texts: readonly string[], storedAtMs: number): Promise<void> => {
-    source.incarnation = incarnation
+    source.doc.incarnation = incarnation
     source.pending = texts.map(changeOf)
     writer.mark({ storedAtMs })
     writer.restart({ base: [], pending: [...source.pending], position: undefined, parked: [parked], onWritten() {} })

@@ -2,6 +2,7 @@
 import { defineSchema, orSet } from '@joinery/core'
 import { type DocumentKey, StoreError } from '@joinery/sync'
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { fakeHost } from '../../../http-client/test/support/fake-host.ts'
 import { startPeople } from '../../../server/test/live/people.ts'
 import type { DocOf } from '../../src/index.ts'
 import { newOrigin, type Origin, type TabOptions } from './origin.ts'
@@ -178,4 +179,26 @@ it('shares the edits of a tab that gets its storage late', async () => {
   const other = origin.openTab().open('doc', schema)
   await other.ready
   expect(other.toJSON()).toEqual({ tags: ['early'] })
+})
+
+it('reports a tab that stops in the middle of a write, until it continues', async () => {
+  const store = origin.store()
+  const { commit } = store
+  let resume: (() => void) | undefined
+  store.commit = (written) =>
+    new Promise<void>((resolve) => {
+      resume = resolve
+    }).then(() => commit(written))
+  const paused = await openDoc({ openStore: async () => store })
+  const host = fakeHost()
+  const tab = origin.openTab({ host })
+  const doc = tab.open('doc', schema)
+  await doc.ready
+  paused.change((root) => root.tags.add('a'))
+  await until(() => resume !== undefined)
+  doc.change((root) => root.tags.add('b'))
+  await until(() => host.advance(1_000).then(() => tab.status.lastError?.code === 'CLIENT_STORAGE_LOCKED'))
+  resume?.()
+  await doc.durable()
+  expect([tagsOf(doc), tab.status.lastError?.code === 'CLIENT_STORAGE_LOCKED']).toEqual(['a,b', false])
 })

@@ -165,6 +165,8 @@ it('keeps one actor over many visits, whether or not they end during a burst', a
   let { doc } = await start()
   for (let visit = 0; visit < visits; visit += 1) {
     await until(() => doc.status.connection === 'live')
+    // Some visits last long enough for the log to be compacted.
+    if (visit % 10 === 9) await doc.saved().then(() => doc.durable())
     while (visit % 4 === 0 && !(await isInBurst())) {
       push(doc, '')
       await until(() => doc.status.pending === 0)
