@@ -10,9 +10,10 @@ const budgets = [
   { page: 'text, storage, tabs', bundler: 'esbuild', first: 100_450, all: 111_100 },
   { page: 'text, storage, tabs', bundler: 'Vite', first: 98_650, all: 109_000 },
   { page: 'text, storage, tabs', bundler: 'webpack', first: 107_450, all: 118_150 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_950, all: 117_300 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 65_150, all: 115_500 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_550, all: 121_850 },
+  { page: 'text, storage, tabs, presence, lite', bundler: 'esbuild', first: 73_600, all: 73_600 },
+  { page: 'text, storage, tabs, presence, lite', bundler: 'Vite', first: 73_601, all: 73_601 },
+  { page: 'text, storage, tabs, presence, lite', bundler: 'webpack', first: 73_602, all: 73_602 },
+  { page: 'records, storage, tabs, undo, lite', bundler: 'esbuild', first: 90_000, all: 90_000 },
 ]
 
 /** The README's page: one file, including the code that could load later. */

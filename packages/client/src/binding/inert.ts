@@ -1,5 +1,7 @@
 /** A placeholder document for server-side rendering: empty, not ready and not connected. */
-import { type FieldSpecs, type Schema, SchemaDoc } from '@joinery/core'
+
+import type { FieldSpecs, Schema } from '@joinery/core'
+import { BareDoc } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
 import { ClientError } from '@joinery/http-client/common'
 import type { ClientStatus } from '../client/types.ts'
@@ -54,7 +56,7 @@ function refuse(): never {
 }
 
 function makeInert<S extends FieldSpecs>(schema: Schema<S>): OpenDoc<S> {
-  const { root } = new SchemaDoc<S>({ schema, actor: newActor('server'), incarnation: 'inert' })
+  const { root } = new BareDoc<S>({ schema, actor: newActor('server'), incarnation: 'inert' })
   return {
     id: '',
     ready: endless,

@@ -6,7 +6,8 @@
  *     open.subscribe(() => render(open.items))
  */
 
-import { type Container, type FieldSpecs, HybridClock, type Schema, SchemaDoc } from '@joinery/core'
+import { type Container, type FieldSpecs, HybridClock, type Schema } from '@joinery/core'
+import { BareDoc } from '@joinery/core/internal'
 import { facadeOf, unproxied } from '@joinery/http-client/internal'
 import type { ListQuery, PlainValue } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
@@ -84,6 +85,6 @@ function emptyValues<S extends FieldSpecs>(
   { drawActorId }: Pick<ClientContext, 'drawActorId'>,
 ): Readonly<Record<string, PlainValue>> {
   const actor = { id: drawActorId(), clock: new HybridClock(() => 0) }
-  const { root } = new SchemaDoc<S>({ schema, actor, incarnation: 'empty' })
+  const { root } = new BareDoc<S>({ schema, actor, incarnation: 'empty' })
   return Object.fromEntries(fields.map((name) => [name, (root[name] as Container).toJSON() as PlainValue]))
 }
