@@ -7,17 +7,17 @@ import { report } from './size/report.mjs'
 
 const budgets = [
   { page: 'text, no storage', bundler: 'esbuild', first: 79_500, all: 90_100 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 100_450, all: 111_100 },
-  { page: 'text, storage, tabs', bundler: 'Vite', first: 98_650, all: 109_000 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 107_450, all: 118_150 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 89_700, all: 104_900 },
+  { page: 'text, storage, tabs', bundler: 'Vite', first: 88_300, all: 103_000 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 96_900, all: 111_900 },
   { page: 'text, storage, tabs, presence, lite', bundler: 'esbuild', first: 73_600, all: 73_600 },
-  { page: 'text, storage, tabs, presence, lite', bundler: 'Vite', first: 73_601, all: 73_601 },
-  { page: 'text, storage, tabs, presence, lite', bundler: 'webpack', first: 73_602, all: 73_602 },
+  { page: 'text, storage, tabs, presence, lite', bundler: 'Vite', first: 71_800, all: 71_800 },
+  { page: 'text, storage, tabs, presence, lite', bundler: 'webpack', first: 79_300, all: 79_300 },
   { page: 'records, storage, tabs, undo, lite', bundler: 'esbuild', first: 90_000, all: 90_000 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 139_950
+const TYPICAL_LIMIT_BYTES = 136_100
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'

@@ -2,8 +2,8 @@
 
 import type { FieldSpecs, Schema } from '@joinery/core'
 import { BareDoc } from '@joinery/core/internal'
-import { newActor } from '@joinery/core/system'
 import { ClientError } from '@joinery/http-client/common'
+import { drawActor } from '../client/host.ts'
 import type { ClientStatus } from '../client/types.ts'
 import type { DocPresence, TypedPresence } from '../document/presence-types.ts'
 import type { DocStatus, OpenDoc } from '../document/types.ts'
@@ -56,7 +56,7 @@ function refuse(): never {
 }
 
 function makeInert<S extends FieldSpecs>(schema: Schema<S>): OpenDoc<S> {
-  const { root } = new BareDoc<S>({ schema, actor: newActor('server'), incarnation: 'inert' })
+  const { root } = new BareDoc<S>({ schema, actor: drawActor('server', Date.now), incarnation: 'inert' })
   return {
     id: '',
     ready: endless,

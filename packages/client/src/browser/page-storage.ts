@@ -50,8 +50,8 @@ interface StorageParts {
 }
 
 /**
- * Stores documents in IndexedDB, like `browserStorage` of `joinery/client/browser`, with less code. It commits each edit
- * before sending it, and cannot import the data of Joinery 0.3 and earlier. If the browser has only such data,
+ * Stores documents in IndexedDB, like `browserStorage` of `joinery/client/browser`, with less code. It commits each
+ * edit before sending it, and cannot import the data of Joinery 0.3 and earlier. If the browser has only such data,
  * documents fail with `CLIENT_STORAGE`.
  */
 export function pageStorage(options: BrowserStorageOptions): StorageProvider {

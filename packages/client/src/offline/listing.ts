@@ -69,7 +69,7 @@ export class Listings {
   }
 }
 
-/** Uses HTTP where a live list is missing or refused. Returns a partial listing if that is refused too. Throws other errors. */
+/** Uses HTTP where a live list is missing or refused. If that is refused too, the listing is partial. */
 async function listDocuments(
   context: ClientContext,
   settings: Settings,

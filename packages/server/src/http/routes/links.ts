@@ -17,7 +17,7 @@ export const LINK_PATH = '/v1/sync/frames'
 const FRAMES = 'application/octet-stream'
 /** The placeholder tenant charged for requests on connections that have not completed the handshake. */
 const NOBODY = ''
-/** A browser's tabs share six HTTP/1.1 connections. A device's further polls are short, so that they cannot block all. */
+/** Tabs share six HTTP/1.1 connections. A device's further polls are short, so as not to block them all. */
 const LONG_POLLS_MAX = 4
 const SHORT_POLL_MS = 500
 
