@@ -91,6 +91,8 @@ export interface ReplicaOptions<S extends FieldSpecs> {
     /** Throws a `CoreError` to keep a copy that has never been synced from merging with the server's. */
     beforeMerge(there: Pick<BareDoc, 'incarnation' | 'known'>, pending: readonly LocalChange[]): void
   }
+  /** Set if edits depend on each other in ways that the document does not show, as encrypted ones do. */
+  readonly isOpaque?: true
   /** The document's type name on the server. */
   readonly type: string
   readonly context: ClientContext

@@ -439,6 +439,12 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   async #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal): Promise<unknown> {
     // It takes the schema to describe edits to the user.
     if (this.#options.schemaless) return this.#ask(state, refusal)
+    if (refusal.code === 'forked' && !this.#options.isOpaque) {
+      await this.#recovery?.unfork(refusal).catch(() => {
+        // All edits are parked instead, which the application is told.
+      })
+      if (state !== this.state || this.#closed) return
+    }
     const isLost = refusal.code === 'incarnation_mismatch' && state.synced && !this.#subscription.isSuperseded
     const parked = [...(isLost ? this.#parked.takeCopy() : []), ...this.#parked.take(refusal)]
     state.refusal = refusal

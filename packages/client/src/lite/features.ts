@@ -10,7 +10,7 @@ import { Migrator } from '../migrations/migrator.ts'
 import { outbox as outboxHooks } from '../outbox/feature.ts'
 import { presence as presenceHooks } from '../presence/presence.ts'
 import { recoveryWith } from '../recovery/recovery.ts'
-import { discard, retryFirst } from '../recovery/settle.ts'
+import { discard, retryFirst, unfork } from '../recovery/settle.ts'
 import { removalWith } from '../removal/removal.ts'
 import { renewal as renewalHooks } from '../renewal/renewal.ts'
 import { seeds as seedsHooks } from '../seeds/seeds.ts'
@@ -55,7 +55,7 @@ export const outbox: Feature = { feature: 'outbox', hooks: () => outboxHooks }
  */
 export const recovery: Feature = {
   feature: 'recovery',
-  hooks: () => recoveryWith(async () => ({ discard, retryFirst })),
+  hooks: () => recoveryWith(async () => ({ discard, retryFirst, unfork })),
 }
 
 /** Provides `client.delete` and `client.forget`, and removes documents from the device after long disuse. */

@@ -50,7 +50,7 @@ const entryOf = ({ bytes }: LocalChange): NewEntry => ({ change: bytes, attribut
 export class LogWriter {
   readonly loop: WriteLoop
   /** The stored facts, and those that are about to be stored. */
-  record: DocFacts = {}
+  record: Partial<DocRecord> = {}
   replacement: Replacement | undefined
   /** Appended to the actor's epoch while it may have sent changes that the log lacks, so that nobody reuses it. */
   epochSuffix = ''

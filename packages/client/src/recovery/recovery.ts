@@ -8,12 +8,13 @@ import { settleTools } from './settle-tools.ts'
 export function recoveryWith(load: () => Promise<typeof import('./settle.ts')>): ClientFeature {
   return {
     restorer: (copy, session) => new ServerRecovery(copy, session),
-    recovery: (parts, { clock }) => {
+    recovery: (parts, context) => {
       const refused = { ...parts, tools: settleTools }
       return {
-        ...retimer(parts, clock),
+        ...retimer(parts, context.clock),
         retryFirst: async (id) => (await load()).retryFirst(refused, id),
         discard: async (id) => (await load()).discard(refused, id),
+        unfork: async (refusal) => (await load()).unfork(refused, context, refusal),
         onRefusal: () =>
           void load().catch(() => {
             // Ignore errors in this prefetch: `retryFirst` and `discard` load again and report failures.

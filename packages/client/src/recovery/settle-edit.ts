@@ -64,6 +64,16 @@ export function withEditFirst<S extends FieldSpecs>(
   return { ...state, pending: state.pending.map((each, i) => (i === seed.length ? { ...each, order } : each)) }
 }
 
+/** Returns the state with only these pending edits, or undefined if one of them needs the others. */
+export function withOnly<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  kept: ReadonlySet<LocalChange>,
+  tools: SettleTools,
+): RebuiltState<S> | undefined {
+  const result = rebased(copy, tools, [stepsOf(tools.splitSeed(copy.state.pending)[1], (edit) => kept.has(edit))])
+  return result?.incomplete.length === 0 ? result.state : undefined
+}
+
 function ownIn<S extends FieldSpecs>({ state }: LocalCopy<S>, { replicaOf }: SettleTools) {
   return ({ actor }: LocalChange): boolean => replicaOf(actor) === replicaOf(state.actor.id)
 }

@@ -2,9 +2,11 @@
 
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/internal/errors'
+import type { SessionRefusal } from '@joinery/sync'
+import type { ClientContext } from '../client/context.ts'
 import type { ReplicaParts } from '../document/replica-hooks.ts'
 import { discard as discardWith, placeOf } from '../refusals/discard.ts'
-import { withEditFirst, withoutEdit } from './settle-edit.ts'
+import { withEditFirst, withOnly, withoutEdit } from './settle-edit.ts'
 import type { SettleTools } from './settle-tools.ts'
 
 interface Refused<S extends FieldSpecs> extends ReplicaParts<S> {
@@ -30,4 +32,32 @@ export async function retryFirst<S extends FieldSpecs>(refused: Refused<S>, id: 
   onStatus()
   await Promise.all([replaced, copy.waiters.until(first?.order)])
   return true
+}
+
+/**
+ * Pending edits that were imported or copied fork when their original storage rewrites them. Parks those, and repeats
+ * the edits that only this storage has.
+ */
+export async function unfork<S extends FieldSpecs>(
+  { copy, parked, subscription, tools }: Refused<S>,
+  context: ClientContext,
+  refusal: SessionRefusal,
+): Promise<void> {
+  const { state } = copy
+  const storage = await context.storage()
+  if (!storage || state !== copy.state || state.remote?.refusal !== refusal) return
+  const { former = [] } = copy.log?.record ?? {}
+  const own = [copy.log?.record, ...former].filter((each) => each?.epoch?.startsWith(storage.epoch))
+  const kept = state.pending.filter(
+    ({ actor }) => actor === state.actor.id || own.some((each) => each?.actor === actor),
+  )
+  const rebuilt = kept[0] && kept[0] !== state.pending[0] && withOnly(copy, new Set(kept), tools)
+  if (!rebuilt) return
+  const edits = parked.take(refusal)
+  const repeated = kept.flatMap((edit) => parked.remove(tools.editIdOf(edit)))
+  await subscription.replace({
+    ...rebuilt,
+    position: undefined,
+    parked: edits.filter((edit) => !repeated.includes(edit)),
+  })
 }

@@ -1,6 +1,7 @@
 // Integration test: starts servers for many scenarios.
 /** A guest who may comment, and not touch cards: what was permitted stays when the rest is discarded. */
 import { defineSchema, list, lww, orMap, pnCounter, struct, text } from '@joinery/core'
+import { migrate } from '@joinery/storage/archive'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { seededRandom } from '@joinery/testing'
 import { afterEach, beforeEach, expect, it } from 'vitest'
@@ -389,3 +390,33 @@ it('edits of several tabs that follow one another', async () => {
   await until(() => docs.every((doc) => namesOf(doc)[0] === 'one' && doc.root.comments.length === 2), 'in both tabs')
   await origin.close()
 })
+
+it.each(['open', 'offline'])(
+  'a copied storage that is %s keeps its own edits when the original discards',
+  async (how) => {
+    const medium = memoryMedium()
+    const first = await offlineGuest(medium)
+    first.change(({ cards }) => cards.move(1, 0))
+    first.change(({ notes }) => notes.insert(0, 'a'))
+    await clients.pop()?.close()
+    const [from, to] = [memoryStore({ medium }), memoryStore()]
+    await migrate({ from, to, nowMs: 0 })
+    for (const { name, value } of await from.values('client/')) await to.setValue(name, value)
+    await from.close()
+    const copy = client(line.url, 'guest', { storage: to }).open(first.id, schema)
+    await copy.ready
+    copy.change(({ notes }) => notes.insert(1, 'b'))
+    if (how === 'open') await online(copy)
+    const original = await opened('guest', url, medium)
+    await until(() => original.status.refused > 0)
+    await original.refused.discard()
+    await original.saved()
+    line.restore()
+    await until(() => copy.status.pending === 0 && copy.status.connection === 'live')
+    for (const doc of [copy, witness]) await expect.poll(() => [...`${doc.root.notes}`].sort()).toEqual(['a', 'b'])
+    expect([namesOf(copy), copy.refused.list.map(({ code }) => code)]).toEqual([
+      ['one', 'two'],
+      ['forked', 'behind'],
+    ])
+  },
+)

@@ -81,6 +81,7 @@ export class Bridge<S extends FieldSpecs> {
       ...options,
       content: this.unconfirmed,
       schema: carrierSchema,
+      isOpaque: true,
       type: 'doc',
       types: undefined,
       seed: undefined,
