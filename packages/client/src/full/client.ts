@@ -13,7 +13,7 @@ import { narrowReads } from '../binding/narrow-reads.ts'
 import type { Client, ClientOptions } from '../client/types.ts'
 import { historyWith } from '../history/history.ts'
 import { migrationsWith } from '../migrations/migrations.ts'
-import { outbox } from '../outbox/feature.ts'
+import { outboxOf } from '../outbox/outbox.ts'
 import { presence } from '../presence/presence.ts'
 import { removalWith } from '../removal/removal.ts'
 import { renewal } from '../renewal/renewal.ts'
@@ -39,7 +39,7 @@ export function createClient(options: ClientOptions): Client {
     seeds,
     historyWith(readHistory),
     removalWith(deleteDocument),
-    outbox,
+    { start: outboxOf },
     recovery,
     renewal,
     { shortBundles },

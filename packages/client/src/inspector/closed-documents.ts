@@ -2,7 +2,7 @@
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { Documents } from '../document/documents.ts'
-import { unsent } from '../outbox/feature.ts'
+import { unsent } from '../outbox/stored-edits.ts'
 import { type Row, rowsOf } from './rows.ts'
 
 export class ClosedDocuments {

@@ -7,7 +7,7 @@ import type { ClientFeature } from '../client/parts.ts'
 import { historyWith } from '../history/history.ts'
 import { migrationsWith } from '../migrations/migrations.ts'
 import { Migrator } from '../migrations/migrator.ts'
-import { outbox as outboxHooks } from '../outbox/feature.ts'
+import { outboxOf } from '../outbox/outbox.ts'
 import { presence as presenceHooks } from '../presence/presence.ts'
 import { recoveryWith } from '../recovery/recovery.ts'
 import { discard, retryFirst, unfork } from '../recovery/settle.ts'
@@ -47,7 +47,7 @@ export const migrations: Feature = {
 export const history: Feature = { feature: 'history', hooks: () => historyWith(readHistory) }
 
 /** Sends the stored edits of closed documents, counts them in `client.status`, and provides `client.unsent`. */
-export const outbox: Feature = { feature: 'outbox', hooks: () => outboxHooks }
+export const outbox: Feature = { feature: 'outbox', hooks: () => ({ start: outboxOf }) }
 
 /**
  * Discards and retries refused edits one by one, corrects edits that were made under a wrong clock, and returns

@@ -7,7 +7,7 @@ import { connectWaitMs } from '../local/retry.ts'
 import { usableStorage } from '../local/storage-error.ts'
 import { Background } from './background.ts'
 import { type Delivery, deliver, type Outcome } from './deliver.ts'
-import { readEdits, type StoredEdits, unsentIn } from './stored-edits.ts'
+import { readEdits, type StoredEdits, unsent, unsentIn } from './stored-edits.ts'
 
 export interface Entry extends StoredEdits, Pick<Delivery, 'options'> {
   /** How the last attempt has ended. Undefined if the next one is due. */
@@ -53,6 +53,7 @@ export class Outbox {
     this.background = new Background(documents)
     const cancel = (id: string) => this.background.cancel(id)
     parts.attach({
+      unsent,
       beforeUse: cancel,
       onConnection: () => this.#connect(),
       status: () => this.#count(),

@@ -6,11 +6,13 @@ import { refuse } from '@joinery/http-client/common'
 import { ROOT_FIELD } from '@joinery/sync'
 import { readConsistently, readLog } from '@joinery/sync/internal/device'
 import type { ClientContext } from '../client/context.ts'
+import type { ClientParts } from '../client/parts.ts'
 import type { OpenStorage } from '../client/storage-provider.ts'
 import { isPending, loadReplica } from '../local/load.ts'
 import { countEdits, countForPeople, localChange, nameOf } from '../local/pending-changes.ts'
 import { allParkedPrefix, documentOf, recordPrefix } from '../local/record-listing.ts'
 import { documentKey, leftName, readRecord } from '../local/records.ts'
+import { storageError } from '../local/storage-error.ts'
 import { isMadeBy, isOfNode } from '../local/unsent.ts'
 
 export interface StoredEdits {
@@ -78,4 +80,13 @@ export async function readEdits(context: ClientContext, id: string): Promise<Sto
   // Edits on top of another device's provisional changes may have to be repeated, which takes the schema.
   const type = own.length < unique.length ? undefined : (found?.type ?? (isDoc() ? 'doc' : undefined))
   return { pending: countForPeople(own), changes: countEdits(own), parked: parked.length, type }
+}
+
+/** Implements `client.unsent`. */
+export async function unsent({ context, connections, documents }: ClientParts): Promise<readonly string[]> {
+  const storage = await context.storage()
+  // Wait for the server to confirm who is signed in, since unsent edits are listed per user.
+  if (context.person && context.user === undefined) await connections.firstAttempt
+  const found = storage ? await unsentIn(storage, context).catch((error) => Promise.reject(storageError(error))) : []
+  return found.filter((id) => !documents.isOpen(id))
 }

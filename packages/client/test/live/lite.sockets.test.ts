@@ -1,8 +1,10 @@
 /** The centre of the client by itself, and with one feature at a time. */
+
 import { defineMigration, defineSchema, defineSeed, lww, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
-import { beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
+import { handleOf } from '../../src/binding/handles.ts'
 import type { Client } from '../../src/index.ts'
 import * as lite from '../../src/lite.ts'
 import { openSocket } from '../../src/node.ts'
@@ -77,6 +79,33 @@ it('keeps refused edits with their reason, and discards them only together', asy
   await doc.saved()
   expect(await onServer()).toBe('kept!')
 })
+
+it('asks for `recovery` even if only one edit is refused, so that its absence shows in the first test', async () => {
+  const doc = await typed(small(), 'kept')
+  await doc.saved()
+  doc.change(({ locked }) => locked.set('no'))
+  await until(() => doc.status.refused === 1)
+  await expect(doc.refused.discard()).rejects.toThrow('`recovery`')
+})
+
+it.each([
+  { features: [], isKept: true },
+  { features: [lite.outbox], isKept: false },
+])(
+  'keeps a released document with unsent edits open, or warns, without `outbox` ($isKept)',
+  async ({ features, isKept }) => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+    onTestFinished(() => warn.mockRestore())
+    const device = small(features, { ...disconnected, storage: memoryStore() })
+    const edited = handleOf(device, 'doc', schema, {})
+    await (await typed(device, 'a')).close()
+    const unedited = handleOf(device, 'other', schema, {})
+    await until(() => unedited.isClosed)
+    expect([edited.isClosed, device.status.pending]).toEqual([!isKept, 1])
+    await (await typed(device, 'a', 'closed')).close()
+    expect(warn.mock.calls.join().includes('`outbox`')).toBe(isKept)
+  },
+)
 
 it('discards one refused edit with `recovery`', async () => {
   const doc = await refused([lite.recovery])
