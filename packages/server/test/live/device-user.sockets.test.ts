@@ -65,9 +65,8 @@ describe('another person on the same storage', () => {
     const hers = again.open('plan', schema)
     await expect.poll(() => hers.status.connection).toBe('live')
     await expect.poll(() => hers.toJSON().items).toHaveLength(3)
-    expect(await again.unsent()).toEqual(['diary'])
+    await expect.poll(() => again.unsent()).toEqual([])
     await hers.saved()
-    await again.open('diary', schema).saved()
     expect((await at.call('backend', 'GET', 'docs/diary')).json.value).toEqual({ items: ['dear diary'] })
     const wrote = async (who: string) =>
       (await at.call('backend', 'GET', `people/user%3A${who}`)).json.documents.map(({ id }: { id: string }) => id)
