@@ -1,5 +1,5 @@
 /** The interfaces that a platform implements to store documents and, in browsers, to coordinate tabs. */
-import type { ChangeNote, FieldSpecs, JsonValue, Seed } from '@joinery/core'
+import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
@@ -91,7 +91,12 @@ export interface Tabs {
   /** Waits for a lock that all tabs share. Returns a function that releases it. */
   lock?(name: string): Promise<() => void>
   /** @deprecated Not called: each tab has an ordinary replica. */
-  replica<S extends FieldSpecs>(options: unknown): DocReplica<S>
+  replica<S extends FieldSpecs>(options: unknown): TabReplica<S>
+}
+
+/** The released result type of `Tabs.replica`. */
+export interface TabReplica<S extends FieldSpecs> extends DocReplica<S> {
+  readonly doc: SchemaDoc<S, JsonValue>
 }
 
 /** `seen` once this device has received the server's copy or learned there is none; `refused` if access is denied. */

@@ -2,7 +2,7 @@
 import type { FieldSpecs } from '@joinery/core'
 import { type Store, StoreError } from '@joinery/sync'
 import type { ReplicaOptions } from '../client/context.ts'
-import type { StorageProvider } from '../client/storage-provider.ts'
+import type { StorageProvider, TabReplica } from '../client/storage-provider.ts'
 import type { JoinableTabs } from '../local/persistence.ts'
 import type { Bus } from './bus.ts'
 import { watchTabs } from './left-edits.ts'
@@ -18,7 +18,7 @@ export function sharedStorage(bus: Bus, openStore: () => Promise<Store>): Storag
     close: () => bus.close(),
     shareSocket: (open) => open,
     replica: <S extends FieldSpecs>(options: unknown) =>
-      (options as ReplicaOptions<S>).context.replica(options as ReplicaOptions<S>),
+      (options as ReplicaOptions<S>).context.replica(options as ReplicaOptions<S>) as TabReplica<S>,
   }
   return { open: () => orNothing(openStore()), tabs }
 }
