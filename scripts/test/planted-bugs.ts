@@ -100,13 +100,13 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: "'begin-again'",
   },
   'edit-outlives-its-document': {
-    file: `${client}/document/replica.ts`,
-    find: ', ...this.#parked.take(refusal)',
+    file: `${client}/refusals/reactions.ts`,
+    find: ', ...parked.take(refusal)',
     replace: '',
   },
   'restored-server-has-another-document': {
-    file: `${client}/document/replica.ts`,
-    find: '!this.#subscription.isSuperseded',
+    file: `${client}/refusals/reactions.ts`,
+    find: '!subscription.isSuperseded',
     replace: 'false',
   },
   'restore-loses-a-revocation': {
