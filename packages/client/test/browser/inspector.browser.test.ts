@@ -84,17 +84,17 @@ test('shows live values as text, and keeps the focus while they change', async (
 })
 
 test.each(['lazy', 'eager'] as const)('takes all tabs of a %s client offline, also later ones', async (kind) => {
-  const { remote, open, tab: leader } = await setUp(kind)
-  const follower = await open()
-  await follower.shows('board live')
-  await follower.offline.check()
-  await leader.shows('CLIENT_OFFLINE switched offline in the inspector')
-  await follower.type('My ')
+  const { remote, open, tab: first } = await setUp(kind)
+  const second = await open()
+  await second.shows('board live')
+  await second.offline.check()
+  await first.shows('CLIENT_OFFLINE switched offline in the inspector')
+  await second.type('My ')
   remote.change(({ title }) => title.insert(4, ' B'))
   await remote.saved()
-  for (const tab of [leader, follower]) await tab.shows('board offline, 1 unsent')
-  expect(await follower.app.evaluate(({ doc }) => doc.history().catch(({ code }) => code))).toBe('CLIENT_OFFLINE')
-  for (const { page } of [leader, follower]) await page.close()
+  for (const tab of [first, second]) await tab.shows('board offline, 1 unsent')
+  expect(await second.app.evaluate(({ doc }) => doc.history().catch(({ code }) => code))).toBe('CLIENT_OFFLINE')
+  for (const { page } of [first, second]) await page.close()
 
   const later = await open()
   // A second attempt to connect shows that the first one failed.

@@ -188,7 +188,7 @@ class History {
 
   async #owner() {
     await this.#laptop.setOnline(true)
-    // If the leading tab has just closed, the status is stale until a request has been answered.
+    // The status can be stale until a request has been answered.
     const { carrier } = bridgeOf(this.#laptop.tab.doc)
     carrier.change((root) => root['joinery:revision'].increment())
     await carrier.saved()

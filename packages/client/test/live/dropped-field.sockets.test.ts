@@ -63,15 +63,15 @@ it('describes and discards a refused edit', async () => {
   expect(doc.toJSON()).toEqual({ notes: 'a' })
 })
 
-it('hands the document over to another tab', async () => {
+it('keeps syncing after the first tab has closed', async () => {
   const { old, url } = await serveSnapshot()
   const origin = newOrigin()
   onTestFinished(() => origin.close())
-  const leader = origin.openTab({ url })
-  await leader.open('doc', schema).loaded
+  const first = origin.openTab({ url })
+  await first.open('doc', schema).loaded
   const doc = origin.openTab({ url }).open('doc', schema)
   await doc.loaded
-  await leader.close()
+  await first.close()
   doc.change(({ notes }) => notes.append('b'))
   await expect.poll(() => old.toJSON()).toEqual({ notes: 'ab', votes: 3 })
 })
