@@ -2,8 +2,8 @@
 
 import type { ActorId, FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
-import type { Host } from '@joinery/http-client/common'
-import type { DocumentRequestOptions, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
+import type { ClientError, Host } from '@joinery/http-client/common'
+import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { Peers, SyncSession } from '@joinery/sync'
 import type { EventFrame } from '@joinery/sync/internal'
 import type { Turn } from '../connection/device-user.ts'
@@ -26,6 +26,8 @@ export interface ContentCipher {
 
 /** What features tell each other. */
 export interface ContextHooks {
+  /** Keeps the client from connecting and from sending requests, with this error. */
+  readonly offline?: ClientError
   /** Returns undefined for a plain document. */
   contentCipher?(id: string): ContentCipher | undefined
   /** Set if documents take changes of other devices that the server has not stored. */
@@ -36,8 +38,18 @@ export interface ContextHooks {
 export type Session = Pick<SyncSession, 'online' | 'welcome' | 'storeId' | 'add' | 'unfollow' | 'retry' | 'send'> &
   Partial<Pick<SyncSession, 'isParked'>>
 
+/** Who the client is to the server, on its connections and in requests. */
+export interface Identity {
+  /** The `auth` option. If it is a function, it is wrapped to retry calls that time out. */
+  readonly auth: ClientOptions['auth']
+  /** The most recently used API key or token. */
+  key: string
+  /** The client's `user` option, or else the user that the server last reported on the first connection. */
+  readonly subject: string | undefined
+}
+
 export interface ClientContext
-  extends Pick<ClientOptions, 'tenant' | 'nodeId' | 'user' | 'randomBytes' | 'undoGrouping'> {
+  extends Pick<ClientOptions, 'url' | 'fetch' | 'tenant' | 'nodeId' | 'user' | 'randomBytes' | 'undoGrouping'> {
   readonly features: Iterable<ContextHooks>
   readonly turn: Turn
   /** The storage scope for this tenant and the current user. */
@@ -53,8 +65,7 @@ export interface ClientContext
   readonly host: Host
   readonly limits: LiveLimits
   readonly clock: Pick<ServerClock, 'isKnown' | 'firstOffsetMs' | 'nowMs' | 'observe'>
-  /** Sends an HTTP request. */
-  readonly request: <A>(send: (options: DocumentRequestOptions) => Promise<A>) => Promise<A>
+  readonly identity: Identity
   /** Generates a new, globally unique actor id. */
   readonly drawActorId: () => ActorId
   /** Resolves to the open storage, or to undefined if the client has none. */

@@ -6,7 +6,6 @@ import type { Listed } from '@joinery/sync'
 import { textBytesMax } from '@joinery/sync/internal/device'
 import { Connections } from '../connection/connections.ts'
 import { DeviceUser } from '../connection/device-user.ts'
-import { request } from '../connection/request.ts'
 import { ServerClock } from '../connection/server-clock.ts'
 import { Documents } from '../document/documents.ts'
 import { Replica } from '../document/replica.ts'
@@ -101,7 +100,11 @@ export class LiveClient implements Client, ClientParts {
     for (const feature of features) feature.start?.(this)
   }
 
-  #contextOf(options: Parameters<typeof request>[1], user: DeviceUser, clock: ServerClock): ClientContext {
+  #contextOf(
+    options: ClientOptions & Pick<ClientContext, 'host' | 'limits'>,
+    user: DeviceUser,
+    clock: ServerClock,
+  ): ClientContext {
     const { connections, features } = this
     const storage = this.#storage
     const { name: storageName, tabs, writeAhead, shelf } = storage.provider ?? {}
@@ -126,7 +129,7 @@ export class LiveClient implements Client, ClientParts {
       session: connections.first.session,
       sessionAfter: (full) => connections.after(full),
       replica: (each) => hookOf(features, 'wrapReplica')?.(each, open) ?? open(each),
-      request: (send) => request(send, options, connections),
+      identity: connections,
       drawActorId: () => drawActor(options.nodeId, clock.nowMs, options.randomBytes).id,
       storage: () => storage.opened,
       onStorageError: (error) => {

@@ -4,14 +4,13 @@ import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'
 import { credentialBytesMax, type Scheduler, type SyncSession, textBytesMax } from '@joinery/sync'
 import { connectWebSocket, type OpenWebSocket, type WebSocketConnection } from '@joinery/transport/websocket'
+import type { ContextHooks } from '../client/context.ts'
 import { hookOf } from '../client/features.ts'
 import type { LiveLimits } from '../client/limits.ts'
 import type { AskKey } from '../client/types.ts'
 import { connectWaitMs } from '../local/retry.ts'
 
-export interface ConnectionHooks {
-  /** Keeps the client from connecting and from sending requests, with this error. */
-  readonly offline?: ClientError
+export interface ConnectionHooks extends Pick<ContextHooks, 'offline'> {
   /** Called when a session has begun. The result is called when it ends. */
   onSession?(options: ConnectionOptions, reconnect: () => void): (() => void) | undefined
 }

@@ -2,7 +2,7 @@
 import type { Host } from '@joinery/http-client/common'
 import { type Listed, type Scheduler, SyncSession } from '@joinery/sync'
 import type { OpenWebSocket } from '@joinery/transport/websocket'
-import type { Session } from '../client/context.ts'
+import type { Identity, Session } from '../client/context.ts'
 import type { LiveLimits } from '../client/limits.ts'
 import type { TabChannel, Tabs } from '../client/storage-provider.ts'
 import type { ClientOptions } from '../client/types.ts'
@@ -35,7 +35,7 @@ interface Line {
   readonly connection: Connection
 }
 
-export class Connections {
+export class Connections implements Identity {
   readonly #options: ConnectionsOptions
   readonly lines: Line[] = []
   /** Tells the other tabs that the server is reachable, and who has signed in if that has changed. */
@@ -43,15 +43,12 @@ export class Connections {
   #attempted: (() => void) | undefined
   readonly first: Line
   readonly credentials: Credentials
-  /** The `auth` option. If it is a function, it is wrapped to retry calls that time out. */
   readonly auth: ClientOptions['auth']
   /** Resolves when the first attempt to connect has succeeded or failed, or the client is closed. */
   readonly firstAttempt: Promise<void> = new Promise((resolve) => {
     this.#attempted = resolve
   })
-  /** The most recently used API key or token. */
   key = ''
-  /** The client's `user` option, or else the user that the server last reported on the first connection. */
   subject: string | undefined
 
   constructor(options: ConnectionsOptions) {

@@ -10,6 +10,7 @@ import type { Client } from '../client/types.ts'
 import type { Turn } from '../connection/device-user.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import { migrateDocument, recovery } from '../full/on-demand.ts'
+import { withCredentials } from '../requests/with-credentials.ts'
 import { browserDeviceKey } from './browser-device-key.ts'
 import { carrierSchema } from './content/carrier.ts'
 import { carrierMigration } from './document/migrate.ts'
@@ -101,7 +102,7 @@ export class ClientEncryption {
     const { limits } = context
     const { isEncrypted } = this
     const migrate = (id: string, change: Uint8Array) =>
-      context.request((options) => migrateDocument(id, change, options))
+      withCredentials(context, (options) => migrateDocument(id, change, options))
     Object.assign(limits, { presenceBytesMax: limits.presenceBytesMax - SIGNAL_OVERHEAD_BYTES })
     attach(recovery)
     attach({

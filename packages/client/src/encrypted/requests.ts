@@ -3,6 +3,7 @@ import { ClientError } from '@joinery/http-client/common'
 import type { WireRequest } from '@joinery/http-client/internal'
 import { send } from '@joinery/http-client/internal/send'
 import type { ClientContext } from '../client/context.ts'
+import { withCredentials } from '../requests/with-credentials.ts'
 
 const CONFLICTS_MAX = 20
 
@@ -13,7 +14,7 @@ export function request<Answer>(
   body?: object,
 ): Promise<Answer> {
   const wire = { method, path, ...(body && { body: JSON.stringify(body) }) }
-  return context.request((options) => send(wire, options)) as Promise<Answer>
+  return withCredentials(context, (options) => send(wire, options)) as Promise<Answer>
 }
 
 /** Repeats an append to a log if another device was faster. */

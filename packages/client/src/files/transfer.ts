@@ -6,6 +6,7 @@ import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import type { ClientParts } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { loadLater } from '../full/load-later.ts'
+import { withCredentials } from '../requests/with-credentials.ts'
 import type { FileLimits } from './limits.ts'
 import { PartSize } from './part-size.ts'
 
@@ -73,7 +74,7 @@ export class Transfer {
     const { partTimeoutMs } = this.#limits
     const startedMs = host.nowMs()
     try {
-      const answer = await this.#parts.context.request((options) => {
+      const answer = await withCredentials(this.#parts.context, (options) => {
         // Check the token's user: `auth` may return a new user's token before the previous session has ended.
         if (subjectOf(options.apiKey) !== this.#sessionSubject()) {
           throw new ClientError('CLIENT_OFFLINE', 'another user is signing in')

@@ -2,6 +2,7 @@
 import type { HistoryPage, HistoryQuery, readHistory } from '@joinery/http-client/document-requests'
 import { type ClientContext, contentCipherOf } from '../client/context.ts'
 import type { ClientFeature } from '../client/parts.ts'
+import { withCredentials } from '../requests/with-credentials.ts'
 
 export function historyWith(read: typeof readHistory): ClientFeature {
   return { handle: ({ id, context }) => ({ history: (query) => historyOf(context, id, query, read) }) }
@@ -13,6 +14,6 @@ export function historyOf(
   query: HistoryQuery,
   read: typeof readHistory,
 ): Promise<HistoryPage> {
-  const stored = (each: HistoryQuery) => context.request((options) => read(id, each, options))
+  const stored = (each: HistoryQuery) => withCredentials(context, (options) => read(id, each, options))
   return contentCipherOf(context, id)?.history(stored, query) ?? stored(query)
 }

@@ -13,6 +13,7 @@ import { contentCipherOf } from '../client/context.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { OpenDoc } from '../document/types.ts'
 import { send as sendRequest } from '../full/on-demand.ts'
+import { withCredentials } from '../requests/with-credentials.ts'
 
 /**
  * Returns a document's `toJSON()` value at an earlier version. To restore part of it, write that part in a new change.
@@ -137,7 +138,7 @@ function send<Answer>(doc: Document, wire: VersionsRequest): Promise<Answer> {
 }
 
 function request(doc: Document, wire: WireRequest): Promise<JsonObject> {
-  return partsOfDocument(doc).context.request((options) => sendRequest(wire, options))
+  return withCredentials(partsOfDocument(doc).context, (options) => sendRequest(wire, options))
 }
 
 function fromWire({ version, time, authors, name, namedAt, namedBy }: WireVersion): KeptVersion {

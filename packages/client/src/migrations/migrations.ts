@@ -10,6 +10,7 @@ import { mayWrite } from '../document/access.ts'
 import type { MigrationStatus } from '../document/handle-part.ts'
 import { showsOnlySeed } from '../local/replica-state.ts'
 import { connectWaitMs } from '../local/retry.ts'
+import { withCredentials } from '../requests/with-credentials.ts'
 import type { Migrator, MigratorOptions, MigratorTools } from './migrator.ts'
 
 /** Maximum migration suffixes in an incarnation id. All but the last are kept only for older releases. */
@@ -34,7 +35,7 @@ export function migrationsWith(code: LoadMigrator, send: typeof migrateDocument)
       let state: MigrationState | undefined
       const submit = async (change: Uint8Array): Promise<void> => {
         const stored = (await contentCipherOf(context, id)?.migration(change)) ?? change
-        await context.request((options) => send(id, stored, options))
+        await withCredentials(context, (options) => send(id, stored, options))
       }
       const start = (): void => {
         if (!migrations) return

@@ -3,6 +3,7 @@ import { ClientError } from '@joinery/http-client/common'
 import { send } from '@joinery/http-client/internal/send'
 import { supports } from '@joinery/sync/internal'
 import type { ClientContext } from '../client/context.ts'
+import { withCredentials } from '../requests/with-credentials.ts'
 import type { Catalog, Entry, Revision } from './catalog.ts'
 import { type Listed, LiveRevisions } from './revisions.ts'
 import { increment } from './score.ts'
@@ -103,7 +104,7 @@ async function* documentsOf(context: ClientContext, prefix: string): AsyncGenera
   let limit = `&limit=${PAGE_SIZE}`
   const read = async (after = ''): Promise<Page> => {
     const path = `/docs?prefix=${encodeURIComponent(prefix)}${limit}${after}`
-    return (await context.request((options) => send({ method: 'GET', path }, options))) as unknown as Page
+    return (await withCredentials(context, (options) => send({ method: 'GET', path }, options))) as unknown as Page
   }
   let page = await read().catch((error: unknown) => {
     if (problemOf(error)?.status !== 400) throw error

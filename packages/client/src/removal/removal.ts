@@ -4,6 +4,7 @@ import { ofPresentPerson } from '../client/context.ts'
 import type { ClientFeature, ClientParts } from '../client/parts.ts'
 import type { ForgetOptions } from '../client/types.ts'
 import { storageError } from '../local/storage-error.ts'
+import { withCredentials } from '../requests/with-credentials.ts'
 import { forgetDocument, idleDocuments } from './forget.ts'
 
 export function removalWith(send: typeof deleteDocument): ClientFeature {
@@ -14,7 +15,7 @@ export function removalWith(send: typeof deleteDocument): ClientFeature {
       }),
     forget,
     async delete({ context, documents }, id) {
-      await context.request((options) => send(id, options))
+      await withCredentials(context, (options) => send(id, options))
       documents.removed.emit(id, true)
     },
   }

@@ -175,7 +175,7 @@ export class SyncSession implements DocumentSession {
   connected(link: Link): void {
     this.#state = { phase: 'connecting', link }
     this.#goodbye = undefined
-    // Start the watch before sending `hello`, because a connection shared between tabs may respond immediately.
+    // Start the watch before sending `hello`, because a link within the process may respond immediately.
     this.#awaitWelcome(link)
     this.#hello()
   }

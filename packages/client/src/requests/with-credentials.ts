@@ -1,19 +1,16 @@
 /** Sends the HTTP requests of a client's features with its credentials. */
 import { ClientError, type Fetch, systemFetch } from '@joinery/http-client/common'
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
+import type { ClientContext } from '../client/context.ts'
 import { hookOf } from '../client/features.ts'
-import type { ClientOptions } from '../client/types.ts'
-import type { Connections, ConnectionsOptions } from './connections.ts'
 
 /** Calls `send` with the server URL and the current credential. If that is rejected, retries once with a new one. */
-export async function request<A>(
+export async function withCredentials<A>(
+  { url, tenant, nodeId, host, limits, features, identity, fetch = systemFetch }: ClientContext,
   send: (options: DocumentRequestOptions) => Promise<A>,
-  options: ClientOptions & Pick<ConnectionsOptions, 'host' | 'limits' | 'features'>,
-  connections: Connections,
 ): Promise<A> {
-  const { url, tenant, nodeId, host, limits, fetch = systemFetch } = options
-  const { subject, auth } = connections
-  const offline = hookOf(options.features, 'offline')
+  const { subject, auth } = identity
+  const offline = hookOf(features, 'offline')
   if (offline) throw offline
   const attempt = (): Promise<A> =>
     send({
@@ -23,7 +20,7 @@ export async function request<A>(
       host,
       // `send` may load code first, during which a new client gets its key.
       get apiKey() {
-        return connections.key || undefined
+        return identity.key || undefined
       },
       fetch: subject ? onlyAs(subject, fetch) : fetch,
       requestTimeoutMs: limits.deleteTimeoutMs,
@@ -34,7 +31,7 @@ export async function request<A>(
     // If the key was rejected, retry with a new one: it may have expired since the connection was opened.
     const isRefused = error instanceof ClientError && error.problem?.code === 'UNAUTHENTICATED'
     if (!isRefused || typeof auth !== 'function') throw error
-    connections.key = await auth()
+    identity.key = await auth()
     return attempt()
   }
 }
