@@ -35,7 +35,5 @@ export interface Recovery {
 
 export interface ReplicaHooks extends SubscriptionHooks {
   recovery?<S extends FieldSpecs>(parts: ReplicaParts<S>, context: ClientContext): Recovery
-  /** Discards refused edits if there is no `recovery`. */
-  discard?<S extends FieldSpecs>(parts: ReplicaParts<S>, id?: string): Promise<void>
   extend?<S extends FieldSpecs>(options: ReplicaOptions<S>, parts: ReplicaParts<S>): ReplicaExtension
 }

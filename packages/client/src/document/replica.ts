@@ -25,7 +25,6 @@ import { LocalCopy } from '../local/local-copy.ts'
 
 export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #options: ReplicaOptions<S>
-  readonly #features: Iterable<ReplicaHooks>
   readonly #copy: LocalCopy<S>
   readonly #parked: ParkedEdits<S>
   readonly #subscription: Subscription<S>
@@ -40,7 +39,6 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   constructor(options: ReplicaOptions<S>, features: Iterable<ReplicaHooks>) {
     this.#options = options
-    this.#features = features
     this.#copy = new LocalCopy(options)
     this.#parked = new ParkedEdits(this.#copy)
     this.#subscription = new Subscription(options, this.#copy, {
@@ -203,7 +201,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   async discard(id?: string): Promise<void> {
     await this.loaded
-    return this.recovery?.discard(id) ?? hookOf(this.#features, 'discard')?.(this.#parts, id)
+    return this.recovery?.discard(id) ?? missing('recovery')
   }
 
   async close(): Promise<void> {

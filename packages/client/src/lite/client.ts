@@ -1,11 +1,8 @@
 import { refuse } from '@joinery/http-client/common'
-import { hookOf, missing } from '../client/features.ts'
+import { hookOf } from '../client/features.ts'
 import { LiveClient } from '../client/live-client.ts'
 import type { ClientFeature } from '../client/parts.ts'
 import type { Client, ClientOptions } from '../client/types.ts'
-import { editIdOf, splitSeed } from '../local/pending-changes.ts'
-import { discard } from '../refusals/discard.ts'
-import { storedState } from '../refusals/rebuild.ts'
 import type { Feature } from './features.ts'
 
 /** Options of `createClient` from `@joinery/client/lite`. */
@@ -14,18 +11,12 @@ export interface LiteClientOptions extends ClientOptions {
   readonly features?: readonly Feature[]
 }
 
-/** What a client does in place of `outbox` and `recovery`. */
-const fallbacks: ClientFeature = {
+const warnWithoutOutbox: ClientFeature = {
   start(parts) {
     parts.documents.ended.add(({ id }, isWaiting) => {
       if (!isWaiting || parts.closed || hookOf(parts.features, 'unsent')) return
       console.warn(`Joinery: "${id}" was closed with unsent edits, which wait until it is opened: add \`outbox\``)
     })
-  },
-  discard(parts, id) {
-    // Refused edits can be discarded only together, since the others would have to be rebased.
-    const withoutEdit = () => missing('recovery')
-    return discard({ ...parts, tools: { editIdOf, splitSeed, storedState }, withoutEdit }, id)
   },
 }
 
@@ -37,5 +28,5 @@ export function createClient(options: LiteClientOptions): Client {
   const hooks = [...new Set(options.features)].map(
     (feature) => feature?.hooks?.() ?? refuse('CLIENT_ARGUMENT', 'import the `features` from joinery/client/lite'),
   )
-  return new LiveClient(options, [...hooks, fallbacks]).facade
+  return new LiveClient(options, [...hooks, warnWithoutOutbox]).facade
 }

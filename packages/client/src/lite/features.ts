@@ -50,7 +50,7 @@ export const history: Feature = { feature: 'history', hooks: () => historyWith(r
 export const outbox: Feature = { feature: 'outbox', hooks: () => ({ start: outboxOf }) }
 
 /**
- * Discards and retries refused edits one by one, corrects edits that were made under a wrong clock, and returns
+ * Discards refused edits or retries them one by one, corrects edits that were made under a wrong clock, and returns
  * documents to a server that has lost them.
  */
 export const recovery: Feature = {

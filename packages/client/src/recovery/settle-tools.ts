@@ -2,8 +2,9 @@
  * Functions that `settle.ts` shares with the main bundle. It is loaded on demand, so it receives them as arguments
  * instead of importing them (see "Code that loads on demand" in docs/architecture.md).
  */
-import { CoreError, openChange, replicaOf } from '@joinery/core'
+import { CoreError, type FieldSpecs, openChange, replicaOf } from '@joinery/core'
 import { anchoringIn, writtenFields } from '@joinery/core/internal'
+import type { ReplicaParts } from '../document/replica-hooks.ts'
 import { editIdOf, localChange, splitSeed } from '../local/pending-changes.ts'
 import { storedVersion } from '../local/replica-state.ts'
 import { storedState } from '../refusals/rebuild.ts'
@@ -21,6 +22,11 @@ export interface SettleTools {
   readonly storedState: typeof storedState
   readonly storedVersion: typeof storedVersion
   readonly writtenFields: typeof writtenFields
+}
+
+/** A replica with refused edits. */
+export interface Refused<S extends FieldSpecs> extends ReplicaParts<S> {
+  readonly tools: SettleTools
 }
 
 export const settleTools: SettleTools = {

@@ -4,18 +4,11 @@ import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/internal/errors'
 import type { SessionRefusal } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
-import type { ReplicaParts } from '../document/replica-hooks.ts'
-import { discard as discardWith, placeOf } from '../refusals/discard.ts'
-import { withEditFirst, withOnly, withoutEdit } from './settle-edit.ts'
-import type { SettleTools } from './settle-tools.ts'
+import { discard, placeOf } from './discard.ts'
+import { withEditFirst, withOnly } from './settle-edit.ts'
+import type { Refused } from './settle-tools.ts'
 
-interface Refused<S extends FieldSpecs> extends ReplicaParts<S> {
-  readonly tools: SettleTools
-}
-
-export function discard<S extends FieldSpecs>(refused: Refused<S>, which?: string): Promise<void> {
-  return discardWith({ ...refused, withoutEdit: (index) => withoutEdit(refused.copy, index, refused.tools) }, which)
-}
+export { discard }
 
 /**
  * Sends one edit ahead of the others and resolves once the server has stored it. Returns false if the edit is already

@@ -67,25 +67,13 @@ async function refused(features: lite.Feature[]) {
   return doc
 }
 
-it('keeps refused edits with their reason, and discards them only together', async () => {
+it('keeps refused edits with their reason, and names the feature that discards them', async () => {
   const doc = await refused([])
-  await expect(doc.refused.discard()).rejects.toThrow('`recovery`')
+  for (const which of [undefined, 'all']) await expect(doc.refused.discard(which)).rejects.toThrow('`recovery`')
   expect(doc.refused.list).toMatchObject([
     { code: 'permission_denied', message: expect.stringContaining('locked'), patches: [{ path: ['locked'] }] },
     { code: 'behind' },
   ])
-  await doc.refused.discard('all')
-  doc.change(({ body }) => body.insert(4, '!'))
-  await doc.saved()
-  expect(await onServer()).toBe('kept!')
-})
-
-it('asks for `recovery` even if only one edit is refused, so that its absence shows in the first test', async () => {
-  const doc = await typed(small(), 'kept')
-  await doc.saved()
-  doc.change(({ locked }) => locked.set('no'))
-  await until(() => doc.status.refused === 1)
-  await expect(doc.refused.discard()).rejects.toThrow('`recovery`')
 })
 
 it.each([

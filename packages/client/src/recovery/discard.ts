@@ -1,21 +1,10 @@
-/** Discards refused edits. It has few imports, because `@joinery/client` loads it on demand. */
+/** Discards refused edits. */
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/internal/errors'
 import type { SessionRefusal } from '@joinery/sync'
-import type { ReplicaParts } from '../document/replica-hooks.ts'
-import type { editIdOf, splitSeed } from '../local/pending-changes.ts'
 import type { RebuiltState } from '../local/replica-state.ts'
-import type { storedState } from './rebuild.ts'
-
-interface Refused<S extends FieldSpecs> extends ReplicaParts<S> {
-  readonly tools: {
-    readonly editIdOf: typeof editIdOf
-    readonly splitSeed: typeof splitSeed
-    readonly storedState: typeof storedState
-  }
-  /** Returns the state without one of several pending edits, or undefined if the history is too short. */
-  withoutEdit(index: number): RebuiltState<S> | undefined
-}
+import { withoutEdit } from './settle-edit.ts'
+import type { Refused } from './settle-tools.ts'
 
 /** @param which an edit's id, or `all`. Defaults to all parked edits and the first refused pending one. */
 export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: string): Promise<void> {
@@ -36,14 +25,14 @@ export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?:
 }
 
 function tryWithout<S extends FieldSpecs>(
-  { copy, tools, withoutEdit }: Refused<S>,
+  { copy, tools }: Refused<S>,
   index: number,
   id: string | undefined,
 ): RebuiltState<S> | undefined {
   // If the document itself is refused, so are all its edits.
   const isWhole = !copy.state.remote?.followable || copy.access?.role === 'none'
   if (id === 'all' || (id === undefined && isWhole)) return tools.storedState(copy)
-  return withoutEdit(index)
+  return withoutEdit(copy, index, tools)
 }
 
 function parkOthers<S extends FieldSpecs>(
