@@ -1,5 +1,4 @@
 import type { StorageProvider } from '../client/storage-provider.ts'
-import { openAnchored } from './earlier/anchor.ts'
 import { followEarlier } from './earlier/follow.ts'
 import { type BrowserStorageOptions, storageWith } from './page-storage.ts'
 import { pageWriteAhead } from './page-write-ahead.ts'
@@ -12,5 +11,5 @@ import { pageWriteAhead } from './page-write-ahead.ts'
  * Locks only one tab works; documents in other tabs fail with `CLIENT_STORAGE_LOCKED`.
  */
 export function browserStorage(options: BrowserStorageOptions): StorageProvider {
-  return storageWith(options, { openStore: openAnchored, upgrade: followEarlier, writeAhead: pageWriteAhead })
+  return storageWith(options, { upgrade: followEarlier, writeAhead: pageWriteAhead })
 }

@@ -3,7 +3,6 @@ import { refuse } from '@joinery/http-client/common'
 import type { IndexedDbStoreOptions } from '@joinery/storage/indexeddb'
 import { ANSWER_MS_MAX, withTimeout } from '@joinery/storage/indexeddb/timeout'
 import { hasValues } from '@joinery/storage/internal/indexeddb-existing'
-import { openPageStore, type PageStore } from '@joinery/storage/internal/page-store'
 import { type Store, StoreError } from '@joinery/sync'
 import type { StorageProvider } from '../client/storage-provider.ts'
 import { NODES_PREFIX } from '../local/records.ts'
@@ -12,6 +11,7 @@ import { whenPutAside } from '../tabs/page-locks.ts'
 import { orNothing, sharedStorage } from '../tabs/shared-storage.ts'
 import { tabShelf } from '../tabs/tab-shelf.ts'
 import { tabsPlatform } from '../tabs/tabs-platform.ts'
+import { openAnchored } from './anchor.ts'
 import { keysIn, localTexts, localWriteAhead } from './local-write-ahead.ts'
 import { becomeSoleTab } from './sole-tab.ts'
 
@@ -43,7 +43,6 @@ export interface StoreInPage extends Page {
 
 /** What distinguishes `browserStorage` from `pageStorage`. */
 interface StorageParts {
-  openStore(options: BrowserStorageOptions, page: Page): Promise<PageStore>
   /** Deals with the data of earlier releases. It must succeed once before the store is used. */
   upgrade(page: StoreInPage): Promise<void>
   writeAhead(...args: Parameters<typeof localWriteAhead>): StorageProvider['writeAhead']
@@ -55,7 +54,7 @@ interface StorageParts {
  * documents fail with `CLIENT_STORAGE`.
  */
 export function pageStorage(options: BrowserStorageOptions): StorageProvider {
-  return storageWith(options, { openStore: openPageStore, upgrade: refuseEarlierData, writeAhead: localWriteAhead })
+  return storageWith(options, { upgrade: refuseEarlierData, writeAhead: localWriteAhead })
 }
 
 async function refuseEarlierData(page: Page): Promise<void> {
@@ -68,10 +67,7 @@ export async function hasEarlierData({ name, factory, answerMsMax }: Page): Prom
   return !!(texts && keysIn(texts, `joinery-edits:${name}/[`)[0]) || withTimeout(answerMsMax, hasValues(factory, name))
 }
 
-export function storageWith(
-  options: BrowserStorageOptions,
-  { openStore, upgrade, writeAhead }: StorageParts,
-): StorageProvider {
+export function storageWith(options: BrowserStorageOptions, { upgrade, writeAhead }: StorageParts): StorageProvider {
   const { name, platform, limits } = options
   const answerMsMax = limits?.answerMsMax ?? ANSWER_MS_MAX
   const shared = tabsPlatform(platform)
@@ -88,7 +84,7 @@ export function storageWith(
 
   async function open(): Promise<Store> {
     const around = { name, answerMsMax, shared, bus, factory: await requirePlatform() }
-    const opened = await openStore(options, around)
+    const opened = await openAnchored(options, around)
     const life = new AbortController()
     const close = () => opened.close().then(() => life.abort())
     const store = { ...opened, close } as Store

@@ -2,8 +2,8 @@
 import { defineSchema, list } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
-import { DamagedRecordError } from '@joinery/sync/internal/store'
-import { expect, test, vi } from 'vitest'
+import { DamagedRecordError, StoreError } from '@joinery/sync/internal/store'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { openReader } from '../../../storage/src/indexeddb/reader.ts'
 import { importEarlier } from '../../src/browser/earlier/import-earlier.ts'
 import { type ImportingPage, importTools as tools } from '../../src/browser/earlier/tools.ts'
@@ -11,6 +11,7 @@ import { type Client, createClient } from '../../src/index.ts'
 import { loadParked, loadRecord } from '../../src/local/load.ts'
 import { listName, parkedPrefix } from '../../src/local/records.ts'
 import { readStored } from '../../src/local/stored-log.ts'
+import { orNothing } from '../../src/tabs/shared-storage.ts'
 
 vi.mock('../../../storage/src/indexeddb/reader.ts', () => ({ openReader: vi.fn() }))
 
@@ -85,6 +86,18 @@ test('an import that ends at any write is completed by the next one', async () =
     await visit(store, forgetting)
     expect(await visit(store, shown)).toEqual([])
   }
+})
+
+test('without space for the import, the storage counts as unavailable until there is space', async () => {
+  const { earlier, store, reader, run } = device()
+  await visit(earlier, adding('a'))
+  vi.spyOn(store, 'commit').mockRejectedValueOnce(new StoreError('STORE_FULL', 'quota exceeded'))
+  const warn = vi.spyOn(console, 'warn').mockReturnValue()
+  onTestFinished(() => warn.mockRestore())
+  expect(await orNothing(run().then(() => store))).toBeUndefined()
+  expect([warn.mock.calls.length, reader.clear.mock.calls.length]).toEqual([1, 0])
+  await run()
+  expect(await visit(store, shown)).toEqual(['a'])
 })
 
 test('beside an open tab, only changes are read, and both sides keep their own actor', async () => {

@@ -135,6 +135,28 @@ describe('what a browser does to the storage', () => {
     expect(await stored('evicted')).toMatchObject({ items: ['sent', 'unsent', 'later'], visits: 3 })
   })
 
+  it.each([false, true])('an erasure is carried out at the next visit, and not again (lite: %s)', async (isLite) => {
+    const name = `erased-${isLite}`
+    const options = { url: line().url, nodeId: name, database: name, id: name }
+    line().cut()
+    const tab = await started(options)
+    await tab.edit(['before'])
+    await tab.close()
+    await tab.reload()
+    await tab.page.evaluate(
+      (database) => new Promise((resolve) => indexedDB.deleteDatabase(database).addEventListener('success', resolve)),
+      name,
+    )
+    expect(await tab.start({ ...options, isLite })).toBeUndefined()
+    expect(await tab.state()).toMatchObject({ items: [] })
+    await tab.edit(['after'])
+    await tab.close()
+    await tab.reload()
+    expect(await tab.start({ ...options, isLite: !isLite })).toBeUndefined()
+    expect(await tab.state()).toMatchObject({ items: ['after'], pending: 1 })
+    line().restore()
+  })
+
   it.each([
     ['a change', 'log'],
     ['a head', 'heads'],

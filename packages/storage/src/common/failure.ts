@@ -9,6 +9,6 @@ export function toStoreError(
   Refusal: typeof StoreError = StoreError,
 ): StoreError {
   if (error instanceof StoreError) return error
-  const message = error instanceof Error ? error.message : String(error)
+  const message = error instanceof Error ? error.message || error.name : String(error)
   return new Refusal(code, `${doing}: ${message}`, { cause: error })
 }

@@ -18,8 +18,6 @@ export function openExisting(factory: IDBFactory, name: string): Promise<IDBData
 
 /** Returns whether a database is a store with values, as every store is that a client has used. */
 export async function hasValues(factory: IDBFactory, name: string): Promise<boolean> {
-  // Firefox has had `databases` only since version 126.
-  if ((await factory.databases?.())?.every((each) => each.name !== name)) return false
   return !!(await readValues(factory, name, (values) => values.count()))
 }
 

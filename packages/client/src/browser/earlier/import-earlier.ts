@@ -14,7 +14,7 @@ type HeldLocks = () => Promise<readonly string[]>
 
 /** @param heldLocks lists the locks of earlier tabs. */
 export async function importEarlier(page: ImportingPage, heldLocks: HeldLocks): Promise<void> {
-  const { name, bus, shared } = page
+  const { name, bus, shared, tools } = page
   const release = await bus?.hold('import')
   try {
     if (!shared || (await heldLocks()).length > 0) return await importOnce(page, heldLocks, false)
@@ -22,6 +22,11 @@ export async function importEarlier(page: ImportingPage, heldLocks: HeldLocks): 
     await shared.locks.request(`joinery:${name}`, { ifAvailable: true }, (lock) =>
       importOnce(page, heldLocks, lock !== null),
     )
+  } catch (cause) {
+    if (!(cause instanceof tools.StoreError) || cause.code !== 'STORE_FULL') throw cause
+    // Refusing every document would stop an application that worked. With `STORE_IO`, the client works in memory.
+    console.warn('there is not enough space to import the data of an earlier release', cause)
+    throw new tools.StoreError('STORE_IO', cause.message, { cause })
   } finally {
     release?.()
   }

@@ -4,6 +4,7 @@
  */
 import { CoreError, isSeedActor, openChange } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
+import { StoreError } from '@joinery/sync'
 import { isPending, loadParked, loadRecord } from '../../local/load.ts'
 import {
   CLOCK_NAME,
@@ -30,6 +31,7 @@ export interface ImportTools {
   readonly CoreError: typeof CoreError
   readonly NODES_PREFIX: typeof NODES_PREFIX
   readonly NO_CONTACT: typeof NO_CONTACT
+  readonly StoreError: typeof StoreError
   readonly announceLeft: typeof announceLeft
   readonly changeOf: typeof changeOf
   readonly documentKey: typeof documentKey
@@ -62,6 +64,7 @@ export const importTools: ImportTools = {
   CoreError,
   NODES_PREFIX,
   NO_CONTACT,
+  StoreError,
   announceLeft,
   changeOf,
   documentKey,

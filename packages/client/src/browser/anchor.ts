@@ -1,11 +1,12 @@
 /**
  * Up to 0.3, an application could erase the storage with `indexedDB.deleteDatabase(name)`. To keep that working, the
- * database of that name remains as an anchor, and the page store is deleted with it.
+ * database of that name remains as an anchor, and the page store is deleted with it. Every page checks the anchor
+ * before it writes, so an erasure never takes what was written after it.
  */
 import { withTimeout } from '@joinery/storage/indexeddb/timeout'
 import { watchAnchor } from '@joinery/storage/internal/indexeddb-anchor'
 import { openPageStore, type PageStore, pageDatabaseName } from '@joinery/storage/internal/page-store'
-import type { BrowserStorageOptions, Page } from '../page-storage.ts'
+import type { BrowserStorageOptions, Page } from './page-storage.ts'
 
 const NAME = 'client/anchor'
 
