@@ -161,8 +161,7 @@ export class Subscription<S extends FieldSpecs> {
         ...(position && { position }),
       },
       {
-        // The other tabs of this device are not peers.
-        onPeers: (peers) => onPeers(context.tabs ? peers.filter(({ node }) => node !== context.nodeId) : peers),
+        onPeers: (peers) => onPeers(this.#copy.tabs?.withoutTabs(peers) ?? peers),
         onEvent,
         onAuthors: (authors) => this.#copy.authors.add(authors),
         onAccess: (access) => {

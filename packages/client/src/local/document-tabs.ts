@@ -1,4 +1,5 @@
 import type { ActorId } from '@joinery/core'
+import type { Peers } from '@joinery/sync'
 import type { OpenStorage } from '../client/storage-provider.ts'
 import type { ReadOn, StoredDocument } from './stored-document.ts'
 
@@ -18,6 +19,8 @@ export interface DocumentTabs {
   beforeWrite(stored: StoredDocument): void
   /** Runs a task at that point of the next round. */
   schedule(task: () => void): void
+  /** Marks the presence of the other tabs as absent, because they are not peers. */
+  withoutTabs(peers: Peers['peers']): Peers['peers']
   /** Sets this tab's presence. */
   present(state: Uint8Array): void
   close(): void

@@ -18,6 +18,8 @@ interface MergeOptions {
   readonly cause: 'moved' | 'replaced' | 'diverged'
   /** Defaults to the replica's actor. */
   readonly claim: Claim | undefined
+  /** Whether a subscription has caught up since the edits of closed pages were found. */
+  readonly hasWaited: boolean
   readonly node: string
   /** The server's updates that closed pages left behind. */
   readonly updates: readonly Uint8Array[]
@@ -38,7 +40,7 @@ export function mergeStored<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   refused: ParkedEdits<S>,
   loaded: LoadedReplica,
-  { cause, claim, node, updates: leftUpdates }: MergeOptions,
+  { cause, claim, hasWaited, node, updates: leftUpdates }: MergeOptions,
 ): Merged<S> {
   const { state: current } = copy
   // An unwritten replacement is void, but not the edits that were made before and after it.
@@ -91,7 +93,8 @@ export function mergeStored<S extends FieldSpecs>(
   const lost = new Set(failed.map(editIdOf))
   const orphans = failed.filter((edit) => !ownIds.has(editIdOf(edit)) && !isSeedActor(edit.actor))
   // Edits that are still without their dependencies after the server has sent everything will never get them.
-  const waiting = orphans.length > 0 && (cause !== 'diverged' || (current.remote?.state !== 'live' && !current.refusal))
+  const isFinal = hasWaited && cause === 'diverged' && (current.remote?.state === 'live' || current.refusal)
+  const waiting = orphans.length > 0 && !isFinal
   const described = () => [
     ...refused.describe(ORPHANED, logged),
     ...(later.length > 0 ? refused.describe(ORPHANED) : []),

@@ -31,8 +31,11 @@ export interface JoinableTabs extends Tabs {
 
 export class Persistence<S extends FieldSpecs> {
   readonly log: LogWriter
-  /** Edits of closed pages either wait for changes from the server, or are due to be merged in the next round. */
-  leftBehind: 'waiting' | 'due' | undefined
+  /**
+   * Edits of closed pages are merged in the round after they are `found`. If their dependencies are missing, they are
+   * `waiting` for a new subscription to catch up. Then they are `due` to be merged or parked.
+   */
+  leftBehind: 'found' | 'waiting' | 'due' | undefined
   readonly options: ReplicaOptions<S>
   readonly copy: LocalCopy<S>
   readonly #parked: ParkedEdits<S>
@@ -84,6 +87,10 @@ export class Persistence<S extends FieldSpecs> {
     void this.log.write()
   }
 
+  get #mustMerge(): boolean {
+    return this.leftBehind === 'found' || this.leftBehind === 'due'
+  }
+
   async #exclusively(work: () => Promise<void>): Promise<void> {
     const tabs: JoinableTabs | undefined = this.options.context.tabs
     this.copy.tabs ??= await tabs?.join?.(this)
@@ -97,7 +104,7 @@ export class Persistence<S extends FieldSpecs> {
     await write(stored, storage.epoch)
     await this.#cleanUp?.()
     this.#cleanUp = undefined
-    if (this.leftBehind === 'due') void this.log.write()
+    if (this.#mustMerge) void this.log.write()
   }
 
   /** Returns the cursor once it is at the end of the log, or undefined if the whole document has to be read. */
@@ -107,7 +114,7 @@ export class Persistence<S extends FieldSpecs> {
     // A failed write may have taken effect.
     const mayHaveGrown = this.copy.tabs || this.log.loop.failures > 0
     if (mayHaveGrown && !(await stored.catchUp(this.copy.tabs?.readOn))) return undefined
-    return this.leftBehind === 'due' && !this.log.replacement ? undefined : stored
+    return this.#mustMerge && !this.log.replacement ? undefined : stored
   }
 
   /** Takes note of the stored record, and of the parked edits if they have changed. */
@@ -140,6 +147,7 @@ export class Persistence<S extends FieldSpecs> {
     const { state, updates, parked, waiting, settled } = mergeStored(copy, this.#parked, loaded, {
       cause,
       claim,
+      hasWaited: this.leftBehind === 'due',
       node: context.nodeId,
       updates: [...loaded.importedUpdates, ...(remains?.updates ?? [])],
     })

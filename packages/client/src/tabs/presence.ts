@@ -1,7 +1,7 @@
 /** Makes the tabs of a device appear as one client: only the tab whose presence changed last publishes it. */
 import { isSame } from '../local/stored-document.ts'
 
-const ABSENT = new Uint8Array(0)
+export const ABSENT: Uint8Array = new Uint8Array(0)
 
 export class DevicePresence {
   /** The ranks of the other tabs. The highest rank wins, and 0 stands for no presence. */

@@ -44,7 +44,7 @@ export async function collect<S extends FieldSpecs>(member: Persistence<S>, stor
   const { id, context } = member.options
   const left = (await context.writeAhead?.leftBehind(scope, id))?.map((each) => localChange(each, 0, 'made')) ?? []
   const imported = await store.value(leftName(scope, id))
-  if (imported || left.some(({ actor, last }) => copy.state.doc.known(actor) < last)) member.leftBehind = 'due'
+  if (imported || left.some(({ actor, last }) => copy.state.doc.known(actor) < last)) member.leftBehind = 'found'
   else if (left.length > 0) void log.write().then(() => copy.dropWrittenAhead(left))
 }
 

@@ -1,7 +1,7 @@
 /** Connects the replicas that have one document open. They exchange its content only through the stored log. */
 import type { ActorId, FieldSpecs } from '@joinery/core'
 import { ClientError } from '@joinery/http-client/common'
-import type { AuthorName } from '@joinery/sync'
+import type { AuthorName, Peers } from '@joinery/sync'
 import type { OpenStorage, TabChannel } from '../client/storage-provider.ts'
 import type { Claim, DocumentTabs } from '../local/document-tabs.ts'
 import { loadRecord } from '../local/load.ts'
@@ -9,7 +9,7 @@ import type { Persistence } from '../local/persistence.ts'
 import { actorsOf } from '../local/records.ts'
 import type { ReadOn, StoredDocument } from '../local/stored-document.ts'
 import { type Bus, logLock } from './bus.ts'
-import { DevicePresence } from './presence.ts'
+import { ABSENT, DevicePresence } from './presence.ts'
 import { collect, readOn } from './read-on.ts'
 
 /** A write takes milliseconds, so a tab that keeps the lock this long is paused, for example by `confirm()`. */
@@ -112,6 +112,12 @@ class SharedDocument<S extends FieldSpecs> implements DocumentTabs {
   schedule(task: () => void): void {
     this.#tasks.push(task)
     void this.#member.log.write()
+  }
+
+  withoutTabs(peers: Peers['peers']): Peers['peers'] {
+    // Without other tabs, a peer with this node id is another user of the device, or has another storage.
+    if (this.#presence.others.size === 0) return peers
+    return peers.map((peer) => (peer.node === this.#member.options.context.nodeId ? { ...peer, state: ABSENT } : peer))
   }
 
   present(state: Uint8Array): void {

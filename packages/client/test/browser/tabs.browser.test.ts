@@ -168,7 +168,7 @@ describe('several tabs', () => {
     await one.present('in one')
     await two.present('in two')
     await until(() => [...doc.presence.others.values()].some(({ state }) => state === 'in two'), 'presence')
-    expect(doc.presence.others.size).toBe(1)
+    await expect.poll(() => doc.presence.others.size).toBe(1)
     for (const tab of [one, two]) await expect.poll(() => tab.others()).toEqual(['reading'])
     await two.leave()
     await until(

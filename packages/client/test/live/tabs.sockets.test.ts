@@ -77,6 +77,14 @@ it('shows other devices the latest presence of one tab, and the tabs none of the
   await expect.poll(seen).toEqual(['two'])
 })
 
+it('shows the presence of another user of the same device', async () => {
+  const at = await startPeople()
+  origin = newOrigin(at.url)
+  const [anna, ben] = [await openDoc({ auth: 'anna', user: 'anna' }), await openDoc({ auth: 'ben', user: 'ben' })]
+  ben.presence.set('ben')
+  await expect.poll(() => [...anna.presence.others.values()].map(({ state }) => state)).toEqual(['ben'])
+})
+
 it('keeps what is edited although the log cannot be read at first', async () => {
   const one = origin.openTab()
   await one.open('doc', schema).ready

@@ -1,10 +1,13 @@
 // Release test: starts a server for each case.
 /** What a page commits when, and what the next page finds. No delay passes unless a test shortens it. */
-import { openSnapshot } from '@joinery/core'
+import { Doc, openSnapshot } from '@joinery/core'
+import { toBase64 } from '@joinery/core/base64'
+import { newActor } from '@joinery/core/system'
 import { afterEach, expect, it, vi } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
 import { partsOf } from '../../src/client/parts.ts'
 import { presentOrigin } from '../../src/files/origin.ts'
+import { leftName } from '../../src/local/records.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { Computer, type ListDoc, type Page, schema } from './computer.ts'
 import { client, until } from './support.ts'
@@ -204,6 +207,23 @@ it('sends the edit of a burst from a tab that was opened just before a crash', a
   line.restore()
   await opening
   await shows(ben, 'a')
+})
+
+it('keeps an edit of a closed tab whose dependency is delayed on a connection that seems live', async () => {
+  const { doc } = await start()
+  line.silence()
+  push(ben, 'a')
+  await ben.saved()
+  const closed = Doc.load(ben.snapshot(), { schema, actor: newActor('anna') })
+  await computer.disk.setValue(leftName('acme', 'doc'), toBase64(closed.change(({ items }) => items.push('b'))!))
+  const other = await computer.open()
+  other.crash()
+  await until(() => doc.status.connection !== 'live')
+  await doc.durable()
+  expect(doc.refused.list).toEqual([])
+  line.cut()
+  line.restore()
+  await shows(ben, 'b')
 })
 
 it('names uncommitted updates in the origin of a file', async () => {
