@@ -56,6 +56,8 @@ export interface ClientContext
   readonly scope: string
   /** The user last reported by the server, or undefined before the first report. */
   readonly person: string | undefined
+  /** Whether the client was given a storage, even if that is unavailable. */
+  readonly hasStorage: boolean
   readonly storageName: string | undefined
   /** The session of the first connection. */
   readonly session: Session

@@ -70,7 +70,10 @@ export class LiveClient implements Client, ClientParts {
         await user.resume(store)
         await clock.resume(store)
       },
-      onMoved: (opened) => Promise.all([...this.documents.living].map((document) => document.move(opened))),
+      onMoved: (opened) => {
+        for (const feature of features) feature.onStorage?.()
+        return Promise.all([...this.documents.living].map((document) => document.move(opened)))
+      },
       onStatus: this.touch,
     })
     this.connections = new Connections({
@@ -122,6 +125,7 @@ export class LiveClient implements Client, ClientParts {
       },
       features,
       clock,
+      hasStorage: !!storage.provider,
       storageName,
       tabs,
       writeAhead,
@@ -208,10 +212,11 @@ export class LiveClient implements Client, ClientParts {
       ...[...this.documents.living].map(({ status }) => status),
       ...[...this.features].map((feature) => feature.status?.()),
     ]
-    const total = (name: keyof Counts) => counts.reduce((sum, each) => sum + (each?.[name] ?? 0), 0)
+    const total = (name: Exclude<keyof Counts, 'counted'>) => counts.reduce((sum, each) => sum + (each?.[name] ?? 0), 0)
     return {
       online: first.session.online,
       pending: total('pending'),
+      counted: counts.some((each) => each?.counted),
       refused: total('refused'),
       uploads: total('uploads'),
       lastError: this.#storage.error ?? hookOf(this.features, 'offline') ?? credentials.error ?? first.connection.error,

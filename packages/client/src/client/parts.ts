@@ -28,13 +28,15 @@ export interface ClientFeature extends ConnectionHooks, ContextHooks, DocumentsH
   onForget?(id: string, forgotten: Promise<void>): Promise<void>
   /** Called when the connection or the user may have changed. */
   onConnection?(): void
+  /** Called when a storage has become available, or has replaced a lost one. */
+  onStorage?(): void
   /** Returns counts to add to the client's. */
   status?(): Counts
   /** The storage stays open until the result has resolved. */
   close?(): Promise<void>
 }
 
-export type Counts = Partial<Pick<ClientStatus, 'pending' | 'refused' | 'uploads'>>
+export type Counts = Partial<Pick<ClientStatus, 'pending' | 'refused' | 'uploads' | 'counted'>>
 
 export interface ClientParts {
   readonly context: ClientContext

@@ -116,6 +116,11 @@ export interface ClientStatus {
    * Excludes closed documents with refused edits, which `unsent()` lists.
    */
   readonly pending: number
+  /**
+   * Whether `pending` and `refused` include all stored documents. False until the storage has been searched, and in a
+   * client without the `outbox` feature.
+   */
+  readonly counted?: boolean
   /** The number of refused edits, in open and closed documents, and of refused files. */
   readonly refused?: number
   /** The number of files that are waiting to be uploaded. 0 until `openFiles` has read its storage. */

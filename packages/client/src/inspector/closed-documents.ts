@@ -1,7 +1,9 @@
 /** Tracks the closed documents that have unsent or refused edits. */
+import { hookOf } from '../client/features.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { Documents } from '../document/documents.ts'
+import { outboxOf } from '../outbox/outbox.ts'
 import { unsent } from '../outbox/stored-edits.ts'
 import { type Row, rowsOf } from './rows.ts'
 
@@ -20,7 +22,10 @@ export class ClosedDocuments {
     this.#documents = documents
     this.#onChange = onChange
     this.#signal = signal
-    for (const event of [documents.ended, documents.removed]) {
+    const parts = partsOf(client)
+    // Inspecting must not attach an outbox to a client that has none.
+    const sent = hookOf(parts.features, 'unsent') ? [outboxOf(parts).settled] : []
+    for (const event of [documents.ended, documents.removed, ...sent]) {
       const unsubscribe = event.add(() => this.refresh())
       signal.addEventListener('abort', unsubscribe)
     }

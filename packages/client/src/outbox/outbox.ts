@@ -1,7 +1,8 @@
 /** Counts the unsent edits of closed documents, and sends them whenever the client is online. */
 import { type ClientContext, ofPresentPerson } from '../client/context.ts'
 import { Listeners } from '../client/listeners.ts'
-import type { ClientParts } from '../client/parts.ts'
+import type { ClientParts, Counts } from '../client/parts.ts'
+import type { OpenStorage } from '../client/storage-provider.ts'
 import type { Document } from '../document/documents.ts'
 import { connectWaitMs } from '../local/retry.ts'
 import { usableStorage } from '../local/storage-error.ts'
@@ -40,6 +41,8 @@ export class Outbox {
   readonly #sending = new Map<string, Promise<void>>()
   /** The context of the user whose edits these are. Undefined after closing. */
   #context: ClientContext | undefined
+  /** The context of the last complete search. */
+  #searched: ClientContext | undefined
   /** Incremented when the connection or the user's turn ends. */
   #period = 0
   #tell: ((id: string) => void) | undefined
@@ -56,6 +59,7 @@ export class Outbox {
       unsent,
       beforeUse: cancel,
       onConnection: () => this.#connect(),
+      onStorage: () => this.#startSearch(),
       status: () => this.#count(),
       close: async () => {
         this.#context = undefined
@@ -65,7 +69,7 @@ export class Outbox {
     })
     documents.ended.add((document, isDue) => this.#take(document, isDue))
     documents.removed.add((id, isDeleted) => isDeleted || this.#change(id, undefined))
-    this.loaded = this.#search(this.#context)
+    this.#startSearch()
   }
 
   /** Updates a document's entry from the storage. */
@@ -87,8 +91,8 @@ export class Outbox {
     return this.#sending.get(id)
   }
 
-  #count(): { pending: number; refused: number } {
-    const count = { pending: 0, refused: 0 }
+  #count(): Counts {
+    const count = { pending: 0, refused: 0, counted: this.#searched?.turn === this.#parts.context.turn }
     let open: Set<unknown> | undefined
     for (const [id, { state, pending, changes, parked }] of this.entries) {
       open ??= new Set([...this.#parts.documents.living].map((each) => each.isReady && each.id))
@@ -101,19 +105,33 @@ export class Outbox {
     return count
   }
 
+  #startSearch(): void {
+    this.loaded = this.#context && this.#search(this.#context)
+  }
+
   async #search(context: ClientContext): Promise<void> {
     try {
       const storage = await usableStorage(context)
-      if (!storage || context !== this.#context) return
-      const { documents } = this.#parts
-      const onEdits = (id: string) => this.read(id)
-      this.#tell ??= await context.tabs?.watch?.({ name: context.drawActorId(), documents, onEdits })
-      for (const id of await unsentIn(storage, context, 'grown')) await this.read(id)
+      if (context !== this.#context) return
+      if (storage) await this.#readAll(storage, context)
+      else if (context.hasStorage) return
+      if (context === this.#context) this.#searched = context
+      this.#parts.touch()
     } catch {
       // The edits stay in the storage, and the search is repeated.
       this.loaded = undefined
       this.#retryLater()
     }
+  }
+
+  async #readAll(storage: OpenStorage, context: ClientContext): Promise<void> {
+    const { documents } = this.#parts
+    const onEdits = (id: string) => this.read(id)
+    this.#tell ??= await context.tabs?.watch?.({ name: context.drawActorId(), documents, onEdits })
+    const ids = await unsentIn(storage, context, 'grown')
+    // Each tab starts elsewhere, and drops the documents that the others have sent.
+    if (ids.length > context.limits.sendingDocumentsMax) ids.push(...ids.splice(0, context.host.random() * ids.length))
+    for (const id of ids) await this.read(id)
   }
 
   /** Takes over from a handle that has been closed. */
@@ -156,7 +174,7 @@ export class Outbox {
     if (isOtherUser) {
       this.entries.clear()
       this.#context = ofPresentPerson(context)
-      this.loaded = this.#search(this.#context)
+      this.#startSearch()
     }
     if (!context.session.online) return
     for (const id of this.entries.keys())
@@ -190,7 +208,7 @@ export class Outbox {
     this.#cancelRetry ??= this.#context?.host.setTimer(connectWaitMs(this.#context, this.#failures++), () => {
       this.#cancelRetry = undefined
       for (const entry of this.entries.values()) if (entry.state === 'attempted') entry.state = undefined
-      this.loaded ??= this.#context && this.#search(this.#context)
+      if (!this.loaded) this.#startSearch()
       this.#connect()
     })
   }

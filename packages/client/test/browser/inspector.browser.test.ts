@@ -97,8 +97,7 @@ test.each(['lazy', 'eager'] as const)('takes all tabs of a %s client offline, al
   for (const { page } of [first, second]) await page.close()
 
   const later = await open()
-  // A second attempt to connect shows that the first one failed.
-  for (let attempt = 0; attempt < 2; attempt += 1) await later.page.waitForEvent('websocket')
+  await later.shows('CLIENT_OFFLINE switched offline in the inspector')
   await later.shows('title "My Plan"')
   await later.expand('title: waiting to be sent')
   await later.shows('value "My "')

@@ -1,9 +1,11 @@
 /** Edits are sent although nobody opens their documents, and so without their schema. */
 import { defineSchema, defineSeed, orSet } from '@joinery/core'
+import { systemHost } from '@joinery/http-client/common'
 import { openFileStore } from '@joinery/storage/files'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
+import { partsOf } from '../../src/client/parts.ts'
 import { memoryFileStorage } from '../../src/files/storage.ts'
 import { openFiles } from '../../src/files.ts'
 import type { Client } from '../../src/index.ts'
@@ -42,6 +44,59 @@ test('edits of new, known and concurrently created documents are counted and sen
   expect([await Promise.all(ids.map(world.body)), await ann.unsent()]).toEqual([['!', 'ab!', '!!'], []])
   await world.disconnect(ann)
   expect(await Promise.all(ids.map((id) => storedBody(ann, id)))).toEqual(['!', 'ab!', '!!'])
+})
+
+test('the status says when the stored edits have been counted', async () => {
+  const world = await start()
+  await world.offline((ann) => Promise.all(['a', 'b'].map((id) => append(ann, id, '!', 'durable'))))
+  const ann = world.restart({ url: closedUrl })
+  const statuses = [ann.status]
+  ann.onStatus(() => statuses.push(ann.status))
+  await until(() => statuses.some(({ counted }) => counted))
+  expect(statuses[0]).toMatchObject({ counted: false, pending: 0 })
+  expect(statuses.find(({ counted }) => counted)).toMatchObject({ pending: 2 })
+})
+
+test('edits are counted and sent once a storage that was unavailable opens', async () => {
+  const world = await start()
+  await world.offline((ann) => append(ann, 'a', '!', 'durable'))
+  let isAvailable = false
+  const storage = { open: async () => (isAvailable ? memoryStore({ medium: world.medium }) : undefined) }
+  const ann = world.start({ storage, limits: { storageRetryMsMax: 20 } })
+  await until(() => ann.status.online)
+  expect(ann.status).toMatchObject({ counted: false, storage: { durable: false } })
+  isAvailable = true
+  await expect.poll(() => world.body('a')).toBe('!')
+  await expect.poll(() => ann.status).toMatchObject({ counted: true, pending: 0 })
+})
+
+test('tabs share the sending of many documents', async () => {
+  const world = await start()
+  const origin = newOrigin()
+  onTestFinished(() => origin.close())
+  const ids = Array.from({ length: 30 }, (_, i) => `doc${i}`)
+  const offline = origin.openTab({ auth: 'ann' })
+  for (const id of ids) await append(offline, id, '!', 'durable')
+  await offline.close()
+  world.line.cut()
+  let deliveries = 0
+  const limits = { sendingDocumentsMax: 1, connectRetryMsMax: 20 }
+  const tabs = [0, 1, 2].map((i) => {
+    const host = { ...systemHost, random: () => i / 3 }
+    const tab = origin.openTab({ url: world.line.url, auth: 'ann', limits, host })
+    partsOf(tab).attach({
+      wrapReplica: (options, open) => {
+        deliveries += 1
+        return open(options)
+      },
+    })
+    return tab
+  })
+  await until(() => tabs.every(({ status }) => status.pending === ids.length))
+  world.line.restore()
+  await until(() => tabs.every(({ status }) => status.pending === 0))
+  expect(await Promise.all(ids.map(world.body))).toEqual(ids.map(() => '!'))
+  expect(deliveries).toBeLessThan(1.5 * ids.length)
 })
 
 test('a seed is sent once, and edits of another seed wait for the application', async () => {
