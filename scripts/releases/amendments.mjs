@@ -55,9 +55,30 @@ const withTokenErrors = (file) => ({
   edits: [[file, 'of named) expect', "of named) if (!code.startsWith('TOKEN_')) expect"]],
 })
 
+/** @param {string} file @returns {Amendment} */
+const connectingEachTab = (file) => ({
+  reason: 'Each tab has its own connection, so the presence of two tabs can overlap for a moment.',
+  edits: [
+    [file, 'expect(opened.filter((count) => count > 0).length).toBe(1)', ''],
+    [file, 'expect(doc.presence.others.size)', 'await expect.poll(() => doc.presence.others.size)'],
+  ],
+})
+
+/** @param {string} file @returns {Amendment} */
+const damagingFormat5 = (file) => ({
+  reason: 'The test damages rows of IndexedDB, which have format 5 and a database of their own.',
+  edits: [
+    [file, 'indexedDB.open(database as string)', "indexedDB.open('joinery-pages:' + database)"],
+    [file, /value\.change/g, 'value[1][0]'],
+    [file, "else value.version = 'spoilt'", "else if (Array.isArray(value)) value[0] = 'spoilt'"],
+  ],
+})
+
 /** @type {Record<string, Amendment[]>} */
 const amendments = {
   ab281bc: [
+    connectingEachTab('packages/client/test/browser/tabs.test.ts'),
+    damagingFormat5('packages/client/test/browser/offline.test.ts'),
     rewordedTour('README.md'),
     withTokenErrors('packages/cluster/test/http.test.ts'),
     withoutBundlerCondition,
@@ -77,6 +98,8 @@ const amendments = {
     ]),
   ],
   '6d19412f': [
+    connectingEachTab('packages/client/test/browser/tabs.browser.test.ts'),
+    damagingFormat5('packages/client/test/browser/offline.browser.test.ts'),
     withoutBundlerCondition,
     inOwnFolders,
     withTokenErrors('packages/cluster/test/http.sockets.test.ts'),
@@ -243,6 +266,25 @@ const amendments = {
     ),
   ],
   e16ee86a: [
+    connectingEachTab('packages/client/test/browser/tabs.browser.test.ts'),
+    damagingFormat5('packages/client/test/browser/offline.browser.test.ts'),
+    {
+      reason: 'A page delivers the change of a peer that has left. It was withdrawn.',
+      edits: [
+        ['packages/client/test/browser/webrtc.browser.test.ts', /'>Ben'/g, "'>AnnBen'"],
+        ['packages/client/test/webrtc/changes.sockets.test.ts', "toEqual(['ab', 'b'])", "toEqual(['ab', 'ab'])"],
+      ],
+    },
+    {
+      reason: 'A tab that is switched offline opens no socket.',
+      edits: [
+        [
+          'packages/client/test/browser/inspector.browser.test.ts',
+          /for \(let attempt.*'websocket'\)/,
+          "await later.shows('CLIENT_OFFLINE switched offline in the inspector')",
+        ],
+      ],
+    },
     {
       reason: "A staged release has no package to pack. Today's package is installed in it.",
       edits: [

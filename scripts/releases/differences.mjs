@@ -187,6 +187,14 @@ export const differences = {
   ],
   e16ee86a: [
     {
+      reason:
+        '`client/lazy` has no backend to wait for. These tests withhold its chunk, and expect edits to stay unsent.',
+      tests: {
+        'client/test/browser/lazy.browser':
+          /^(before the backend has loaded|if the backend cannot be loaded|the loss of edit|people edits stay)|whose stored document was deleted|waits for the backend|edits of a deleted document/,
+      },
+    },
+    {
       reason: 'Clients offer newer versions of the protocol.',
       tests: { 'sync/test/session/recovery': /is offered less by who cannot inflate/ },
     },
