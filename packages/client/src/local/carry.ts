@@ -65,6 +65,8 @@ export function carry<S extends FieldSpecs>(
     const { actor, first, last } = edit
     if (stored.get(actor) >= last || kept.has(nameOf(edit))) return false
     const change = openChange(edit.bytes)
+    // An update has brought the edit, which its tab had rewritten for this incarnation.
+    if (doc.known(actor) >= last && change.header.incarnation !== doc.incarnation) return false
     const isNext = doc.known(actor) < first && isOfNode(actor, node) && !change.header.signature
     const bytes = isNext ? rewriteChange(change, { incarnation: doc.incarnation }, doc.checkOf(actor)) : edit.bytes
     if (!isReadyFor(doc, change.header) || !isAccepted(() => doc.apply(bytes))) return true
