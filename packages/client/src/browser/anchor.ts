@@ -6,6 +6,7 @@
 import { withTimeout } from '@joinery/storage/indexeddb/timeout'
 import { watchAnchor } from '@joinery/storage/internal/indexeddb-anchor'
 import { openPageStore, type PageStore, pageDatabaseName } from '@joinery/storage/internal/page-store'
+import { removeKeys } from './local-write-ahead.ts'
 import type { BrowserStorageOptions, Page } from './page-storage.ts'
 
 const NAME = 'client/anchor'
@@ -15,6 +16,7 @@ export async function openAnchored(options: BrowserStorageOptions, page: Page): 
   let isErased = false
   const erase = (): void => {
     isErased = true
+    removeKeys(name)
     factory.deleteDatabase(pageDatabaseName(name))
   }
   const release = await bus?.hold('anchor')

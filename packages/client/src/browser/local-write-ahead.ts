@@ -65,10 +65,16 @@ export function localWriteAhead(
       const ids = keys(prefix).map((key) => JSON.parse(key.slice(all.length, key.lastIndexOf(']/') + 1))[1] as string)
       return [...new Set(ids)]
     },
-    forget(tenant, id) {
-      for (const key of KINDS.flatMap((kind) => keys(prefixOf(name, kind, tenant, id)))) texts.removeItem(key)
-    },
+    forget: (tenant, id) => removeKeys(name, JSON.stringify([tenant, id])),
   }
+}
+
+/** Removes the keys of a storage, or only those of one document. */
+export function removeKeys(name: string, document = '['): void {
+  const texts = localTexts()
+  if (!texts) return
+  for (const kind of KINDS)
+    for (const key of keysIn(texts, `joinery-page-${kind}:${name}/${document}`)) texts.removeItem(key)
 }
 
 function keep(texts: Storage, key: string, change: Uint8Array): boolean {

@@ -141,7 +141,9 @@ describe('what a browser does to the storage', () => {
     line().cut()
     const tab = await started(options)
     await tab.edit(['before'])
-    await tab.close()
+    await tab.durable()
+    await tab.holdWrites()
+    await tab.edit(['only in localStorage'])
     await tab.reload()
     await tab.page.evaluate(
       (database) => new Promise((resolve) => indexedDB.deleteDatabase(database).addEventListener('success', resolve)),
@@ -149,6 +151,7 @@ describe('what a browser does to the storage', () => {
     )
     expect(await tab.start({ ...options, isLite })).toBeUndefined()
     expect(await tab.state()).toMatchObject({ items: [] })
+    expect((await tab.page.evaluate(() => Object.keys(localStorage))).filter((key) => key.includes(name))).toEqual([])
     await tab.edit(['after'])
     await tab.close()
     await tab.reload()
