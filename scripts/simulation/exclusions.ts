@@ -31,6 +31,10 @@ interface Exclusion {
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
   'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
+  'repeated-item-follows-a-moved-one': {
+    features: ['changedSeed', 'seed', 'moves'],
+    tolerates: 'reordered-by-repetition',
+  },
   'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },
   'edits-behind-a-peer-change-places': { features: ['endedTickets'], tolerates: 'reordered-by-repetition' },
   'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: 'revived-by-repetition' },
