@@ -148,7 +148,7 @@ test('a page gets the same modules from it as from the packages, whose size is c
     export { browserStorage } from '${client}/browser'`
   const modules = await bundledModules(page('joinery', 'joinery/client'), app, 'browser')
   expect(modules).toEqual(await bundledModules(page('@joinery/core', '@joinery/client'), root, 'browser'))
-  expect(modules).toContain('core/dist/types/text.js')
+  expect(modules).toContain('core/dist/containers/text.js')
   expect(modules).not.toContain('core/dist/types/or-map.js')
 })
 
