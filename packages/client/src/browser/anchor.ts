@@ -5,13 +5,26 @@
  */
 import { withTimeout } from '@joinery/storage/indexeddb/timeout'
 import { watchAnchor } from '@joinery/storage/internal/indexeddb-anchor'
-import { openPageStore, type PageStore, pageDatabaseName } from '@joinery/storage/internal/page-store'
+import {
+  openPageStore,
+  type PageStore,
+  type PageStoreOptions,
+  pageDatabaseName,
+} from '@joinery/storage/internal/page-store'
+import type { Bus } from '../tabs/bus.ts'
 import { removeKeys } from './local-write-ahead.ts'
-import type { BrowserStorageOptions, Page } from './page-storage.ts'
 
 const NAME = 'client/anchor'
 
-export async function openAnchored(options: BrowserStorageOptions, page: Page): Promise<PageStore> {
+export interface AnchoredPage {
+  readonly name: string
+  readonly factory: IDBFactory
+  readonly answerMsMax: number
+  /** Undefined without Web Locks. */
+  readonly bus: Bus | undefined
+}
+
+export async function openAnchored(options: PageStoreOptions, page: AnchoredPage): Promise<PageStore> {
   const { name, factory, answerMsMax, bus } = page
   let isErased = false
   const erase = (): void => {

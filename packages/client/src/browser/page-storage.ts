@@ -11,7 +11,7 @@ import { whenPutAside } from '../tabs/page-locks.ts'
 import { orNothing, sharedStorage } from '../tabs/shared-storage.ts'
 import { tabShelf } from '../tabs/tab-shelf.ts'
 import { tabsPlatform } from '../tabs/tabs-platform.ts'
-import { openAnchored } from './anchor.ts'
+import { type AnchoredPage, openAnchored } from './anchor.ts'
 import { keysIn, localTexts, localWriteAhead } from './local-write-ahead.ts'
 import { becomeSoleTab } from './sole-tab.ts'
 
@@ -25,13 +25,9 @@ export interface BrowserStorageOptions extends Pick<IndexedDbStoreOptions, 'limi
   readonly platform?: IndexedDbStoreOptions['platform'] & Partial<TabsPlatform>
 }
 
-export interface Page {
-  readonly name: string
-  readonly factory: IDBFactory
-  readonly answerMsMax: number
-  /** Both are undefined without Web Locks. */
+interface Page extends AnchoredPage {
+  /** Undefined without Web Locks. */
   readonly shared: TabsPlatform | undefined
-  readonly bus: Bus | undefined
 }
 
 /** An open store, and the page around it. */
