@@ -306,8 +306,8 @@ async function offlineTabs(count = 2): Promise<{ readonly origin: Origin; readon
 }
 
 it.each([
-  ['leads', 0],
-  ['does not lead', 1],
+  ['was opened first', 0],
+  ['was opened later', 1],
 ])('several refused ones are retried and discarded from a tab that %s', async (_which, by) => {
   const { origin, docs } = await offlineTabs()
   const doc = docs[by] as Doc
@@ -364,7 +364,8 @@ it('what was kept can be retried after the first tab has closed', async () => {
   line.restore()
   await until(() => doc.status.refused === 2, 'refused')
   await doc.refused.discard()
-  await until(() => doc.status.refused === 1, 'the next one')
+  // Each tab gets its own refusal, and one that is still under way would reject the retry.
+  await until(() => docs.every(({ status }) => status.refused === 1), 'the next one')
   isGranted = true
   await one.close()
   await third.refused.retry()
