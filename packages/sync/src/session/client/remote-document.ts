@@ -24,7 +24,7 @@ import type {
   Position,
   RemoteOptions,
 } from './remote-types.ts'
-import type { Outgoing } from './send-window.ts'
+import { type Outgoing, SendWindow } from './send-window.ts'
 import { Sender } from './sender.ts'
 import type { ShortBundles } from './short-bundles.ts'
 import { Signals } from './signals.ts'
@@ -134,7 +134,7 @@ export class BareRemote {
 
   /** Number of acknowledged changes that the server has lost and that are being resent. */
   protected get lostCount(): number {
-    return this.#sender.lostCount
+    return this.#sender.window.lostCount
   }
 
   /** The local document; undefined until it is downloaded or the server reports that it does not exist. */
@@ -227,7 +227,7 @@ export class BareRemote {
     const { stored } = this.options
     const snapshot = stored?.snapshot() ?? encodeHistory(stored?.history?.())
     if (snapshot === undefined || snapshot.length > recoveryBytesMax) return false
-    this.#sender.recover(snapshot)
+    this.#sender.window.recover(snapshot)
     return true
   }
 
@@ -252,7 +252,7 @@ export class BareRemote {
     const { actor, pending } = this.options
     const { known } = this.#known
     const lost = compareHistory(doc, actor.id, pending(), this.#known)
-    this.#sender.restart(lost === 'copied' ? [] : lost)
+    this.#sender.window = new SendWindow(lost === 'copied' ? [] : lost)
     for (const change of pending()) {
       if (change.state === 'made') continue
       change.state = change.actor === actor.id && change.last <= known ? 'sent' : 'written'
@@ -380,7 +380,7 @@ export class BareRemote {
   /** Called by the session when the server has stored a batch. Sends further pending changes. */
   acknowledged(batch: number): void {
     this.#tellStored(this.#sender.acknowledged(batch))
-    if (this.#log.isLacking && !this.#sender.isRecovering) this.#recovered()
+    if (this.#log.isLacking && !this.#sender.window.isRecovering) this.#recovered()
     this.#sender.flush()
     this.#events.onStatus?.()
   }

@@ -19,7 +19,7 @@ export interface SenderOptions {
 export class Sender {
   readonly #options: SenderOptions
   /** Batches in flight on the current connection. */
-  #window: SendWindow = new SendWindow()
+  window: SendWindow = new SendWindow()
   /** Delta-encodes bundles against the changes already sent on the current connection. */
   #shortener: ShortBundleWriter | undefined
   #session: DocumentSession | undefined
@@ -33,16 +33,6 @@ export class Sender {
     this.#options = options
   }
 
-  /** Number of acknowledged changes that the server has lost and that are being resent. */
-  get lostCount(): number {
-    return this.#window.lostCount
-  }
-
-  /** Whether the snapshot passed to `recover` is still unacknowledged. */
-  get isRecovering(): boolean {
-    return this.#window.isRecovering
-  }
-
   /** Attaches the sender to a new subscription. */
   begin(session: DocumentSession, handle: number): void {
     this.#session = session
@@ -50,21 +40,11 @@ export class Sender {
     this.#shortener = undefined
   }
 
-  /** Resets the send window. `lost` changes are sent before all others. */
-  restart(lost: readonly PendingChange[]): void {
-    this.#window = new SendWindow(lost)
-  }
-
   /** Detaches the sender when the connection is lost. */
   suspend(): void {
     this.#session = undefined
     this.#isHolding = false
     this.#uploading = 0
-  }
-
-  /** Queues a snapshot that restores the server's lost data, ahead of all changes. */
-  recover(snapshot: Uint8Array): void {
-    this.#window.recover(snapshot)
   }
 
   /** Schedules a flush at the end of this event loop turn. */
@@ -82,9 +62,9 @@ export class Sender {
     if (session === undefined || this.#isHolding) return
     const { pending, maySend, batchesMax, short } = this.#options
     const bytesMax = session.frameBytesMax - frameOverheadBytes
-    while (this.#uploading === 0 && (maySend() || this.#window.hasRecovery)) {
+    while (this.#uploading === 0 && (maySend() || this.window.hasRecovery)) {
       if (short && session.shortens) this.#shortener ??= new short.Writer()
-      const batch = this.#window.next(pending(), bytesMax, session.nowMs(), this.#shortener, batchesMax?.())
+      const batch = this.window.next(pending(), bytesMax, session.nowMs(), this.#shortener, batchesMax?.())
       if (batch === undefined) return
       const { number, restart } = batch
       const payload = session.packer?.pack(batch.payload) ?? batch.payload
@@ -101,7 +81,7 @@ export class Sender {
   /** Handles an acknowledgement, and returns the changes that it covers. */
   acknowledged(batch: number): readonly Outgoing[] {
     if (batch >= this.#uploading) this.#uploading = 0
-    return this.#window.acknowledged(batch, this.#session?.nowMs() ?? 0)
+    return this.window.acknowledged(batch, this.#session?.nowMs() ?? 0)
   }
 
   /** Handles a refusal. Returns the changes stored before it, and whether the recovery snapshot was refused. */
@@ -112,8 +92,8 @@ export class Sender {
     this.#uploading = 0
     // The server ignores the batches after the refused one, so delta-encoded bundles must not refer to them.
     this.#shortener = undefined
-    const isRecovery = retryAfterMs === 0 && this.#window.giveUpRecovery(batch)
-    return { stored: this.#window.refused(batch, accepted), isRecovery }
+    const isRecovery = retryAfterMs === 0 && this.window.giveUpRecovery(batch)
+    return { stored: this.window.refused(batch, accepted), isRecovery }
   }
 
   /** Pauses sending for `ms`. After a lasting refusal, a parked connection sends again only when it wakes. */

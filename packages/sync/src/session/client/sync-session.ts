@@ -3,29 +3,12 @@
  * transport calls `connected`, `receive` and `disconnected`, and reads the reconnect delay from `retryInMs`.
  */
 
-import { type BackoffRange, backoffMs, equalJitter } from '../../backoff.ts'
+import { backoffMs, equalJitter } from '../../backoff.ts'
 import type { Packer } from '../wire/compression.ts'
 import type { EventFrame } from '../wire/event-frames.ts'
 import type { ExtensionFrame } from '../wire/extension-frames.ts'
 import { decodeAnyServerFrame, encodeFrame } from '../wire/frame-codec.ts'
-import type {
-  Access,
-  Ack,
-  Authors,
-  Changes,
-  Chunk,
-  Closed,
-  Frame,
-  Goodbye,
-  LaterServerFrame,
-  Peers,
-  Refused,
-  ServerFrame,
-  Subscribed,
-  Synced,
-  Update,
-  Welcome,
-} from '../wire/frames.ts'
+import type { Changes, Frame, Goodbye, LaterServerFrame, ServerFrame, Welcome } from '../wire/frames.ts'
 import { credentialBytesMax, longCredentialBytesMax, welcomeMsMax } from '../wire/limits.ts'
 import type { Link } from '../wire/link.ts'
 import { parkKind, wakeKind } from '../wire/parking.ts'
@@ -36,45 +19,26 @@ import { advance, type LinkState } from './link-state.ts'
 import { LinkWatch } from './link-watch.ts'
 import type { DocumentSession, Followed } from './remote-types.ts'
 import type { SyncSessionOptions } from './session-options.ts'
-import { Uploads } from './uploads.ts'
-
-const RETRY: BackoffRange = { minMs: 250, maxMs: 30_000 }
-
-/** Maximum random delay added when retrying a subscribe request. */
-const SUBSCRIBE_SPREAD_MS = 1_000
-
-/** Minimum delay before resubscribing to a document that was closed as `unavailable`. */
-const REOPEN_MS = 1_000
-
-type ForDocument = Update | Chunk | Synced | Ack | Peers | Access | Authors | Closed | EventFrame | ExtensionFrame
+import { RETRY, SubscriptionTable } from './subscription-table.ts'
 
 /**
  * Syncs many documents over one connection. A transport drives it through `connected`, `receive` and `disconnected`.
  */
 export class SyncSession implements DocumentSession {
   readonly #options: SyncSessionOptions
-  readonly #documents = new Set<Followed>()
-  readonly #byHandle = new Map<number, Followed>()
-  readonly #requests = new Map<number, Followed>()
-  readonly #packer: Packer | undefined
+  readonly #table: SubscriptionTable
   #state: LinkState = { phase: 'offline' }
   /** The newest protocol version that this client offers. */
   #newest: number = protocolVersions.revisions
   #goodbye: Goodbye | undefined
   #failures = 0
-  readonly #uploads = new Uploads(this, () => this.#state.link)
-  #requestNumber = 0
-  /** Documents waiting for the response to an earlier, abandoned subscribe request with the same id. */
-  readonly #behind = new Set<Followed>()
-  /** Number of consecutive subscribe retries per document, for backoff. */
-  readonly #putOff = new WeakMap<Followed, number>()
   #watch: LinkWatch | undefined
   /** Whether `list` was sent on this connection. */
   #isListing = false
 
   constructor(options: SyncSessionOptions) {
     this.#options = options
-    this.#packer = options.packer
+    this.#table = new SubscriptionTable(this, options, () => this.#state.link)
   }
 
   /** Whether the current connection has completed its handshake. */
@@ -115,7 +79,7 @@ export class SyncSession implements DocumentSession {
 
   /** Present if the server accepts deflated payloads. */
   get packer(): Packer | undefined {
-    return supports(this.welcome, 'deflating') ? this.#packer : undefined
+    return supports(this.welcome, 'deflating') ? this.#options.packer : undefined
   }
 
   /** Whether the server accepts short (delta-encoded) bundles. */
@@ -142,33 +106,25 @@ export class SyncSession implements DocumentSession {
   /** Whether to reconnect early in the `windowMs` set by the server's `goodbye`, because there are unsent edits. */
   get isAwaited(): boolean {
     const isFirst = this.#failures === 1 && this.#goodbye !== undefined && this.#goodbye.windowMs > 0
-    return isFirst && [...this.#documents].some(({ hasUnsent }) => hasUnsent)
+    return isFirst && [...this.#table.documents].some(({ hasUnsent }) => hasUnsent)
   }
 
   /** Subscribes to a document on the current connection and all future ones. */
   add(document: Followed): void {
-    this.#documents.add(document)
-    if (this.online) this.#subscribe(document)
+    this.#table.documents.add(document)
+    if (this.online) this.#table.subscribe(document)
   }
 
   /** Unsubscribes from a document, also for later connections. */
   unfollow(document: Followed): void {
-    this.#documents.delete(document)
-    this.#leave(document)
-  }
-
-  #leave(document: Followed): void {
-    this.#uploads.cancel(document.handle)
-    if (document.handle > 0 && this.#byHandle.delete(document.handle)) {
-      this.send({ kind: 'unsubscribe', handle: document.handle })
-    }
-    document.suspend()
+    this.#table.documents.delete(document)
+    this.#table.leave(document)
   }
 
   /** Retries a document's refused subscription or changes. */
   retry(document: Followed): void {
     const subscribed = document.retry()
-    if (!subscribed && this.online && document.handle === 0) this.#subscribe(document)
+    if (!subscribed && this.online && document.handle === 0) this.#table.subscribe(document)
   }
 
   /** Starts the handshake on a new connection. */
@@ -220,18 +176,8 @@ export class SyncSession implements DocumentSession {
     this.#isListing = false
     this.#failures += 1
     this.#watch?.stop()
-    this.#suspend()
+    this.#table.suspend()
     this.#options.onStatus?.()
-  }
-
-  #suspend(isWaking?: boolean): void {
-    this.#byHandle.clear()
-    for (const document of this.#documents) document.suspend(isWaking)
-    // Wake up only now, so that listeners cannot send frames with the old handles.
-    this.#state = advance(this.#state, 'online')
-    this.#requests.clear()
-    this.#behind.clear()
-    this.#uploads.clear()
   }
 
   /** Handles a frame from the server. If that fails, reports to `onFault` and closes the connection. */
@@ -252,7 +198,7 @@ export class SyncSession implements DocumentSession {
   #parked(): void {
     if (!this.online) throw new SessionRefusal('malformed', 'unexpected park frame')
     if (!this.#isAsleep) this.#state = advance(this.#state, 'parked')
-    for (const document of this.#documents) document.parked?.()
+    for (const document of this.#table.documents) document.parked?.()
   }
 
   #take(frame: ServerFrame | LaterServerFrame | EventFrame | ExtensionFrame, size: number): void {
@@ -271,105 +217,9 @@ export class SyncSession implements DocumentSession {
       case 'listed':
         this.#options.onListed?.(frame)
         break
-      case 'subscribed':
-        this.#subscribed(frame)
-        break
-      case 'refused':
-        if (frame.batch === 0) this.#subscriptionRefused(frame)
-        else {
-          this.#uploads.cancel(frame.handle)
-          this.#byHandle.get(frame.handle)?.refused(frame)
-        }
-        break
       default:
-        this.#takeFor(this.#byHandle.get(frame.handle), frame, size)
+        this.#table.take(frame, size)
     }
-  }
-
-  #subscribed(frame: Subscribed): void {
-    const document = this.#requests.get(frame.request)
-    this.#requests.delete(frame.request)
-    if (document === undefined || !this.#documents.has(document)) {
-      this.send({ kind: 'unsubscribe', handle: frame.handle })
-      if (document !== undefined) this.#subscribeBehind(document)
-      return
-    }
-    if (!document.begin(this, frame)) {
-      this.send({ kind: 'unsubscribe', handle: frame.handle })
-      this.#subscribe(document)
-      return
-    }
-    this.#byHandle.set(frame.handle, document)
-    if (!document.followable) this.#leave(document)
-  }
-
-  #subscriptionRefused({ handle: request, code, message, retryAfterMs }: Refused): void {
-    const document = this.#requests.get(request)
-    this.#requests.delete(request)
-    if (document === undefined) return
-    this.#subscribeBehind(document)
-    // A document that was waking still counts as live.
-    if (document.handle === 0) document.suspend()
-    if (retryAfterMs === 0) document.fail(code as RefusalCode, message)
-    else this.#subscribeLater(document, retryAfterMs)
-  }
-
-  /** Resubscribes with exponential backoff and jitter, since many clients were probably refused at once. */
-  #subscribeLater(document: Followed, afterMs: number): void {
-    const welcome = this.welcome
-    const { random, retry = RETRY } = this.#options
-    const times = this.#putOff.get(document) ?? 0
-    this.#putOff.set(document, times + 1)
-    const waitMs = backoffMs(times, { minMs: afterMs, maxMs: Math.max(afterMs, retry.maxMs) })
-    this.after(waitMs + random() * SUBSCRIBE_SPREAD_MS, () => {
-      if (this.welcome === welcome && this.#documents.has(document)) this.#subscribe(document)
-    })
-  }
-
-  /** Dispatches a frame to its document. Ignores frames that arrive after the subscription has ended. */
-  #takeFor(document: Followed | undefined, frame: ForDocument, size: number): void {
-    if (document === undefined) return
-    switch (frame.kind) {
-      case 'update':
-        document.update(frame)
-        document.taken(size)
-        break
-      case 'chunk':
-        document.chunk(frame)
-        document.taken(size)
-        break
-      case 'synced':
-        this.#putOff.delete(document)
-        document.synced(frame.version)
-        break
-      case 'ack':
-        if (frame.level === 'stored') document.acknowledged(frame.batch)
-        break
-      case 'peers':
-        document.peers(frame.peers)
-        break
-      case 'event':
-      case 'dropped':
-        document.event?.(frame)
-        break
-      case 'extension':
-        document.extension?.(frame)
-        break
-      case 'access':
-        document.permitted(frame)
-        break
-      case 'authors':
-        document.named(frame.authors)
-        break
-      case 'closed':
-        this.#byHandle.delete(frame.handle)
-        this.#uploads.cancel(frame.handle)
-        document.suspend()
-        if (frame.code === 'unavailable') this.#subscribeLater(document, REOPEN_MS)
-        else document.fail(frame.code as RefusalCode, frame.message)
-        break
-    }
-    if (!document.followable && document.handle > 0) this.#leave(document)
   }
 
   #greeted(welcome: Welcome): void {
@@ -379,10 +229,12 @@ export class SyncSession implements DocumentSession {
         this.#state.link?.drop()
         return
       }
-      this.#suspend(true)
+      this.#table.suspend(true)
+      // Wake up only now, so that listeners cannot send frames with the old handles.
+      this.#state = advance(this.#state, 'online')
     } else if (this.online) throw new SessionRefusal('malformed', 'duplicate welcome frame')
     if (welcome.version > this.#newest) throw new SessionRefusal('unsupported_version', 'unsupported protocol version')
-    if (welcome.version === protocolVersions.deflating && this.#packer === undefined) {
+    if (welcome.version === protocolVersions.deflating && this.#options.packer === undefined) {
       // Version 2 requires compression, which this client lacks. Reconnect and offer only version 1.
       this.#newest = protocolVersions.oldest
       this.#state.link?.drop()
@@ -406,37 +258,8 @@ export class SyncSession implements DocumentSession {
     this.#failures = 0
     this.#watch?.begin(welcome.heartbeatMs)
     if (this.#isListing) this.send({ kind: 'list' })
-    for (const document of this.#documents) if (document.followable) this.#subscribe(document)
+    for (const document of this.#table.documents) if (document.followable) this.#table.subscribe(document)
     this.#options.onStatus?.()
-  }
-
-  /** Subscribes the documents that were waiting for an earlier request with the same id to finish. */
-  #subscribeBehind({ options }: Followed): void {
-    for (const document of this.#behind) {
-      if (document.options.id !== options.id) continue
-      this.#behind.delete(document)
-      if (this.#documents.has(document)) this.#subscribe(document)
-    }
-  }
-
-  #subscribe(document: Followed): void {
-    const { id } = document.options
-    for (const asked of this.#requests.values()) {
-      if (asked.options.id !== id) continue
-      // The server allows only one subscription per document and connection.
-      this.#behind.add(document)
-      return
-    }
-    this.#requestNumber += 1
-    this.#requests.set(this.#requestNumber, document)
-    const version = this.welcome?.version ?? 0
-    const request = document.request(this.#requestNumber, this.storeId, version)
-    const isAsked = version >= protocolVersions.recovering
-    this.send({
-      ...request,
-      ...(isAsked && { deflates: this.#packer !== undefined }),
-      ...(this.shortens && { shortens: document.shortens ?? true }),
-    })
   }
 
   /** Encodes and sends a frame. Without a connection, the frame is dropped. A parked connection wakes instead. */
@@ -454,7 +277,7 @@ export class SyncSession implements DocumentSession {
   }
 
   upload(batch: Omit<Changes, 'kind' | 'payload'>, payload: Uint8Array): void {
-    this.#uploads.add(batch, payload)
+    this.#table.uploads.add(batch, payload)
   }
 
   /** Returns the scheduler's time in milliseconds. */
