@@ -3,7 +3,7 @@ import { defineSchema, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, it } from 'vitest'
 import { type Client, createClient } from '../src/index.ts'
-import { type ParkedEdit, parkedName } from '../src/local/records.ts'
+import { type ParkedEdit, parkedPrefix } from '../src/local/records.ts'
 
 const schema = defineSchema({ title: lww<string>() })
 const parked = (id: string): ParkedEdit => ({
@@ -19,7 +19,7 @@ it('are discarded one by one, for good', async () => {
   const medium = memoryMedium()
   const store = await memoryStore({ medium })
   for (const [at, ids] of [['a', 'b'], ['c']].entries()) {
-    await store.setValue(parkedName('acme', 'doc', at), JSON.stringify(ids.map(parked)))
+    await store.setValue(parkedPrefix('acme', 'doc') + at, JSON.stringify(ids.map(parked)))
   }
   await store.close()
   const clients: Client[] = []

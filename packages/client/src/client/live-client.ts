@@ -10,7 +10,6 @@ import { ServerClock } from '../connection/server-clock.ts'
 import { Documents } from '../document/documents.ts'
 import { Replica } from '../document/replica.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
-import { retryUntil } from '../local/retry.ts'
 import { StorageManager } from '../local/storage.ts'
 import type { ClientContext } from './context.ts'
 import { hookOf, missing } from './features.ts'
@@ -36,6 +35,7 @@ export class LiveClient implements Client, ClientParts {
   readonly documents: Documents
   readonly listed: Listeners<[Listed]> = new Listeners()
   closed: Promise<void> | undefined
+  readonly #user: DeviceUser
   readonly #storage: StorageManager
   /** Undefined while the constructor runs, during which parts of the client may already report their status. */
   readonly #status: Watched<ClientStatus>
@@ -53,17 +53,21 @@ export class LiveClient implements Client, ClientParts {
       host: given.host ?? systemHost,
       limits: { ...defaultLiveLimits, ...given.limits },
       subject: given.user === undefined ? undefined : `user:${given.user}`,
+      onStorageError: (error: unknown) => {
+        this.#storage.failed(error)
+        if (this.closed) this.#abandon()
+      },
     }
     const clock = new ServerClock(options.host, options.limits)
     const user = new DeviceUser({
       ...options,
-      persist: (write) => retryUntil(() => this.closed !== undefined, write, this.context),
       lock: () => this.context.tabs?.lock?.('users'),
       onTurn: () => {
         for (const document of this.documents.living) document.changeUser()
         for (const feature of features) feature.onConnection?.()
       },
     })
+    this.#user = user
     this.#storage = new StorageManager({
       ...options,
       onOpen: async (store) => {
@@ -89,7 +93,7 @@ export class LiveClient implements Client, ClientParts {
       },
       onListed: (listed) => this.listed.emit(listed),
     })
-    this.context = this.#contextOf(options, user, clock)
+    this.context = this.#contextOf(options, clock)
     this.documents = new Documents({
       context: this.context,
       connection: () => this.connections.first.connection.state,
@@ -104,12 +108,11 @@ export class LiveClient implements Client, ClientParts {
   }
 
   #contextOf(
-    options: ClientOptions & Pick<ClientContext, 'host' | 'limits'>,
-    user: DeviceUser,
+    options: ClientOptions & Pick<ClientContext, 'host' | 'limits' | 'onStorageError'>,
     clock: ServerClock,
   ): ClientContext {
     const { connections, features } = this
-    const storage = this.#storage
+    const [user, storage] = [this.#user, this.#storage]
     const { name: storageName, tabs, writeAhead, shelf } = storage.provider ?? {}
     const open: ClientContext['replica'] = (each) => new Replica(each, features)
     return {
@@ -136,10 +139,6 @@ export class LiveClient implements Client, ClientParts {
       identity: connections,
       drawActorId: () => drawActor(options.nodeId, clock.nowMs, options.randomBytes).id,
       storage: () => storage.opened,
-      onStorageError: (error) => {
-        storage.failed(error)
-        if (this.closed) this.#abandon()
-      },
     }
   }
 
@@ -196,6 +195,7 @@ export class LiveClient implements Client, ClientParts {
     const ended = Promise.all([...[...this.features].map((feature) => feature.close?.()), this.documents.close()])
     this.connections.close()
     this.#status.clear()
+    this.#user.writes.end('abandoned')
     this.#abandon()
     await ended
     await this.#storage.close()

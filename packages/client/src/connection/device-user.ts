@@ -4,6 +4,7 @@
  */
 import type { Store } from '@joinery/sync'
 import { userName } from '../local/records.ts'
+import { type WriteContext, WriteLoop } from '../local/write-loop.ts'
 
 interface Users {
   readonly first: string
@@ -17,12 +18,10 @@ export interface Turn {
   isOver?: true
 }
 
-export interface DeviceUserOptions {
+export interface DeviceUserOptions extends WriteContext {
   readonly tenant: string
   /** The user, if the application knows it before connecting. */
   readonly subject: string | undefined
-  /** Repeats a write until it succeeds, and reports its failures. Rejects once the client is closed. */
-  readonly persist: (write: () => Promise<void>) => Promise<void>
   /** Locks the stored user record against other tabs. Resolves to a function that unlocks it. */
   readonly lock: () => Promise<() => void> | undefined
   /** Called when a different user signs in. */
@@ -36,11 +35,14 @@ export class DeviceUser {
   /** Whether the storage is in use and had no recorded user when it was opened. */
   #isUnclaimed = false
   turn: Turn
+  /** Stores the user record. Without it, the next client would give this user's data to someone else. */
+  readonly writes: WriteLoop
 
   constructor(options: DeviceUserOptions) {
     this.#options = options
     this.#first = options.subject
     this.turn = { person: options.subject }
+    this.writes = new WriteLoop(options, () => this.#write())
   }
 
   /** Returns a user's storage scope, used in place of the tenant. Tenant names cannot contain a line break. */
@@ -57,10 +59,7 @@ export class DeviceUser {
     this.#isUnclaimed = this.turn.person === undefined
     if (this.turn.person === stored?.last) return
     // Record the user before reading any document: another tab may be about to claim the data for someone else.
-    await this.#write().catch(() => {
-      // Retry in the background, where failures are reported.
-      this.#keep()
-    })
+    await this.#tryToWrite()
   }
 
   /**
@@ -78,26 +77,21 @@ export class DeviceUser {
       this.turn = { person: subject }
       this.#options.onTurn()
     }
-    this.#keep()
+    void this.writes.request()
   }
 
   /** Assigns the open documents to the first user, who may have signed in through another tab meanwhile. */
   async #claim(subject: string): Promise<void> {
-    await this.#write(subject).catch(() => {
-      // Retry in the background, where failures are reported.
-      this.#keep()
-    })
+    await this.#tryToWrite(subject)
     this.#isUnclaimed = false
     this.turn.person ??= this.#first
   }
 
-  /** Persists the user record. Without it, the next client would give this user's data to someone else. */
-  #keep(): void {
-    this.#options
-      .persist(() => this.#write())
-      .catch(() => {
-        // Ignore the error: `persist` rejects only after the client has closed.
-      })
+  #tryToWrite(person?: string): Promise<void> {
+    return this.#write(person).catch(() => {
+      // Retry in the background, where failures are reported.
+      void this.writes.request()
+    })
   }
 
   /** Reads the stored record of the device's first and last user. */

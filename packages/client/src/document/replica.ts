@@ -154,9 +154,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   async saved(): Promise<void> {
     const { waiters, behind, log } = this.#copy
-    if (this.#persistence?.leftBehind) {
-      // Wait until the edits that closed pages have left behind are pending or parked.
-      while (this.#persistence.leftBehind === 'waiting' && !this.isClosed) await waiters.untilWoken()
+    // Wait until the edits that closed pages have left behind are pending or parked.
+    if (this.#persistence?.leftBehind) await log?.flush()
+    while (this.#persistence?.leftBehind === 'waiting' && !this.isClosed) {
+      await waiters.untilWoken()
       await log?.flush()
     }
     if (this.isClosed) throw closedError()

@@ -129,13 +129,11 @@ export class LogWriter {
     return this.write()
   }
 
-  unpark(edits: readonly ParkedEdit[]): Promise<void> {
-    const ids = new Set(edits.map(({ id }) => id))
-    const isKept = ({ id }: ParkedEdit): boolean => !ids.has(id)
-    const write = (stored: StoredDocument) => stored.filterParked(isKept)
+  /** Changes the stored parked edits. Resolves once that is written. */
+  changeParked(change: Parking): Promise<void> {
     // A closed document may have lost its store for good, so a failure is then reported instead of retried.
-    if (this.loop.state !== 'open') return this.#exclusively(write).catch((e) => Promise.reject(storageError(e)))
-    this.#parking.push({ apply: (all) => all.filter(isKept), write })
+    if (this.loop.state !== 'open') return this.#exclusively(change.write).catch((e) => Promise.reject(storageError(e)))
+    this.#parking.push(change)
     return this.write()
   }
 

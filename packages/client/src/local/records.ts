@@ -73,10 +73,6 @@ export function parkedPrefix(tenant: string, id: string): string {
   return `client/parked/${JSON.stringify([tenant, id])}/`
 }
 
-export function parkedName(tenant: string, id: string, part: string | number): string {
-  return parkedPrefix(tenant, id) + part
-}
-
 /** Splits the value under `leftName` into changes and updates, each in base64. */
 export function readLeft(text = ''): string[][] {
   return text.split(';').map((list) => list.match(/[^,]+/g) ?? [])

@@ -8,8 +8,6 @@ export interface Timing {
   readonly limits: LiveLimits
 }
 
-import { storageError } from './storage-error.ts'
-
 export function storageWaitMs(limits: LiveLimits, failures: number): number {
   return backoffMs(failures, { minMs: limits.storageRetryMsMin, maxMs: limits.storageRetryMsMax })
 }
@@ -18,23 +16,4 @@ export function storageWaitMs(limits: LiveLimits, failures: number): number {
 export function connectWaitMs({ host, limits }: Timing, failures: number): number {
   const waitMs = backoffMs(failures, { minMs: limits.connectRetryMsMin, maxMs: limits.connectRetryMsMax })
   return equalJitter(waitMs, (bound) => host.random() * bound)
-}
-
-/** Retries a storage operation until it succeeds. Once `isOver` returns true, a failure throws a `ClientError`. */
-export async function retryUntil(
-  isOver: () => boolean,
-  run: () => Promise<void>,
-  { host, limits, onStorageError }: Timing & { readonly onStorageError: (error: unknown) => void },
-): Promise<void> {
-  for (let failures = 0; ; failures += 1) {
-    try {
-      await run()
-      if (failures > 0) onStorageError(undefined)
-      return
-    } catch (error) {
-      if (isOver()) throw storageError(error)
-      onStorageError(error)
-      await new Promise<void>((resolve) => host.setTimer(storageWaitMs(limits, failures), resolve))
-    }
-  }
 }

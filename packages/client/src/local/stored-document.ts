@@ -5,16 +5,7 @@
 import type { DocumentHead, DocumentKey, NewEntry, Store } from '@joinery/sync'
 import type { LiveLimits } from '../client/limits.ts'
 import { type LoadedReplica, loadRecord } from './load.ts'
-import {
-  type DocRecord,
-  documentKey,
-  type ParkedEdit,
-  parkedName,
-  parkedPrefix,
-  readParked,
-  recordName,
-  writeRecord,
-} from './records.ts'
+import { type DocRecord, documentKey, type ParkedEdit, parkedPrefix, recordName, writeRecord } from './records.ts'
 import { freeGeneration } from './stored-log.ts'
 
 /** Advances a cursor to the given head. Resolves to false if the document has to be loaded instead. */
@@ -24,6 +15,7 @@ type Start = Pick<LoadedReplica, 'found' | 'generation' | 'head' | 'parts'>
 
 export class StoredDocument {
   readonly store: Store
+  readonly parkedPrefix: string
   /** The record as it was last read or written. */
   record: DocRecord | undefined
   generation: number
@@ -40,6 +32,7 @@ export class StoredDocument {
 
   constructor(store: Store, scope: string, id: string, { found, generation, head, parts }: Start) {
     this.store = store
+    this.parkedPrefix = parkedPrefix(scope, id)
     this.#scope = scope
     this.#id = id
     this.record = found
@@ -104,14 +97,7 @@ export class StoredDocument {
 
   /** Stores additional parked edits under `name`. */
   park(name: string | number, edits: readonly ParkedEdit[]): Promise<void> {
-    return this.store.setValue(parkedName(this.#scope, this.#id, name), JSON.stringify(edits))
-  }
-
-  async filterParked(isKept: (edit: ParkedEdit) => boolean): Promise<void> {
-    for (const { name, value } of await this.store.values(parkedPrefix(this.#scope, this.#id))) {
-      const kept = readParked(value).filter(isKept)
-      await this.store.setValue(name, kept.length > 0 ? JSON.stringify(kept) : undefined)
-    }
+    return this.store.setValue(this.parkedPrefix + name, JSON.stringify(edits))
   }
 
   isLong({ journalEntriesMax, journalBytesMax }: LiveLimits): boolean {

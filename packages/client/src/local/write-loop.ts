@@ -18,10 +18,10 @@ export class WriteLoop {
   /** Does everything that is outstanding. */
   readonly #round: () => Promise<void>
   /** Whether local edits would be lost without another round. */
-  readonly #hasEdits: () => boolean
+  readonly #hasEdits: (() => boolean) | undefined
   readonly #waiting: (() => void)[] = []
 
-  constructor(context: WriteContext, round: () => Promise<void>, hasEdits: () => boolean) {
+  constructor(context: WriteContext, round: () => Promise<void>, hasEdits?: () => boolean) {
     this.#context = context
     this.#round = round
     this.#hasEdits = hasEdits
@@ -56,7 +56,7 @@ export class WriteLoop {
         this.failures += 1
         onError(error)
         if (isLast) break
-        if (this.state !== 'open' && !this.#hasEdits()) {
+        if (this.state !== 'open' && !this.#hasEdits?.()) {
           onError(undefined)
           break
         }

@@ -39,6 +39,8 @@ export class Outbox {
   loaded: Promise<void> | undefined
   readonly #parts: ClientParts
   readonly #sending = new Map<string, Promise<void>>()
+  /** The documents that could not be read, and so may have uncounted edits. */
+  readonly #unread = new Set<string>()
   /** The context of the user whose edits these are. Undefined after closing. */
   #context: ClientContext | undefined
   /** The context of the last complete search. */
@@ -77,7 +79,11 @@ export class Outbox {
     const [context, before] = [this.#context, this.entries.get(id)]
     const edits = await (context && readEdits(context, id))?.catch(() => {
       // `client.unsent()` lists an unreadable document, and opening it reports the error.
+      this.#unread.add(id)
+      this.#retryLater()
     })
+    if (edits) this.#unread.delete(id)
+    this.#parts.touch()
     if (!edits || context !== this.#context || before !== this.entries.get(id) || this.#sending.has(id)) return
     this.#set(id, { ...before, ...edits, state: before?.changes === edits.changes ? before.state : undefined })
   }
@@ -92,7 +98,8 @@ export class Outbox {
   }
 
   #count(): Counts {
-    const count = { pending: 0, refused: 0, counted: this.#searched?.turn === this.#parts.context.turn }
+    const counted = this.#searched?.turn === this.#parts.context.turn && this.#unread.size === 0
+    const count = { pending: 0, refused: 0, counted }
     let open: Set<unknown> | undefined
     for (const [id, { state, pending, changes, parked }] of this.entries) {
       open ??= new Set([...this.#parts.documents.living].map((each) => each.isReady && each.id))
@@ -106,6 +113,8 @@ export class Outbox {
   }
 
   #startSearch(): void {
+    this.#searched = undefined
+    this.#unread.clear()
     this.loaded = this.#context && this.#search(this.#context)
   }
 
@@ -203,12 +212,13 @@ export class Outbox {
     else if (next.state === 'attempted') this.#retryLater()
   }
 
-  /** Repeats a failed search, and the attempts that have left edits without a refusal. */
+  /** Repeats a failed search or read, and the attempts that have left edits without a refusal. */
   #retryLater(): void {
     this.#cancelRetry ??= this.#context?.host.setTimer(connectWaitMs(this.#context, this.#failures++), () => {
       this.#cancelRetry = undefined
       for (const entry of this.entries.values()) if (entry.state === 'attempted') entry.state = undefined
       if (!this.loaded) this.#startSearch()
+      for (const id of this.#unread) void this.read(id)
       this.#connect()
     })
   }

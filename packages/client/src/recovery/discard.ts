@@ -2,7 +2,9 @@
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/internal/errors'
 import type { SessionRefusal } from '@joinery/sync'
+import type { ParkedEdit } from '../local/records.ts'
 import type { RebuiltState } from '../local/replica-state.ts'
+import type { ParkedEdits } from '../refusals/parked-edits.ts'
 import { withoutEdit } from './settle-edit.ts'
 import type { Refused } from './settle-tools.ts'
 
@@ -14,14 +16,36 @@ export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?:
   const index = id === undefined ? 0 : placeOf(refused, id)
   const isWaiting = refusal !== undefined && copy.state.pending.length > 0 && index >= 0
   const rebuilt = isWaiting && tryWithout(refused, index, which)
-  const removed = parked.remove(id)
+  const removed = removeParked(parked, id)
   const hadParked = removed.length > 0
   if (id !== undefined && !hadParked && !isWaiting) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
   const replaced = isWaiting ? subscription.replace(rebuilt || parkOthers(refused, index, refusal)) : undefined
   onStatus()
-  const [isWritten] = await Promise.all([replaced, hadParked && copy.log?.unpark(removed)])
+  const [isWritten] = await Promise.all([replaced, hadParked && unpark(refused, removed)])
   // Another tab has made an edit at the same moment, which the next attempt takes into account.
   if (isWritten === false && copy.state.refusal === refusal) await discard(refused, which)
+}
+
+/** Removes one or all parked edits from memory. Returns them. */
+export function removeParked<S extends FieldSpecs>(edits: ParkedEdits<S>, id?: string): readonly ParkedEdit[] {
+  const before = edits.parked
+  edits.resume(before.filter((edit) => (id ?? edit.id) !== edit.id))
+  return before.filter((edit) => (id ?? edit.id) === edit.id)
+}
+
+/** Removes parked edits from the storage. */
+async function unpark<S extends FieldSpecs>({ copy, tools }: Refused<S>, edits: readonly ParkedEdit[]): Promise<void> {
+  const ids = new Set(edits.map(({ id }) => id))
+  const apply = (all: readonly ParkedEdit[]) => all.filter(({ id }) => !ids.has(id))
+  await copy.log?.changeParked({
+    apply,
+    async write({ store, parkedPrefix }) {
+      for (const { name, value } of await store.values(parkedPrefix)) {
+        const kept = apply(tools.readParked(value))
+        await store.setValue(name, kept.length > 0 ? JSON.stringify(kept) : undefined)
+      }
+    },
+  })
 }
 
 function tryWithout<S extends FieldSpecs>(
@@ -42,7 +66,7 @@ function parkOthers<S extends FieldSpecs>(
 ): RebuiltState<S> {
   const edits = parked.take(refusal)
   const dropped = edits[index]?.id
-  parked.remove(dropped)
+  removeParked(parked, dropped)
   return { ...tools.storedState(copy), parked: edits.filter((edit) => edit.id !== dropped) }
 }
 

@@ -4,7 +4,7 @@ import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/internal/errors'
 import type { SessionRefusal } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
-import { discard, placeOf } from './discard.ts'
+import { discard, placeOf, removeParked } from './discard.ts'
 import { withEditFirst, withOnly } from './settle-edit.ts'
 import type { Refused } from './settle-tools.ts'
 
@@ -47,7 +47,7 @@ export async function unfork<S extends FieldSpecs>(
   const rebuilt = kept[0] && kept[0] !== state.pending[0] && withOnly(copy, new Set(kept), tools)
   if (!rebuilt) return
   const edits = parked.take(refusal)
-  const repeated = kept.flatMap((edit) => parked.remove(tools.editIdOf(edit)))
+  const repeated = kept.flatMap((edit) => removeParked(parked, tools.editIdOf(edit)))
   await subscription.replace({
     ...rebuilt,
     position: undefined,

@@ -18,7 +18,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     this.#copy = copy
   }
 
-  /** Restores the parked edits loaded from storage. */
+  /** Replaces the parked edits in memory. */
   resume(parked: readonly ParkedEdit[]): void {
     this.#parked = []
     this.#add(parked)
@@ -89,12 +89,5 @@ export class ParkedEdits<S extends FieldSpecs> {
     if (edits.length === 0) return
     this.#add(edits)
     await this.#copy.log?.park(edits)
-  }
-
-  /** Removes one or all parked edits from memory. Returns them. */
-  remove(id?: string): readonly ParkedEdit[] {
-    const before = this.#parked
-    this.#parked = id === undefined ? [] : before.filter((edit) => edit.id !== id)
-    return before.filter((edit) => (id ?? edit.id) === edit.id)
   }
 }

@@ -3,6 +3,7 @@
  * delay, with a new role, or on another server store.
  */
 import type { FieldSpecs } from '@joinery/core'
+import { ClientError } from '@joinery/http-client/common'
 import { type AccessState, SessionRefusal } from '@joinery/sync'
 import type { ReplicaOptions } from '../client/context.ts'
 import { mayWrite } from '../document/access.ts'
@@ -93,8 +94,9 @@ export class Reactions<S extends FieldSpecs> {
   retrySoon(): void {
     // Defer the call, because the session is in the middle of handling a frame.
     void Promise.resolve().then(() =>
-      this.#replica.retry().catch(() => {
-        // Ignore a repeated refusal: `doc.refused` and `doc.status` report it.
+      this.#replica.retry().catch((error: unknown) => {
+        // The status already reports a repeated refusal or a storage failure.
+        if (!(error instanceof ClientError)) throw error
       }),
     )
   }
@@ -118,7 +120,10 @@ export class Reactions<S extends FieldSpecs> {
       const lacking = state.synced && !subscription.isSameStore ? UNCONFIRMED : copy.access?.lacking
       copy.permit({ role: 'none', fields: [], reason: refusal.message, lacking })
     }
-    const ask = (): void => this.#ask(state, refusal)
+    const ask = (cause?: unknown): void => {
+      refusal.cause ??= cause
+      this.#ask(state, refusal)
+    }
     switch (actionFor(state, refusal.code, this.attempts)) {
       case 'wait':
         this.#tryLater(state)
@@ -131,7 +136,7 @@ export class Reactions<S extends FieldSpecs> {
         if (subscription.changeConnection()) this.#renew(state)
         else this.#tryLater(state)
         break
-      // If the edits cannot be rewritten, the application gets the server's refusal.
+      // If the edits cannot be rewritten, the application gets the server's refusal, with that failure as its cause.
       case 'adopt':
         this.#adopt(remote.incarnationThere).catch(ask)
         break
@@ -210,8 +215,9 @@ export class Reactions<S extends FieldSpecs> {
     // It takes the schema to describe edits to the user.
     if (this.#options.schemaless) return this.#ask(state, refusal)
     if (refusal.code === 'forked' && !this.#options.isOpaque) {
-      await this.#replica.recovery?.unfork(refusal).catch(() => {
-        // All edits are parked instead, which the application is told.
+      await this.#replica.recovery?.unfork(refusal).catch((cause: unknown) => {
+        // All edits are parked instead.
+        refusal.cause = cause
       })
       if (!this.#isCurrent(state)) return
     }

@@ -3,6 +3,7 @@ import { defineSchema, defineSeed, orSet } from '@joinery/core'
 import { systemHost } from '@joinery/http-client/common'
 import { openFileStore } from '@joinery/storage/files'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
+import type { Store } from '@joinery/sync'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { partsOf } from '../../src/client/parts.ts'
@@ -10,6 +11,7 @@ import { memoryFileStorage } from '../../src/files/storage.ts'
 import { openFiles } from '../../src/files.ts'
 import type { Client } from '../../src/index.ts'
 import { recordName } from '../../src/local/records.ts'
+import { outboxOf } from '../../src/outbox/outbox.ts'
 import * as encrypted from '../encrypted/support.ts'
 import { append, keep, overriding, schema, startWorld, storedBody } from '../offline/world.ts'
 import { newOrigin } from './origin.ts'
@@ -66,6 +68,20 @@ test('edits are counted and sent once a storage that was unavailable opens', asy
   await until(() => ann.status.online)
   expect(ann.status).toMatchObject({ counted: false, storage: { durable: false } })
   isAvailable = true
+  await expect.poll(() => world.body('a')).toBe('!')
+  await expect.poll(() => ann.status).toMatchObject({ counted: true, pending: 0 })
+})
+
+test('a document that cannot be read is not counted as saved, and is sent once it can', async () => {
+  const world = await start()
+  await world.offline((ann) => append(ann, 'a', '!', 'durable'))
+  const store = memoryStore({ medium: world.medium })
+  let isReadable = false
+  const log: Store['log'] = (...args) => (isReadable ? store.log(...args) : Promise.reject(new Error('unreadable')))
+  const ann = world.start({ storage: overriding(store, { log }), limits: { connectRetryMsMax: 20 } })
+  await outboxOf(partsOf(ann)).loaded
+  expect(ann.status).toMatchObject({ counted: false, pending: 0 })
+  isReadable = true
   await expect.poll(() => world.body('a')).toBe('!')
   await expect.poll(() => ann.status).toMatchObject({ counted: true, pending: 0 })
 })

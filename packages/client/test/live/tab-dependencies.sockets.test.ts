@@ -1,9 +1,11 @@
 /** Edits of one tab that depend on changes which the log does not have yet. All must reach the server. */
 import { defineSchema, defineSeed, orSet } from '@joinery/core'
 import type { Store } from '@joinery/sync'
-import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
+import { partsOf } from '../../src/client/parts.ts'
 import type { Client, OpenDoc } from '../../src/index.ts'
+import type { PageWriteAhead } from '../../src/local/deferred-writes.ts'
 import { LocalStorage } from '../support/local-storage.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { newOrigin, type Origin, type TabOptions } from './origin.ts'
@@ -18,6 +20,7 @@ interface Tab {
 }
 
 let origin: Origin
+let port: number
 let line: CuttableLine
 /** Another device. */
 let ben: Tab
@@ -25,7 +28,8 @@ let ben: Tab
 beforeEach(async () => {
   vi.stubGlobal('localStorage', new LocalStorage())
   const { server } = await startServer()
-  line = await startProxy(server.port)
+  port = server.port
+  line = await startProxy(port)
   origin = newOrigin(line.url)
   const tab = client(server.url, 'ben')
   ben = { tab, doc: tab.open('doc', schema) }
@@ -103,6 +107,32 @@ it('sends an edit of a closed tab that depends on an unwritten update, and does 
   await after.doc.durable()
   line.restore()
   await expectEverywhere([after], ['first', 'update', 'closed', 'offline'])
+})
+
+it('makes `saved()` wait for an edit of a closed tab that has just been found', async () => {
+  const before = await openEndingTab()
+  add(before, 'first')
+  await before.doc.saved()
+  const ownLine = await startProxy(port)
+  onTestFinished(() => ownLine.close())
+  ownLine.cut()
+  const other = await openTab({ url: ownLine.url })
+  await before.doc.durable()
+  before.stopWrites()
+  add(ben, 'update')
+  await shows(before, 'update')
+  add(before, 'closed')
+  // A merge begins with this call.
+  const merging = vi.spyOn(partsOf(other.tab).context.writeAhead as Required<PageWriteAhead>, 'updatesLeftBehind')
+  const saved = new Promise<void>((resolve) => {
+    merging.mockImplementationOnce(async () => void resolve(other.doc.saved()))
+  }).then(() => other.doc.root.tags.has('closed'))
+  const merged = new Promise((resolve) => other.doc.subscribe(({ origin }) => origin === 'reset' && resolve(origin)))
+  await before.tab.close()
+  await merged
+  await other.doc.durable()
+  ownLine.restore()
+  expect(await saved).toBe(true)
 })
 
 it('sends the seed with the first edit, which a closed tab left behind', async () => {

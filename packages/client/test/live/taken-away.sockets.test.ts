@@ -5,7 +5,7 @@ import { type Store, StoreError } from '@joinery/sync'
 import { afterEach, expect, it } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import type { Client, OpenDoc } from '../../src/index.ts'
-import { type ParkedEdit, parkedName, parkedPrefix } from '../../src/local/records.ts'
+import { type ParkedEdit, parkedPrefix } from '../../src/local/records.ts'
 import { flakyStore, open } from './support.ts'
 
 const schema = defineSchema({ title: lww<string>() })
@@ -26,7 +26,7 @@ function movingClient(first: Store): { readonly next: Store; takeAway(): void } 
 }
 
 const edit: ParkedEdit = { id: 'a', code: 'forked', message: '', madeAtMs: 0, patches: [], change: '' }
-const park = (store: Store) => store.setValue(parkedName('acme', 'doc', 0), JSON.stringify([edit]))
+const park = (store: Store) => store.setValue(`${parkedPrefix('acme', 'doc')}0`, JSON.stringify([edit]))
 
 it('edits that were set aside', async () => {
   const first = memoryStore()
