@@ -88,12 +88,13 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
     const locks = openDocumentLocks({ address, sender, wait })
     const { lost, lose } = possibleLoss()
     const writer = openWriter({ address, slot, sender, schema, limits, wait, lose })
+    const entryChecksum = slot.isOptimistic ? 'coalesce(log.checksum, movable_checksum)' : 'log.checksum'
     const adapter: Adapter<Select, PostgresTransaction> = {
       identity: slot.identity,
       lost,
       compression: { codec: zlibCodec, isEnabled: slot.isCompressed },
       reads: currentReads(sqlReads),
-      source: selectFrom(pool),
+      source: selectFrom(pool, entryChecksum),
       flush: (writes) => writer.flush(writes),
       purge: (nowMs, limit) => purgeReceipts(pool, nowMs, limit),
       watch: (listener) => session.watch(listener),
@@ -104,14 +105,8 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
         await Promise.all([pool.end(), locks.close(), writer.close(), session.close()])
       },
     }
-    const shared = {
-      ...limits,
-      /** Grows with the number of writing servers, as each commit adds load to the database and every server. */
-      get gatherMsMax() {
-        return limits.gatherMsMax * session.writers()
-      },
-    }
-    return withStructure(adapterStore(adapter, { limits: shared, schedule }), postgresStructure(pool), storeFailure)
+    const structure = postgresStructure(pool, entryChecksum)
+    return withStructure(adapterStore(adapter, { limits, schedule }), structure, storeFailure)
   } catch (error) {
     throw storeFailure(error, 'cannot open the PostgreSQL store')
   }

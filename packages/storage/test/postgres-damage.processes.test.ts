@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { startPostgres } from '@joinery/test-servers'
 import { Client } from 'pg'
-import { afterAll, describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, test, vi } from 'vitest'
 import { compatibleMigrations } from '../src/postgres/compatible-migrations.ts'
 import { migrations } from '../src/postgres/migrations.ts'
 import { postgresStore } from '../src/postgres.ts'
@@ -32,7 +32,7 @@ const inByte = (column: string, at: number) => {
 const COLUMNS = {
   documents: { bytes: ['incarnation', 'attributes'], numbers: ['version', 'snapshot_version', 'compacted_version'] },
   head_checksums: { bytes: [], numbers: ['checksum'] },
-  log: { bytes: ['change', 'attributes', 'ends'], numbers: ['document', 'version', 'position', 'checksum'] },
+  log: { bytes: ['change', 'attributes', 'ends'], numbers: ['document', 'version', 'position', 'movable_checksum'] },
   snapshots: { bytes: ['bytes', 'attributes'], numbers: ['document', 'version', 'checksum'] },
   receipts: { bytes: ['request_hash', 'answer'], numbers: ['expires_at_ms', 'checksum'] },
   host_values: { bytes: ['value'], numbers: ['checksum'] },
@@ -147,7 +147,28 @@ describe('a compatible format', () => {
     expect([...compatibleMigrations].map(([version, step]) => [version, digest(step)])).toEqual([
       [2, '28728039a9196b6c91de3eba8dcf9e9adaca31b39df023d0e60e478157dc7745'],
       [3, '9ec9bb6d482c7fb28cc470b9ce428dc9ac84711d5eba4cde47e88d60fe27f0ce'],
+      [5, 'cdc6895ad3ee881e93afd78b14c773891701d5c450b9f4cb76dfed0395fd4019'],
     ])
+  })
+
+  test('5 is left to the owner of the tables, and servers work together with and without it', async () => {
+    await (await postgresStore({ url, schema: 'unowned' })).close()
+    await sql(
+      url,
+      `SET search_path = unowned; DELETE FROM compatible_migrations WHERE version = 5;
+      ALTER TABLE log DROP COLUMN movable_checksum; DROP FUNCTION refuse_outdated_commit;
+      CREATE ROLE guest LOGIN; GRANT USAGE ON SCHEMA unowned TO guest;
+      GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA unowned TO guest`,
+    )
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementationOnce(() => {})
+    const guest = await postgresStore({ url: Object.assign(new URL(url), { username: 'guest' }).href, schema: 'unowned' })
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('the role that owns the tables'))
+    await guest.commit(change(doc, 0, 'one'))
+    const owner = await postgresStore({ url, schema: 'unowned' })
+    await owner.commit(change(doc, 1, 'two'))
+    await guest.commit(change(doc, 2, 'three'))
+    for (const store of [guest, owner]) expect(await changesOf(store)).toEqual(['one', 'two', 'three'])
+    await Promise.all([guest.close(), owner.close()])
   })
 
   test('is added while a server of format 1 runs, whose rows are not taken for damage', async () => {

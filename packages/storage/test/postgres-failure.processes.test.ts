@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
-import type { StoreEvent } from '@joinery/sync'
+import type { LogEntry, StoreEvent } from '@joinery/sync'
 import { startPostgres } from '@joinery/test-servers'
-import { afterAll, describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { until } from '../../../scripts/vitest/until.ts'
 import { type PostgresStoreOptions, postgresStore } from '../src/postgres.ts'
 import { holding, sql } from './postgres-helpers.ts'
@@ -41,6 +41,7 @@ async function commitCutter() {
   const target = new URL(url)
   const sockets = new Set<Socket>()
   const state = { cut: 'never' as 'never' | 'before' | 'after', isOpen: true, silenced: new Set<Socket>() }
+  const interludes: (() => Promise<unknown>)[] = []
   const proxy = createServer((client) => {
     if (!state.isOpen) {
       client.destroy()
@@ -53,8 +54,9 @@ async function commitCutter() {
       socket.on('close', () => sockets.delete(socket))
     }
     let isDeaf = false
-    client.on('data', (data) => {
+    client.on('data', async (data) => {
       if (state.silenced.has(client)) return
+      if (interludes.length > 0 && data.includes('COMMIT\0')) await interludes.shift()?.()
       const isCommit = state.cut !== 'never' && data.includes('COMMIT\0')
       if (isCommit && state.cut === 'before') {
         cutAll()
@@ -64,9 +66,8 @@ async function commitCutter() {
       upstream.write(data)
     })
     upstream.on('data', (data) => {
-      // This is the response to the COMMIT.
-      if (isDeaf) cutAll()
-      else if (!state.silenced.has(client)) client.write(data)
+      if (isDeaf && data.includes('COMMIT\0')) cutAll()
+      else if (!isDeaf && !state.silenced.has(client)) client.write(data)
     })
     client.on('close', () => upstream.destroy())
     upstream.on('close', () => client.destroy())
@@ -82,6 +83,8 @@ async function commitCutter() {
   return {
     url: through.href,
     state,
+    /** Tasks that each run between the two round trips of one transaction. */
+    interludes,
     /** Connections stay, and nothing passes any more; new ones work. */
     timeoutError() {
       for (const socket of sockets) state.silenced.add(socket)
@@ -92,6 +95,62 @@ async function commitCutter() {
     },
   }
 }
+
+describe('between the round trips of a commit, another server', () => {
+  async function twoServers() {
+    const proxy = await commitCutter()
+    const { schema, store } = await open({ url: proxy.url })
+    const other = await postgresStore({ url, schema, limits: { lockWaitMsMax: 2_000 } })
+    onTestFinished(async () => {
+      await Promise.all([store.close(), other.close()])
+      proxy.close()
+    })
+    await write(store, 1)
+    return { proxy, store, other, feed: () => other.tenantLog(doc.tenant, { after: 1, limit: 100 }) }
+  }
+
+  test.each(['never', 'after'] as const)('writes to other documents of the tenant (cut: %s)', async (cut) => {
+    const { proxy, store, other, feed } = await twoServers()
+    const earlier: LogEntry[] = []
+    proxy.interludes.push(async () => {
+      earlier.push(...(await other.commit(change(keyAt(1), 0, 'theirs'))))
+      proxy.state.cut = cut
+    })
+    const snapshot = { version: 1, incarnation: change(doc, 0).incarnation, bytes: Uint8Array.of(7), attributes: '' }
+    const [appended, created] = await Promise.all([
+      store.commit(change(doc, 1)),
+      store.commit(change(keyAt(2), 0, 'ours')),
+      store.compact(keyAt(2), snapshot, 0),
+    ])
+    expect(await feed()).toEqual([...earlier, ...appended, ...created])
+    expect([...earlier, ...appended, ...created].map(({ position }) => position)).toEqual([2, 3, 4])
+    expect([await other.snapshot(keyAt(1)), await other.snapshot(keyAt(2))]).toEqual([undefined, snapshot])
+  })
+
+  test('writes to the same documents, which refuses only the writes to those', async () => {
+    const { proxy, store, other, feed } = await twoServers()
+    proxy.interludes.push(() => Promise.all([other.commit(change(doc, 1)), other.commit(change(keyAt(1), 0))]))
+    const commits = [change(doc, 1), change(keyAt(1), 0), change(keyAt(2), 0)].map((each) => store.commit(each))
+    expect(await codesOf(commits)).toEqual(['STORE_CONFLICT', 'STORE_CONFLICT', 'stored'])
+    expect((await feed()).map(({ key, position }) => [key.id, position])).toEqual([
+      [doc.id, 2],
+      ['doc 1', 3],
+      ['doc 2', 4],
+    ])
+  })
+
+  test('cannot starve a compaction', async () => {
+    const { proxy, store, other } = await twoServers()
+    const codes: unknown[] = []
+    for (const version of [1, 2, 3]) {
+      proxy.interludes.push(async () => codes.push(...(await codesOf([other.commit(change(doc, version))]))))
+    }
+    const { incarnation } = change(doc, 0)
+    await store.compact(doc, { version: 1, incarnation, bytes: Uint8Array.of(7), attributes: '' }, 1)
+    expect(codes).toEqual(['stored', 'stored', 'STORE_BUSY'])
+    expect(await other.head(doc)).toMatchObject({ version: 3, compactedVersion: 1 })
+  })
+})
 
 describe('a commit that is not answered', () => {
   test('is acknowledged when it turns out to be stored', async () => {

@@ -2,7 +2,7 @@
 import type { DamagedRecord, DocumentHead, DocumentKey, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import { DamagedRecordError } from '@joinery/sync/internal/store'
 import {
-  entryChecksum,
+  expectedChecksum,
   headChecksum,
   receiptChecksum,
   snapshotChecksum,
@@ -31,7 +31,7 @@ export function checkedHead(head: Unchecked<DocumentHead>, key: DocumentKey = he
 }
 
 export function checkedEntry(entry: Unchecked<LogEntry>, type: 'change' | 'tombstone' = 'change'): LogEntry {
-  return checked(entry, entryChecksum, { type, tenant: entry.key.tenant, id: entry.key.id })
+  return checked(entry, () => expectedChecksum(entry), { type, tenant: entry.key.tenant, id: entry.key.id })
 }
 
 export function checkedSnapshot(snapshot: Unchecked<StoredSnapshot>, key: DocumentKey): StoredSnapshot {

@@ -39,6 +39,19 @@ export function entryChecksum({ key, version, position, incarnation, attributes,
   return checksum([version, position], [key.tenant, key.id, incarnation, attributes], change)
 }
 
+/** Exceeds every ordinary checksum, so that a reader can tell the two forms apart. */
+const MOVABLE = 2 ** 32
+
+/** Like `entryChecksum`, but adds the position instead of hashing it, so that the database can assign the position. */
+export function movableChecksum(entry: LogEntry): number {
+  return MOVABLE + entryChecksum({ ...entry, position: 0 }) + entry.position
+}
+
+/** Returns an entry's checksum in the same form as the stored one. */
+export function expectedChecksum(entry: Unchecked<LogEntry>): number {
+  return (entry.checksum ?? 0) < MOVABLE ? entryChecksum(entry) : movableChecksum(entry)
+}
+
 export function snapshotChecksum(key: DocumentKey, snapshot: StoredSnapshot): number {
   const { version, incarnation, attributes, bytes } = snapshot
   return checksum([version], [key.tenant, key.id, incarnation, attributes], bytes)

@@ -4,7 +4,7 @@
  */
 import type { DocumentHead, DocumentKey, StoredSnapshot } from '@joinery/sync'
 import type { Reads } from './adapter.ts'
-import { entryChecksum, headChecksum, snapshotChecksum, type Unchecked } from './checksums.ts'
+import { expectedChecksum, headChecksum, snapshotChecksum, type Unchecked } from './checksums.ts'
 
 const OUTDATED = -1
 
@@ -42,7 +42,7 @@ async function hasLaterRecord<Source>(reads: Reads<Source>, source: Source, head
   const log = await reads.log(source, key, { after: version, limit: 2 })
   const tombstone = await reads.tombstone(source, key)
   const entries = tombstone ? [tombstone, ...log] : log
-  if (entries.some((entry) => entry.version > version && entry.checksum === entryChecksum(entry))) return true
+  if (entries.some((entry) => entry.version > version && entry.checksum === expectedChecksum(entry))) return true
   const snapshot = await reads.snapshot(source, key)
   return snapshot !== undefined && snapshot.version > version && snapshot.checksum === snapshotChecksum(key, snapshot)
 }

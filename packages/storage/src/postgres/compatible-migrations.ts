@@ -10,6 +10,9 @@ import type { Client } from 'pg'
 /** Set on each connection of a server that writes checksums. */
 export const CHECKSUMS_SETTING = 'joinery.checksums'
 
+/** Servers work without this format, so a role that does not own the tables skips it. */
+const OPTIMISTIC_FORMAT = 5
+
 const IS_EARLIER_RELEASE = `current_setting('${CHECKSUMS_SETTING}', true) IS DISTINCT FROM 'on'`
 
 export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
@@ -77,6 +80,18 @@ export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
     END $$;
     `,
   ],
+  // Lets a commit choose its positions while it is being stored (`group.ts`). Older releases read the entries of such
+  // commits without a checksum.
+  [
+    OPTIMISTIC_FORMAT,
+    `
+    ALTER TABLE log ADD COLUMN movable_checksum bigint;
+    CREATE FUNCTION refuse_outdated_commit() RETURNS void LANGUAGE plpgsql AS $$
+      BEGIN
+        RAISE serialization_failure USING MESSAGE = 'another server has changed a document; the commit is retried';
+      END $$;
+    `,
+  ],
 ])
 
 /**
@@ -98,8 +113,23 @@ export async function migrateCompatibly(client: Client): Promise<void> {
   const applied = await client.query<{ version: number }>('SELECT version FROM compatible_migrations')
   for (const [version, sql] of compatibleMigrations) {
     if (applied.rows.some((row) => row.version === version)) continue
+    if (version === OPTIMISTIC_FORMAT && !(await mayMigrate(client))) continue
     await client.query(LOCK_TABLES)
     await client.query(sql)
     await client.query('INSERT INTO compatible_migrations (version) VALUES ($1)', [version])
   }
+}
+
+async function mayMigrate(client: Client): Promise<boolean> {
+  const { rows } = await client.query(`SELECT FROM pg_class WHERE oid = 'log'::regclass
+    AND pg_has_role(relowner, 'USAGE') AND has_schema_privilege(relnamespace, 'CREATE')`)
+  if (rows.length === 0) {
+    process.emitWarning('Commits to one tenant wait for each other: start once with the role that owns the tables')
+  }
+  return rows.length > 0
+}
+
+export async function isOptimistic(client: Client): Promise<boolean> {
+  const { rows } = await client.query('SELECT FROM compatible_migrations WHERE version = $1', [OPTIMISTIC_FORMAT])
+  return rows.length > 0
 }

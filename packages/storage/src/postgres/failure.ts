@@ -24,6 +24,11 @@ export function isAftermath(error: unknown): boolean {
   return stateOf(error) === '25P02'
 }
 
+/** Returns whether a commit was refused because a head had changed since it was read. */
+export function isOutdated(error: unknown): boolean {
+  return stateOf(error) === '40001'
+}
+
 /** Returns whether PostgreSQL rejected a statement but the connection is still usable. */
 export function isRefusedStatement(error: unknown): boolean {
   const state = stateOf(error)

@@ -3,6 +3,7 @@ import { missingStepsValue } from '@joinery/sync/internal'
 import type { Client } from 'pg'
 import { notedSteps } from '../common/identity.ts'
 import { newStoreId, type RandomBytes } from '../common/random.ts'
+import { isOptimistic } from './compatible-migrations.ts'
 import { enableCompression, isCompressed } from './compressed-format.ts'
 import { placeOf } from './connect.ts'
 import { stateOf } from './failure.ts'
@@ -18,6 +19,8 @@ export interface OwnerSlot {
   readonly identity: StoreIdentity
   /** Whether snapshot compression was enabled when this process opened the store. */
   readonly isCompressed: boolean
+  /** Whether the schema then allowed commits to read their heads without a lock. */
+  readonly isOptimistic: boolean
 }
 
 export interface OwnerSlotOptions {
@@ -69,7 +72,8 @@ export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions):
     // The identity is not continuous if the store's id changed since this slot was last used.
     const continuous = !isNew && before.rows[0]?.store_id === storeId
     const identity = { storeId, continuous, seat: `${number}`, ...(missingSteps > 0 && { missingSteps }) }
-    return { number, fence: taken.rows[0]!.fence, place, identity, isCompressed: await isCompressed(client) }
+    const formats = { isCompressed: await isCompressed(client), isOptimistic: await isOptimistic(client) }
+    return { number, fence: taken.rows[0]!.fence, place, identity, ...formats }
   } catch (error) {
     // No rollback is needed, because the caller closes the connection.
     throw refusalOf(error, options.schema)

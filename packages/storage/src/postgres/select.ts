@@ -19,20 +19,20 @@ const valuesWhere = (condition: string) => `SELECT name, coalesce(value, '') AS 
   FULL JOIN (SELECT * FROM host_value_witnesses WHERE ${condition}) AS witness USING (name) ORDER BY name`
 
 /** Read queries, prepared once per connection. Each is a single statement, so it sees a consistent snapshot. */
-const queries: Readonly<Record<QueryName, string>> = {
+const queriesWith = (entryChecksum: string): Readonly<Record<QueryName, string>> => ({
   head: `SELECT * FROM ${HEADS} WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1) AND id = $2`,
   suspectedHead: `SELECT *, ${hasLater('log')} OR ${hasLater('snapshots')} AS is_suspect
     FROM ${HEADS} WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1) AND id = $2`,
-  log: `SELECT log.version, position, documents.incarnation, change, log.attributes, checksum
+  log: `SELECT log.version, position, documents.incarnation, change, log.attributes, ${entryChecksum} AS checksum
     FROM tenants JOIN documents USING (tenant) JOIN log USING (tenant, document)
     WHERE name = $1 AND id = $2 AND log.version > $3 AND ends IS NULL ORDER BY log.version LIMIT $4`,
   tenantLog: `SELECT log.version, position, coalesce(ends, documents.incarnation) AS incarnation, change, log.attributes, id,
-    checksum FROM log JOIN documents USING (tenant, document)
+    ${entryChecksum} AS checksum FROM log JOIN documents USING (tenant, document)
     WHERE log.tenant = (SELECT tenant FROM tenants WHERE name = $1) AND position > $2 ORDER BY position LIMIT $3`,
   snapshot: `SELECT snapshots.version, documents.incarnation, bytes, snapshots.attributes, checksum
     FROM tenants JOIN documents USING (tenant) JOIN snapshots USING (tenant, document) WHERE name = $1 AND id = $2`,
   // A tombstone always has the lowest version, and is recognized by its `ends` column.
-  firstEntry: `SELECT log.version, position, ends, change, log.attributes, checksum
+  firstEntry: `SELECT log.version, position, ends, change, log.attributes, ${entryChecksum} AS checksum
     FROM tenants JOIN documents USING (tenant) JOIN log USING (tenant, document)
     WHERE name = $1 AND id = $2 ORDER BY log.version LIMIT $3`,
   tenants: 'SELECT name FROM tenants WHERE name >= $1 ORDER BY name LIMIT $2',
@@ -46,10 +46,11 @@ const queries: Readonly<Record<QueryName, string>> = {
     WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1) AND (scope, key) >= ($2, $3) ORDER BY scope, key LIMIT $4`,
   value: valuesWhere('name = $1'),
   values: valuesWhere('name >= $1 AND name < $2'),
-}
+})
 
-/** Returns a `Select` that runs queries on a connection pool. */
-export function selectFrom(pool: Pool): Select {
+/** Returns a `Select` that runs queries on a connection pool. @param entryChecksum an SQL expression. */
+export function selectFrom(pool: Pool, entryChecksum: string): Select {
+  const queries = queriesWith(entryChecksum)
   return async (name, ...values) => {
     const read = () => pool.query({ name, text: queries[name], values })
     const { rows } = await read().catch((error: unknown) => {

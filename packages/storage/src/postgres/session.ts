@@ -9,7 +9,6 @@ import { type Address, closeQuietly, connect, reach } from './connect.ts'
 import { channelOf, decodeNotification, type Sender, slotOf } from './notifications.ts'
 import { claimOwnerSlot, isOurs, type OwnerSlot, type OwnerSlotOptions, tryLock } from './owner-slot.ts'
 import { refuseTransactionPool } from './pooler.ts'
-import { RecentWriters } from './recent-writers.ts'
 import type { Wait } from './wait.ts'
 
 type Listener = Parameters<NonNullable<Store['watch']>>[0]
@@ -17,8 +16,6 @@ type Listener = Parameters<NonNullable<Store['watch']>>[0]
 export interface Session {
   readonly slot: OwnerSlot
   readonly sender: Sender
-  /** Returns the number of servers that have written recently, clamped to between 1 and 4. */
-  readonly writers: () => number
   watch(listener: Listener): () => void
   close(): Promise<void>
 }
@@ -33,7 +30,6 @@ export interface SessionOptions {
 export async function openSession({ address, slot: slotOptions, wait }: SessionOptions): Promise<Session> {
   const { schema, limits } = address
   const listeners = new Set<Listener>()
-  const writers = new RecentWriters()
   const closing = new AbortController()
   let client: Client | undefined
   let restoring: Promise<void> | undefined
@@ -60,7 +56,6 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
   async function listen(joined: Client): Promise<void> {
     joined.on('notification', ({ payload }) => {
       const from = slotOf(payload)
-      writers.heard(from)
       for (const event of decodeNotification(sender, payload)) tell(event, from)
     })
     await joined.query(`LISTEN ${channelOf(schema)}`)
@@ -120,7 +115,6 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
   return {
     slot,
     sender,
-    writers: () => writers.count,
     watch(listener) {
       // Wrap the listener, so that the same function can be registered twice.
       const own: Listener = (event, from) => listener(event, from)

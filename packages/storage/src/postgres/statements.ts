@@ -3,7 +3,7 @@
  * number of rows and is prepared only once per connection.
  */
 import type { QueryConfig } from 'pg'
-import { entryChecksum, headChecksum, receiptChecksum, snapshotChecksum, valueChecksum } from '../common/checksums.ts'
+import { entryChecksum, headChecksum, movableChecksum, receiptChecksum, snapshotChecksum, valueChecksum } from '../common/checksums.ts'
 import { toBytes } from '../common/text.ts'
 import type { PostgresTransaction } from './transaction.ts'
 
@@ -22,12 +22,38 @@ function columns<T>(items: readonly T[], width: number, rowOf: (item: T) => read
   return Array.from({ length: width }, (_, column) => rows.map((row) => row[column]))
 }
 
+/** Locks tenants in the order in which all servers do, and returns their rows. */
+export function lockTenants(names: Iterable<string>): QueryConfig {
+  const text = 'SELECT tenant, name, last_position FROM tenants WHERE name = ANY($1::bytea[]) ORDER BY name FOR UPDATE'
+  return statement('lock_tenants', text, [[...names].map(toBytes)])
+}
+
+/** Fails the transaction if another one has written to any of its documents. Must follow `lockTenants`. */
+export function requireUnchanged({ changed }: PostgresTransaction): QueryConfig {
+  return statement(
+    'require_unchanged',
+    `SELECT refuse_outdated_commit() FROM unnest($1::bigint[], $2::bytea[], $3::text[]) AS read(tenant, id, row_version)
+      LEFT JOIN documents USING (tenant, id) WHERE documents.xmin::text IS DISTINCT FROM row_version`,
+    columns(changed, 3, ({ tenant, head, rowVersion }) => [tenant.number, toBytes(head.key.id), rowVersion]),
+  )
+}
+
+export interface StoreOptions {
+  readonly payloads: readonly string[]
+  readonly channel: string
+  /** Whether the log has the column `movable_checksum`. Without it, the tenants must be locked before they are read. */
+  readonly isOptimistic: boolean
+}
+
 /** Returns the statements that store and announce all changes. Deletes run first, so that new tombstones survive. */
-export function changes(state: PostgresTransaction, payloads: readonly string[], channel: string): QueryConfig[] {
+export function changes(state: PostgresTransaction, options: StoreOptions): QueryConfig[] {
   const rare = [...dropStatements(state), snapshotStatement(state), ...receiptAndValueStatements(state)]
   const needed = rare.filter(({ values }) => (values as unknown[][])[0]!.length > 0)
-  return state.changed.length === 0 ? needed : [...needed, storeStatement(state, payloads, channel)]
+  return state.changed.length === 0 ? needed : [...needed, storeStatement(state, options)]
 }
+
+/** A document's number. Requires a join with `tenants`, from which a new document takes it. */
+const DOCUMENT = 'CASE WHEN document < 0 THEN last_document - document ELSE document END'
 
 function dropStatements({ changed }: PostgresTransaction): QueryConfig[] {
   const dropping = changed.filter(({ dropsLog }) => dropsLog)
@@ -59,25 +85,32 @@ function dropStatements({ changed }: PostgresTransaction): QueryConfig[] {
  * Builds one statement that stores heads, entries and tenant counters, and queues notifications for delivery on commit.
  * Separate statements would account for half the time of a small commit.
  */
-function storeStatement(state: PostgresTransaction, payloads: readonly string[], channel: string): QueryConfig {
+function storeStatement(state: PostgresTransaction, { payloads, channel, isOptimistic }: StoreOptions): QueryConfig {
+  const [column, value] = isOptimistic ? ['movable_checksum', 'checksum + last_position'] : ['checksum', 'checksum']
   return statement(
     'store',
     `WITH heads AS (
-        INSERT INTO documents SELECT * FROM unnest($1::bigint[], $2::bigint[], $3::bytea[], $4::bigint[], $5::bytea[],
-          $6::boolean[], $7::bytea[], $8::bigint[], $9::bigint[])
+        INSERT INTO documents SELECT tenant, ${DOCUMENT}, id, version, incarnation, deleted, attributes, snapshot, compacted
+        FROM unnest($1::bigint[], $2::bigint[], $3::bytea[], $4::bigint[], $5::bytea[], $6::boolean[], $7::bytea[],
+          $8::bigint[], $9::bigint[]) AS head(tenant, document, id, version, incarnation, deleted, attributes, snapshot, compacted)
+        JOIN tenants USING (tenant)
         ON CONFLICT (tenant, document) DO UPDATE SET version = excluded.version, incarnation = excluded.incarnation,
           deleted = excluded.deleted, attributes = excluded.attributes,
           snapshot_version = excluded.snapshot_version, compacted_version = excluded.compacted_version
       ), checksums AS (
-        INSERT INTO head_checksums SELECT * FROM unnest($1::bigint[], $2::bigint[], $10::bigint[])
+        INSERT INTO head_checksums SELECT tenant, ${DOCUMENT}, checksum
+        FROM unnest($1::bigint[], $2::bigint[], $10::bigint[]) AS head(tenant, document, checksum) JOIN tenants USING (tenant)
         ON CONFLICT (tenant, document) DO UPDATE SET checksum = excluded.checksum
       ), entries AS (
-        INSERT INTO log SELECT * FROM unnest($11::bigint[], $12::bigint[], $13::bigint[], $14::bigint[], $15::bytea[],
-          $16::bytea[], $17::bytea[], $18::bigint[])
+        INSERT INTO log (tenant, document, version, position, ends, change, attributes, ${column})
+        SELECT tenant, ${DOCUMENT}, version, last_position + position, ends, change, attributes, ${value}
+        FROM unnest($11::bigint[], $12::bigint[], $13::bigint[], $14::bigint[], $15::bytea[], $16::bytea[], $17::bytea[],
+          $18::bigint[]) AS entry(tenant, document, version, position, ends, change, attributes, checksum)
+        JOIN tenants USING (tenant)
       ), counters AS (
-        UPDATE tenants SET last_position = now.position, last_document = now.document
-        FROM unnest($19::bigint[], $20::bigint[], $21::bigint[]) AS now(number, position, document)
-        WHERE tenant = now.number
+        UPDATE tenants SET last_position = last_position + positions, last_document = last_document + documents
+        FROM unnest($19::bigint[], $20::bigint[], $21::bigint[]) AS added(number, positions, documents)
+        WHERE tenant = added.number
       )
       SELECT pg_notify($22, payload) FROM unnest($23::text[]) AS payload`,
     [
@@ -90,9 +123,11 @@ function storeStatement(state: PostgresTransaction, payloads: readonly string[],
       ...columns(entriesOf(state), 8, ({ tenant, number, entry, isTombstone }) => {
         const { version, position, incarnation, change, attributes } = entry
         const ends = isTombstone ? toBytes(incarnation) : null
-        return [tenant.number, number, version, position, ends, view(change), toBytes(attributes), entryChecksum(entry)]
+        const checksum = isOptimistic ? movableChecksum(entry) - tenant.basePosition : entryChecksum(entry)
+        const place = [tenant.number, number, version, position - tenant.basePosition]
+        return [...place, ends, view(change), toBytes(attributes), checksum]
       }),
-      ...columns(state.tenants, 3, ({ number, lastPosition, lastDocument }) => [number, lastPosition, lastDocument]),
+      ...columns(state.tenants, 3, (each) => [each.number, each.lastPosition - each.basePosition, each.newDocuments]),
       channel,
       payloads,
     ],
@@ -107,8 +142,9 @@ function snapshotStatement({ changed }: PostgresTransaction): QueryConfig {
   const all = changed.flatMap(({ snapshot, ...document }) => (snapshot ? [{ ...document, snapshot }] : []))
   return statement(
     'put_snapshots',
-    `INSERT INTO snapshots SELECT * FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::bytea[], $5::bytea[],
-        $6::bigint[])
+    `INSERT INTO snapshots SELECT tenant, ${DOCUMENT}, version, bytes, attributes, checksum
+      FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::bytea[], $5::bytea[], $6::bigint[])
+        AS snapshot(tenant, document, version, bytes, attributes, checksum) JOIN tenants USING (tenant)
       ON CONFLICT (tenant, document) DO UPDATE
       SET version = excluded.version, bytes = excluded.bytes, attributes = excluded.attributes, checksum = excluded.checksum`,
     columns(all, 6, ({ tenant, number, head, snapshot }) => {

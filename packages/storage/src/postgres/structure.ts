@@ -19,9 +19,8 @@ const IS_LOW = `tenant = $1 AND (last_position < ${LAST_POSITION} OR last_docume
 const RAISE = `UPDATE tenants SET last_position = greatest(last_position, ${LAST_POSITION}),
   last_document = greatest(last_document, ${LAST_DOCUMENT}) WHERE ${IS_LOW}`
 
-const UNCHECKED = ['documents LEFT JOIN head_checksums USING (tenant, document)', 'log', 'snapshots', 'receipts']
-  .map((table) => `SELECT count(*) FROM ${table} WHERE tenant = $1 AND checksum IS NULL`)
-  .join(' UNION ALL ')
+const uncheckedIn = (table: string, checksum = 'checksum'): string =>
+  `SELECT count(*) FROM ${table} WHERE tenant = $1 AND ${checksum} IS NULL`
 
 interface HeadlessRow {
   readonly tenant: string
@@ -30,7 +29,14 @@ interface HeadlessRow {
   readonly id: Uint8Array | null
 }
 
-export function postgresStructure(pool: Pool): Structure {
+/** @param entryChecksum an SQL expression. */
+export function postgresStructure(pool: Pool, entryChecksum: string): Structure {
+  const unchecked = [
+    uncheckedIn('documents LEFT JOIN head_checksums USING (tenant, document)'),
+    uncheckedIn('log', entryChecksum),
+    uncheckedIn('snapshots'),
+    uncheckedIn('receipts'),
+  ].join(' UNION ALL ')
   const ofAllTenants = async <Row extends QueryResultRow>(text: string): Promise<Row[]> => {
     const found: Row[][] = []
     for (const { tenant } of (await pool.query<{ tenant: string }>(TENANTS)).rows) {
@@ -44,7 +50,7 @@ export function postgresStructure(pool: Pool): Structure {
     raiseCounters: async () => void (await ofAllTenants(RAISE)),
     async countUnchecked() {
       const values = await pool.query<{ count: string }>('SELECT count(*) FROM host_values WHERE checksum IS NULL')
-      const rows = [...values.rows, ...(await ofAllTenants<{ count: string }>(UNCHECKED))]
+      const rows = [...values.rows, ...(await ofAllTenants<{ count: string }>(unchecked))]
       return rows.reduce((sum, { count }) => sum + Number(count), 0)
     },
   }

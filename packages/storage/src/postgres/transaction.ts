@@ -1,16 +1,29 @@
 import type { DocumentHead, DocumentKey, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import type { Transaction } from '../common/adapter.ts'
 
-export interface TenantState {
+/** A tenant's row, as read at the start of the transaction. */
+export interface FoundTenant {
   readonly number: number
+  readonly lastPosition: number
+}
+
+export interface TenantState {
+  readonly name: string
+  readonly number: number
+  /** The last position that was read. New positions are stored relative to it. */
+  readonly basePosition: number
   lastPosition: number
-  /** The highest document number assigned in this tenant. */
-  lastDocument: number
+  newDocuments: number
+  /** All new entries, including those that a later write of this transaction removes. */
+  readonly entries: LogEntry[]
 }
 
 interface DocumentState {
   readonly tenant: TenantState
+  /** New documents count down from -1, and get their numbers when they are stored. */
   readonly number: number
+  /** Changes with every update of the row. Null for a new document. */
+  readonly rowVersion: string | null
   head: DocumentHead
   isChanged: boolean
   /** Whether to delete the stored log and tombstone. */
@@ -26,6 +39,7 @@ interface DocumentState {
 /** A document as read at the start of the transaction. */
 export interface FoundDocument {
   readonly number: number
+  readonly rowVersion: string
   readonly head: DocumentHead
 }
 
@@ -34,7 +48,7 @@ export interface FoundDocument {
  * in order, and the accumulated changes are then stored in bulk.
  */
 export class PostgresTransaction implements Transaction {
-  readonly #tenants: Map<string, TenantState>
+  readonly #tenants = new Map<string, TenantState>()
   readonly #documents = new Map<string, DocumentState>()
   readonly #receipts = new Map<string, Receipt>()
   /** Values to set. `undefined` deletes a value. */
@@ -43,11 +57,14 @@ export class PostgresTransaction implements Transaction {
   readonly commits: { readonly key: DocumentKey; readonly version: number }[] = []
   /** Tenants that the writes need but that were not found. If there are any, the transaction must be restarted. */
   readonly missingTenants: string[] = []
+  /** Whether an import keeps its positions, which must therefore not move. */
+  keepsPositions = false
 
-  constructor(tenants: Map<string, TenantState>, documents: readonly FoundDocument[]) {
-    this.#tenants = tenants
-    for (const { number, head } of documents) {
-      this.#documents.set(nameOf(head.key), documentState(tenants.get(head.key.tenant)!, number, head))
+  constructor(tenants: ReadonlyMap<string, FoundTenant>, documents: readonly FoundDocument[]) {
+    for (const [name, found] of tenants) this.#tenants.set(name, tenantState(name, found))
+    for (const found of documents) {
+      const { key } = found.head
+      this.#documents.set(nameOf(key), documentState(this.tenant(key.tenant), found))
     }
   }
 
@@ -72,7 +89,7 @@ export class PostgresTransaction implements Transaction {
     let tenant = this.#tenants.get(name)
     if (!tenant) {
       this.missingTenants.push(name)
-      tenant = { number: 0, lastPosition: 0, lastDocument: 0 }
+      tenant = tenantState(name, { number: 0, lastPosition: 0 })
       this.#tenants.set(name, tenant)
     }
     return tenant
@@ -90,8 +107,8 @@ export class PostgresTransaction implements Transaction {
     const { key, version } = head
     if (!before) {
       const tenant = this.tenant(key.tenant)
-      tenant.lastDocument += 1
-      this.#documents.set(nameOf(key), documentState(tenant, tenant.lastDocument, head))
+      tenant.newDocuments += 1
+      this.#documents.set(nameOf(key), documentState(tenant, { number: -tenant.newDocuments, rowVersion: null, head }))
     }
     Object.assign(this.#document(key), { head, isChanged: true })
     if (version !== before?.version) this.commits.push({ key, version })
@@ -104,7 +121,13 @@ export class PostgresTransaction implements Transaction {
   putEntry(entry: LogEntry, isTombstone: boolean): void {
     const { entries, tenant } = this.#document(entry.key)
     tenant.lastPosition = Math.max(tenant.lastPosition, entry.position)
+    tenant.entries.push(entry)
     entries.push({ entry, isTombstone })
+  }
+
+  /** The unique index on positions does the check. */
+  requireFree(): void {
+    this.keepsPositions = true
   }
 
   putSnapshot(key: DocumentKey, snapshot: StoredSnapshot): void {
@@ -132,9 +155,21 @@ export class PostgresTransaction implements Transaction {
   }
 }
 
-function documentState(tenant: TenantState, number: number, head: DocumentHead): DocumentState {
+/** Gives a tenant's new entries the positions under which they were stored, after other servers' entries. */
+export function moveEntries({ entries }: TenantState, by: number): void {
+  for (const entry of entries) Object.assign(entry, { position: entry.position + by })
+}
+
+function tenantState(name: string, { number, lastPosition }: FoundTenant): TenantState {
+  return { name, number, basePosition: lastPosition, lastPosition, newDocuments: 0, entries: [] }
+}
+
+function documentState(
+  tenant: TenantState,
+  { number, rowVersion, head }: Pick<DocumentState, 'number' | 'rowVersion' | 'head'>,
+): DocumentState {
   const rest = { isChanged: false, dropsLog: false, cutsUpTo: 0, entries: [], snapshot: undefined }
-  return { tenant, number, head, ...rest }
+  return { tenant, number, rowVersion, head, ...rest }
 }
 
 /** Returns an unambiguous map key for a document. */

@@ -4,7 +4,7 @@ import type { Client } from 'pg'
 import { type Outcome, refused } from '../common/outcome.ts'
 import { type Address, closeQuietly, connect, placeOf } from './connect.ts'
 import { isRefusedStatement, storeFailure } from './failure.ts'
-import { type GroupContext, LostCommit, runGroup, type Writes } from './group.ts'
+import { findPositions, type GroupContext, LostCommit, runGroup, type Writes } from './group.ts'
 import type { Wait } from './wait.ts'
 
 export interface WriterOptions extends GroupContext {
@@ -71,11 +71,21 @@ export function openWriter(options: WriterOptions): Writer {
   }
 
   /** Determines the outcome of a transaction whose COMMIT got no response. */
-  async function outcomeOf({ commits, outcomes, cause }: LostCommit): Promise<readonly Outcome[]> {
+  async function outcomeOf({ decided, cause }: LostCommit): Promise<readonly Outcome[]> {
+    const commits = BigInt(decided.commits)
     for (let attempts = 0; attempts < address.limits.outcomeAttemptsMax; attempts += 1) {
       const count = await commitsOfSlot()
-      if (count === BigInt(commits)) return outcomes
-      if (count === BigInt(commits) - 1n) throw cause
+      if (count === commits - 1n) throw cause
+      const isFound =
+        count === commits
+          ? await connected()
+              .then((connection) => findPositions(connection, decided))
+              .catch(() => {
+                // Ignore the error: the next attempt repeats the query, and the last reports `STORE_UNKNOWN`.
+              })
+          : undefined
+      if (isFound) return decided.outcomes
+      if (isFound === false) break
       await wait(address.limits.reconnectWaitMs)
     }
     throw new StoreError('STORE_UNKNOWN', 'the connection was lost during the commit, so its outcome is unknown', {
