@@ -22,7 +22,7 @@ const PARTS = {
   'JSON-LD': '/json-ld/',
   administration: '/cloudflare/admin/',
   features: '/server/dist/features/',
-  'HTTP API': '/server/dist/(http/(routes|schemas)/|records/|rich-text/|since/|api/(reader|writer))',
+  'HTTP API': '/server/dist/(http/(routes|schemas)/|content/|api/(reader|writer))',
 }
 
 async function weigh(metric, contents, { without, ...more } = {}) {

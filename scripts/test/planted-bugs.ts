@@ -50,7 +50,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '',
   },
   'edit-misses-a-restored-record': {
-    file: 'packages/server/src/format-1/forwarded-edits.ts',
+    file: 'packages/server/src/content/format-1/forwarded-edits.ts',
     find: 'loaded?.doc === undefined',
     replace: 'true',
   },
@@ -60,7 +60,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '',
   },
   'repair-hides-a-restore': {
-    file: 'packages/server/src/damage/repair.ts',
+    file: 'packages/server/src/recovery/repair.ts',
     find: ', ...how.closed',
     replace: '',
   },
@@ -80,7 +80,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: 'false',
   },
   'queued-request-misses-its-target': {
-    file: 'packages/server/src/since/branches.ts',
+    file: 'packages/server/src/content/since/branches.ts',
     find: ' || branchOf(entry) === id',
     replace: '',
   },
@@ -135,7 +135,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '[]',
   },
   'device-repairs-a-damaged-document': {
-    file: 'packages/server/src/damage/damaged-documents.ts',
+    file: 'packages/server/src/recovery/damaged-documents.ts',
     find: 'hasMore || found.isRefilled',
     replace: 'found.isRefilled',
   },

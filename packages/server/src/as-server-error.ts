@@ -2,8 +2,8 @@
 import { CoreError, type CoreErrorCode } from '@joinery/core'
 import { HttpError, Refusal } from '@joinery/http'
 import { DamagedRecordError, StoreError } from '@joinery/sync'
-import { DamageError } from './damage/errors.ts'
 import { ServerError, type ServerErrorCode } from './errors.ts'
+import { DamageError } from './recovery/errors.ts'
 
 /** Core errors that a request can cause. Any other core error is an internal failure. */
 const coreCodes: Partial<Record<CoreErrorCode, ServerErrorCode>> = {

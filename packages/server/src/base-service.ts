@@ -5,7 +5,6 @@ import type { StoreError } from '@joinery/sync'
 import type { AccessLease } from './access/lease.ts'
 import type { SignOuts } from './access/sign-outs.ts'
 import type { Once } from './api/once.ts'
-import type { DAMAGE, DamageControl } from './damage/control.ts'
 import type { DocumentCollections, DocumentLists, SessionDocuments } from './session-documents.ts'
 import type {
   Caller,
@@ -83,8 +82,6 @@ export interface BaseService {
   readonly backlog: Backlog
   /** Identifies the store. Version numbers are valid only within it. */
   readonly storeId: string
-  /** Repair methods for the control socket. Not for applications: they check no permissions. */
-  readonly [DAMAGE]?: DamageControl
   /** The error that blocks writes until the store is reopened, or undefined if the store is healthy. */
   readonly storeLost: StoreError | undefined
   /** The error that blocks writes while the store is full, or undefined if it has space. */

@@ -6,6 +6,8 @@ import { createService } from './api/service.ts'
 import type { BaseServiceOptions } from './api/service-options.ts'
 import type { BaseService } from './base-service.ts'
 import { SnapshotThread } from './compaction/snapshot-thread.ts'
+import { openContent } from './content/open-content.ts'
+import { loadConverters } from './content/rich-text/load.ts'
 import type { ReleasedLiveDocuments } from './documents/released-live.ts'
 import type { Feature } from './feature.ts'
 import { deliveryFeature } from './features/delivery/feature.ts'
@@ -37,7 +39,8 @@ import type { Webhooks } from './features/webhooks/open-webhooks.ts'
 import type { TenantWebhooks } from './features/webhooks/types.ts'
 import type { KeyRing } from './keys.ts'
 import { DocumentPeers } from './peers/document-peers.ts'
-import { loadConverters } from './rich-text/load.ts'
+import type { DAMAGE, DamageControl } from './recovery/control.ts'
+import { recoveryFeature } from './recovery/feature.ts'
 
 /** Options of `createDocumentService`. */
 export interface DocumentServiceOptions extends BaseServiceOptions {
@@ -63,6 +66,8 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
 
 /** Reads, writes and subscribes to documents. Refusals are thrown as `ServerError`. */
 export interface DocumentService extends BaseService {
+  /** Repair methods for the control socket. Not for applications: they check no permissions. */
+  readonly [DAMAGE]?: DamageControl
   /** Reads and changes the roles in a document. */
   readonly access?: DocumentAccess
   /** Manages invitations, which grant a role to whoever accepts them. */
@@ -96,6 +101,7 @@ export interface DocumentService extends BaseService {
 /** History comes first, because files referenced by saved versions must not be garbage-collected. */
 export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<DocumentService>>[] = [
   historyFeature,
+  recoveryFeature,
   listsFeature,
   sharingFeature,
   encryptionFeature,
@@ -115,5 +121,9 @@ export function createDocumentService(
   options: DocumentServiceOptions,
 ): DocumentService & { readonly live: ReleasedLiveDocuments } {
   const snapshotBuilder = new SnapshotThread(options.onWarning)
-  return createService(options, builtInFeatures, { snapshotBuilder, loadConverters, Peers: DocumentPeers })
+  return createService(options, builtInFeatures, {
+    openContent: (sources) => openContent(sources, { loadConverters }),
+    snapshotBuilder,
+    Peers: DocumentPeers,
+  })
 }

@@ -1,8 +1,8 @@
 /** The error codes of the server core. Optional features have their own tables. */
 import { ConditionError, conditionErrors, type ErrorEntry, type Refusal, type RefusalOptions } from '@joinery/http'
-import { DamageError, damageErrors } from './damage/errors.ts'
 import { ContentError, contentErrors, QuotaError, quotaErrors } from './documents/errors.ts'
 import { errorTable, ServerError, type ServerErrorCode } from './errors.ts'
+import { DamageError, damageErrors } from './recovery/errors.ts'
 import { VersionError, versionErrors } from './version-errors.ts'
 
 export type RefusalCode =

@@ -10,6 +10,8 @@ import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
 import * as z from 'zod'
 import { createService } from '../src/api/service.ts'
+import { openContent } from '../src/content/open-content.ts'
+import { loadConverters } from '../src/content/rich-text/load.ts'
 import type { Feature } from '../src/feature.ts'
 import { createAppWith } from '../src/http/app.ts'
 import { describedHost } from '../src/http/described-host.ts'
@@ -18,7 +20,6 @@ import { noQuery } from '../src/http/schemas/requests.ts'
 import { openKeyRing } from '../src/keys.ts'
 import { defaultServerLimits as limits } from '../src/limits.ts'
 import { serverMetrics } from '../src/metrics/metrics.ts'
-import { loadConverters } from '../src/rich-text/load.ts'
 
 type TestFeature = Feature<unknown, { activity?: readonly string[] }>
 
@@ -50,7 +51,7 @@ async function serverWith(...features: readonly TestFeature[]) {
   const service = createService(
     { store, actor: newActor('server'), newIncarnation: randomUUID, nowMs: now, onWarning },
     features,
-    { loadConverters },
+    { openContent: (sources) => openContent(sources, { loadConverters }) },
   )
   onTestFinished(() => service.drain())
   const keys = await openKeyRing({ store, random, now })

@@ -161,7 +161,10 @@ describe('a compatible format', () => {
       GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA unowned TO guest`,
     )
     const warn = vi.spyOn(process, 'emitWarning').mockImplementationOnce(() => {})
-    const guest = await postgresStore({ url: Object.assign(new URL(url), { username: 'guest' }).href, schema: 'unowned' })
+    const guest = await postgresStore({
+      url: Object.assign(new URL(url), { username: 'guest' }).href,
+      schema: 'unowned',
+    })
     expect(warn).toHaveBeenCalledWith(expect.stringContaining('the role that owns the tables'))
     await guest.commit(change(doc, 0, 'one'))
     const owner = await postgresStore({ url, schema: 'unowned' })

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { createSyncServer, type SyncServer } from '@joinery/server'
 import { pino } from 'pino'
-import { DAMAGE } from '../../../packages/server/src/damage/control.ts'
+import { DAMAGE } from '../../../packages/server/src/recovery/control.ts'
 import { memoryFiles } from '../../../packages/storage/src/files/memory.ts'
 import type { Features } from '../history.ts'
 import { Disk } from '../runtime/disk.ts'

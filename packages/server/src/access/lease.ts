@@ -7,7 +7,7 @@
  * the server serves its first document, it checks that no restore is in progress.
  */
 import { DamagedStoreError, type Page, type Store, StoreError } from '@joinery/sync'
-import { overriding } from '../damage/watched-store.ts'
+import { overriding } from '../documents/watched-store.ts'
 
 /** The lease duration. Exceeds the renewal interval, so that one slow renewal does not interrupt service. */
 const LEASE_MS = 5_000

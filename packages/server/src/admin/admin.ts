@@ -2,11 +2,11 @@
 import type { Scope } from '@joinery/storage/archive'
 import type { DamagedRecord } from '@joinery/sync'
 import type { Folded } from '../base-service.ts'
-import type { Verified, VerifyOptions } from '../damage/verify.ts'
 import type { DocumentDeletion } from '../features/files/deletions.ts'
 import type { ExpectedFile, ListedFile } from '../features/files/expected-files.ts'
 import type { FilesOwner } from '../features/files/ownership.ts'
 import type { LimitAdmin } from '../features/quotas/types.ts'
+import type { Verified, VerifyOptions } from '../recovery/verify.ts'
 import type { KeyAdmin } from './key-admin.ts'
 
 /** Administers a running server through its control socket. */

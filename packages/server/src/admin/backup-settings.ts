@@ -1,5 +1,5 @@
 import type { StoreItem } from '@joinery/storage/archive'
-import { settingItems } from '../damage/left-out.ts'
+import { settingItems } from '../recovery/left-out.ts'
 import { kindOf, namesOfKind, placeholderKey, type Settings, settingKinds } from '../values/setting-kinds.ts'
 
 /** Backups that cannot be restored into one store. */

@@ -3,7 +3,7 @@ import { compareUtf8 } from '@joinery/core'
 import { DataError, type OpenBytes, type StoreItem } from '@joinery/storage/archive'
 import { type Backup, type OpenBackup, openBackup } from '@joinery/storage/internal'
 import { companionTenant, isCompanionTenant } from '@joinery/sync/internal'
-import { settingItems } from '../damage/left-out.ts'
+import { settingItems } from '../recovery/left-out.ts'
 import type { Settings } from '../values/setting-kinds.ts'
 import {
   BackupConflictError,

@@ -1,8 +1,8 @@
 import { requireFinished } from '@joinery/sync'
-import { acceptLoss } from '../damage/verify.ts'
 import { openLimitAdmin } from '../features/quotas/open-quotas.ts'
 import { foldStore } from '../fold-store.ts'
 import { type KeyRingOptions, openKeyRing } from '../keys.ts'
+import { acceptLoss } from '../recovery/verify.ts'
 import type { Admin } from './admin.ts'
 import { type InspectOptions, inspectStore } from './inspect-store.ts'
 

@@ -1,7 +1,5 @@
 /** Writes the files of a restore, an import or a migration, and records them in the store. */
 import type { DocumentKey, FileStore, Store } from '@joinery/sync'
-import type { ImportGuard } from '../damage/import-guard.ts'
-import { markLostGrants } from '../damage/lost-grants.ts'
 import {
   adoptEntries,
   announceFiles,
@@ -20,6 +18,8 @@ import {
   writePiece,
 } from '../features/files/saved-files.ts'
 import type { FileScope } from '../features/files/types.ts'
+import type { ImportGuard } from '../recovery/import-guard.ts'
+import { markLostGrants } from '../recovery/lost-grants.ts'
 import { boundDocument, fileOfRecord, type LostFile, readEntryPiece, readListPiece, readNote } from './lost-files.ts'
 import { readWebhooksPiece } from './webhooks-piece.ts'
 

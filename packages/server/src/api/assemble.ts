@@ -5,9 +5,6 @@ import { Budget, type Scheduler, type SessionLimits, type Store, sessionLimits }
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import type { SnapshotBuilder } from '../compaction/snapshot-at.ts'
-import { DamagedDocuments } from '../damage/damaged-documents.ts'
-import { isLeftOut } from '../damage/unnamed-documents.ts'
-import { watchedStore } from '../damage/watched-store.ts'
 import { Committer } from '../documents/commit.ts'
 import { commitPaces } from '../documents/commit-pace.ts'
 import { Compactor } from '../documents/compactor.ts'
@@ -23,15 +20,13 @@ import { DocumentRegistry } from '../documents/registry.ts'
 import { ReleasedLiveDocuments } from '../documents/released-live.ts'
 import { TransferCache } from '../documents/transfer-cache.ts'
 import { Turns } from '../documents/turns.ts'
-import { ForwardedEdits } from '../format-1/forwarded-edits.ts'
-import { LateChanges } from '../late/late-changes.ts'
+import { watchedStore } from '../documents/watched-store.ts'
 import { observedStore } from '../metrics/observed-store.ts'
 import type { DocumentPeers } from '../peers/document-peers.ts'
 import { forwarded } from '../peers/forwarded-writes.ts'
 import { Permissions } from '../permissions/permissions.ts'
 import { Gate } from '../policy/gate.ts'
-import type { ConverterSource } from '../rich-text/convert.ts'
-import { type Branch, Branches } from '../since/branches.ts'
+import type { Content, ContentSources } from './content.ts'
 import { Reader } from './reader.ts'
 import type { BaseServiceOptions } from './service-options.ts'
 import { Writer } from './writer.ts'
@@ -71,24 +66,24 @@ interface Parts extends ServiceParts {
   readonly live: ReleasedLiveDocuments
   readonly writer: Writes
   readonly peers: DocumentPeers | undefined
-  readonly damage: DamagedDocuments
   /** Ends background work. */
   readonly stop: () => void
 }
 
 /** The parts that not every runtime has. They are passed in, so that a bundle contains only those in use. */
-export interface Runtime extends ConverterSource {
+export interface Runtime {
+  readonly openContent: (sources: ContentSources) => Content
   readonly snapshotBuilder?: SnapshotBuilder
   /** Required for the option `network`. */
   readonly Peers?: typeof DocumentPeers
 }
 
-export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadConverters, Peers }: Runtime): Parts {
+export function assemble(options: BaseServiceOptions, { openContent, snapshotBuilder, Peers }: Runtime): Parts {
   const { actor, newIncarnation, nowMs, observer, onWarning, audit, lease } = options
   const { scheduler = nodeScheduler(nowMs) } = options
   const limits = { ...serviceLimits, ...options.limits }
   const sessions = { ...sessionLimits, ...options.sessionLimits }
-  const watched = watchedStore(options.store, (error) => damage.noticed(error))
+  const watched = watchedStore(options.store, (error) => hooks.notify('afterDamagedRead', error))
   const store = observer === undefined ? watched : observedStore(watched, { observer, nowMs })
   const mutex = new KeyedMutex()
   const permissions = new Permissions(options.rules, options.lostDocuments)
@@ -101,8 +96,7 @@ export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadCon
   const { pastBytesMax: bytesMax, residentIdleMsMax: idleMsMax } = limits
   const pastStates = new RecentlyUsed<LoadedDocument>({ bytesMax, idleMsMax, nowMs })
   const pasts = new PastStates(loader, pastStates)
-  const openBranches = new RecentlyUsed<Branch>({ bytesMax, idleMsMax, nowMs })
-  const past = { pasts, branches: new Branches(store, pasts, openBranches) }
+  const content = openContent({ ...context, pasts })
   const transferLimits = { bytesMax: sessions.transferBytesMax, idleMsMax: sessions.transferIdleMsMax }
   const transfers = new TransferCache({ ...transferLimits, nowMs: () => scheduler.nowMs() })
   const presence = new Budget(sessions.presenceTotalBytesMax, sessions.presenceTenantBytesMax)
@@ -121,26 +115,24 @@ export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadCon
       driftMsMax: limits.clockDriftMsMax,
       newDocument,
       previews,
-      late: new ForwardedEdits(new LateChanges({ store, pasts, nowMs, onWarning }), { store, nowMs, onWarning }),
+      late: content.repairs,
       commit: (key, write, bytes) => committer.commit(key, write, bytes),
       paceOfDocument: commitPaces(store),
       isDraining: () => live.draining,
       remainsOf: async (key, copy) =>
-        (await isLeftOut(store, key, copy)) ? () => true : hooks.keptVersions?.heldFor(key),
+        (await hooks.losses?.isLeftOut(key, copy)) ? () => true : hooks.keptVersions?.heldFor(key),
     },
   })
   const compactor = compactorOf(context, registry, snapshotBuilder)
   const turns = new Turns({ store, nowMs })
   const committer = new Committer({ ...context, registry, turns, compactor })
-  const examined = { ...context, store: options.store, sessionLimits: sessions, actors: loader.actors }
-  const damage: DamagedDocuments = new DamagedDocuments({ ...examined, registry, gate, scheduler })
-  const live = new ReleasedLiveDocuments({ ...shared, registry, compactor, damage, storeId: store.identity.storeId })
-  const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, loadConverters })
-  const writer = new Writer({ ...context, ...past, actor, newIncarnation, gate, previews, committer, loadConverters })
-  const caches = [registry, pastStates, openBranches, transfers]
-  const endSweeps = sweepEach([...caches, compactor, damage], scheduler, idleMsMax / SWEEPS)
+  const live = new ReleasedLiveDocuments({ ...shared, registry, compactor })
+  const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, content })
+  const writer = new Writer({ ...context, content, actor, newIncarnation, gate, previews, committer })
+  const caches = [registry, pastStates, content.cache, transfers]
+  const endSweeps = sweepEach([...caches, compactor, hooks], scheduler, idleMsMax / SWEEPS)
   const unwatch = followOtherServers({ store: watched, registry, turns, peers, hooks, onWarning })
-  const ends = [endSweeps, unwatch, permissions.rules.watch((tenant) => registry.reviewAccess(tenant)), damage.watch()]
+  const ends = [endSweeps, unwatch, permissions.rules.watch((tenant) => registry.reviewAccess(tenant))]
   const stopEvicting = options.memoryPressure?.subscribe((fraction) => {
     for (const cache of caches) cache.evict(fraction)
   })
@@ -150,7 +142,7 @@ export function assemble(options: BaseServiceOptions, { snapshotBuilder, loadCon
     hooks.stop()
   }
   const resources = { ...context, unobservedStore: watched, scheduler, sessionLimits: sessions, presence, gate }
-  const documents = { loader, previews, registry, compactor, committer, reader, live, damage }
+  const documents = { loader, previews, registry, compactor, committer, reader, live }
   return { ...resources, ...documents, writer: writesOf(writer, peers), stop }
 }
 

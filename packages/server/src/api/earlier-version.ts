@@ -5,9 +5,9 @@ import type { DocumentHead } from '@joinery/sync'
 import { documentAttributes } from '../documents/attributes.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import type { DocumentLoader } from '../documents/loaded-document.ts'
-import type { ConverterSource } from '../rich-text/convert.ts'
 import type { Caller, DocumentValue, GetOptions } from '../types.ts'
 import { VersionError } from '../version-errors.ts'
+import type { Content } from './content.ts'
 import { readStored, type StoredReading } from './read-stored.ts'
 import { showAsked } from './show-document.ts'
 
@@ -17,7 +17,7 @@ export interface VersionOptions extends GetOptions {
 
 /** Reads a document's value at `version`. Throws `VERSION_UNKNOWN`, `VERSION_GONE` or a `readStored` error. */
 export function readVersion(
-  options: StoredReading & ConverterSource & Pick<ServiceContext, 'hooks'>,
+  options: StoredReading & Pick<ServiceContext, 'hooks'> & { readonly content: Content },
   caller: Caller,
   id: string,
   { version, ...shown }: VersionOptions,

@@ -1,7 +1,6 @@
 /** The reading half of the document service: values, lists, logs, and subscriptions over HTTP. */
 
 import { type DocumentHead, type DocumentKey, documentValue, type LogEntry, type Scheduler } from '@joinery/sync'
-import { unlessDamaged } from '../damage/watched-store.ts'
 import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../documents/attributes.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import type { DocumentLoader, ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
@@ -9,6 +8,7 @@ import { isFullPage } from '../documents/log-page.ts'
 import type { PastStates } from '../documents/past-states.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
 import { checkSince, refuseSince, requireExisting } from '../documents/since.ts'
+import { unlessDamaged } from '../documents/watched-store.ts'
 import { ServerError } from '../errors.ts'
 import { denial } from '../permissions/permission.ts'
 import { requireNone } from '../permissions/require.ts'
@@ -16,7 +16,6 @@ import { isDescribed } from '../permissions/who.ts'
 import { askAll } from '../policy/ask-all.ts'
 import type { Gate } from '../policy/gate.ts'
 import { reading } from '../policy/requests.ts'
-import type { ConverterSource } from '../rich-text/convert.ts'
 import type {
   Caller,
   DocumentListAnswer,
@@ -31,13 +30,15 @@ import type {
   TenantLogOptions,
   WatchOptions,
 } from '../types.ts'
+import type { Content } from './content.ts'
 import { readVersion } from './earlier-version.ts'
 import { news } from './news.ts'
 import { readableDocuments } from './readable-documents.ts'
 import { showAsked, showDocument } from './show-document.ts'
 import { watchValues } from './watch-values.ts'
 
-export interface ReaderOptions extends ServiceContext, ConverterSource {
+export interface ReaderOptions extends ServiceContext {
+  readonly content: Content
   readonly registry: DocumentRegistry
   readonly loader: DocumentLoader
   readonly pasts: PastStates

@@ -6,7 +6,6 @@
 import type { StoreError } from '@joinery/sync'
 import { auditUnavailable } from '../audit/audit.ts'
 import type { BaseService } from '../base-service.ts'
-import { DAMAGE } from '../damage/control.ts'
 import { foldAll } from '../documents/fold-all.ts'
 import type { ReleasedLiveDocuments } from '../documents/released-live.ts'
 import type { Feature } from '../feature.ts'
@@ -38,7 +37,7 @@ export function createService<Options extends BaseServiceOptions, Api>(
 ): Partial<Api> & BaseService & { readonly live: ReleasedLiveDocuments } {
   const { store, nowMs, observer } = options
   const parts = assemble(options, runtime)
-  const { mutex, registry, compactor, committer, live, reader, writer, hooks, damage, peers, stop } = parts
+  const { mutex, registry, compactor, committer, live, reader, writer, hooks, peers, stop } = parts
   let storeLost: StoreError | undefined
   void store.lost?.then((reason) => {
     storeLost = reason
@@ -56,7 +55,6 @@ export function createService<Options extends BaseServiceOptions, Api>(
     storeId: store.identity.storeId,
     live,
     once: executingOnce(parts),
-    [DAMAGE]: damage,
     signOuts: options.signOuts,
     lease: options.lease,
     get storeLost() {
@@ -99,7 +97,6 @@ export function createService<Options extends BaseServiceOptions, Api>(
       await drainLive()
       await compactor.finish()
       await hooks.keptVersions?.close()
-      await damage.sweep()
       await hooks.close()
     },
   }

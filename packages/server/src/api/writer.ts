@@ -8,11 +8,10 @@ import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../docum
 import type { Committer } from '../documents/commit.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { excessError } from '../documents/excess.ts'
-import { type Holds, withHold } from '../documents/holds.ts'
+import { branchId, type Holds, withHold } from '../documents/holds.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
 import { type ExistingDocument, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
 import { newHead } from '../documents/outcome.ts'
-import type { PastStates } from '../documents/past-states.ts'
 import type { Previews } from '../documents/previews.ts'
 import { requireOpaqueKey, type ShortAnswer } from '../documents/receipts.ts'
 import { checkSince, checkType, requireExisting } from '../documents/since.ts'
@@ -23,19 +22,14 @@ import { Rights } from '../permissions/rights.ts'
 import type { Gate } from '../policy/gate.ts'
 import type { WritePreview } from '../policy/policy.ts'
 import { fieldsOf, operating, putting, reading } from '../policy/requests.ts'
-import type { WriteContext } from '../records/context.ts'
-import { put } from '../records/operations.ts'
-import type { ConverterSource } from '../rich-text/convert.ts'
-import { type Branches, branchId } from '../since/branches.ts'
-import type { Caller, DocumentState, Operation, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
-import { entriesOf, entryAttributes, entryOf, type Moment } from './entries.ts'
-import { convertersFor, prepare } from './prepare.ts'
+import type { Caller, DocumentState, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
+import type { Content } from './content.ts'
+import { entryAttributes, entryOf, type Moment } from './entries.ts'
 import { recordChanges } from './value-changes.ts'
 
-export interface WriterOptions extends ServiceContext, ConverterSource {
+export interface WriterOptions extends ServiceContext {
   readonly gate: Gate
-  readonly pasts: PastStates
-  readonly branches: Branches
+  readonly content: Content
   readonly committer: Committer
   readonly previews: Previews
   /** The actor under which HTTP writes are recorded. */
@@ -90,14 +84,14 @@ export class Writer {
     })
   }
 
-  async #put(caller: Caller, doc: Doc, { type, value, format, message }: PutRequest): Promise<NewEntry> {
-    const converters = await convertersFor(this.#options, value)
-    const op: Operation = { type: 'put', value }
-    const write = (context: WriteContext): void => {
+  async #put(caller: Caller, doc: Doc, request: PutRequest): Promise<NewEntry> {
+    const { value, format, message } = request
+    const put = await this.#options.content.preparePut(caller, doc, request)
+    const moment = this.#moment({ message })
+    return entryOf(caller, doc, { type: 'put', value }, moment, () => {
       if (format === 2) upgradeInChange(doc)
-      put(doc, type, value, context)
-    }
-    return entryOf(caller, doc, op, this.#moment({ message }), write, { converters })
+      put(moment)
+    })
   }
 
   async remove(
@@ -157,16 +151,14 @@ export class Writer {
       await this.#requireRoom(caller, id, loaded === undefined)
       const others =
         loaded === undefined ? { ops: [], truncated: false } : await this.#others(caller, existing, since.version)
-      const view = await prepare(this.#options, existing, request)
+      const apply = await this.#options.content.prepareOperations(caller, existing, request)
       const moment = this.#moment(request)
-      const createdIds: string[] = []
-      const apply = (): NewEntry[] =>
-        request.ops.flatMap((op) => entriesOf(caller, doc, { type, op, view }, moment, (made) => createdIds.push(made)))
       const from = request.changesFrom
-      const { result: entries, changes } =
+      const { result, changes } =
         loaded !== undefined && from === existing.head.version
-          ? recordChanges(doc, type, apply)
-          : { result: apply(), changes: undefined }
+          ? recordChanges(doc, type, () => apply(moment))
+          : { result: apply(moment), changes: undefined }
+      const { entries, createdIds } = result
       const known = from === undefined || changes === undefined ? undefined : { changes: { from, steps: changes } }
       if (since.version < existing.head.version && since.version > 0) {
         this.#options.observer?.merged(entries.length, type)
@@ -193,10 +185,10 @@ export class Writer {
   }
 
   #previewOps(caller: Caller, id: string, request: OpsRequest): Promise<WritePreview> {
-    const { type, ops } = request
+    const { type } = request
     const write = async (copy: ExistingDocument): Promise<void> => {
-      const view = await prepare(this.#options, copy, request)
-      for (const op of ops) entriesOf(caller, copy.doc, { type, op, view }, this.#moment(request))
+      const apply = await this.#options.content.prepareOperations(caller, copy, request)
+      apply(this.#moment(request))
     }
     return this.#options.previews.of({ tenant: caller.tenant, id }, { type, write })
   }

@@ -1,5 +1,5 @@
+import type { Markup } from '../content/rich-text/markup.ts'
 import { ServerError } from '../errors.ts'
-import type { Markup } from '../rich-text/markup.ts'
 
 function refuse(): never {
   throw new ServerError('VALUE_INVALID', 'Markdown and HTML are disabled in this Worker', {

@@ -1,6 +1,6 @@
 /** Runs the periodic clean-up. Its time is stored, because an object rarely stays awake for a whole period. */
 import { ownValuePrefix, type Store } from '@joinery/sync'
-import { unlessDamaged } from '../damage/watched-store.ts'
+import { unlessDamaged } from '../documents/watched-store.ts'
 import { fileLimits } from '../features/files/limits.ts'
 import type { SyncObjectOptions } from './options.ts'
 

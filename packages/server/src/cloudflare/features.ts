@@ -12,6 +12,7 @@ import { quotasFeature } from '../features/quotas/feature.ts'
 import { sharingFeature } from '../features/sharing/feature.ts'
 import { signallingFeature } from '../features/signalling/feature.ts'
 import { webhooksFeature } from '../features/webhooks/feature.ts'
+import { recoveryFeature } from '../recovery/feature.ts'
 import { absentRoute } from './responses.ts'
 
 type ObjectFeature = Feature<DocumentServiceOptions, Partial<DocumentService>>
@@ -35,6 +36,7 @@ const absentRoutes: ObjectFeature = {
 /** The early relay is absent, because Cloudflare holds back all output until writes are durable. */
 export const objectFeatures: readonly ObjectFeature[] = [
   historyFeature,
+  recoveryFeature,
   listsFeature,
   sharingFeature,
   encryptionFeature,

@@ -9,6 +9,8 @@ import { type AuthenticatedAccessOptions, accessByCallback } from '../access/aut
 import { accessByToken } from '../access/by-token.ts'
 import type { Tokens } from '../access/tokens.ts'
 import { createService } from '../api/service.ts'
+import { openContent } from '../content/open-content.ts'
+import { convertersWith } from '../content/rich-text/convert.ts'
 import type { KeptVersions } from '../documents/kept-versions.ts'
 import { serviceLimits } from '../documents/limits.ts'
 import type { Feature } from '../feature.ts'
@@ -16,7 +18,6 @@ import { limitDocumentSize } from '../features/document-size/feature.ts'
 import { type App, createAppWith } from '../http/app.ts'
 import { defaultServerLimits } from '../limits.ts'
 import { Resources } from '../resources.ts'
-import { convertersWith } from '../rich-text/convert.ts'
 import { collectFiles, purgeReceipts, type StartedBackend, startBackend } from '../start-backend.ts'
 import { absentMarkup } from './absent-markup.ts'
 import { keysRequired, tenantAccess } from './access.ts'
@@ -86,7 +87,9 @@ async function backendOf({ options, store, files, logger }: TenantParts, schedul
     },
     {
       createService: (given) =>
-        createService({ ...given, scheduler }, [...objectFeatures, sized.feature, findVersions], { loadConverters }),
+        createService({ ...given, scheduler }, [...objectFeatures, sized.feature, findVersions], {
+          openContent: (sources) => openContent(sources, { loadConverters }),
+        }),
       openCourier: fetchCourier,
     },
   )

@@ -2,7 +2,7 @@
 import { type Container, Doc, type JsonValue, type Path, richText, Tree } from '@joinery/core'
 import { childOf, isArray, isObject, type JsonObject } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
-import { isRichText, isStoredForm } from '../rich-text/stored.ts'
+import { isRichText, isStoredForm } from '../content/rich-text/stored.ts'
 import type { DocumentValue } from '../types.ts'
 import type { ReadableValue } from './answers.ts'
 

@@ -13,10 +13,10 @@ import { type DamagedRecord, DamagedRecordError, DamagedStoreError, type Store, 
 import type { Logger } from 'pino'
 import type { Inspection, OnItem } from '../admin/admin.ts'
 import { inspectStore } from '../admin/inspect-store.ts'
-import { DAMAGE } from '../damage/control.ts'
 import type { DocumentService } from '../document-service.ts'
 import type { LimitAdmin } from '../features/quotas/types.ts'
 import type { KeyRing } from '../keys.ts'
+import { DAMAGE } from '../recovery/control.ts'
 import { type ControlLimits, controlLimits } from './limits.ts'
 import { patient } from './patient.ts'
 import {

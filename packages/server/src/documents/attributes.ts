@@ -125,7 +125,7 @@ interface EntryAttributes {
   readonly subject?: string | undefined
   /** The authenticated sender, if it does not own the actor: HTTP requests write as the server's actor. */
   readonly by?: string | undefined
-  /** The branch of requests that contains the change. See `since/branches.ts`. */
+  /** The branch of requests that contains the change. See `content/since/branches.ts`. */
   readonly branch?: string | undefined
 }
 

@@ -1,4 +1,6 @@
 /** A hold keeps routine compaction from removing the version on which a queue of requests is based. */
+import { sha256 } from '../sha256.ts'
+import type { Caller } from '../types.ts'
 
 interface Hold {
   readonly branch: string
@@ -12,6 +14,7 @@ export type Holds = readonly Hold[]
 const DAY_MS = 86_400_000
 const HELD_MS = 7 * DAY_MS
 const HOLDS_MAX = 16
+const BRANCH_ID_LENGTH = 16
 /** A hold is not stored again while it is this recent, so that most requests leave the document's attributes alone. */
 const SLACK = { versions: 100, ms: DAY_MS }
 
@@ -31,4 +34,9 @@ export function withHold(hold: Hold, holds: Holds = []): Holds | undefined {
 export function oldestHeld(holds: Holds, versionMin: number, nowMs: number): number {
   const held = holds.filter((hold) => hold.version >= versionMin && isInForce(hold, nowMs))
   return Math.min(...held.map(({ version }) => version))
+}
+
+/** Returns the name of a branch in the log. Callers cannot reach each other's branches. */
+export function branchId({ node, subject }: Caller, name: string): string {
+  return sha256('base64url', JSON.stringify([node, subject, name])).slice(0, BRANCH_ID_LENGTH)
 }

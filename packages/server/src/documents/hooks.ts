@@ -1,14 +1,23 @@
 /** Hooks that let optional server features take part in reading and writing documents. */
 
 import type { Doc } from '@joinery/core'
-import type { DocumentHead, DocumentKey, LogEntry, SessionRefusal, StoredUse, Verdict } from '@joinery/sync'
+import type {
+  DamagedRecordError,
+  DocumentHead,
+  DocumentKey,
+  LogEntry,
+  SessionRefusal,
+  StoredUse,
+  Verdict,
+} from '@joinery/sync'
 import type { Excess } from './excess.ts'
 import type { KeptVersions } from './kept-versions.ts'
+import type { Losses } from './losses.ts'
 import type { SizeGuard } from './size-guard.ts'
 
 type MaybePromise<T> = T | Promise<T>
 
-/** Events that follow a write. A hook that throws is reported as a warning, and cannot fail the write. */
+/** Events that follow a write or read. A hook that throws is reported as a warning, and cannot fail the write. */
 interface Notifications {
   /** Changes were stored, from an HTTP request or a session. */
   afterCommit: [head: DocumentHead, entries: readonly LogEntry[], door: 'http' | 'session']
@@ -18,10 +27,12 @@ interface Notifications {
   afterRelay: [key: DocumentKey, after: number, entries?: readonly LogEntry[]]
   /** A tenant's stored data grew, or shrank if the numbers are negative. */
   afterResize: [tenant: string, change: StoredUse]
-  /** An attempt to commit has ended, successfully or not. All other events follow durable writes. */
+  /** An attempt to commit has ended, successfully or not. It may have stored nothing. */
   afterAttempt: [key: DocumentKey]
   /** The log of one of the tenant's documents was compacted. */
   afterCompaction: [tenant: string]
+  /** A read has found a damaged record. */
+  afterDamagedRead: [error: DamagedRecordError]
   /** A damaged document was rebuilt. */
   afterRepair: [head: DocumentHead]
   /** A request to this server deleted a document, regardless of which server committed the deletion. */
@@ -61,6 +72,10 @@ export interface DocumentHooks extends Listeners {
   readonly keptVersions?: KeptVersions
   /** Limits the size of documents. */
   readonly sizeGuard?: SizeGuard
+  /** Recognizes what the store has lost, and lets clients bring it back. */
+  readonly losses?: Losses
+  /** Runs regularly, while idle documents are dropped from memory. */
+  sweep?(): void
   /** Cancels timers when the service begins to drain. */
   stop?(): void
   /** Finishes background work after the last commit. May be called more than once. */
@@ -70,6 +85,7 @@ export interface DocumentHooks extends Listeners {
 /** Calls the hooks of all features in the order in which they were added. The first refusal wins. */
 export class Hooks {
   sizeGuard: SizeGuard | undefined
+  losses: Losses | undefined
   readonly #all: DocumentHooks[] = []
   readonly #onWarning: ((message: string, cause: unknown) => void) | undefined
 
@@ -80,6 +96,7 @@ export class Hooks {
   add(hooks: DocumentHooks): void {
     this.#all.push(hooks)
     this.sizeGuard ??= hooks.sizeGuard
+    this.losses ??= hooks.losses
   }
 
   get keptVersions(): KeptVersions | undefined {
@@ -141,6 +158,10 @@ export class Hooks {
   async followedLogs(): Promise<ReadonlySet<string>> {
     const followed = await Promise.all(this.#all.map((hooks) => hooks.followedLogs?.() ?? []))
     return new Set(followed.flatMap((tenants) => [...tenants]))
+  }
+
+  sweep(): void {
+    for (const hooks of this.#all) hooks.sweep?.()
   }
 
   stop(): void {

@@ -8,9 +8,6 @@ import { arrivedWith } from './attributes.ts'
 import type { FoundDocument } from './loaded-document.ts'
 import { actorOf } from './session-refusal.ts'
 
-/** A reserved incarnation, sent to a client to make it set its copy aside. No real document uses it. */
-export const MIGRATED_AGAIN = 'joinery:migrated-again'
-
 const CLAIMS_MAX = 1_000
 
 const areRivals = (one: ActorId, other: ActorId): boolean => one !== other && replicaOf(one) === replicaOf(other)

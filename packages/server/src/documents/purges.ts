@@ -1,8 +1,8 @@
 /** Purges old deleted content from documents of format 2, as part of a commit that is made anyway. */
 import type { Doc } from '@joinery/core'
 import { purgeExpired } from '@joinery/core/format-2'
-import { withRepairs } from '../late/entries.ts'
 import type { Outcome } from './outcome.ts'
+import { withRepairs } from './repair-entries.ts'
 
 /** The search decodes the whole document, so it runs only every so many versions, and at most hourly. */
 const VERSIONS = 100

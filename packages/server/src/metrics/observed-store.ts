@@ -1,6 +1,6 @@
 /** A store that measures how long its reads take. Commits are measured by the committer. */
 import type { Store } from '@joinery/sync'
-import { overriding } from '../damage/watched-store.ts'
+import { overriding } from '../documents/watched-store.ts'
 import type { ServiceObserver, StoreRead } from './observer.ts'
 
 export interface ObservedStoreOptions {

@@ -1,7 +1,7 @@
 /** A Worker as in the guide. `OPTIONS` holds further options as JSON, by tenant. */
 
 import { type ObjectNamespace, routeSync, type SyncObjectOptions, syncObject } from '../../src/cloudflare/index.ts'
-import { markup } from '../../src/rich-text/markup.ts'
+import { markup } from '../../src/content/rich-text/markup.ts'
 
 interface Env {
   readonly TENANTS: ObjectNamespace<unknown>

@@ -4,8 +4,8 @@ import { formatOf, purge, upgradeFormat } from '@joinery/core/format-2'
 import { defineSeed } from '@joinery/core/seeds'
 import { newActor } from '@joinery/core/system'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { CopyWatch } from '../../src/format-1/copy-watch.ts'
-import { isInUndeleted } from '../../src/format-1/undeleted.ts'
+import { CopyWatch } from '../../src/content/format-1/copy-watch.ts'
+import { isInUndeleted } from '../../src/content/format-1/undeleted.ts'
 import { type PeopleServer, startPeople } from '../live/people.ts'
 
 const card = struct({ title: lww<string>(), notes: text(), votes: pnCounter() })

@@ -1,6 +1,6 @@
 import { list, lww, orMap, pnCounter, struct, text, tree } from '@joinery/core'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { Examples } from '../../src/records/examples.ts'
+import { Examples } from '../../src/content/records/examples.ts'
 import { add, merge, op, patch, Requests, set } from './requests.ts'
 
 const shape = struct({ label: text(), votes: pnCounter() })

@@ -5,18 +5,18 @@ import { Doc, type JsonValue, openChange, Struct } from '@joinery/core'
 import { type Found, fieldsOf, isObject, type JsonObject } from '@joinery/core/internal'
 import { seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
-import { entriesOf, entryOf } from '../../src/api/entries.ts'
-import { prepare } from '../../src/api/prepare.ts'
+import { entriesOf } from '../../src/content/entries.ts'
+import { prepare } from '../../src/content/prepare.ts'
+import { put } from '../../src/content/records/operations.ts'
+import { contentOf, placeName } from '../../src/content/records/places.ts'
+import { withRecordIds } from '../../src/content/records/record-ids.ts'
+import { restoreDocument } from '../../src/content/records/restore.ts'
+import { typeOf } from '../../src/content/records/types.ts'
+import { loadConverters } from '../../src/content/rich-text/load.ts'
 import { Arrivals } from '../../src/documents/arrivals.ts'
 import type { ExistingDocument } from '../../src/documents/loaded-document.ts'
-import { put } from '../../src/records/operations.ts'
-import { contentOf, placeName } from '../../src/records/places.ts'
-import { withRecordIds } from '../../src/records/record-ids.ts'
-import { restoreDocument } from '../../src/records/restore.ts'
-import { typeOf } from '../../src/records/types.ts'
-import { loadConverters } from '../../src/rich-text/load.ts'
 import type { Operation, OpsRequest } from '../../src/types.ts'
-import { actor, caller, moment } from './direct.ts'
+import { actor, caller, moment, request as write } from './direct.ts'
 import { type Canvas, editRandomly, fill, schema } from './shapes.ts'
 
 const SEEDS = process.env.JOINERY_SOAK ? 150 : 5
@@ -117,7 +117,7 @@ test.each(Object.keys(REQUESTS))('%s merges like the same edit on a device', asy
       rows: { type: 'rga', value: author.root.rows.toJSON() },
       named: { type: 'ormap', value: { a: after } },
     }
-    const whole = ops ? [] : [entryOf(caller, server, {}, moment, (at) => put(server, 'doc', value as JsonValue, at))]
+    const whole = ops ? [] : [{ change: write(server, (at) => put(server, 'doc', value as JsonValue, at)) }]
     receive(concurrent)
     for (const { change } of ops ? await send(ops) : whole) device.apply(change)
     if (concurrent !== undefined) author.apply(concurrent)
@@ -157,7 +157,7 @@ test('a restore gives the value of its version, to a device as to GET', () => {
     const { device, server, past, receive } = start()
     receive(device.change(({ rows }) => editRandomly(rows.get(0)!, random, 100)))
     receive(device.change(({ named }) => editRandomly(named.get('a')!, random, 200)))
-    device.apply(entryOf(caller, server, {}, moment, (context) => restoreDocument(server, past, context)).change)
+    device.apply(write(server, (context) => restoreDocument(server, past, context)))
     expect([server.toJSON(), device.toJSON()], `seed ${seed}`).toEqual([past.toJSON(), past.toJSON()])
   }
 })

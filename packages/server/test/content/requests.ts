@@ -1,14 +1,14 @@
 /** A server without sockets or a store, and a device that has the schema. */
 
 import { Doc, defineSchema, type FieldSpecs, type JsonValue, openChange, type SchemaDoc } from '@joinery/core'
-import { entriesOf, entryOf } from '../../src/api/entries.ts'
-import { prepare } from '../../src/api/prepare.ts'
+import { entriesOf } from '../../src/content/entries.ts'
+import { prepare } from '../../src/content/prepare.ts'
+import { put } from '../../src/content/records/operations.ts'
+import { restoreDocument } from '../../src/content/records/restore.ts'
+import * as converters from '../../src/content/rich-text/converters.ts'
+import { loadConverters } from '../../src/content/rich-text/load.ts'
 import { Arrivals } from '../../src/documents/arrivals.ts'
 import type { ExistingDocument } from '../../src/documents/loaded-document.ts'
-import { put } from '../../src/records/operations.ts'
-import { restoreDocument } from '../../src/records/restore.ts'
-import * as converters from '../../src/rich-text/converters.ts'
-import { loadConverters } from '../../src/rich-text/load.ts'
 import type { Operation, OpsRequest } from '../../src/types.ts'
 import { actor, caller, moment, request } from './direct.ts'
 
@@ -60,7 +60,7 @@ export class Requests<S extends FieldSpecs> {
 
   put(value: JsonValue): void {
     const { server } = this
-    this.commit(entryOf(caller, server, {}, moment, (at) => put(server, 'doc', value, at), { converters }).change)
+    this.commit(request(server, (at) => put(server, 'doc', value, at), { converters }))
   }
 
   restore(version: number): void {

@@ -4,7 +4,7 @@ import { addColumnAfter, addRowAfter, moveTableColumn } from '@tiptap/pm/tables'
 import { expect, test } from 'vitest'
 import { at, merged, open } from '../../../prosemirror/test/merging/edits.ts'
 import { table } from '../../../prosemirror/test/tiptap/editors.ts'
-import { readRichText, writeRichText } from '../../src/rich-text/converters.ts'
+import { readRichText, writeRichText } from '../../src/content/rich-text/converters.ts'
 import { actor } from './direct.ts'
 
 const commands = { added: addColumnAfter, moved: moveTableColumn({ from: 0, to: 1 }) }

@@ -2,8 +2,8 @@
 /** Random tables whose text is edited as Markdown or HTML keep everything that these formats do not show. */
 import { Doc, type JsonValue, type RichNode, type Struct, specOf } from '@joinery/core'
 import { describe, expect, test } from 'vitest'
-import type { Format } from '../../src/rich-text/content.ts'
-import { readRichText, writeRichText } from '../../src/rich-text/converters.ts'
+import type { Format } from '../../src/api/rich-text-formats.ts'
+import { readRichText, writeRichText } from '../../src/content/rich-text/converters.ts'
 import { actor, random, SEEDS } from './rich-text-stories.ts'
 
 interface Cell extends Pick<RichNode, 'type' | 'attrs'> {

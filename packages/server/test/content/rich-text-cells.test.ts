@@ -3,8 +3,8 @@
 import { actorId, Doc, HybridClock, type JsonValue, replicaId, type Struct, specOf } from '@joinery/core'
 import { fromHtml } from '@joinery/prosemirror/html'
 import { describe, expect, test } from 'vitest'
-import type { Format } from '../../src/rich-text/content.ts'
-import { readRichText, writeRichText } from '../../src/rich-text/converters.ts'
+import type { Format } from '../../src/api/rich-text-formats.ts'
+import { readRichText, writeRichText } from '../../src/content/rich-text/converters.ts'
 
 function textOf(html: string) {
   const actor = { id: actorId(replicaId('app'), new Uint8Array(12)), clock: new HybridClock(() => 0) }

@@ -3,9 +3,9 @@
 import { Doc, type RichText, type Struct, specOf } from '@joinery/core'
 import { toMarkdown } from '@joinery/prosemirror/markdown'
 import { describe, expect, test } from 'vitest'
-import { FORMATS } from '../../src/rich-text/content.ts'
-import { readRichText, writeRichText } from '../../src/rich-text/converters.ts'
-import { richTextOf } from '../../src/rich-text/stored.ts'
+import { FORMATS } from '../../src/api/rich-text-formats.ts'
+import { readRichText, writeRichText } from '../../src/content/rich-text/converters.ts'
+import { richTextOf } from '../../src/content/rich-text/stored.ts'
 import { actor, type Edit, merged, normal, STORIES, table } from './rich-text-stories.ts'
 
 const typing = (position: number, text: string) => (body: RichText) => body.insert(position, text)

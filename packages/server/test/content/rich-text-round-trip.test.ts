@@ -4,9 +4,9 @@ import { actorId, Doc, HybridClock, type RichNode, replicaId, type Struct, specO
 import { fromHtml } from '@joinery/prosemirror/html'
 import { fromMarkdown, toHtml, toMarkdown } from '@joinery/prosemirror/markdown'
 import { expect, test } from 'vitest'
-import { FORMATS, type Format } from '../../src/rich-text/content.ts'
-import { readRichText, writeRichText } from '../../src/rich-text/converters.ts'
-import { richTextOf } from '../../src/rich-text/stored.ts'
+import { FORMATS, type Format } from '../../src/api/rich-text-formats.ts'
+import { readRichText, writeRichText } from '../../src/content/rich-text/converters.ts'
+import { richTextOf } from '../../src/content/rich-text/stored.ts'
 
 type Child = RichNode | string
 const node = (type: string, attrs: RichNode['attrs'], ...children: Child[]): RichNode => ({

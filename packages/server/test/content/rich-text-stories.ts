@@ -12,10 +12,10 @@ import {
 } from '@joinery/core'
 import { fromMarkdown, toHtml, toMarkdown } from '@joinery/prosemirror/markdown'
 import { expect } from 'vitest'
+import { FORMATS, type Format } from '../../src/api/rich-text-formats.ts'
+import { applyLate } from '../../src/content/late/repair.ts'
+import { writeRichText } from '../../src/content/rich-text/converters.ts'
 import { isServerActor } from '../../src/documents/recovery.ts'
-import { applyLate } from '../../src/late/repair.ts'
-import { FORMATS, type Format } from '../../src/rich-text/content.ts'
-import { writeRichText } from '../../src/rich-text/converters.ts'
 
 export const schema = defineSchema({ body: richText() })
 export const actor = (name: string) => ({

@@ -6,7 +6,7 @@
 import { type Block, Doc, type RichText } from '@joinery/core'
 import { fromMarkdown, toMarkdown } from '@joinery/prosemirror/markdown'
 import { describe, expect, test } from 'vitest'
-import { FORMATS } from '../../src/rich-text/content.ts'
+import { FORMATS } from '../../src/api/rich-text-formats.ts'
 import { actor, merged, normal, random, SEEDS, STORIES, type Story, schema, table } from './rich-text-stories.ts'
 
 const typing = (behind: string, text: string) => (body: RichText) =>

@@ -4,9 +4,9 @@ import { addColumnAfter, addRowAfter, deleteColumn, moveTableColumn, moveTableRo
 import { describe, expect, test } from 'vitest'
 import { at, open, outline, stored } from '../../../prosemirror/test/merging/edits.ts'
 import { table } from '../../../prosemirror/test/tiptap/editors.ts'
+import { applyLate } from '../../src/content/late/repair.ts'
+import { writeRichText } from '../../src/content/rich-text/converters.ts'
 import { isServerActor } from '../../src/documents/recovery.ts'
-import { applyLate } from '../../src/late/repair.ts'
-import { writeRichText } from '../../src/rich-text/converters.ts'
 import { actor } from './rich-text-stories.ts'
 
 const tableOf = (rows: string) => table(...rows.split(' / ').map((row) => row.split('|')))

@@ -18,8 +18,8 @@ import { enableFormat2, upgradeFormat } from '@joinery/core/format-2'
 import { suggest, suggestions } from '@joinery/core/suggestions'
 import { fromMarkdown, toMarkdown } from '@joinery/prosemirror/markdown'
 import { expect, test } from 'vitest'
-import { FORMATS, type Format } from '../../src/rich-text/content.ts'
-import { readRichText, writeRichText } from '../../src/rich-text/converters.ts'
+import { FORMATS, type Format } from '../../src/api/rich-text-formats.ts'
+import { readRichText, writeRichText } from '../../src/content/rich-text/converters.ts'
 
 enableFormat2()
 const schema = defineSchema({ body: richText() })

@@ -21,8 +21,8 @@ import {
 import { below, type Found, fieldsOf, type JsonObject } from '@joinery/core/internal'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { describe, expect, test } from 'vitest'
-import { contentOf } from '../../src/records/places.ts'
-import { typeOf } from '../../src/records/types.ts'
+import { contentOf } from '../../src/content/records/places.ts'
+import { typeOf } from '../../src/content/records/types.ts'
 import type { Operation } from '../../src/types.ts'
 import { add, copy, merge, move, op, patch, Requests, replace, set } from './requests.ts'
 

@@ -3,8 +3,8 @@
 import { Doc, defineSchema, type JsonValue, list, lww, orMap, type SchemaDoc, struct, tree } from '@joinery/core'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
-import { put } from '../../src/records/operations.ts'
-import { restoreDocument } from '../../src/records/restore.ts'
+import { put } from '../../src/content/records/operations.ts'
+import { restoreDocument } from '../../src/content/records/restore.ts'
 import { actor, request } from './direct.ts'
 
 const SEEDS = process.env.JOINERY_SOAK ? 5000 : 100

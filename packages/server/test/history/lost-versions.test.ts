@@ -6,9 +6,9 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
 import { expect, test } from 'vitest'
+import type { WriteContext } from '../../src/content/records/context.ts'
+import { restoreDocument } from '../../src/content/records/restore.ts'
 import { foldStore } from '../../src/index.ts'
-import type { WriteContext } from '../../src/records/context.ts'
-import { restoreDocument } from '../../src/records/restore.ts'
 import { caller, DAY_MS, historyServer, MINUTE_MS } from './history-server.ts'
 
 type Server = ReturnType<typeof historyServer>

@@ -5,9 +5,9 @@ import { Doc, type FieldSpecs, openChange, type Schema } from '@joinery/core'
 import type { DocumentHead, LogEntry } from '@joinery/sync'
 import { expect } from 'vitest'
 import { testActor } from '../../../core/test/fuzz/actors.ts'
+import { ForwardedEdits } from '../../src/content/format-1/forwarded-edits.ts'
 import { Arrivals } from '../../src/documents/arrivals.ts'
 import { newHead } from '../../src/documents/outcome.ts'
-import { ForwardedEdits } from '../../src/format-1/forwarded-edits.ts'
 
 const incarnation = 'first'
 const attributes = JSON.stringify({ node: 'device', op: { type: 'change' } })

@@ -11,7 +11,7 @@ import { sqliteStore } from '@joinery/storage/sqlite'
 import type { Store } from '@joinery/sync'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { expect, onTestFinished, test } from 'vitest'
-import { acceptLoss, type Finding, verifyStore } from '../../src/damage/verify.ts'
+import { acceptLoss, type Finding, verifyStore } from '../../src/recovery/verify.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 
 const schema = defineSchema({ note: text() })

@@ -6,8 +6,8 @@ import { type Store, StoreError } from '@joinery/sync'
 import { createDatabase } from '@joinery/test-servers'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { sql } from '../../../storage/test/postgres-helpers.ts'
-import { acceptLoss, type Finding, verifyStore } from '../../src/damage/verify.ts'
-import { overriding } from '../../src/damage/watched-store.ts'
+import { overriding } from '../../src/documents/watched-store.ts'
+import { acceptLoss, type Finding, verifyStore } from '../../src/recovery/verify.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 
 const postgres = await createDatabase()

@@ -7,10 +7,10 @@ import { newActor } from '@joinery/core/system'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import { expect, onTestFinished, test } from 'vitest'
-import { acceptLoss } from '../../src/damage/verify.ts'
 import { Arrivals } from '../../src/documents/arrivals.ts'
 import { checkAuthor } from '../../src/documents/author.ts'
 import { successorOf } from '../../src/documents/successor.ts'
+import { acceptLoss } from '../../src/recovery/verify.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 
 const schema = defineSchema({ note: text(), lost: lww<boolean>() })

@@ -6,9 +6,9 @@ import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { sql } from '../../../storage/test/postgres-helpers.ts'
 import { openSignOuts } from '../../src/access/sign-outs.ts'
 import { tokenLifeMsMax } from '../../src/access/token-life.ts'
-import { withReplacedSettings } from '../../src/damage/settings.ts'
-import { verifyStore } from '../../src/damage/verify.ts'
 import { openKeyRing } from '../../src/keys.ts'
+import { withReplacedSettings } from '../../src/recovery/settings.ts'
+import { verifyStore } from '../../src/recovery/verify.ts'
 import { startPeople } from './people.ts'
 
 const postgres = await createDatabase()

@@ -5,7 +5,7 @@ import { createDatabase } from '@joinery/test-servers'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { sql } from '../../../storage/test/postgres-helpers.ts'
 import { openSignOuts } from '../../src/access/sign-outs.ts'
-import { withReplacedSettings } from '../../src/damage/settings.ts'
+import { withReplacedSettings } from '../../src/recovery/settings.ts'
 import { startPeople } from './people.ts'
 
 const postgres = await createDatabase()

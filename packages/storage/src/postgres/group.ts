@@ -106,7 +106,8 @@ async function decide(client: Client, slot: OwnerSlot, writes: Writes, wanted: L
     const started = await start(client, slot, { writes, names: tenants, locking })
     const outcomes = writes.map((write) => runWrite(write, started.transaction))
     const { missingTenants, keepsPositions } = started.transaction
-    if (missingTenants.length === 0 && (locking === 'early' || !keepsPositions)) return { ...started, outcomes, locking }
+    if (missingTenants.length === 0 && (locking === 'early' || !keepsPositions))
+      return { ...started, outcomes, locking }
     await client.query('ROLLBACK')
     if (keepsPositions) locking = 'early'
     if (missingTenants.length === 0) continue

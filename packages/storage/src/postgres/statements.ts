@@ -3,7 +3,14 @@
  * number of rows and is prepared only once per connection.
  */
 import type { QueryConfig } from 'pg'
-import { entryChecksum, headChecksum, movableChecksum, receiptChecksum, snapshotChecksum, valueChecksum } from '../common/checksums.ts'
+import {
+  entryChecksum,
+  headChecksum,
+  movableChecksum,
+  receiptChecksum,
+  snapshotChecksum,
+  valueChecksum,
+} from '../common/checksums.ts'
 import { toBytes } from '../common/text.ts'
 import type { PostgresTransaction } from './transaction.ts'
 

@@ -4,7 +4,7 @@ import type { DocumentKey, LogEntry, LogOptions, OnDamaged, Store, StoreIdentity
 import type { Backend } from '../../backend.ts'
 import { parseRequest, scopeOf } from '../../control/requests.ts'
 import { isSettingsRequest, runSettingsRequest } from '../../control/settings.ts'
-import { withMissingSettings } from '../../damage/missing-settings.ts'
+import { withMissingSettings } from '../../recovery/missing-settings.ts'
 import { documentBytesMax } from '../limit-overrides.ts'
 import type { AdminHost } from './host.ts'
 import { adminLimits } from './limits.ts'

@@ -1,11 +1,11 @@
 /** Tracks the stored size of documents, and refuses to read those that would not fit into memory. */
 import { isSnapshot } from '@joinery/core'
 import { type DocumentKey, type LogEntry, type Store, StoreError } from '@joinery/sync'
-import { overriding, unlessDamaged } from '../../damage/watched-store.ts'
 import { nameOf } from '../../documents/document-name.ts'
 import { entryBytes, isFullPage } from '../../documents/log-page.ts'
 import { RecentlyUsed } from '../../documents/recently-used.ts'
 import { unloadableError } from '../../documents/size-guard.ts'
+import { overriding, unlessDamaged } from '../../documents/watched-store.ts'
 import { type Bounds, exceeds, NO_SIZE, plus, type Size } from './bounds.ts'
 import { sizeOf } from './weight.ts'
 

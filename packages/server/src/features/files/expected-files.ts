@@ -5,8 +5,8 @@
  * detected too.
  */
 import { type DocumentHead, type DocumentKey, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
-import { hasLostGrants } from '../../damage/lost-grants.ts'
-import { unlessDamaged } from '../../damage/watched-store.ts'
+import { unlessDamaged } from '../../documents/watched-store.ts'
+import { hasLostGrants } from '../../recovery/lost-grants.ts'
 import { settingKinds } from '../../values/setting-kinds.ts'
 import { boundTo, type DocumentState, isBoundElsewhere, lastBoundVersion } from './bindings.ts'
 import { hasEnded, isDeletedSince, readState } from './deletions.ts'

@@ -1,6 +1,6 @@
 /** Decides whether a store owns its file store. If ownership is in doubt, files are served but never removed. */
 import { DamagedRecordError, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
-import { unlessDamaged } from '../../damage/watched-store.ts'
+import { unlessDamaged } from '../../documents/watched-store.ts'
 import { bindingsOf } from './bindings.ts'
 import { readState } from './deletions.ts'
 import { isMarkOf, type Mark, readMarks, readToken, replaceMarks, writeMark } from './marks.ts'

@@ -3,7 +3,7 @@
  * backups find the files automatically. A copy of the store has its own files and does not inherit this value.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
-import { unlessDamaged } from '../../damage/watched-store.ts'
+import { unlessDamaged } from '../../documents/watched-store.ts'
 
 const PLACE = `${ownValuePrefix}files`
 

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { ownValuePrefix, type Store } from '@joinery/sync'
-import { unlessDamaged } from '../../damage/watched-store.ts'
+import { unlessDamaged } from '../../documents/watched-store.ts'
 
 const PREFIX = `${ownValuePrefix}file-recipient/`
 

@@ -3,7 +3,7 @@
  * while no server runs, no device can restore a reference, and a restored or copied store may have lost references.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
-import { unlessDamaged } from '../../damage/watched-store.ts'
+import { unlessDamaged } from '../../documents/watched-store.ts'
 
 /** The key of the stored `Period`. Backups and migrations omit it; a physical copy retains the original store id. */
 const PERIOD = `${ownValuePrefix}files-served`

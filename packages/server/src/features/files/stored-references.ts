@@ -2,7 +2,7 @@
 import { actorId, CoreError, Doc, HybridClock, replicaId } from '@joinery/core'
 import { blocksOf, type DocumentKey, readConsistently, readContent, type Store } from '@joinery/sync'
 import { companionPrefix, companionTenant, pages } from '@joinery/sync/internal'
-import { unlessDamaged } from '../../damage/watched-store.ts'
+import { unlessDamaged } from '../../documents/watched-store.ts'
 import { hashRuns, referringText } from './referrer.ts'
 
 const PAGE = 1_000

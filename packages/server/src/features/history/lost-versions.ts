@@ -3,7 +3,7 @@
  * they get numbers too high for any log. Timestamps tell a saved version from a new entry with the same number.
  */
 import type { DocumentHead, Store } from '@joinery/sync'
-import { unlessDamaged } from '../../damage/watched-store.ts'
+import { unlessDamaged } from '../../documents/watched-store.ts'
 import { originOf } from './origin.ts'
 import type { Shelf, Slot, Slots } from './slots.ts'
 import type { Kept } from './thinning.ts'

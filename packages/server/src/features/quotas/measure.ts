@@ -1,7 +1,7 @@
 /** Measures what a tenant has stored. */
 import { readLog, type Store, type StoredUse } from '@joinery/sync'
 import { companionTenant, pages } from '@joinery/sync/internal'
-import { unlessDamaged } from '../../damage/watched-store.ts'
+import { unlessDamaged } from '../../documents/watched-store.ts'
 
 const PAGE = 100
 

@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { DocumentHead, LogEntry, Store } from '@joinery/sync'
-import { unlessDamaged } from '../../damage/watched-store.ts'
+import { unlessDamaged } from '../../documents/watched-store.ts'
 import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
 import { matchesPattern } from '../../permissions/document-pattern.ts'
 import type { Courier, Delivery } from './courier.ts'

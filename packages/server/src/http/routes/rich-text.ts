@@ -1,7 +1,7 @@
 /** The endpoint that reads rich text as Markdown, HTML or ProseMirror JSON. Writes use the operations endpoint. */
 import * as z from 'zod'
+import { FORMATS } from '../../api/rich-text-formats.ts'
 import { entityTag } from '../../entity-tag.ts'
-import { FORMATS } from '../../rich-text/content.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { atVersion } from '../schemas/requests.ts'
 

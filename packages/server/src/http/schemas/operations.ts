@@ -4,7 +4,7 @@ import type { JsonValue } from '@joinery/core'
 import { component, forwardIssues } from '@joinery/http'
 import type { LaterType } from '@joinery/sync'
 import * as z from 'zod'
-import { NAMES } from '../../rich-text/names.ts'
+import { NAMES } from '../../api/rich-text-formats.ts'
 import type { DocumentType, Operation } from '../../types.ts'
 
 /** A type that a value inside a document can have. */

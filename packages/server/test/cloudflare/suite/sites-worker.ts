@@ -10,8 +10,8 @@ import {
   type SyncObjectOptions,
   syncObject,
 } from '../../../src/cloudflare/index.ts'
+import { markup } from '../../../src/content/rich-text/markup.ts'
 import type { PreviewedRequest } from '../../../src/policy/policy.ts'
-import { markup } from '../../../src/rich-text/markup.ts'
 import type { Reply } from './callbacks.ts'
 
 interface Env {

@@ -1,0 +1,57 @@
+/** Preloads the data that a request's operations need, because `doc.change()` is synchronous. */
+import type { Doc, JsonValue } from '@joinery/core'
+import { documentAt } from '../api/earlier-version.ts'
+import type { ServiceContext } from '../documents/context.ts'
+import type { ExistingDocument } from '../documents/loaded-document.ts'
+import type { PastStates } from '../documents/past-states.ts'
+import type { OpsRequest } from '../types.ts'
+import { VersionError } from '../version-errors.ts'
+import { Examples } from './records/examples.ts'
+import { hasContent } from './rich-text/content.ts'
+import type { ConverterSource, Converters } from './rich-text/convert.ts'
+import { type AuthorView, authorView } from './since/author-view.ts'
+import type { Branches } from './since/branches.ts'
+
+export interface Prepared extends AuthorView {
+  readonly converters: Converters | undefined
+  readonly examples: Examples
+  readonly branch: string | undefined
+  /** The version that the request restores. */
+  readonly earlier: Doc | undefined
+}
+
+interface Sources extends Pick<ServiceContext, 'hooks'>, ConverterSource {
+  readonly pasts: PastStates
+  readonly branches: Branches
+}
+
+export async function prepare(sources: Sources, existing: ExistingDocument, request: OpsRequest): Promise<Prepared> {
+  const { ops, since } = request
+  const isRich = ops.some((op) => JSON.stringify([op.of, op.op]).includes('"richtext"'))
+  return {
+    ...(await authorView(sources, existing, since.version, request)),
+    converters: await (isRich ? sources.loadConverters() : convertersFor(sources, ops)),
+    branch: request.branch,
+    examples: new Examples(existing.doc),
+    earlier: await restoredVersion(sources, existing, request),
+  }
+}
+
+export async function convertersFor(
+  { loadConverters }: ConverterSource,
+  value: JsonValue,
+): Promise<Converters | undefined> {
+  return hasContent(value) ? loadConverters() : undefined
+}
+
+/** Loads the version to restore, if the request consists of a single `revert` operation. */
+async function restoredVersion(
+  { pasts, hooks }: Sources,
+  { head }: ExistingDocument,
+  { ops: [op, another], since }: OpsRequest,
+): Promise<Doc | undefined> {
+  if (op?.type !== 'revert' || !Number.isSafeInteger(op.version) || another || since.version > 0) return undefined
+  const doc = await documentAt({ log: pasts, hooks }, head, op.version as number)
+  if (doc === undefined) throw new VersionError('VERSION_GONE', `version ${op.version} is no longer kept`)
+  return doc
+}

@@ -1,0 +1,37 @@
+/** The hooks through which a feature deals with documents that the store has lost, wholly or in part. */
+import type { DocumentKey, Opened, SessionRefusal, Subscribe } from '@joinery/sync'
+import type { Caller } from '../types.ts'
+import type { FoundDocument } from './loaded-document.ts'
+
+/** The fields of a subscribe request that are needed to open a document. */
+export type Wanted = Pick<Subscribe, 'id' | 'type' | 'actor' | 'from' | 'deflates'>
+
+/** A subscribe request, its sender, and the document as the store has it. */
+export interface Opening extends Wanted {
+  readonly key: DocumentKey
+  readonly principal: Caller
+  readonly found: FoundDocument | undefined
+}
+
+/** The first four are called under the document's lock. */
+export interface Losses {
+  /** Opens a placeholder for a document that is known to be damaged. Returns undefined for other documents. */
+  standIn(caller: Caller, wanted: Wanted): Promise<Opened | undefined>
+  /** Called before a client without access is refused. */
+  denied(opening: Opening): Promise<void>
+  /**
+   * Returns a value if the client must set its copy aside, because that may be the last of something lost.
+   * @param obstacle why the client would otherwise be refused.
+   */
+  unmergeable(opening: Opening, obstacle: SessionRefusal | undefined): Promise<Opened['unmergeable']>
+  /**
+   * Compares a subscribed client's copy with the document. Throws `SessionRefusal`.
+   * @param mayRecover whether the client's role allows it to bring back what is lost.
+   */
+  compare(
+    opening: Opening,
+    mayRecover: boolean,
+  ): Promise<Pick<Opened, 'isLacking' | 'whenBack' | 'isLost' | 'isPositionVoid'>>
+  /** Whether a backup may have omitted a missing document. @param isCopy false if a client creates it. */
+  isLeftOut(key: DocumentKey, isCopy: boolean): Promise<boolean>
+}

@@ -1,0 +1,28 @@
+/** Repairs damaged documents, and recovers from clients what the store has lost. */
+import type { Store } from '@joinery/sync'
+import type { Feature } from '../feature.ts'
+import { ClientCopies } from './client-copies.ts'
+import { DAMAGE, type DamageControl } from './control.ts'
+import { DamagedDocuments } from './damaged-documents.ts'
+import { isLeftOut } from './unnamed-documents.ts'
+
+export const recoveryFeature: Feature<{ readonly store: Store }, { readonly [DAMAGE]?: DamageControl }> = {
+  attach(parts, { store }) {
+    const damage = new DamagedDocuments({ ...parts, store, actors: parts.loader.actors })
+    const copies = new ClientCopies(parts)
+    return {
+      api: { [DAMAGE]: damage },
+      losses: {
+        standIn: (caller, wanted) => damage.open(caller, wanted),
+        denied: (opening) => copies.denied(opening),
+        unmergeable: (opening, obstacle) => copies.unmergeable(opening, obstacle),
+        compare: (opening, mayRecover) => copies.compare(opening, mayRecover),
+        isLeftOut: (key, isCopy) => isLeftOut(parts.store, key, isCopy),
+      },
+      afterDamagedRead: (error) => damage.noticed(error),
+      sweep: () => void damage.sweep(),
+      stop: damage.watch(),
+      close: () => damage.sweep(),
+    }
+  },
+}
