@@ -1,20 +1,14 @@
 /**
- * Bundles the command, which starts in two thirds of the time that its many modules take. What it imports on demand
- * stays in files of its own, and dependencies stay packages. Nothing that an application imports is shared with it: the
- * command loads no modules of users.
+ * Bundles the command, so that it starts quickly. What it imports on demand stays in files of its own. Dependencies
+ * stay packages, which an operator can replace with patched versions. Nothing that an application imports is shared
+ * with the command.
+ *
+ * Rolldown loads a module only with the commands that use its exports. esbuild would load it with every command that
+ * imports its package.
  */
-
 import { join } from 'node:path'
-import { build } from 'esbuild'
+import { build } from 'rolldown'
 import { root } from './packages.mjs'
-
-/** Workspace packages are bundled from their sources. @type {import('esbuild').Plugin} */
-const dependenciesOutside = {
-  name: 'dependencies-outside',
-  setup({ onResolve }) {
-    onResolve({ filter: /^[^./]/ }, ({ path }) => (path.startsWith('@joinery/') ? undefined : { path, external: true }))
-  },
-}
 
 /** What the command starts with, and what `joinery/cli` exports. */
 const ENTRIES = ['main.ts', 'index.ts'].map((file) => join(root, 'packages/cli/src', file))
@@ -22,23 +16,16 @@ const ENTRIES = ['main.ts', 'index.ts'].map((file) => join(root, 'packages/cli/s
 /** The server looks for this file beside its own code. */
 const WORKER = join(root, 'packages/server/src/compaction/compaction-worker.ts')
 
-/** @param {string} outdir beside `package.json` and `templates` of the command */
-export async function bundleCommand(outdir) {
+/** @param {string} dir beside `package.json` and `templates` of the command */
+export async function bundleCommand(dir) {
   await build({
-    entryPoints: [...ENTRIES, WORKER],
-    entryNames: '[name]',
-    outdir,
-    bundle: true,
-    splitting: true,
-    format: 'esm',
+    input: [...ENTRIES, WORKER],
     platform: 'node',
-    target: 'node20.19',
-    conditions: ['@joinery/source'],
-    plugins: [dependenciesOutside],
+    resolve: { conditionNames: ['@joinery/source', 'node', 'default'] },
+    external: (id) => /^[^./\0]/.test(id) && !id.startsWith('@joinery/'),
+    transform: { target: 'node20.19' },
     // With --enable-source-maps, stack traces name the files of the repository. Their text is in the maps of the other
     // packages.
-    sourcemap: true,
-    sourcesContent: false,
-    logLevel: 'warning',
+    output: { dir, format: 'esm', comments: false, sourcemap: true, sourcemapExcludeSources: true },
   })
 }

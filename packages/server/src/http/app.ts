@@ -77,7 +77,7 @@ export function createAppWith<Routed extends RoutedApp>(
     gated: ['/v1/*', ...hooks.flatMap(({ gated = [] }) => gated)],
     isTagged,
     explainsOrigin: (path) => path === LINK_PATH,
-    routeOf: (path) => ({ route: nameOf(path), isNoted: path.startsWith('/v1/') }),
+    routeOf: (path) => ({ route: (nameOf as (path: string) => string)(path), isNoted: path.startsWith('/v1/') }),
     onAnswer({ code, ...measure }) {
       metrics?.request(measure)
       if (code !== undefined) metrics?.refused('http', code)
@@ -88,22 +88,31 @@ export function createAppWith<Routed extends RoutedApp>(
   const grants = new CredentialWatch({ access, signOuts, nowMs: () => live.scheduler.nowMs() })
   const streams = new Streams()
   const sessions = liveSessions({ ...options, load, grants, hooks })
-  const bodies = bodyReader(limits)
-  const endpoints = { app, added: [], options, hooks, sessions, errors: {}, load, grants, streams, bodies }
-  addDocumentRoutes(endpoints)
-  addOperationRoutes(endpoints)
-  addRichTextRoute(endpoints)
-  addRestoreRoute(endpoints)
-  addMigrationRoute(endpoints)
-  addEventRoutes(endpoints)
-  for (const each of hooks) each.routes?.(endpoints)
   const links = httpLinks(options, sessions)
-  addLinkRoutes(endpoints, links)
-  addHealthRoutes(app, load, () => readinessFailure(options))
-  host.addRoutes(app, options, endpoints.added)
-  const nameOf: (path: string) => string = routeNames(app.routes)
-  seal()
-  return { fetch: app.fetch, load, grants, streams, sessions, links }
+  let nameOf: ((path: string) => string) | undefined
+  /** Building the routes and their schemas is costly, and sync sessions need neither. */
+  const addRoutes = (): ((path: string) => string) => {
+    const bodies = bodyReader(limits)
+    const endpoints = { app, added: [], options, hooks, sessions, errors: {}, load, grants, streams, bodies }
+    addDocumentRoutes(endpoints)
+    addOperationRoutes(endpoints)
+    addRichTextRoute(endpoints)
+    addRestoreRoute(endpoints)
+    addMigrationRoute(endpoints)
+    addEventRoutes(endpoints)
+    for (const each of hooks) each.routes?.(endpoints)
+    addLinkRoutes(endpoints, links)
+    addHealthRoutes(app, load, () => readinessFailure(options))
+    host.addRoutes(app, options, endpoints.added)
+    const names = routeNames(app.routes)
+    seal()
+    return names
+  }
+  const fetch: App['fetch'] = (...request) => {
+    nameOf ??= addRoutes()
+    return app.fetch(...request)
+  }
+  return { fetch, load, grants, streams, sessions, links }
 }
 
 function httpLinks(
