@@ -1,11 +1,14 @@
 /** The interface between files and encryption, so that neither loads the other. */
+import type { BareDoc } from '@joinery/core/internal'
 import type { Document } from '../document/documents.ts'
 
 type Value = Readonly<{ hash: string; size: number; type: string; name: string; encryption?: string }>
 type Progress = { readonly onProgress?: (received: number) => void }
 
 /** An open document in the form that the server stores. */
-export type SyncedDocument = Pick<Document, 'incarnation' | 'status' | 'shown'>
+export interface SyncedDocument extends Pick<Document, 'status'> {
+  readonly replica: { readonly incarnation?: string | undefined; readonly doc: Pick<BareDoc, 'version'> }
+}
 
 interface SealedFile {
   readonly bytes: ArrayBuffer

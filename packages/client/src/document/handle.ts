@@ -1,7 +1,6 @@
 /** Implements the document handle that `client.open` returns. */
 
 import type { FieldSpecs, Fields, JsonOf, Path, RootFields } from '@joinery/core'
-import type { BareDoc } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import { facadeOf } from '@joinery/http-client/internal'
@@ -214,16 +213,6 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.loading.settle(new ClientError('CLIENT_CLOSED', 'the document was closed'))
     await Promise.all(this.parts.map((part) => part.close?.()))
     await this.replicas.close()
-  }
-
-  /** The document's incarnation id. File uploads need it, because a file belongs to one incarnation. */
-  get incarnation(): string | undefined {
-    return this.replica.incarnation
-  }
-
-  /** The in-memory document. In browsers, the storage may lag behind it by a second. */
-  get shown(): Pick<BareDoc, 'incarnation' | 'version'> {
-    return this.replica.doc
   }
 
   /** The sign-in period of the user whose copy is shown. */

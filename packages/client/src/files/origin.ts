@@ -52,11 +52,11 @@ export async function presentOrigin(parts: ClientParts, id: string): Promise<Ori
     !hookOf(context.features, 'takesProvisional') || !isForeign(dot) || replicaOf(dot[0]) === 'server'
   const record = await storedRecord(context, id)
   const open = syncedDocument(parts, id)
-  if (open?.incarnation !== undefined) {
-    const dots = [...open.shown.version().entries()].filter(isCertain)
+  if (open?.replica.incarnation !== undefined) {
+    const dots = [...open.replica.doc.version().entries()].filter(isCertain)
     const stored =
       open.status.pending === 0 && open.status.refused === 0 ? dots : [...dots.filter(isForeign), ...ownDots(record)]
-    return { incarnation: open.incarnation, seen: seenOf(stored, context.nodeId) }
+    return { incarnation: open.replica.incarnation, seen: seenOf(stored, context.nodeId) }
   }
   const copy = await storedCopy(context, id)
   if (copy === undefined || !isSynced(copy)) return undefined
@@ -67,9 +67,9 @@ export async function presentOrigin(parts: ClientParts, id: string): Promise<Ori
 /** Returns whether the local copy contains all `seen` changes, and so can resend them if the server lost them. */
 export async function isInCopy(parts: ClientParts, id: string, { incarnation, seen }: Origin): Promise<boolean> {
   const open = syncedDocument(parts, id)
-  const copy = open?.incarnation === undefined ? await storedCopy(parts.context, id) : undefined
-  if ((copy?.head.incarnation ?? open?.incarnation) !== incarnation) return false
-  const dots = copy ? blocksOf(copy).flatMap(dotsIn) : [...(open?.shown.version().entries() ?? [])]
+  const copy = open?.replica.incarnation === undefined ? await storedCopy(parts.context, id) : undefined
+  if ((copy?.head.incarnation ?? open?.replica.incarnation) !== incarnation) return false
+  const dots = copy ? blocksOf(copy).flatMap(dotsIn) : [...(open?.replica.doc.version().entries() ?? [])]
   return Object.entries(seen).every(([actor, last]) => dots.some((dot) => dot[0] === actor && dot[1] >= last))
 }
 

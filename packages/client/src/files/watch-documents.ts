@@ -53,8 +53,8 @@ export function watchDocuments(
     const look = (): void => {
       const { connection, pending, storedAtMs } = document.status
       wasSaved = connection === 'live' && (wasSaved || (pending === 0 && storedAtMs !== undefined))
-      const { access, incarnation } = document
-      const next = [connection, wasSaved, access.role, access.mayWrite(), incarnation].join()
+      const { access, replica } = document
+      const next = [connection, wasSaved, access.role, access.mayWrite(), replica.incarnation].join()
       if (isEnded || next === known) return
       known = next
       onProgress(document)

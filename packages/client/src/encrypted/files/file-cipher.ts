@@ -36,9 +36,6 @@ export function fileCipher(document: string, replicaOf: (facade: object) => Encr
       const onProgress = (received: number) => options.onProgress?.(Math.min(received, size))
       return decryptFile({ document, key, size }, await read(storedValue(hash, size), { ...options, onProgress }))
     },
-    carrier({ facade, status }) {
-      const { incarnation, doc } = replicaOf(facade).bridge.carrier
-      return { incarnation, status, shown: doc }
-    },
+    carrier: ({ facade, status }) => ({ status, replica: replicaOf(facade).bridge.carrier }),
   }
 }
