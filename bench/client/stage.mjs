@@ -45,7 +45,7 @@ async function servePage(script) {
 }
 
 async function startJoinery(directory, origin) {
-  const main = pathOf('../../packages/cli/dist/main.js')
+  const main = pathOf('../../lib/cli/bin/joinery.js')
   const flags = [
     '--addr',
     '127.0.0.1:0',

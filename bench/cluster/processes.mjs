@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 
-const MAIN = fileURLToPath(new URL('../../packages/cli/dist/main.js', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../lib/cli/bin/joinery.js', import.meta.url))
 
 /** Starts a node per region, runs something with them, and stops them whatever comes of it. */
 export async function withCluster({ regions, args = [] }, run) {

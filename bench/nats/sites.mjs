@@ -7,7 +7,7 @@ import { connect } from '@nats-io/transport-node'
 import { entriesOf, openBucket, siteStatus } from '../../packages/nats-kv/dist/index.js'
 import { startNatsSites } from '../../packages/test-servers/dist/index.js'
 
-const MAIN = fileURLToPath(new URL('../../packages/cli/dist/main.js', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../lib/cli/bin/joinery.js', import.meta.url))
 const BUCKET = 'config'
 
 /** Starts a hub and two sites, runs something with them, and stops all whatever comes of it. */

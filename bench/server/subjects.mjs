@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { startPostgres } from '../../packages/test-servers/dist/index.js'
 
-const SERVE = fileURLToPath(new URL('../../packages/cli/dist/main.js', import.meta.url))
+const SERVE = fileURLToPath(new URL('../../lib/cli/bin/joinery.js', import.meta.url))
 const HOCUSPOCUS = fileURLToPath(new URL('./hocuspocus-server.mjs', import.meta.url))
 
 /** A store that needs nothing but a folder. */

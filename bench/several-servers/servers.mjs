@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { freePort, startPostgres } from '../../packages/test-servers/dist/index.js'
 import { Child, profiling } from '../server/child.mjs'
 
-const SERVE = fileURLToPath(new URL('../../packages/cli/dist/main.js', import.meta.url))
+const SERVE = fileURLToPath(new URL('../../lib/cli/bin/joinery.js', import.meta.url))
 const START_MS = 30_000
 /** Servers find each other within a heartbeat. */
 const FOUND_MS = 20_000
