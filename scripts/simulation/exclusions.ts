@@ -21,8 +21,8 @@ const incompatible: readonly (readonly Feature[])[] = [
 
 interface Exclusion {
   readonly features: readonly Feature[]
-  /** If set, seeds do pick the combination, and only this kind of violation is ignored. */
-  readonly tolerates?: string
+  /** If set, seeds do pick the combination, and only these kinds of violation are ignored. */
+  readonly tolerates?: readonly string[]
 }
 
 /**
@@ -30,16 +30,20 @@ interface Exclusion {
  * so a test reports an exclusion that is no longer needed.
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
-  'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: 'revived' },
-  'repeated-item-follows-a-moved-one': {
-    features: ['changedSeed', 'seed', 'moves'],
-    tolerates: 'reordered-by-repetition',
+  'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: ['revived'] },
+  'changed-seed-doubles-a-restored-record': {
+    features: ['changedSeed', 'seed', 'removal'],
+    tolerates: ['doubled-after-removal'],
   },
   'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },
-  'edits-behind-a-peer-change-places': { features: ['endedTickets'], tolerates: 'reordered-by-repetition' },
-  'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: 'revived-by-repetition' },
+  'edits-behind-a-peer-change-places': { features: ['endedTickets'], tolerates: ['reordered-by-repetition'] },
+  'edit-behind-a-relayed-change-changes-places': {
+    features: ['relay', 'serverCrashes'],
+    tolerates: ['reordered-by-repetition'],
+  },
+  'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: ['revived-by-repetition'] },
   'damaged-device-starts-a-private-epoch': { features: ['encryption', 'deviceDamage', 'turnover'] },
-  'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: 'doubled' },
+  'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: ['doubled', 'doubled-after-removal'] },
 }
 
 function applyingTo(present: readonly Feature[]): Exclusion[] {

@@ -16,7 +16,7 @@ export function judge(ledger: Ledger, document: readonly Content[], tolerated: r
   const found = new Set<Mark>()
   for (const content of document) {
     for (const mark of content.marks) {
-      const kind = found.has(mark) ? 'doubled' : faultOf(ledger, mark, content)
+      const kind = found.has(mark) ? doublingOf(ledger, mark, content) : faultOf(ledger, mark, content)
       if (kind !== undefined && !tolerated.includes(kind)) throw new Violation(kind, `${mark} in ${format(content)}`)
       found.add(mark)
     }
@@ -30,6 +30,12 @@ export function judge(ledger: Ledger, document: readonly Content[], tolerated: r
       if (!tolerated.includes(kind)) throw new Violation(kind, message)
     }
   }
+}
+
+/** A second copy of something that was removed, or is in a removed record, has a kind of its own. */
+function doublingOf({ intentions }: Ledger, mark: Mark, { path: [, record = ''] }: Content): string {
+  const wasRemoved = (each: Mark) => intentions.get(each)?.events.some(({ effect }) => effect === 'remove')
+  return wasRemoved(mark) || wasRemoved(record) ? 'doubled-after-removal' : 'doubled'
 }
 
 /** A removed record that is back without its content counts as revived. */

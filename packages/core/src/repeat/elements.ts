@@ -53,7 +53,9 @@ export class RepeatedElements {
     const kept = new Set(next)
     for (const id of old) if (id !== undefined && !kept.has(id)) to.deleteById(id)
     const stays = (id: string | undefined): id is string => id !== undefined && former.has(id) && kept.has(id)
-    if (isList) move(old.filter(stays), next.filter(stays), to)
+    const isMoved = (id: string): boolean =>
+      slotOf(was as Target, before[former.get(id) as number]) !== slotOf(is, now[next.indexOf(id)])
+    if (isList) move(old.filter(stays), next.filter(stays), to, isMoved)
     this.#insertNew(
       is,
       to,
@@ -133,14 +135,20 @@ export function indexOf(sequence: Target, id: string): number | undefined {
   }
 }
 
+/** Returns the id of an element's position, which changes with every move. */
+function slotOf(list: Target, id = ''): number {
+  return list[$.moves].slotOf(list[$.known](id))
+}
+
 /** Reorders the list `to` from the order `before` to the order `now`. This usually takes a single move. */
-function move(before: readonly string[], now: readonly string[], to: Target): void {
+function move(before: readonly string[], now: readonly string[], to: Target, isMoved: (id: string) => boolean): void {
   const order = [...before]
   for (let [from, end] = [0, now.length]; ; ) {
     while (from < end && order[from] === now[from]) from += 1
     while (from < end && order[end - 1] === now[end - 1]) end -= 1
     if (from === end) return
-    const isDown = order[from] === now[end - 1]
+    // If two neighbours have changed places, the order does not show which of them was moved.
+    const isDown = order[from] === now[end - 1] && (end - from > 2 || isMoved(order[from] as string))
     const moved = (isDown ? now[end - 1] : now[from]) as string
     const next = isDown ? now[end] : order[from]
     to.moveBefore(moved, next)

@@ -8,6 +8,7 @@ export const childAt: typeof members.childAt = Symbol.for('joinery.childAt') as 
 export const copyWord: typeof members.copyWord = Symbol.for('joinery.copyWord') as never
 export const find: typeof members.find = Symbol.for('joinery.find') as never
 export const known: typeof members.known = Symbol.for('joinery.known') as never
+export const moves: typeof members.moves = Symbol.for('joinery.moves') as never
 export const parts: typeof members.parts = Symbol.for('joinery.parts') as never
 export const place: typeof members.place = Symbol.for('joinery.place') as never
 export const reset: typeof members.reset = Symbol.for('joinery.reset') as never

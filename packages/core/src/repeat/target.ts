@@ -12,6 +12,8 @@ export interface Target extends Container {
   [$.known](id: string): number
   [$.standIn](element: number): number
   [$.shownAt](element: number): number | undefined
+  /** Only lists have it. */
+  readonly [$.moves]: { slotOf(element: number): number }
   readonly value: unknown
   get(index: number): JsonValue
   slice(from: number, end: number): string

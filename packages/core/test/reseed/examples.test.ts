@@ -32,12 +32,15 @@ describe('a list', () => {
   const card = (index: number, name: string) => (root: Root) => void root.columns.get(index)?.cards.push(name)
   const rename = (root: Root) => root.columns.get(0)?.name.set('Backlog')
   const remove = (root: Root) => root.columns.delete(0)
+  const move = (from: number, to: number) => (root: Root) => root.columns.move(from, to)
 
   test.each([
     ['another order', [board('Done', 'To do')], [card(0, 'x')], 'Done; To do x'],
     ['cards of others', [board('Ideas', 'To do'), card(1, 'x')], [card(0, 'x')], 'Ideas; To do x x'],
     ['a renamed column', [board('To do', 'Done', 'Later'), rename], [card(0, 'x')], 'Backlog x; Done; Later'],
     ['a missing column', [board('To do', 'Later')], [card(1, 'x')], 'To do; Done x; Later'],
+    ['a move up by one', [board('To do', 'Done', 'Later')], [move(1, 0)], 'Done; To do; Later'],
+    ['a move down by one', [board('Ideas', 'To do', 'Done')], [move(0, 1)], 'Ideas; Done; To do'],
     ['a deleted column', [board('Ideas', 'To do')], [remove], 'Ideas'],
     ['a deletion, and an unrelated column', [board('Ideas', 'Done'), rename], [remove], 'Backlog; Done'],
     ['a deletion, and a namesake that a person made', [board('Done'), board('To do')], [remove], 'Done; To do'],
