@@ -190,7 +190,7 @@ it.each([0, 1])('goes on in all tabs after connectNow() in tab %i', async (calle
   const led = await shutOut(first)
   const tabs = [first, origin.openTab({ auth: 'anna', limits: NEVER })] as const
   const following = tabs[1].open('doc', schema)
-  await until(() => following.access.role === 'none' && tabs[1].status.online, 'both know')
+  await until(() => following.status.refused === 2, 'both are refused')
   await grant('writer')
   tabs[caller]?.connectNow()
   for (const doc of [led, following]) await until(isSent(doc), 'sent')
