@@ -30,7 +30,10 @@ interface Exclusion {
  * so a test reports an exclusion that is no longer needed.
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
-  'changed-seed-brings-a-record-back': { features: ['changedSeed', 'seed', 'removal'], tolerates: ['revived'] },
+  'changed-seed-brings-a-record-back': {
+    features: ['changedSeed', 'seed', 'removal'],
+    tolerates: ['revived', 'revived-by-repetition'],
+  },
   'changed-seed-doubles-a-restored-record': {
     features: ['changedSeed', 'seed', 'removal'],
     tolerates: ['doubled-after-removal'],

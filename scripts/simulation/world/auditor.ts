@@ -11,10 +11,18 @@ export class Auditor {
   readonly barred = new Set<string>()
   /** The user who first stored each mark. */
   readonly senders = new Map<Mark, string | undefined>()
+  /** Whether a device without a copy has created the document anew, after the server had lost it. */
+  isCreatedAnew = false
+  readonly #incarnations = new Set<string>()
   #intruder: string | undefined
 
-  committed({ key, entries }: Commit): void {
+  committed({ key, kind, incarnation, entries }: Commit): void {
     if (key.id !== DOCUMENT) return
+    if (kind === 'begin') {
+      const isNew = this.#incarnations.size > 0 && !this.#incarnations.has(incarnation)
+      this.isCreatedAnew = isNew && entries.some(({ attributes }) => attributes.includes('"subject":"user:'))
+      this.#incarnations.add(incarnation)
+    }
     for (const { change, attributes } of entries) {
       const user = /"subject":"user:(\w+)"/.exec(attributes)?.[1]
       if (user !== undefined && this.barred.has(user)) this.#intruder ??= user
