@@ -14,15 +14,18 @@ import { addWebhookRoutes } from './webhook-routes.ts'
 export function consoleHooks(console: ServerConsole, service: DocumentService, version: string): HttpHooks {
   return {
     gated: [`${CONSOLE_PATH}/api/*`],
-    routes: (to) => addConsole({ ...to, options: { ...to.options, service }, console, version }),
+    start({ sessions, options }) {
+      // The group answers the consoles of other servers, even if this one never receives a request.
+      const connections = new ConnectionList(sessions, options.keys)
+      const group = new ServerGroup({ ...console, connections })
+      return (to) => addConsole({ ...to, options: { ...to.options, service }, console, version }, connections, group)
+    },
   }
 }
 
-function addConsole(to: ConsoleEndpoints): void {
+function addConsole(to: ConsoleEndpoints, connections: ConnectionList, group: ServerGroup): void {
   // The page uses relative URLs, so its own URL needs a trailing slash.
   to.app.get(CONSOLE_PATH, (c) => c.redirect('console/', 308))
-  const connections = new ConnectionList(to.sessions, to.options.keys)
-  const group = new ServerGroup({ ...to.console, connections })
   addLoadRoutes(to, group)
   addDocumentRoutes(to, connections)
   addConnectionRoutes(to, group)

@@ -89,6 +89,7 @@ export function createAppWith<Routed extends RoutedApp>(
   const streams = new Streams()
   const sessions = liveSessions({ ...options, load, grants, hooks })
   const links = httpLinks(options, sessions)
+  const routesOfFeatures = hooks.flatMap((each) => each.start?.({ sessions, options }) ?? each.routes ?? [])
   let nameOf: ((path: string) => string) | undefined
   /** Building the routes and their schemas is costly, and sync sessions need neither. */
   const addRoutes = (): ((path: string) => string) => {
@@ -100,7 +101,7 @@ export function createAppWith<Routed extends RoutedApp>(
     addRestoreRoute(endpoints)
     addMigrationRoute(endpoints)
     addEventRoutes(endpoints)
-    for (const each of hooks) each.routes?.(endpoints)
+    for (const add of routesOfFeatures) add(endpoints)
     addLinkRoutes(endpoints, links)
     addHealthRoutes(app, load, () => readinessFailure(options))
     host.addRoutes(app, options, endpoints.added)
