@@ -70,6 +70,8 @@ export class Subscription<S extends FieldSpecs> {
   #session: Session
   /** The session to use for the next subscription. */
   #next: Session
+  /** The one subscription that the session has for this replica. It may belong to an earlier state. */
+  #remote: BareRemote | undefined
   #hasEnded = false
   /** The id of the server store that was last known to hold this incarnation of the document. */
   #storeId: string | undefined
@@ -117,11 +119,11 @@ export class Subscription<S extends FieldSpecs> {
   end(): void {
     this.#hasEnded = true
     this.#copy.extension?.close()
-    this.leave(this.#copy.state)
+    this.leave()
   }
 
-  leave({ remote }: ReplicaState<S>): void {
-    if (remote !== undefined) this.#session.unfollow(remote)
+  leave(): void {
+    if (this.#remote) this.#session.unfollow(this.#remote)
     this.#session = this.#next
   }
 
@@ -136,20 +138,21 @@ export class Subscription<S extends FieldSpecs> {
   /** Resubscribes, resuming from the last position if possible. */
   renew(state: ReplicaState<S>): void {
     const { remote } = state
-    this.leave(state)
     // Drop the position if dependencies are missing: a restored server may have a different history up to it.
     state.position = remote?.refusal?.code === 'missing_dependencies' ? undefined : remote?.position
     this.begin(state)
   }
 
+  /** Subscribes in place of any earlier subscription. */
   begin(state: ReplicaState<S>): void {
+    this.leave()
     const { id, type, context, onPeers, onEvent } = this.#options
     // Do not subscribe if another user has signed in, since the session now belongs to that user.
     if (context.turn.isOver) return
     const { actor, doc, position } = state
     // A seeded document may already exist on the server, so fetch that copy before sending anything.
     const isBlank = !state.synced && (state.pending.length === 0 || beginsWithSeed(state.pending))
-    state.remote = this.#follow(
+    this.#remote = this.#follow(
       {
         id,
         type,
@@ -186,7 +189,8 @@ export class Subscription<S extends FieldSpecs> {
         onUnwelcome: () => this.#restorer.refused?.(),
       },
     )
-    this.#session.add(state.remote)
+    state.remote = this.#remote
+    this.#session.add(this.#remote)
   }
 
   #follow(options: RemoteOptions, events: FollowedEvents): BareRemote {
@@ -225,7 +229,7 @@ export class Subscription<S extends FieldSpecs> {
   /** Replaces the state, and resubscribes once the new state has been stored. See `LocalCopy.replace`. */
   async replace(rebuilt: RebuiltState<S>): Promise<boolean> {
     const before = this.#copy.state
-    this.leave(before)
+    this.leave()
     const written = this.#copy.replace(rebuilt)
     const { state } = this.#copy
     if (rebuilt.pending.length === 0) this.#copy.waiters.reject(refusedError(before.refusal))

@@ -17,9 +17,9 @@ import { StoredDocument } from './stored-document.ts'
 /** Granularity of the last-opened time in a document's record. */
 const OPENED_MS = 86_400_000
 
-interface PersistenceEvents<S extends FieldSpecs> {
+interface PersistenceEvents {
   /** Called when the state has been rebuilt from the storage, and so needs a new subscription. */
-  onMerged(before: ReplicaState<S>): void
+  onMerged(): void
   /** Called when another tab has delivered pending changes. */
   onDelivered(): void
 }
@@ -39,7 +39,7 @@ export class Persistence<S extends FieldSpecs> {
   readonly options: ReplicaOptions<S>
   readonly copy: LocalCopy<S>
   readonly #parked: ParkedEdits<S>
-  readonly events: PersistenceEvents<S>
+  readonly events: PersistenceEvents
   /** Stays fixed, even if another user signs in. */
   readonly scope: string
   #storage: OpenStorage
@@ -51,7 +51,7 @@ export class Persistence<S extends FieldSpecs> {
     options: ReplicaOptions<S>,
     storage: OpenStorage,
     { copy, parked }: { readonly copy: LocalCopy<S>; readonly parked: ParkedEdits<S> },
-    events: PersistenceEvents<S>,
+    events: PersistenceEvents,
   ) {
     const { context } = options
     this.options = options
@@ -138,7 +138,6 @@ export class Persistence<S extends FieldSpecs> {
     const remains = await writeAhead?.updatesLeftBehind?.(scope, id)
     const loaded = await loadReplica(storage, { id, context: { scope, writeAhead } })
     // Do not `await` below this point: an edit made in the meantime would be missed.
-    const before = copy.state
     const { found } = loaded
     // Reusing an actor keeps version vectors short.
     const claim = isFirst && !copy.tabs && found?.epoch === storage.epoch ? ([found.actor, 0] as const) : claimed
@@ -161,7 +160,7 @@ export class Persistence<S extends FieldSpecs> {
     void this.#parked.park(parked)
     this.#report(state)
     copy.resume(state, loaded.parts)
-    this.events.onMerged(before)
+    this.events.onMerged()
     if (settled.length === 0 && !remains && !loaded.imported) return stored
     this.#cleanUp = async () => {
       copy.dropWrittenAhead(settled)

@@ -232,7 +232,7 @@ export class Ledger<S extends FieldSpecs> {
     const { state, log, tabs } = this.#copy
     const removal = { ...rest, ...(update && { update: new Uint8Array(update) }) }
     state.position = (state.remote ?? state).position
-    this.#parts.subscription.leave(state)
+    this.#parts.subscription.leave()
     state.remote = undefined
     const remove = (): void => {
       if (this.isClosed || state !== this.#copy.state || state.remote !== undefined) return
