@@ -260,10 +260,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   #persist(storage: OpenStorage): Persistence<S> {
     return new Persistence(this.#options, storage, this.#parts, {
-      onMerged: () => {
-        this.#subscription.leave()
-        if (this.isReady) this.#subscribe()
-      },
+      onMerged: () => this.isReady && this.#subscribe(),
       onDelivered: () => this.state.remote?.refusal && this.#reactions.retrySoon(),
     })
   }

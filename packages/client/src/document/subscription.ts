@@ -112,8 +112,7 @@ export class Subscription<S extends FieldSpecs> {
 
   /** Resends whatever the server refused. */
   retry(): void {
-    const { remote } = this.#copy.state
-    if (remote !== undefined && !this.#hasEnded) this.#session.retry(remote)
+    if (this.#remote) this.#session.retry(this.#remote)
   }
 
   end(): void {
@@ -124,6 +123,7 @@ export class Subscription<S extends FieldSpecs> {
 
   leave(): void {
     if (this.#remote) this.#session.unfollow(this.#remote)
+    this.#remote = undefined
     this.#session = this.#next
   }
 
@@ -132,7 +132,7 @@ export class Subscription<S extends FieldSpecs> {
     const { session, sessionAfter } = this.#options.context
     const next = sessionAfter(this.#session)
     this.#next = next ?? session
-    return next !== undefined
+    return !!next
   }
 
   /** Resubscribes, resuming from the last position if possible. */
@@ -148,7 +148,7 @@ export class Subscription<S extends FieldSpecs> {
     this.leave()
     const { id, type, context, onPeers, onEvent } = this.#options
     // Do not subscribe if another user has signed in, since the session now belongs to that user.
-    if (context.turn.isOver) return
+    if (context.turn.isOver || this.#hasEnded) return
     const { actor, doc, position } = state
     // A seeded document may already exist on the server, so fetch that copy before sending anything.
     const isBlank = !state.synced && (state.pending.length === 0 || beginsWithSeed(state.pending))
@@ -228,13 +228,13 @@ export class Subscription<S extends FieldSpecs> {
 
   /** Replaces the state, and resubscribes once the new state has been stored. See `LocalCopy.replace`. */
   async replace(rebuilt: RebuiltState<S>): Promise<boolean> {
-    const before = this.#copy.state
+    const { refusal } = this.#copy.state
     this.leave()
     const written = this.#copy.replace(rebuilt)
     const { state } = this.#copy
-    if (rebuilt.pending.length === 0) this.#copy.waiters.reject(refusedError(before.refusal))
+    if (rebuilt.pending.length === 0) this.#copy.waiters.reject(refusedError(refusal))
     await written
-    if (state === this.#copy.state && !this.#hasEnded) this.begin(state)
+    if (state === this.#copy.state) this.begin(state)
     return written
   }
 }
