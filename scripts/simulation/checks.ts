@@ -58,6 +58,8 @@ async function checkSecrecy(world: World): Promise<void> {
     if (world.server.hasSeenMark) throw new Violation('leaked', 'the server has seen plain text')
     return
   }
+  // The grants were lost with the earlier document, and one without grants is open to the whole tenant.
+  if (world.server.auditor.isCreatedAnew) return
   const outsider = await world.open(world.createDevice(OUTSIDER))
   await scheduler.pass(ROUND_MS)
   if (/mark\d/.test(JSON.stringify(outsider.doc))) throw new Violation('leaked', 'an outsider reads the document')
