@@ -39,7 +39,7 @@ export async function openServer(options: OpenServerOptions): Promise<OpenServer
   const owned = new Resources()
   let backend: Backend | undefined
   try {
-    const store = options.store.open ?? owned.add(await openStore(options.store.url))
+    const store = options.store.open ?? owned.add(await openStore(options.store.url, { journal: true }))
     const count = (by: number) => serverCounts.set(store, (serverCounts.get(store) ?? 0) + by)
     if (serverCounts.get(store) && !store.watch) {
       logger.warn("another server already uses this store: they will miss each other's edits and permission changes")

@@ -16,12 +16,14 @@ import { type Select, sqlReads } from './common/sql-reads.ts'
 import { withStandIn } from './common/stand-in.ts'
 import { saveCounters, withStructure } from './common/structure.ts'
 import { zlibCodec } from './common/zlib-codec.ts'
-import { loadDriver, type SqliteDriver } from './sqlite/driver.ts'
+import { loadDriver, rollBack, type SqliteDriver } from './sqlite/driver.ts'
 import { storeFailure } from './sqlite/failure.ts'
 import { Group } from './sqlite/group.ts'
+import { endJournal } from './sqlite/journal/lifecycle.ts'
 import { defaultSqliteLimits, type SqliteLimits } from './sqlite/limits.ts'
 import { type LogFile, openLogFile } from './sqlite/log-file.ts'
-import { type OpenedStore, openStore, releaseDatabase, releaseMovedDatabase } from './sqlite/open.ts'
+import { type OpenedStore, openStore } from './sqlite/open.ts'
+import { releaseDatabase, releaseMovedDatabase } from './sqlite/release.ts'
 import { scrub } from './sqlite/scrub.ts'
 import { selectFrom } from './sqlite/select.ts'
 import { sqliteStructure } from './sqlite/structure.ts'
@@ -34,6 +36,11 @@ export type { DiskSpace, LogFile, RandomBytes, SqliteDriver, SqliteLimits }
 export interface SqliteStoreOptions {
   /** The database file; it and its directory are created when missing. `PATH-wal` and `PATH.fence` appear beside it. */
   readonly path: string
+  /**
+   * Makes edits durable in `PATH.journal`, from which SQLite gets them in bulk. This is faster for frequent small
+   * commits. `close` removes the file; after a crash it belongs to the database. Default: false.
+   */
+  readonly journal?: boolean
   /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<SqliteLimits>
   /** The source of randomness for the store id and fencing token. Default: `crypto.getRandomValues`. */
@@ -44,7 +51,7 @@ export interface SqliteStoreOptions {
   readonly space?: (directory: string) => DiskSpace
   /** Defers a flush until the current event loop turn's I/O has been handled. Default: `setImmediate`. */
   readonly schedule?: (run: () => void) => void
-  /** Opens the write-ahead log for flushing. The default uses asynchronous `fdatasync`. */
+  /** Opens the write-ahead log, and the journal, for flushing. The default uses asynchronous `fdatasync`. */
   readonly openLog?: (path: string) => LogFile
 }
 
@@ -57,10 +64,14 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
   const limits = { ...defaultSqliteLimits, ...options.limits }
   try {
     const driver = options.driver ?? (await loadDriver())
-    const opened = openStore({ path, driver, random, limits, openLog })
+    const opened = openStore({ path, driver, random, limits, openLog, wantsJournal: options.journal === true })
+    const { journal } = opened
     const full = fullDisk(dirname(opened.file), limits.freeBytesMin, space)
     const { lost, lose } = possibleLoss()
-    const presence = watchPresence(() => opened.findFileGone() ?? opened.findLogGone(), lose)
+    const presence = watchPresence(
+      () => opened.findFileGone() ?? opened.findLogGone() ?? journal?.file.findGone(),
+      lose,
+    )
     const group = new Group({ ...opened, presence, lose })
     const adapter: ForgettingAdapter<Select, SqliteTransaction> = {
       identity: opened.identity,
@@ -68,16 +79,19 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
       full,
       compression: { codec: zlibCodec, isEnabled: true },
       reads: currentReads(sqlReads),
-      source: selectFrom(opened),
+      source: selectFrom(opened, () => journal?.backlog.apply()),
       guard: (read) => group.read(read),
       flush: withSpaceCheck(full, (writes) => group.flush(writes)),
       purge: (nowMs, limit, submit) =>
         submit({ isSmall: true, run: (transaction) => transaction.purgeReceipts(nowMs, limit) }),
       forgetting: (keys) => ({ isSmall: true, run: (transaction) => transaction.forget(keys) }),
-      usage: (tenant) => readUsage(opened, tenant),
+      usage(tenant) {
+        journal?.backlog.apply()
+        return readUsage(opened, tenant)
+      },
       scrub: async () => group.read(() => scrub(opened)),
       failure: storeFailure,
-      release: () => release(opened, presence),
+      release: () => release(opened, presence, group),
     }
     const store = forgettingStore(adapter, { limits, schedule })
     const structure = sqliteStructure(opened, () => saveCounters(store))
@@ -87,13 +101,18 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
   }
 }
 
-function release({ log, database, file, fence, findFileGone }: OpenedStore, presence: Presence): void {
+function release(opened: OpenedStore, presence: Presence, { hasFailed }: Group): void {
+  const { log, journal, database, file, fence, findFileGone } = opened
   presence.close()
   try {
+    // After a failed flush, the journal may have the only durable copy of acknowledged writes.
+    if (hasFailed) rollBack(database)
+    else if (journal) endJournal(database, journal)
+  } finally {
+    fence.close()
+    journal?.close()
     log.close()
     if (findFileGone() === undefined) releaseDatabase(database, file)
     else releaseMovedDatabase(database)
-  } finally {
-    fence.close()
   }
 }

@@ -82,7 +82,7 @@ function parsePostgres(text: string): StoreUrl {
 /** Opens a store, loading only its adapter. The other drivers would add about 10 % to memory and startup time. */
 export async function openStore(
   url: StoreUrl,
-  { mayCreate = true }: { readonly mayCreate?: boolean } = {},
+  { mayCreate = true, journal = false }: { readonly mayCreate?: boolean; readonly journal?: boolean } = {},
 ): Promise<Store> {
   switch (url.kind) {
     case 'memory': {
@@ -91,7 +91,7 @@ export async function openStore(
     }
     case 'sqlite': {
       const { sqliteStore } = await import('./sqlite.ts')
-      return await sqliteStore({ path: url.path })
+      return await sqliteStore({ path: url.path, journal })
     }
     case 'leveldb': {
       const { levelStore } = await import('./leveldb.ts')

@@ -7,7 +7,7 @@ import type { Logger } from 'pino'
 import { UsageError } from '../failure.ts'
 
 /** The suffixes of a SQLite store's files. They must be moved together, because the WAL holds the latest writes. */
-const BESIDE_SQLITE = ['', '-wal', '-shm', '.fence']
+const BESIDE_SQLITE = ['', '-wal', '-shm', '.journal', '.fence']
 
 export interface Rebuilding {
   /** Replace a damaged store with an empty one. */

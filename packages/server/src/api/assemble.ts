@@ -6,7 +6,6 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import type { SnapshotBuilder } from '../compaction/snapshot-at.ts'
 import { Committer } from '../documents/commit.ts'
-import { commitPaces } from '../documents/commit-pace.ts'
 import { Compactor } from '../documents/compactor.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { Hooks } from '../documents/hooks.ts'
@@ -117,7 +116,6 @@ export function assemble(options: BaseServiceOptions, { openContent, snapshotBui
       previews,
       late: content.repairs,
       commit: (key, write, bytes) => committer.commit(key, write, bytes),
-      paceOfDocument: commitPaces(store),
       isDraining: () => live.draining,
       remainsOf: async (key, copy) =>
         (await hooks.losses?.isLeftOut(key, copy)) ? () => true : hooks.keptVersions?.heldFor(key),

@@ -18,7 +18,6 @@ import type { Gate, Preview } from '../policy/gate.ts'
 import { judge } from '../policy/judge.ts'
 import type { DocumentType } from '../types.ts'
 import { type AdmitOptions, admitAll, type Batch, type Decision } from './admit.ts'
-import type { CommitPace } from './commit-pace.ts'
 import { type Excess, sessionRefusalOf } from './excess.ts'
 import type { Hooks } from './hooks.ts'
 import type { LoadedDocument } from './loaded-document.ts'
@@ -43,7 +42,6 @@ export interface InboxOptions {
   readonly permissions: Permissions
   readonly hooks: Hooks
   readonly commit: Commit
-  readonly paceOfDocument: () => CommitPace
   readonly previews: Previews
   readonly late: Repairs
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
@@ -59,8 +57,6 @@ export interface InboxWatcher {
   queued(batch: Batch, queuedBytes: number): void
   /** Called when a batch has been stored or refused, before any session learns the outcome of its commit. */
   answered(submission: Submission, verdict: Verdict): void
-  /** Called while several clients write at once. May replace the pause before the commit of the queued batches. */
-  pauseBefore(batches: readonly Batch[]): Promise<void> | undefined
 }
 
 /** The document that an inbox belongs to. It is retained until all pending changes are stored or refused. */
@@ -82,7 +78,6 @@ export class Inbox {
   readonly #document: InboxDocument
   readonly #options: InboxOptions
   readonly #batches: WaitingBatch[] = []
-  readonly #pace: CommitPace
   /** The document's type, which is unknown until the first commit. */
   #type: DocumentType | undefined
   #changes = 0
@@ -96,7 +91,6 @@ export class Inbox {
   constructor(document: InboxDocument, options: InboxOptions) {
     this.#document = document
     this.#options = options
-    this.#pace = options.paceOfDocument()
   }
 
   /** The number of changes waiting to be stored. */
@@ -194,7 +188,6 @@ export class Inbox {
     }
     this.#batches.push(batch)
     this.#document.watcher?.queued(batch, this.#bytes)
-    this.#pace.arrived(batch.submission.source)
     if (!this.#isStoring) void this.#storeAll()
   }
 
@@ -232,11 +225,9 @@ export class Inbox {
   async #storeAll(): Promise<void> {
     this.#isStoring = true
     while (this.#batches.length > 0) {
-      const watcher = this.#pace.isContended ? this.#document.watcher : undefined
-      const pause = watcher?.pauseBefore(this.#batches) ?? this.#pace.pause
-      if (pause !== undefined && this.#changes < this.#options.limits.commitChangesMax) await pause
-      this.#pace.begin()
-      await this.#store(this.#take())
+      const batches = this.#take()
+      const verdicts = await this.#verdictsOf(batches)
+      for (const [i, batch] of batches.entries()) this.#answer(batch, verdicts[i] as Verdict)
     }
     this.#isStoring = false
   }
@@ -251,12 +242,6 @@ export class Inbox {
     const taken = this.#batches.splice(0, count)
     for (const batch of taken) this.#leave(batch)
     return taken
-  }
-
-  async #store(batches: readonly WaitingBatch[]): Promise<void> {
-    const verdicts = await this.#verdictsOf(batches)
-    this.#pace.settled(batches.length)
-    for (const [i, batch] of batches.entries()) this.#answer(batch, verdicts[i] as Verdict)
   }
 
   async #verdictsOf(batches: readonly WaitingBatch[]): Promise<readonly Verdict[]> {

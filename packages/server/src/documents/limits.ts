@@ -52,7 +52,7 @@ export const serviceLimits = {
 /** The document service's limits. `serviceLimits` describes them and has the defaults. */
 export type ServiceLimits = { readonly [Name in keyof typeof serviceLimits]: number }
 
-/** Interval between rounds of commits while several clients write at once. A single writer never waits. */
+/** @deprecated Has no effect: a commit starts as soon as the document's previous one is durable. */
 export const commitGatherMsMax = 5
 /** Maximum size of the changes sent to catch up from a version vector. Beyond it, the client gets a snapshot. */
 export const vectorCatchUpBytesMax = 4_194_304

@@ -54,6 +54,6 @@ export function withSpaceCheck<T extends Transaction>(full: FullDisk, flush: Flu
     const run = () => {
       throw refusal
     }
-    return flush(writes.map((write) => (write.isSmall ? write : { ...write, run })))
+    return flush(writes.map((write) => (write.isSmall ? write : { run })))
   }
 }

@@ -32,6 +32,7 @@ export function commitWrite(commit: Commit): Write {
   const isEnd = kind === 'end'
   return {
     document: key,
+    commit,
     run(transaction) {
       if (kind !== 'append' || replaced !== undefined || !transaction.append?.(commit)) {
         const head = intactHead(transaction, key)

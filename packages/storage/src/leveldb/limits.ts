@@ -2,8 +2,8 @@ import { defaultQueueLimits, type FileLimits, ownFileLimits } from '../common/li
 
 /** Limits specific to the LevelDB store. */
 const ownLevelLimits = {
-  /** Interval between the starts of flushes under concurrent load. Default 2 ms, as for SQLite. */
-  gatherMsMax: 2,
+  /** Interval between the starts of flushes under concurrent load. Default 0, as for SQLite. */
+  gatherMsMax: 0,
   /**
    * The size at which LevelDB's write buffer becomes a sorted table. Two can be in memory at once, and one is replayed
    * after a crash, so a larger size speeds up writes but slows recovery. Default 16 MiB, under a second of recovery.

@@ -12,9 +12,11 @@ import { sqliteStore } from '../sqlite.ts'
 import { compareDigests } from './digests.ts'
 import { loadDriver, type SqliteDatabase } from './driver.ts'
 import { isRefusedRow, storeFailure } from './failure.ts'
+import { journalPath, readJournalFile } from './journal/file.ts'
+import { Records } from './journal/records.ts'
 import { CHECKSUMS_FORMAT, newStore } from './open.ts'
 import { type Row, scanRows, scanTable } from './readable-rows.ts'
-import { applicationId, format, migrations } from './schema.ts'
+import { applicationId, journalFormat, migrations } from './schema.ts'
 
 const PAGE_COUNT_OFFSET = 28
 
@@ -27,9 +29,11 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
     let isMixed: boolean
     try {
       await copyFiles(original, damaged)
+      await copyIfPresent(journalPath(original), journalPath(rebuilt))
       const [from, to] = [driver.open(damaged), driver.open(rebuilt)]
       try {
         mark = rebuild(from, to)
+        if (formatOf(from) === journalFormat) mark = markWithJournal(rebuilt, mark)
         isMixed = compareDigests(from, true).isMixed
       } finally {
         from.close()
@@ -45,11 +49,21 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
   })
 }
 
+async function copyIfPresent(original: string, copy: string): Promise<void> {
+  if (!existsSync(original)) return
+  await copyFile(original, copy, constants.COPYFILE_FICLONE)
+  await chmod(copy, 0o600)
+}
+
+/** Returns the mark that a database has once its journal is recovered. */
+function markWithJournal(file: string, mark: StoreMark): StoreMark {
+  const content = readJournalFile(journalPath(file))
+  const recovered = content ? new Records(content, mark.token).following(mark.transactions).length : 0
+  return { ...mark, transactions: mark.transactions + recovered }
+}
+
 async function copyFiles(original: string, copy: string): Promise<void> {
-  for (const end of ['', '-wal'].filter((each) => existsSync(original + each))) {
-    await copyFile(original + end, copy + end, constants.COPYFILE_FICLONE)
-    await chmod(copy + end, 0o600)
-  }
+  for (const end of ['', '-wal']) await copyIfPresent(original + end, copy + end)
   const file = await open(copy, constants.O_RDWR | constants.O_CREAT)
   try {
     // Zero the header's page count so that SQLite accepts a truncated file. This also makes an empty file non-empty, so
@@ -85,7 +99,7 @@ function formatOf(database: SqliteDatabase): number {
     version = Number(found)
   }
   const isRead = scanRows(database, { columns: ['user_version'], from: 'pragma_user_version, sqlite_schema', onRow })
-  if (!isRead || version < 1 || version > format) throw nothingReadable()
+  if (!isRead || version < 1 || version > journalFormat) throw nothingReadable()
   return version
 }
 

@@ -50,3 +50,7 @@ function resultCode(error: unknown): number {
   if (message === 'database is locked') return BUSY
   return message === 'database disk image is malformed' ? CORRUPT : 0
 }
+
+export function damaged(what: string): DamagedStoreError {
+  return new DamagedStoreError('STORE_FORMAT', `the store is damaged: ${what}`)
+}

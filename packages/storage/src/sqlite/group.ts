@@ -1,5 +1,5 @@
 /**
- * Group commit: writes that arrive in one event loop turn, or during a flush, share a transaction and a WAL flush. The
+ * Group commit: writes that arrive in one event loop turn, or during a flush, share a transaction and a flush. The
  * flush does not block the event loop, but no caller sees the transaction's data until it completes.
  */
 import { StoreError } from '@joinery/sync'
@@ -10,13 +10,15 @@ import type { Presence } from '../common/presence.ts'
 import { indexMany, type LogContext } from './deferred-index.ts'
 import { storeFailure } from './failure.ts'
 import { isolateFaults, runOne } from './isolate-faults.ts'
+import type { Journal } from './journal/journal.ts'
 import type { LogFile } from './log-file.ts'
-import type { Statements } from './statements.ts'
+import { takeBack } from './statements.ts'
 import { SqliteTransaction } from './transaction.ts'
 
 export interface GroupContext extends LogContext {
   readonly fence: Fence
   readonly log: LogFile
+  readonly journal: Journal | undefined
   readonly presence: Presence
   /** Reports that the store accepts no more writes until it is reopened. */
   readonly lose: (reason: StoreError) => void
@@ -31,6 +33,11 @@ export class Group {
     this.#context = context
   }
 
+  /** Whether a flush has failed, so that it is unknown what the files hold. */
+  get hasFailed(): boolean {
+    return this.#failure?.code === 'STORE_IO'
+  }
+
   get #broken(): StoreError | undefined {
     return this.#failure ?? this.#context.presence.gone
   }
@@ -38,22 +45,27 @@ export class Group {
   /** Stores a batch of writes. Must not be called concurrently. */
   flush(writes: readonly Write<SqliteTransaction>[]): Answer<readonly Outcome[]> {
     if (this.#broken !== undefined) return writes.map(() => refused(this.#broken!))
+    const { journal, log } = this.#context
+    const appended = journal?.append(writes)
+    if (journal && appended) {
+      const flushed = this.#flush(journal.file, appended)
+      journal.catchUp()
+      return flushed
+    }
     const outcomes = isolateFaults(writes, (some) => attempt(this.#context, some), storeFailure)
-    if (!outcomes.some(({ ok }) => ok)) return outcomes
-    const flushed = this.#flush(outcomes)
-    this.#flushing = flushed
-    return flushed
+    return outcomes.some(({ ok }) => ok) ? this.#flush(log, outcomes) : outcomes
   }
 
-  #flush(outcomes: readonly Outcome[]): Promise<readonly Outcome[]> {
-    const { counters, fence, log, presence, lose } = this.#context
-    return new Promise((resolve) => {
-      log.flush((cause) => {
+  #flush(file: LogFile, outcomes: readonly Outcome[]): Promise<readonly Outcome[]> {
+    const { counters, fence, journal, presence, lose } = this.#context
+    const flushed = new Promise<readonly Outcome[]>((resolve) => {
+      file.flush((cause) => {
         this.#flushing = undefined
         // Check for moved files before updating the fence file, which may now belong to another store.
         const gone = presence.check()
         if (cause === null && gone === undefined) {
           fence.advance(counters.transactions)
+          if (file !== journal?.file) journal?.rewind()
           resolve(outcomes)
           return
         }
@@ -65,6 +77,8 @@ export class Group {
         resolve(outcomes.map((outcome) => (outcome.ok ? refused(broken) : outcome)))
       })
     })
+    this.#flushing = flushed
+    return flushed
   }
 
   /** Runs a read, and returns the result only once all writes visible to that read are durable. */
@@ -82,8 +96,9 @@ export class Group {
 }
 
 /** Runs writes in one transaction, without flushing it. */
-function attempt(context: LogContext, writes: readonly Write<SqliteTransaction>[]): readonly Outcome[] {
-  const { statements, counters } = context
+function attempt(context: GroupContext, writes: readonly Write<SqliteTransaction>[]): readonly Outcome[] {
+  const { statements, counters, journal } = context
+  journal?.backlog.commit()
   const before = { ...counters }
   try {
     statements.begin.run()
@@ -103,13 +118,5 @@ function attempt(context: LogContext, writes: readonly Write<SqliteTransaction>[
     Object.assign(counters, before)
     takeBack(statements)
     throw error
-  }
-}
-
-function takeBack(statements: Statements): void {
-  try {
-    statements.rollback.run()
-  } catch {
-    // Ignore the error: either SQLite has already rolled back, as on a full disk, or the next BEGIN will fail.
   }
 }

@@ -2,11 +2,10 @@ import { defaultQueueLimits, type FileLimits, ownFileLimits } from '../common/li
 
 /** Limits specific to the SQLite store. */
 const ownSqliteLimits = {
-  /**
-   * Interval between the starts of flushes under load. Default 2 ms, shorter than the server's own batching interval
-   * (`commitGatherMsMax`), so that edits are not delayed twice.
-   */
-  gatherMsMax: 2,
+  /** Interval between the starts of flushes under load. Default 0: a flush starts as soon as the disk is free. */
+  gatherMsMax: 0,
+  /** The size of the journal, on disk and in memory. A larger commit goes directly to SQLite. Default 1 MiB. */
+  journalBytesMax: 1_048_576,
   /**
    * The WAL size, in 4 KiB pages, that triggers a checkpoint. Smaller values spread the work more evenly; larger ones
    * write hot pages less often. Default 4 000, because each checkpoint waits for the disk twice.

@@ -1,30 +1,24 @@
 import { closeSync, existsSync, openSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { DamagedStoreError, StoreError, type StoreIdentity } from '@joinery/sync'
-import { missingStepsValue } from '@joinery/sync/internal'
-import { valueChecksum } from '../common/checksums.ts'
 import { createDirectory, syncDirectory } from '../common/directory.ts'
 import type { Fence } from '../common/fence.ts'
-import {
-  beginIdentity,
-  continueIdentity,
-  type IdentityOptions,
-  missingSteps,
-  newMark,
-  type StoreMark,
-} from '../common/identity.ts'
 import { type FindGone, watchFile } from '../common/presence.ts'
 import type { RandomBytes } from '../common/random.ts'
-import { toBytes, toText } from '../common/text.ts'
 import { checksumStatements } from './add-checksums.ts'
 import type { Counters } from './deferred-index.ts'
 import { compareDigests } from './digests.ts'
-import { type Peek, peekInto, rollBack, type SqliteDatabase, type SqliteDriver } from './driver.ts'
-import { isNoDatabase, isWrongSchema } from './failure.ts'
+import { type Peek, peekInto, type SqliteDatabase, type SqliteDriver } from './driver.ts'
+import { damaged, isNoDatabase, isWrongSchema } from './failure.ts'
+import { journalPath } from './journal/file.ts'
+import type { Journal } from './journal/journal.ts'
+import { recoverJournal, startJournal } from './journal/lifecycle.ts'
 import type { SqliteLimits } from './limits.ts'
 import type { LogFile } from './log-file.ts'
-import { applicationId, format, migrations } from './schema.ts'
+import { releaseDatabase, releaseLeftOver } from './release.ts'
+import { applicationId, format, journalFormat, migrations } from './schema.ts'
 import { prepareStatements, type Statements } from './statements.ts'
+import { establishIdentity, readStoreRow } from './store-row.ts'
 
 export interface OpenedStore {
   /** The real path of the database file. */
@@ -33,6 +27,7 @@ export interface OpenedStore {
   readonly statements: Statements
   readonly fence: Fence
   readonly log: LogFile
+  readonly journal: Journal | undefined
   /** Detects that the database file was deleted, moved or replaced. */
   readonly findFileGone: FindGone
   readonly findLogGone: FindGone
@@ -47,13 +42,13 @@ export interface OpenOptions {
   readonly random: RandomBytes
   readonly limits: SqliteLimits
   readonly openLog: (path: string) => LogFile
+  readonly wantsJournal: boolean
 }
 
 /** Opens the file exclusively, initializes it if empty, and detects whether it was restored or copied. */
-export function openStore({ path, driver, random, limits, openLog }: OpenOptions): OpenedStore {
+export function openStore({ path, driver, random, limits, openLog, wantsJournal }: OpenOptions): OpenedStore {
   const file = createFile(path)
-  const left = unreleased.get(file)
-  if (left !== undefined) releaseDatabase(left, file)
+  releaseLeftOver(file)
   const database = driver.open(file)
   try {
     const peek = peekInto(database)
@@ -68,14 +63,20 @@ export function openStore({ path, driver, random, limits, openLog }: OpenOptions
     configure(database, limits)
     const statements = prepare(database)
     const digests = compareDigests(database, statSync(file).size <= limits.checkedBytesMax)
-    const established = establishIdentity(database, statements, { file, random, isMixed: digests.isMixed })
+    const { name, counters } = readStoreRow(database)
+    const context = { file, database, statements, counters, limits, openLog }
+    const left = recoverJournal(context, name.token)
+    const { fence, identity, mark } = establishIdentity(context, { name, left, random, isMixed: digests.isMixed })
+    let journal: Journal | undefined
     try {
       digests.accept()
+      journal = startJournal(context, { left, token: mark.token, isWanted: wantsJournal })
       const [findFileGone, findLogGone] = [watchFile(file), watchFile(`${file}-wal`)]
       const log = takeOverFlushes(database, () => openLog(`${file}-wal`))
-      return { file, database, statements, ...established, log, findFileGone, findLogGone, limits }
+      return { file, database, statements, counters, fence, identity, log, journal, findFileGone, findLogGone, limits }
     } catch (error) {
-      established.fence.close()
+      journal?.close()
+      fence.close()
       throw error
     }
   } catch (error) {
@@ -121,7 +122,7 @@ function requireNotGone(path: string): void {
   if (left === '') return
   const log = `${file}-wal`
   const caution = existsSync(log)
-    ? `; if the file was moved, move ${log} with it, because it holds the latest writes`
+    ? `; if the file was moved, move ${log} and any ${journalPath(file)} with it, because they hold the latest writes`
     : ''
   throw damaged(
     `the database file ${isThere ? 'is empty' : 'is missing'}; to start over, remove ${left} as well${caution}`,
@@ -138,10 +139,6 @@ function requireWhole(peek: Peek): void {
   }
   requireOk(peek('quick_check', 'pragma_quick_check'))
   for (const table of TABLES_FOUND_BY_NAME) requireOk(peek('integrity_check', `pragma_integrity_check('${table}')`))
-}
-
-function damaged(what: string): DamagedStoreError {
-  return new DamagedStoreError('STORE_FORMAT', `the store is damaged: ${what}`)
 }
 
 /** Converts SQLITE_NOTADB to a damage error. Used when a fence file shows that this was once a store. */
@@ -163,8 +160,11 @@ function takeOwnership(database: SqliteDatabase, peek: Peek, isSmall: boolean): 
     return
   }
   if (application !== applicationId) throw new StoreError('STORE_FORMAT', 'this SQLite file is not a Joinery store')
-  if (version > format) {
-    throw new StoreError('STORE_FORMAT', `the store has format ${version}, but this version reads only up to ${format}`)
+  if (version > journalFormat) {
+    throw new StoreError(
+      'STORE_FORMAT',
+      `the store has format ${version}, but this version reads only up to ${journalFormat}`,
+    )
   }
   if (version < 1) throw new StoreError('STORE_FORMAT', `the store has format ${version}, which is invalid`)
   if (version < format) upgrade(database, version, isSmall && version < CHECKSUMS_FORMAT)
@@ -234,102 +234,3 @@ function prepare(database: SqliteDatabase): Statements {
     throw new StoreError('STORE_FORMAT', 'the database tables do not match the Joinery store schema', { cause: error })
   }
 }
-
-interface StoreRow {
-  readonly store_id: Uint8Array
-  readonly fence_token: Uint8Array
-  readonly transactions: number
-  readonly last_position: number
-  readonly indexed_to: number
-  readonly last_entry: number
-  readonly last_document: number
-}
-
-/**
- * Reads the store's row. `last_document` is the maximum across all tables. Otherwise a new document could reuse the
- * number of a lost one and inherit its log and snapshot.
- */
-const STORE_ROW = `SELECT *, (SELECT coalesce(max(entry), 0) FROM log) AS last_entry, max(
-    (SELECT coalesce(max(document), 0) FROM documents), (SELECT coalesce(max(document), 0) FROM snapshots),
-    (SELECT coalesce(max(document), 0) FROM log WHERE young IS NULL),
-    (SELECT coalesce(max(document), 0) FROM log WHERE entry > indexed_to)) AS last_document
-  FROM store`
-
-/** Keeps the store's identity if the fence file matches. Otherwise writes a new identity, then a new fence file. */
-function establishIdentity(
-  database: SqliteDatabase,
-  statements: Statements,
-  { file, random, isMixed }: Pick<IdentityOptions, 'random' | 'isMixed'> & { readonly file: string },
-): { readonly fence: Fence; readonly identity: StoreIdentity; readonly counters: Counters } {
-  const row = database.prepare(STORE_ROW).get() as StoreRow | undefined
-  if (row === undefined) throw damaged('the store id is missing')
-  const mark = { storeId: toText(row.store_id), token: row.fence_token, transactions: row.transactions }
-  const noted = statements.value.get(toBytes(missingStepsValue)) as { readonly value: Uint8Array } | undefined
-  const notedMissing = noted && Buffer.from(noted.value).toString()
-  const options = { mark, fencePath: `${file}.fence`, random, notedMissing, isMixed }
-  if (row.fence_token.length === 0 && existsSync(options.fencePath)) {
-    throw damaged(`all of its data was in ${file}-wal, which is missing or damaged`)
-  }
-  const established = continueIdentity(options) ?? beginIdentity(options, remark(database, statements, options))
-  const { last_position: lastPosition, last_entry: lastEntry, last_document: lastDocument, indexed_to: indexedTo } = row
-  const counters = {
-    transactions: established.mark.transactions,
-    lastPosition,
-    lastEntry,
-    lastDocument,
-    indexedTo,
-    unindexedBytes: 0,
-  }
-  return { identity: established.identity, fence: established.fence, counters }
-}
-
-function remark(database: SqliteDatabase, { putValue }: Statements, options: IdentityOptions): StoreMark {
-  const mark = newMark(options)
-  const rename = database.prepare('UPDATE store SET store_id = ?, fence_token = ?, transactions = ?')
-  const missing = String(missingSteps(options))
-  database.exec('BEGIN')
-  try {
-    rename.run(toBytes(mark.storeId), mark.token, mark.transactions)
-    if (missing !== '0')
-      putValue.run(toBytes(missingStepsValue), toBytes(missing), valueChecksum(missingStepsValue, missing))
-    database.exec('COMMIT')
-  } catch (error) {
-    rollBack(database)
-    throw error
-  }
-  return mark
-}
-
-/**
- * Closes the database and releases its lock.
- *
- * `close` alone is not enough, because statements keep the connection and its lock alive until they are garbage
- * collected (`driver.ts`). Leaving WAL mode allows the lock to be released first, and also removes the WAL file.
- *
- * If that fails, as on a full disk, closing would leak the lock. The connection is then kept, and released before the
- * file is next opened.
- */
-export function releaseDatabase(database: SqliteDatabase, file: string): void {
-  unreleased.set(file, database)
-  database.exec(
-    'PRAGMA synchronous = FULL; PRAGMA journal_mode = DELETE; PRAGMA locking_mode = NORMAL; SELECT 1 FROM sqlite_schema',
-  )
-  unreleased.delete(file)
-  database.close()
-}
-
-/**
- * Closes a database whose file is no longer at its path. Leaving WAL mode would delete the WAL by path, which may now
- * belong to another store. A checkpoint uses only open handles: it writes the last transactions to the moved database
- * and empties the WAL that was left behind.
- */
-export function releaseMovedDatabase(database: SqliteDatabase): void {
-  try {
-    database.exec('PRAGMA wal_checkpoint(TRUNCATE)')
-  } finally {
-    database.close()
-  }
-}
-
-/** Connections that could not be released, by real path. */
-const unreleased = new Map<string, SqliteDatabase>()

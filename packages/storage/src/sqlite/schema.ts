@@ -121,3 +121,6 @@ export const applicationId = 0x4a4e5259
 
 /** Version of the schema, in `user_version`. */
 export const format: number = migrations.length
+
+/** The tables of format 5, beside a journal that may hold later writes (`journal/`). The next schema must skip it. */
+export const journalFormat = 6

@@ -6,7 +6,11 @@ import type { Statements } from './statements.ts'
 /** Maps each log query to its counterpart for entries that are not indexed yet (`deferred-index.ts`). */
 const unindexed = { log: 'unindexedLog', tenantLog: 'unindexedTenantLog', firstEntry: 'unindexedFirstEntry' } as const
 
-export function selectFrom({ statements, counters }: Pick<LogContext, 'statements' | 'counters'>): Select {
+/** @param prepare runs before each query. */
+export function selectFrom(
+  { statements, counters }: Pick<LogContext, 'statements' | 'counters'>,
+  prepare?: () => void,
+): Select {
   // Look up the incarnation once. Returning it in every row would account for 20% of the read time.
   const withIncarnation = (name: 'log' | 'snapshot', rows: unknown[], [tenant, id]: (Uint8Array | number)[]) => {
     if (rows.length === 0) return rows
@@ -16,6 +20,7 @@ export function selectFrom({ statements, counters }: Pick<LogContext, 'statement
     return rows
   }
   const select = (name: keyof Statements, ...parameters: (Uint8Array | number)[]) => {
+    prepare?.()
     const rows = statements[name].all(...parameters)
     if (name === 'snapshot') return withIncarnation(name, rows, parameters)
     if (!(name in unindexed)) return rows

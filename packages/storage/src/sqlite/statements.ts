@@ -63,6 +63,7 @@ const others = {
   begin: 'BEGIN IMMEDIATE',
   commit: 'COMMIT',
   rollback: 'ROLLBACK',
+  transactions: 'SELECT transactions FROM store WHERE one = 1',
   saveCounters: 'UPDATE OR FAIL store SET transactions = ?, last_position = ?, indexed_to = ?',
 
   addTenant: 'INSERT OR IGNORE INTO tenants (name) VALUES (?)',
@@ -117,4 +118,12 @@ export type Statements = Readonly<Record<keyof typeof statementSql, SqliteStatem
 export function prepareStatements(database: SqliteDatabase): Statements {
   const prepared = Object.entries(statementSql).map(([name, sql]) => [name, database.prepare(sql)])
   return Object.fromEntries(prepared) as Statements
+}
+
+export function takeBack(statements: Statements): void {
+  try {
+    statements.rollback.run()
+  } catch {
+    // Ignore the error: either SQLite has already rolled back, as on a full disk, or the next BEGIN will fail.
+  }
 }

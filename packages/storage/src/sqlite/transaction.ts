@@ -13,18 +13,29 @@ import { positionTaken } from '../common/rules.ts'
 import { type HeadRow, headOf } from '../common/sql-reads.ts'
 import { toBytes } from '../common/text.ts'
 import { countUnindexed, indexAll, type LogContext } from './deferred-index.ts'
+import type { Statements } from './statements.ts'
 
 /** The row ids by which other tables refer to a document and its tenant. */
-interface Numbers {
+export interface RowIds {
   readonly document: number
   readonly tenant: number
+}
+
+/** Returns the row ids of a commit's document if it has the expected version and incarnation. */
+export function findAppendable(
+  { appendable }: Statements,
+  { key, expectedVersion, incarnation }: Commit,
+): RowIds | undefined {
+  return appendable.get(toBytes(key.tenant), toBytes(key.id), expectedVersion, toBytes(incarnation)) as
+    | RowIds
+    | undefined
 }
 
 /** Implements `Transaction` with SQL statements. The caller runs BEGIN and COMMIT. */
 export class SqliteTransaction implements Transaction {
   readonly #context: LogContext
   /** The row ids of the current write's document and tenant. */
-  #numbers: Numbers | undefined
+  #ids: RowIds | undefined
   #tenantName: string | undefined
   /** Whether the current write's entries are indexed immediately instead of deferred. */
   #indexesAtOnce = false
@@ -34,25 +45,23 @@ export class SqliteTransaction implements Transaction {
   }
 
   head({ tenant, id }: DocumentKey): Unchecked<DocumentHead> | undefined {
-    const row = this.#context.statements.head.get(toBytes(tenant), toBytes(id)) as (HeadRow & Numbers) | undefined
+    const row = this.#context.statements.head.get(toBytes(tenant), toBytes(id)) as (HeadRow & RowIds) | undefined
     this.#found(tenant, row)
     return row && headOf(tenant, row)
   }
 
-  append({ key, incarnation, expectedVersion, entries }: Commit): boolean {
-    const { tenant, id } = key
-    const { appendable, appendDocument } = this.#context.statements
-    const row = appendable.get(toBytes(tenant), toBytes(id), expectedVersion, toBytes(incarnation)) as
-      | Numbers
-      | undefined
-    this.#found(tenant, row)
-    if (row) appendDocument.run(expectedVersion + entries.length, entries.length, row.document)
+  append(commit: Commit): boolean {
+    const { key, expectedVersion, entries } = commit
+    const { statements } = this.#context
+    const row = findAppendable(statements, commit)
+    this.#found(key.tenant, row)
+    if (row) statements.appendDocument.run(expectedVersion + entries.length, entries.length, row.document)
     return row !== undefined
   }
 
-  #found(tenant: string, numbers: Numbers | undefined): void {
-    this.#numbers = numbers
-    this.#tenantName = numbers && tenant
+  #found(tenant: string, ids: RowIds | undefined): void {
+    this.#ids = ids
+    this.#tenantName = ids && tenant
     this.#indexesAtOnce = false
   }
 
@@ -62,19 +71,19 @@ export class SqliteTransaction implements Transaction {
     const texts = [toBytes(incarnation), toBytes(attributes)] as const
     const columns = [version, deleted ? 1 : 0, snapshotVersion, compactedVersion, ...texts, headChecksum(head)]
     if (before) {
-      statements.setDocument.run(...columns, this.#numbers!.document)
+      statements.setDocument.run(...columns, this.#ids!.document)
       return
     }
     const tenant = this.#tenant(key.tenant)
     counters.lastDocument += 1
     statements.addDocument.run(...columns, counters.lastDocument, tenant, toBytes(key.id))
-    this.#numbers = { document: counters.lastDocument, tenant }
+    this.#ids = { document: counters.lastDocument, tenant }
     this.#tenantName = key.tenant
   }
 
   /** Returns a tenant's row id, inserting the tenant if it is missing. */
   #tenant(name: string): number {
-    if (name === this.#tenantName) return this.#numbers!.tenant
+    if (name === this.#tenantName) return this.#ids!.tenant
     const bytes = toBytes(name)
     this.#context.statements.addTenant.run(bytes)
     return (this.#context.statements.tenant.get(bytes) as { tenant: number }).tenant
@@ -87,7 +96,7 @@ export class SqliteTransaction implements Transaction {
   putEntry(stored: LogEntry, isTombstone: boolean): void {
     const { version, position, incarnation, change, attributes } = stored
     const { statements, counters } = this.#context
-    const { document, tenant } = this.#numbers!
+    const { document, tenant } = this.#ids!
     const ends = isTombstone ? toBytes(incarnation) : null
     const unindexed = this.#indexesAtOnce ? null : 1
     const text = toBytes(attributes)
@@ -103,7 +112,7 @@ export class SqliteTransaction implements Transaction {
     const { version, bytes, attributes } = snapshot
     const checksum = snapshotChecksum(key, snapshot)
     this.#context.statements.putSnapshot.run(
-      this.#numbers!.document,
+      this.#ids!.document,
       version,
       bytes,
       toBytes(attributes),
@@ -114,14 +123,14 @@ export class SqliteTransaction implements Transaction {
 
   cutLog(_: DocumentHead, upTo: number): void {
     const { statements, counters } = this.#context
-    const { document } = this.#numbers!
+    const { document } = this.#ids!
     statements.cutLog.run(document, upTo)
     statements.cutUnindexedLog.run(counters.indexedTo, document, upTo)
   }
 
   dropContent(): void {
     const { statements, counters } = this.#context
-    const { document } = this.#numbers!
+    const { document } = this.#ids!
     statements.dropLog.run(document)
     statements.dropUnindexedLog.run(counters.indexedTo, document)
     statements.dropSnapshot.run(document)
@@ -132,7 +141,7 @@ export class SqliteTransaction implements Transaction {
     for (const key of keys) {
       if (!this.head(key)) continue
       this.dropContent()
-      this.#context.statements.dropDocument.run(this.#numbers!.document)
+      this.#context.statements.dropDocument.run(this.#ids!.document)
     }
   }
 
@@ -142,8 +151,8 @@ export class SqliteTransaction implements Transaction {
     this.#indexesAtOnce = true
     const name = toBytes(tenant)
     for (const { position } of entries) {
-      const row = this.#context.statements.positionTaken.get(name, position) as Pick<Numbers, 'document'> | undefined
-      if (row && row.document !== this.#numbers?.document) throw positionTaken(position)
+      const row = this.#context.statements.positionTaken.get(name, position) as Pick<RowIds, 'document'> | undefined
+      if (row && row.document !== this.#ids?.document) throw positionTaken(position)
     }
   }
 

@@ -3,7 +3,6 @@ import { earlyRelayChannel, type ServeExtension } from '@joinery/sync/internal'
 import type { ServiceParts } from '../../api/assemble.ts'
 import type { LiveDocument } from '../../documents/live-document.ts'
 import type { Feature } from '../../feature.ts'
-import { LongRounds } from './long-rounds.ts'
 import { Relay } from './relay.ts'
 
 export const earlyRelayFeature: Feature<{ earlyRelay?: boolean | undefined }, { earlyRelay?: ServeExtension }> = {
@@ -15,9 +14,8 @@ export const earlyRelayFeature: Feature<{ earlyRelay?: boolean | undefined }, { 
 
 function serveRelays(parts: ServiceParts): ServeExtension {
   const relays = new WeakMap<LiveDocument, Relay>()
-  const rounds = new LongRounds()
   const relayOf = (document: LiveDocument): Relay => {
-    const relay = relays.get(document) ?? new Relay(document, parts, rounds)
+    const relay = relays.get(document) ?? new Relay(document, parts)
     relays.set(document, relay)
     return relay
   }

@@ -6,7 +6,6 @@ import type { Batch } from '../../documents/admit.ts'
 import { labelOf } from '../../documents/document-name.ts'
 import type { InboxWatcher } from '../../documents/inbox.ts'
 import type { LiveDocument } from '../../documents/live-document.ts'
-import type { LongRounds } from './long-rounds.ts'
 import { Precheck } from './precheck.ts'
 
 /** How long nothing is relayed after a change was not stored. Otherwise each retry would reset the readers again. */
@@ -22,15 +21,13 @@ interface Passed {
 export class Relay implements InboxWatcher {
   readonly #document: LiveDocument
   readonly #parts: ServiceParts
-  readonly #rounds: LongRounds
   readonly #precheck: Precheck
   readonly #subscribers = new Set<ExtensionSubscriber>()
   readonly #unanswered = new Map<Submission, Passed>()
   #unsent: Passed[] = []
   #pausedUntilMs = 0
 
-  constructor(document: LiveDocument, parts: ServiceParts, rounds: LongRounds) {
-    this.#rounds = rounds
+  constructor(document: LiveDocument, parts: ServiceParts) {
     this.#document = document
     this.#parts = parts
     this.#precheck = new Precheck(document.key, parts)
@@ -71,12 +68,6 @@ export class Relay implements InboxWatcher {
       if (subscription.isSource(submission.source)) continue
       subscription.ended('unavailable', 'a relayed change was not stored: subscribe again')
     }
-  }
-
-  /** If nobody waits for the commit to see the changes, fewer commits leave more time for relaying. */
-  pauseBefore(batches: readonly Batch[]): Promise<void> | undefined {
-    if (this.#subscribers.size < this.#document.feed.followers) return undefined
-    return batches.every(({ submission }) => this.#unanswered.has(submission)) ? this.#rounds.next() : undefined
   }
 
   get #messageBytesMax(): number {

@@ -1,0 +1,69 @@
+/**
+ * Starts, recovers and ends a journal. The database has `journalFormat` for as long as the journal may hold writes that
+ * it lacks, so that releases without a journal refuse it.
+ */
+import type { LogContext } from '../deferred-index.ts'
+import type { SqliteDatabase } from '../driver.ts'
+import type { SqliteLimits } from '../limits.ts'
+import type { LogFile } from '../log-file.ts'
+import { format, journalFormat } from '../schema.ts'
+import { Backlog } from './backlog.ts'
+import { createJournalFile, journalPath, openJournalFile, readJournalFile } from './file.ts'
+import { Journal } from './journal.ts'
+import { Records } from './records.ts'
+
+export interface JournalContext extends LogContext {
+  /** The real path of the database. */
+  readonly file: string
+  readonly database: SqliteDatabase
+  readonly limits: SqliteLimits
+  readonly openLog: (path: string) => LogFile
+}
+
+/** What the previous owner of a database has left. */
+export type LeftJournal = Backlog | 'none' | 'missing'
+
+export function recoverJournal(context: JournalContext, token: Uint8Array): LeftJournal {
+  const { user_version } = context.database.prepare('PRAGMA user_version').get() as { user_version: number }
+  if (user_version !== journalFormat) return 'none'
+  const content = readJournalFile(journalPath(context.file))
+  return content === undefined ? 'missing' : new Backlog(context, new Records(content, token))
+}
+
+/** Continues a recovered journal, which needs no disk space, or creates one if it is wanted. */
+export function startJournal(
+  context: JournalContext,
+  { left, token, isWanted }: { readonly left: LeftJournal; readonly token: Uint8Array; readonly isWanted: boolean },
+): Journal | undefined {
+  const { database, limits, openLog } = context
+  const path = journalPath(context.file)
+  const open = (backlog: Backlog) => new Journal({ context, backlog, token, file: openJournalFile(path, openLog) })
+  if (left instanceof Backlog) return open(left)
+  if (left === 'missing') setFormat(database, format)
+  if (!isWanted) return undefined
+  let journal: Journal | undefined
+  try {
+    createJournalFile(path, limits.journalBytesMax)
+    journal = open(new Backlog(context, new Records(Buffer.alloc(limits.journalBytesMax), token)))
+    setFormat(database, journalFormat)
+    journal.rewind()
+    return journal
+  } catch (error) {
+    // A store must open on a full disk, so that it can be read and backed up.
+    journal?.close()
+    process.emitWarning(`The SQLite store has no journal, and is slower until it is reopened (${String(error)})`)
+    return undefined
+  }
+}
+
+/** Moves the remaining records to the database and deletes the journal. If this throws, the next owner recovers them. */
+export function endJournal(database: SqliteDatabase, journal: Journal): void {
+  journal.backlog.commit()
+  setFormat(database, format)
+  journal.file.remove()
+}
+
+/** Also flushes all earlier transactions. */
+function setFormat(database: SqliteDatabase, version: number): void {
+  database.exec(`PRAGMA synchronous = FULL; PRAGMA user_version = ${version}`)
+}
