@@ -7,7 +7,7 @@
 import { dirname } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { currentReads } from './common/current-records.ts'
-import { type DiskSpace, fullDisk, withSpaceCheck } from './common/disk-space.ts'
+import { type DiskSpace, fullDisk } from './common/disk-space.ts'
 import { type ForgettingAdapter, forgettingStore } from './common/forgetting-store.ts'
 import { possibleLoss } from './common/loss.ts'
 import { type Presence, watchPresence } from './common/presence.ts'
@@ -72,7 +72,7 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
       () => opened.findFileGone() ?? opened.findLogGone() ?? journal?.file.findGone(),
       lose,
     )
-    const group = new Group({ ...opened, presence, lose })
+    const group = new Group({ ...opened, presence, full, lose })
     const adapter: ForgettingAdapter<Select, SqliteTransaction> = {
       identity: opened.identity,
       lost,
@@ -81,7 +81,7 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
       reads: currentReads(sqlReads),
       source: selectFrom(opened, () => journal?.backlog.apply()),
       guard: (read) => group.read(read),
-      flush: withSpaceCheck(full, (writes) => group.flush(writes)),
+      flush: (writes) => group.flush(writes),
       purge: (nowMs, limit, submit) =>
         submit({ isSmall: true, run: (transaction) => transaction.purgeReceipts(nowMs, limit) }),
       forgetting: (keys) => ({ isSmall: true, run: (transaction) => transaction.forget(keys) }),

@@ -26,6 +26,11 @@ function remove(folder: string, names: RegExp): void {
 
 describe.each([
   ['SQLite', sqliteStore, [/^store$/, /-wal$/]],
+  [
+    'SQLite with a journal',
+    ({ path }: { path: string }) => sqliteStore({ path, journal: true }),
+    [/^store$/, /-wal$/, /journal$/],
+  ],
   ['LevelDB', levelStore, [/^store$/, /\.log$/, /LOCK$/]],
 ])('%s', (_, openAt, parts) => {
   async function open(folder: string) {

@@ -29,14 +29,16 @@ const hasSecret = (folder: string, except = /^$/): boolean =>
   )
 
 async function writeAndDelete(store: Store): Promise<void> {
-  const entries = Array.from({ length: 50 }, () => ({ change: new Uint8Array(500), attributes: SECRET }))
+  const entries = Array.from({ length: 25 }, () => ({ change: new Uint8Array(500), attributes: SECRET }))
   await store.commit({ ...append, kind: 'begin', expectedVersion: 0, attributes: SECRET, entries })
+  await store.commit({ ...append, kind: 'append', expectedVersion: 25, entries })
   await store.commit({ ...append, kind: 'append', expectedVersion: 50, attributes: 'kept' })
   await store.compact(key, { version: 51, incarnation: 'one', bytes: Uint8Array.of(7), attributes: '' }, 51)
 }
 
 const stores = [
   ['SQLite', (folder: string) => sqliteStore({ path: join(folder, 'store') })],
+  ['SQLite with a journal', (folder: string) => sqliteStore({ path: join(folder, 'store'), journal: true })],
   ['LevelDB', (folder: string) => levelStore({ path: folder })],
 ] as const
 

@@ -28,6 +28,16 @@ describe('a killed process', () => {
   lockCase({ start: processes(() => writerAt(locked, 1000)), open: () => sqliteStore({ path: locked }) })
 })
 
+describe('a killed process with a journal', () => {
+  const path = join(directory, 'journal', 'store.sqlite')
+  const limits = { checkpointPagesMax: 100, journalBytesMax: 131_072 }
+  killCases({
+    kills: { usual: 20, soak: 200 },
+    start: processes((dice) => ({ kind: 'sqlite', options: { path, limits, journal: dice(4) > 0 } })),
+    open: () => sqliteStore({ path }),
+  })
+})
+
 describe('a disk that lied about a flush', () => {
   test('what is left is whole, and the loss is noticed as a new identity', async () => {
     const dice = diceOf(seed)

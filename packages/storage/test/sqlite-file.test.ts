@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { loadDriver } from '../src/sqlite/driver.ts'
-import { applicationId, format, migrations } from '../src/sqlite/schema.ts'
+import { applicationId, format, journalFormat, migrations } from '../src/sqlite/schema.ts'
 import { statementSql } from '../src/sqlite/statements.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { doc, expectGolden, write } from './store-helpers.ts'
@@ -107,7 +107,7 @@ describe('the format', () => {
 
   test('a store of a newer format is refused and left as it is', async () => {
     const own = `PRAGMA application_id = ${applicationId}; CREATE TABLE t (a);`
-    await expectRefused(await sqlFile(`${own} PRAGMA user_version = ${format + 1}`), 'STORE_FORMAT')
+    await expectRefused(await sqlFile(`${own} PRAGMA user_version = ${journalFormat + 1}`), 'STORE_FORMAT')
     await expectRefused(await sqlFile(`${own} PRAGMA user_version = -1`), 'STORE_FORMAT')
     await expectRefused(await sqlFile(`${own} PRAGMA user_version = 0`), 'STORE_FORMAT')
   })
@@ -213,7 +213,7 @@ describe('statements', () => {
     const database = (await loadDriver()).open(path)
     for (const [name, sql] of Object.entries(statementSql)) {
       if (!/^(SELECT|INSERT|UPDATE|DELETE)/.test(sql)) continue
-      const parameters = sql.match(/\?\d*/g)!.filter((one, i, list) => one === '?' || list.indexOf(one) === i)
+      const parameters = (sql.match(/\?\d*/g) ?? []).filter((one, i, list) => one === '?' || list.indexOf(one) === i)
       const plan = database.prepare(`EXPLAIN QUERY PLAN ${sql}`).all(...parameters.map(() => 1))
       const steps = plan.map((row) => (row as { detail: string }).detail)
       // The one-row table has nothing to search by.

@@ -15,3 +15,14 @@ testStore({
   supports: { persistence: true, singleOwner: true, manyOwners: 'it has one owner' },
   random: { seed: 1, runs: soak ? 500 : 6, steps: 150 },
 })
+
+testStore({
+  name: 'sqlite with a journal',
+  runner: { describe, test },
+  open(place) {
+    const limits = { youngEntriesMax: 7, journalBytesMax: 16_384 }
+    return sqliteStore({ path: join(directory, `${place} with a journal.sqlite`), journal: true, limits })
+  },
+  supports: { persistence: true, singleOwner: true, manyOwners: 'it has one owner' },
+  random: { seed: 2, runs: soak ? 500 : 6, steps: 150 },
+})

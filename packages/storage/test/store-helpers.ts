@@ -10,7 +10,7 @@ export function bytesOf(text: string): Uint8Array {
 /** A commit of one change; begins the document when made on version 0. */
 export function change(key: DocumentKey, on: number, text = `change ${on + 1}`): Commit {
   const entries = [{ change: bytesOf(text), attributes: '' }]
-  return { key, expectedVersion: on, kind: on === 0 ? 'begin' : 'append', incarnation: 'life', attributes: '', entries }
+  return { key, expectedVersion: on, kind: on === 0 ? 'begin' : 'append', incarnation: 'life', entries }
 }
 
 /** Commits so many changes to the document, one after the other. */

@@ -4,8 +4,7 @@ import { Doc, defineSchema, encodeBundle, lww } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { encodeFrame, type Frame, type Role, StoreError } from '@joinery/sync'
 import { decodeRelayed, earlyRelayChannel } from '@joinery/sync/internal'
-import { expect, onTestFinished, test, vi } from 'vitest'
-import { LongRounds } from '../../src/features/early-relay/long-rounds.ts'
+import { expect, onTestFinished, test } from 'vitest'
 import type { SyncServerOptions } from '../../src/index.ts'
 import { until } from '../live/harness.ts'
 import { type PeopleServer, startPeople } from '../live/people.ts'
@@ -200,17 +199,4 @@ test.each([
   disk.hold()
   await ann.write('new')
   expect(await ben.relayed()).toHaveLength(count)
-})
-
-test.each([true, false])('concurrent writers wait for a long round if all subscribers are early: %s', async (asks) => {
-  const { disk, at, ann, ben } = await start()
-  await join(at, 'eve', asks)
-  const next = vi.spyOn(LongRounds.prototype, 'next')
-  onTestFinished(() => next.mockRestore())
-  disk.hold()
-  await ann.write('a')
-  await ben.write('b')
-  disk.release()
-  await ben.next('ack')
-  expect(next).toHaveBeenCalledTimes(Number(asks))
 })

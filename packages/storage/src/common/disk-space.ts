@@ -4,8 +4,7 @@
  */
 import { statfsSync } from 'node:fs'
 import { StoreError } from '@joinery/sync'
-import type { Answer, Transaction, Write } from './adapter.ts'
-import type { Outcome } from './outcome.ts'
+import type { Transaction, Write } from './adapter.ts'
 
 /** The capacity of the file system that holds a store. */
 export interface DiskSpace {
@@ -44,16 +43,12 @@ export function diskSpace(directory: string): DiskSpace {
   }
 }
 
-type Flush<T extends Transaction> = (writes: readonly Write<T>[]) => Answer<readonly Outcome[]>
-
-/** Wraps a flush with a free-space check. If space is low, only writes marked `isSmall` are accepted. */
-export function withSpaceCheck<T extends Transaction>(full: FullDisk, flush: Flush<T>): Flush<T> {
-  return (writes) => {
-    const refusal = full()
-    if (refusal === undefined) return flush(writes)
-    const run = () => {
-      throw refusal
-    }
-    return flush(writes.map((write) => (write.isSmall ? write : { run })))
+/** If space is low, replaces the writes that are not marked `isSmall` with ones that fail. */
+export function withinSpace<T extends Transaction>(full: FullDisk, writes: readonly Write<T>[]): readonly Write<T>[] {
+  const refusal = full()
+  if (refusal === undefined) return writes
+  const run = () => {
+    throw refusal
   }
+  return writes.map((write) => (write.isSmall ? write : { run }))
 }

@@ -127,15 +127,15 @@ function inodeOf(file: number): bigint {
 }
 
 function fenceOver(file: number, path: string): Fence {
-  const count = Buffer.alloc(recordBytes - countOffset)
+  const count = new DataView(new ArrayBuffer(recordBytes - countOffset))
   let broken = false
   return {
     advance(transactions) {
       if (broken) return
-      count.writeBigUInt64BE(BigInt(transactions), 0)
-      count.writeBigUInt64BE(BigInt.asUintN(64, ~BigInt(transactions)), 8)
+      count.setBigUint64(0, BigInt(transactions))
+      count.setBigUint64(8, ~BigInt(transactions))
       try {
-        writeSync(file, count, 0, count.length, countOffset)
+        writeSync(file, count, 0, count.byteLength, countOffset)
       } catch {
         // Do not fail a durable commit. Remove the fence instead: the store then safely reopens with a new identity.
         broken = true

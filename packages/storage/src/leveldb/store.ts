@@ -1,7 +1,7 @@
 /** Assembles a store around an open database, either the original or a salvaged copy. */
 import type { Store } from '@joinery/sync'
 import { currentReads } from '../common/current-records.ts'
-import { type DiskSpace, fullDisk, withSpaceCheck } from '../common/disk-space.ts'
+import { type DiskSpace, fullDisk, withinSpace } from '../common/disk-space.ts'
 import { type ForgettingAdapter, forgettingStore } from '../common/forgetting-store.ts'
 import { possibleLoss } from '../common/loss.ts'
 import { type Presence, watchPresence } from '../common/presence.ts'
@@ -49,6 +49,7 @@ export async function storeOver(
       if (presence.gone !== undefined) throw presence.gone
       return read()
     }
+    const flush = groupOver({ ...opened, presence, lose })
     const adapter: ForgettingAdapter<ReadContext, LevelTransaction> = {
       identity: opened.established.identity,
       lost: Promise.race([lost, opened.tables.damaged]),
@@ -57,7 +58,7 @@ export async function storeOver(
       reads: currentReads(levelReads),
       source,
       guard,
-      flush: withSpaceCheck(full, groupOver({ ...opened, presence, lose })),
+      flush: (writes) => flush(withinSpace(full, writes)),
       async purge(nowMs, limit, submit) {
         const expiries = await readDueExpiries(source, nowMs, limit)
         return submit({ isSmall: true, run: (transaction) => transaction.purgeReceipts(expiries) })

@@ -58,8 +58,8 @@ async function copyIfPresent(original: string, copy: string): Promise<void> {
 /** Returns the mark that a database has once its journal is recovered. */
 function markWithJournal(file: string, mark: StoreMark): StoreMark {
   const content = readJournalFile(journalPath(file))
-  const recovered = content ? new Records(content, mark.token).following(mark.transactions).length : 0
-  return { ...mark, transactions: mark.transactions + recovered }
+  const recovered = content && new Records(content, mark.token).following(mark.transactions)
+  return { ...mark, transactions: mark.transactions + (recovered?.length ?? 0) }
 }
 
 async function copyFiles(original: string, copy: string): Promise<void> {

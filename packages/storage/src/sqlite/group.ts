@@ -4,6 +4,7 @@
  */
 import { StoreError } from '@joinery/sync'
 import type { Answer, Write } from '../common/adapter.ts'
+import { type FullDisk, withinSpace } from '../common/disk-space.ts'
 import type { Fence } from '../common/fence.ts'
 import { type Outcome, refused } from '../common/outcome.ts'
 import type { Presence } from '../common/presence.ts'
@@ -19,6 +20,7 @@ export interface GroupContext extends LogContext {
   readonly fence: Fence
   readonly log: LogFile
   readonly journal: Journal | undefined
+  readonly full: FullDisk
   readonly presence: Presence
   /** Reports that the store accepts no more writes until it is reopened. */
   readonly lose: (reason: StoreError) => void
@@ -45,24 +47,25 @@ export class Group {
   /** Stores a batch of writes. Must not be called concurrently. */
   flush(writes: readonly Write<SqliteTransaction>[]): Answer<readonly Outcome[]> {
     if (this.#broken !== undefined) return writes.map(() => refused(this.#broken!))
-    const { journal, log } = this.#context
-    const appended = journal?.append(writes)
+    const { journal, log, full } = this.#context
+    const isChecked = journal?.isCheckDue === true
+    const appended = journal?.append(isChecked ? withinSpace(full, writes) : writes)
     if (journal && appended) {
-      const flushed = this.#flush(journal.file, appended)
+      const flushed = this.#flush(journal.file, appended, isChecked)
       journal.catchUp()
       return flushed
     }
-    const outcomes = isolateFaults(writes, (some) => attempt(this.#context, some), storeFailure)
+    const outcomes = isolateFaults(withinSpace(full, writes), (some) => attempt(this.#context, some), storeFailure)
     return outcomes.some(({ ok }) => ok) ? this.#flush(log, outcomes) : outcomes
   }
 
-  #flush(file: LogFile, outcomes: readonly Outcome[]): Promise<readonly Outcome[]> {
+  #flush(file: LogFile, outcomes: readonly Outcome[], isChecked = true): Promise<readonly Outcome[]> {
     const { counters, fence, journal, presence, lose } = this.#context
     const flushed = new Promise<readonly Outcome[]>((resolve) => {
       file.flush((cause) => {
         this.#flushing = undefined
         // Check for moved files before updating the fence file, which may now belong to another store.
-        const gone = presence.check()
+        const gone = isChecked ? presence.check() : presence.gone
         if (cause === null && gone === undefined) {
           fence.advance(counters.transactions)
           if (file !== journal?.file) journal?.rewind()

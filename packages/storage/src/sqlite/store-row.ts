@@ -73,7 +73,7 @@ export function establishIdentity(
   }
   const noted = statements.value.get(toBytes(missingStepsValue)) as { readonly value: Uint8Array } | undefined
   const notedMissing = noted && Buffer.from(noted.value).toString()
-  const isEmptied = left === 'missing' && !isCaughtUp(fencePath, mark)
+  const isEmptied = left === 'gap' || (left === 'missing' && !isCaughtUp(fencePath, mark))
   const options = { mark, fencePath, random, notedMissing, isMixed, isEmptied }
   const continued = continueIdentity(options)
   if (continued !== undefined) return continued

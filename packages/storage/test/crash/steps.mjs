@@ -3,9 +3,9 @@
  * runs in processes and in pages, so it needs nothing of either.
  *
  * `report` is told each acknowledged step and waited for, `sumOf` answers with the SHA-256 of bytes, and `name` is
- * another one for each writer of a store.
+ * another one for each writer of a store. With `mostlyAppends`, there are few receipts, and no imports or values.
  */
-export async function writeForever(store, { seed, name, report, sumOf }) {
+export async function writeForever(store, { seed, name, report, sumOf, mostlyAppends = false }) {
   let state = seed >>> 0
   function below(bound) {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0
@@ -38,7 +38,7 @@ export async function writeForever(store, { seed, name, report, sumOf }) {
     const entries = await entriesOf(kind === 'end' ? 1 : 1 + below(5))
     receipts += 1
     const receiptKey = `${name} ${receipts}`
-    const isAnswered = below(3) === 0
+    const isAnswered = below(mostlyAppends ? 50 : 3) === 0
     const receipt = { tenant: 'tenant', scope: 'crash', key: receiptKey, requestHash: 'hash', answer: receiptKey }
     const commit = { key, kind, expectedVersion: version, incarnation, entries, ...(isAnswered ? { receipt } : {}) }
     await store.commit(commit)
@@ -129,6 +129,7 @@ export async function writeForever(store, { seed, name, report, sumOf }) {
 
   await report({ type: 'open', ...store.identity })
   const documents = ['a', 'b', 'c', 'd', 'e'].map((id) => writeDocument({ tenant: 'tenant', id }))
+  if (mostlyAppends) await Promise.all(documents)
   const imports = [1, 2, 3, 4, 5].map((place) => importDocument(place))
   await Promise.all([...documents, ...imports, writeValue()])
 }

@@ -25,6 +25,8 @@ const openers = {
 const store = await openers[kind](JSON.parse(options))
 await writeForever(store, {
   seed: Number(seed),
+  // Any other write would take its whole group past the journal.
+  mostlyAppends: JSON.parse(options).journal,
   name: `${process.pid}`,
   // Written at once and as a whole, so that a line that the parent reads was acknowledged before the kill.
   report: (line) => writeSync(1, `${JSON.stringify(line)}\n`),

@@ -4,7 +4,7 @@
  */
 import { type Counters, countUnindexed, indexMany, type LogContext } from '../deferred-index.ts'
 import { takeBack } from '../statements.ts'
-import type { Records } from './records.ts'
+import type { JournalRecord, Records } from './records.ts'
 
 interface OpenTransaction {
   /** The offset of the first record that is not applied. */
@@ -22,12 +22,11 @@ export class Backlog {
   #start: number
   #open: OpenTransaction | undefined
 
-  /** Takes over the records that continue the database, and advances the counters past them. */
-  constructor(context: LogContext, records: Records) {
+  /** @param recovered the records that the database lacks. The counters advance past them. */
+  constructor(context: LogContext, records: Records, recovered: readonly JournalRecord[] = []) {
     const { counters } = context
     this.#context = context
     this.records = records
-    const recovered = records.following(counters.transactions)
     this.#start = recovered[0]?.offset ?? records.end
     counters.transactions += recovered.length
     counters.lastPosition = recovered.at(-1)?.rows.at(-1)?.position ?? counters.lastPosition

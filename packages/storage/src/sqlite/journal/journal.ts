@@ -12,6 +12,8 @@ import type { Append } from './records.ts'
 const STEP_BYTES = 12_288
 /** How long a record waits for SQLite's commit. */
 const COMMIT_MS = 1_000
+/** Beyond this many records between two commits, only one in so many checks the file system. */
+const CHECK_INTERVAL = 32
 
 /** The part of a document's head that decides an append. */
 interface Tip extends RowIds {
@@ -34,6 +36,8 @@ export class Journal {
   /** The documents that have records, by tenant and id. Undefined while the journal accepts nothing. */
   #tips: Map<string, Map<string, Tip>> | undefined
   #timer: NodeJS.Timeout | undefined
+  /** The number of records since the timer was set. */
+  #recent = 0
 
   /** The journal accepts nothing until it is rewound. */
   constructor({ context, file, backlog, token }: JournalParts) {
@@ -41,6 +45,11 @@ export class Journal {
     this.file = file
     this.backlog = backlog
     this.#token = token
+  }
+
+  /** Whether the next group should look for a full disk and for moved files, which costs more than its write. */
+  get isCheckDue(): boolean {
+    return this.#recent < CHECK_INTERVAL || this.#recent % CHECK_INTERVAL === 0
   }
 
   /**
@@ -56,8 +65,10 @@ export class Journal {
   /** Does a step of SQLite's work if one is due. Called during a flush, when the writes wait for the disk anyway. */
   catchUp(): void {
     if (this.backlog.unappliedBytes >= STEP_BYTES) this.#attempt(() => this.backlog.apply())
+    this.#recent += 1
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined
+      this.#recent = 0
       this.#attempt(() => this.backlog.commit())
     }, COMMIT_MS).unref()
   }

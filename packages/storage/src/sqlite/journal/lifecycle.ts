@@ -20,14 +20,17 @@ export interface JournalContext extends LogContext {
   readonly openLog: (path: string) => LogFile
 }
 
-/** What the previous owner of a database has left. */
-export type LeftJournal = Backlog | 'none' | 'missing'
+/** What the previous owner of a database has left. `gap` means that transactions before the journal are lost. */
+export type LeftJournal = Backlog | 'none' | 'missing' | 'gap'
 
 export function recoverJournal(context: JournalContext, token: Uint8Array): LeftJournal {
   const { user_version } = context.database.prepare('PRAGMA user_version').get() as { user_version: number }
   if (user_version !== journalFormat) return 'none'
   const content = readJournalFile(journalPath(context.file))
-  return content === undefined ? 'missing' : new Backlog(context, new Records(content, token))
+  if (content === undefined) return 'missing'
+  const records = new Records(content, token)
+  const recovered = records.following(context.counters.transactions)
+  return recovered === undefined ? 'gap' : new Backlog(context, records, recovered)
 }
 
 /** Continues a recovered journal, which needs no disk space, or creates one if it is wanted. */
@@ -39,7 +42,7 @@ export function startJournal(
   const path = journalPath(context.file)
   const open = (backlog: Backlog) => new Journal({ context, backlog, token, file: openJournalFile(path, openLog) })
   if (left instanceof Backlog) return open(left)
-  if (left === 'missing') setFormat(database, format)
+  if (left !== 'none') setFormat(database, format)
   if (!isWanted) return undefined
   let journal: Journal | undefined
   try {

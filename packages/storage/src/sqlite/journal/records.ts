@@ -94,10 +94,10 @@ export class Records {
     return true
   }
 
-  /** Returns the records after a transaction, or none if they do not start with the next one. */
-  following(transaction: number): JournalRecord[] {
+  /** Returns the records after a transaction, or undefined if they do not start with the next one. */
+  following(transaction: number): JournalRecord[] | undefined {
     const later = [...this.read(MAGIC.length)].filter((record) => record.transaction > transaction)
-    return later[0]?.transaction === transaction + 1 ? later : []
+    return later.length === 0 || later[0]?.transaction === transaction + 1 ? later : undefined
   }
 
   /** Decodes the records from the one at `from` to the last. */
