@@ -168,18 +168,16 @@ function part(webSocket: WebSocket, farewell: Uint8Array): void {
 const LITTLE_BYTES = 4_096
 
 /** Sockets corked until the next tick, so that frames for many documents are sent with one system call. */
-const corked = new Set<Duplex>()
+const corked: Duplex[] = []
 
 function gather(socket: Duplex): void {
-  if (corked.has(socket)) return
-  if (corked.size === 0) process.nextTick(release)
-  corked.add(socket)
+  if (socket.writableCorked > 0) return
+  if (corked.push(socket) === 1) process.nextTick(release)
   socket.cork()
 }
 
 function release(): void {
-  for (const socket of corked) socket.uncork()
-  corked.clear()
+  for (const socket of corked.splice(0)) socket.uncork()
 }
 
 interface Connection {

@@ -2,12 +2,14 @@
 import { CoreError, type Doc } from '@joinery/core'
 import { dropLog, trimLog } from '@joinery/core/internal'
 import type { StoredSnapshot } from '@joinery/sync'
-import { compactionThreadBytesMin } from '../documents/limits.ts'
 import { EMPTY_BYTES, type ExistingDocument } from '../documents/loaded-document.ts'
 import { readSnapshotChain } from '../documents/snapshot-attributes.ts'
 
 /** The typical encoded length of one arrival record in a snapshot's attributes, such as `[123,4567],`. */
 const ARRIVAL_LENGTH = 11
+
+/** A document with a smaller snapshot encodes its own, which frees its whole log. */
+const ADOPTED_BYTES_MIN = 16_384
 
 /** The size limit for `dropLongLog`. Encoding a larger document would block the event loop for too long. */
 const DROP_BYTES_MAX = 1_048_576
@@ -50,6 +52,6 @@ function neededArrivals({ head }: ExistingDocument, { attributes, version }: Sto
 
 /** Reuses the stored snapshot to trim a large document's log, as encoding a new snapshot blocks the event loop. */
 function adopt(doc: Doc, { bytes, attributes }: StoredSnapshot): number | undefined {
-  const chain = bytes.length < compactionThreadBytesMin ? undefined : readSnapshotChain(attributes)
+  const chain = bytes.length < ADOPTED_BYTES_MIN ? undefined : readSnapshotChain(attributes)
   return chain && trimLog(doc, bytes, chain)
 }

@@ -76,9 +76,12 @@ export class Committer {
   /** Whether requests are refused because the server is stopping. */
   draining = false
   readonly #options: CommitterOptions
+  /** Whether other servers write to the store. */
+  readonly #isShared: boolean
 
   constructor(options: CommitterOptions) {
     this.#options = options
+    this.#isShared = options.store.watch !== undefined
   }
 
   /** Runs a write and commits it under the document's lock. */
@@ -137,14 +140,19 @@ export class Committer {
     const { turns, registry, observer, nowMs } = this.#options
     let made: Outcome<A> | undefined
     for (let losses = 0; ; losses += 1) {
-      const endTurn = await turns.take(key, losses)
+      const turn = turns.take(key, losses)
+      const endTurn = turn && (await turn)
       try {
         if (endTurn !== undefined || made !== undefined) made = await this.#takeIn(key, made)
         const before = made
         made = undefined
-        const make: WriteTask<A> = async (loaded) => {
-          made = before ?? withPurges(await write(loaded), loaded?.head.version ?? 0, nowMs)
-          return made
+        const make: WriteTask<A> = (loaded) => {
+          const keep = (outcome: Outcome<A>): Outcome<A> => {
+            made = before ?? withPurges(outcome, loaded?.head.version ?? 0, nowMs)
+            return made
+          }
+          const written = before ?? write(loaded)
+          return written instanceof Promise ? written.then(keep) : keep(written)
         }
         return await this.#attempt(key, make, request, standIn)
       } catch (error) {
@@ -193,17 +201,18 @@ export class Committer {
 
   async #attempt<A>(key: DocumentKey, write: WriteTask<A>, request?: Repeatable<A>, standIn?: StandIn): Promise<A> {
     const { store, registry, audit, hooks } = this.#options
-    const loaded = await (standIn ? this.#loadOr(key, standIn) : registry.load(key))
+    const loaded = registry.use(key) ?? (await (standIn ? this.#loadOr(key, standIn) : registry.load(key)))
     // Another server may have stored this request. If that happened before the document was loaded, the request's
     // receipt is found here. If it happened afterwards, this commit fails with a conflict.
-    const before = store.watch === undefined ? undefined : await request?.before()
+    const before = this.#isShared ? await request?.before() : undefined
     if (request !== undefined && before !== undefined) {
       return 'answer' in before ? before.answer : this.#again(key, before.short, request)
     }
     const revision = revisionOf(loaded?.doc)
     try {
-      const outcome = await write(loaded)
-      const wanted = { fields: hooks.listedFields(key), isShared: store.watch !== undefined }
+      const written = write(loaded)
+      const outcome = written instanceof Promise ? await written : written
+      const wanted = { fields: hooks.listedFields(key), isShared: this.#isShared }
       const next = headAfter(loaded, key, outcome, wanted)
       const answer = outcome.answer(next.head)
       if (outcome.entries.length === 0) {

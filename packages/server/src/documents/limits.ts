@@ -56,8 +56,11 @@ export type ServiceLimits = { readonly [Name in keyof typeof serviceLimits]: num
 export const commitGatherMsMax = 5
 /** Maximum size of the changes sent to catch up from a version vector. Beyond it, the client gets a snapshot. */
 export const vectorCatchUpBytesMax = 4_194_304
-/** Compaction runs in a worker thread if the snapshot and later changes total at least this size. */
-export const compactionThreadBytesMin = 16_384
+/**
+ * Compaction runs in a worker thread if the snapshot and later changes total at least this size. A smaller one takes
+ * steps of a few milliseconds, which is not worth the thread's memory.
+ */
+export const compactionThreadBytesMin = 262_144
 /** Log entries per compaction read (about 0.5 ms of work). A compaction that has fallen behind reads more. */
 export const compactionPageEntriesMax = 64
 /** Maximum total size of the log entries that a compaction caches for checkpoints. Further entries are read twice. */

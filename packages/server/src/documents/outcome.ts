@@ -99,7 +99,7 @@ export function headAfter(
       ...(holds && { holds }),
       ...(suspended !== undefined && { suspended: suspended ?? undefined }),
     }
-    const head = describedHead({ ...before, version }, doc as Doc, { wanted, changed })
+    const head = describedHead(headAt(before, version), doc as Doc, { wanted, changed })
     return { kind: 'append', head, isDescribedAnew: head.attributes !== before.attributes }
   }
   const predecessors = before && predecessorsAfter(before)
@@ -113,6 +113,12 @@ export function headAfter(
     lossAt,
   })
   return { kind: 'begin', head: describedHead({ ...begun, version }, doc as Doc, { wanted }), isDescribedAnew: true }
+}
+
+/** Avoids a spread, which V8 cannot cache for heads of several origins. */
+function headAt(head: DocumentHead, version: number): DocumentHead {
+  const { key, incarnation, deleted, attributes, snapshotVersion, compactedVersion } = head
+  return { key, version, incarnation, deleted, attributes, snapshotVersion, compactedVersion }
 }
 
 interface Described {

@@ -101,7 +101,7 @@ export class DocumentRegistry {
 
   /** Returns a document from the cache or the store, or undefined if it never existed. */
   async load(key: DocumentKey): Promise<LoadedDocument | undefined> {
-    const used = this.#loaded.get(nameOf(key))
+    const used = this.use(key)
     if (used !== undefined) return used
     const loaded = await this.#options.loader.load(key)
     this.isSetBack(key, loaded?.head)
@@ -121,6 +121,11 @@ export class DocumentRegistry {
     if (loaded === undefined) this.isSetBack(key, head)
     const isBehind = async (): Promise<boolean> => loaded !== undefined && this.isOutdated(key, loaded)
     return head && { head, opened: loaded, load: () => this.load(key), isBehind }
+  }
+
+  /** Returns a cached document, and marks it as used. */
+  use(key: DocumentKey): LoadedDocument | undefined {
+    return this.#loaded.get(nameOf(key))
   }
 
   /** Returns a cached document without marking it as used. */

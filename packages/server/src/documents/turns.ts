@@ -36,9 +36,10 @@ export class Turns {
     this.#heardMs.set(name, nowMs)
   }
 
-  /** Waits for a write turn if there are other writers. Returns a function that ends the turn. */
-  async take(key: DocumentKey, losses: number): Promise<(() => void) | undefined> {
+  /** Waits for a write turn if there are other writers. Resolves to a function that ends the turn. */
+  take(key: DocumentKey, losses: number): Promise<() => void> | undefined {
     const { store, nowMs } = this.#options
+    if (losses === 0 && this.#heardMs.size === 0) return undefined
     const heardMs = this.#heardMs.get(nameOf(key))
     const isShared = heardMs !== undefined && nowMs() - heardMs < SHARED_MS
     if (!isShared && losses < LOSSES_MAX) return undefined

@@ -86,7 +86,7 @@ const NOTHING_HELD = (): void => {}
 export class Batches {
   readonly #owner: BatchOwner
   readonly #series = new Map<number, Series>()
-  readonly #unacked = new Set<Series>()
+  #unacked = new Set<Series>()
   #incoming: BatchInParts | undefined
 
   constructor(owner: BatchOwner) {
@@ -317,6 +317,7 @@ export class Batches {
 
   /** Sends the pending acknowledgements. */
   flush(): void {
+    if (this.#unacked.size === 0) return
     for (const { channel, stored } of this.#unacked) {
       // Send `channel.reached`: resuming from the batch's own version could skip other clients' earlier changes.
       this.#owner.send({
@@ -327,7 +328,7 @@ export class Batches {
         version: channel.reached,
       })
     }
-    this.#unacked.clear()
+    this.#unacked = new Set()
   }
 }
 

@@ -77,7 +77,7 @@ export class Subscriptions implements ChannelOwner {
   /** The handles of closed subscriptions. Once this set is full, unknown handles are no longer treated as errors. */
   readonly #ended = new Set<number>()
   /** Channels with frames to send, longest waiting first. */
-  readonly #ready = new Set<Channel>()
+  readonly #ready: Channel[] = []
   /** Requests that are still opening, each with a refusal if it was revoked in the meantime. */
   readonly #opening = new Map<Subscribe, SessionRefusal | undefined>()
 
@@ -295,7 +295,7 @@ export class Subscriptions implements ChannelOwner {
     if (subscription === undefined) return
     this.#open.delete(handle)
     if (this.#ended.size < ENDED_MAX) this.#ended.add(handle)
-    this.#ready.delete(subscription.channel)
+    if (subscription.channel.isReady) this.#ready.splice(this.#ready.indexOf(subscription.channel), 1)
     this.#batches.end(handle)
     for (const served of subscription.extensions?.values() ?? []) served.ended(code)
     subscription.unwatch()
@@ -329,8 +329,14 @@ export class Subscriptions implements ChannelOwner {
   }
 
   ready(channel: Channel): void {
-    this.#ready.add(channel)
+    this.#enqueue(channel)
     this.#owner.wake()
+  }
+
+  #enqueue(channel: Channel): void {
+    if (channel.isReady) return
+    channel.isReady = true
+    this.#ready.push(channel)
   }
 
   prepared(bytes: number): void {
@@ -350,14 +356,13 @@ export class Subscriptions implements ChannelOwner {
 
   /** Sends ready frames round-robin, one per document, so that a large document does not delay the others. */
   sendReady(): void {
-    for (const channel of this.#ready) {
-      if (this.#owner.waitingBytes > this.limits.socketBytesMax) return
-      this.#ready.delete(channel)
+    while (this.#ready.length > 0 && this.#owner.waitingBytes <= this.limits.socketBytesMax) {
+      const channel = this.#ready.shift() as Channel
+      channel.isReady = false
       const frame = channel.next()
       if (frame === undefined) continue
       this.#owner.sendEncoded(frame)
-      // Requeue the channel at the end: a `Set` iterates in insertion order.
-      this.#ready.add(channel)
+      this.#enqueue(channel)
     }
   }
 }
