@@ -36,6 +36,16 @@ const ownServerLimits = {
 const laterServerLimits = {
   /** How long sessions and streams stay open after their token expires, so that the client can renew it. */
   tokenGraceMs: 30_000,
+  /**
+   * How many sessions of one device count as one toward the limits on connections, sessions and subscriptions, and
+   * toward a tenant's quota. Further ones count separately.
+   */
+  deviceTabsMax: 32,
+  /**
+   * With all tabs, the server holds at most this multiple of `connectionsMax`, `linksMax` and `subscriptionsMax`. With
+   * 1, every tab counts separately.
+   */
+  tabsFactorMax: 4,
 } as const
 
 /** The HTTP server's limits. `defaultServerLimits` has the defaults. */

@@ -102,6 +102,8 @@ export async function createServer(options: ServerOptions): Promise<JoineryServe
     limits,
     log,
     prepare(listener, connections) {
+      // Node reads this property for each new connection.
+      Object.defineProperty(listener, 'maxConnections', { get: app.socketsMax })
       listener.on('upgrade', app.sockets.upgrade)
       listener.on(tls === undefined ? 'connection' : 'secureConnection', (socket) => metrics?.connected?.(socket))
       app.watch(connections)

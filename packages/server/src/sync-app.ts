@@ -14,6 +14,8 @@ export interface SyncApp extends Pick<App, 'fetch' | 'load'> {
   /** Starts a session on a connection. The name identifies it in the log. */
   readonly accept: App['sessions']['accept']
   readonly sockets: WebSocketUpgrades
+  /** How many sockets may be open at present: `connectionsMax`, and those of further tabs. */
+  socketsMax(): number
   /** Adds long-polling sessions to the monitored connections, and registers the metrics gauges. */
   watch(connections: Connections): void
   /** Re-evaluates the policy for every subscription, and ends those that are no longer allowed. */
@@ -43,12 +45,13 @@ export function createSyncApp({ version, logger, ...given }: SyncAppOptions): Sy
     load: app.load,
     accept: app.sessions.accept,
     sockets,
+    socketsMax: () => app.sessions.devices.withTabs(limits.connectionsMax),
     watch(connections) {
       connections.include(() => app.links.all)
       const { live } = service
       metrics?.watch({
         sockets: () => sockets.size + app.links.size,
-        subscriptions: () => app.sessions.budgets.subscriptions.used,
+        subscriptions: () => app.sessions.devices.subscriptions,
         streams: () => app.load.streams,
         requests: () => app.load.active,
         unreadBytes: () => connections.unreadBytes,

@@ -18,6 +18,7 @@ export const objectLimits: SyncObjectOptions = {
     connectionsMax: 1_000,
     sessionsTenantMax: 1_000,
     linksMax: 1_000,
+    tabsFactorMax: 2,
   },
   serviceLimits: {
     residentBytesMax: 12 * MiB,

@@ -125,7 +125,9 @@ function httpLinks(
     newName: () => Buffer.from(random(LINK_NAME_BYTES)).toString('base64url'),
     scheduler,
     frameBytesMax: limits.frameBytesMax,
-    linksMax,
+    get linksMax() {
+      return sessions.devices.withTabs(linksMax)
+    },
     onConnection: (link) => sessions.accept(link, Buffer.from(random(12)).toString('base64url')),
   })
 }

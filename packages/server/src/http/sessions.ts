@@ -4,7 +4,6 @@
  */
 import { isDotSegment, isUsableText, type Load } from '@joinery/http'
 import {
-  Budget,
   type Hello,
   type Link,
   type Opened,
@@ -28,6 +27,7 @@ import { CountedLink } from '../metrics/traffic.ts'
 import { askAll } from '../policy/ask-all.ts'
 import type { ResolvedOptions } from './context.ts'
 import type { CredentialWatch } from './credential-watch.ts'
+import { Devices, type Tab } from './devices.ts'
 import { sessionJournal } from './session-journal.ts'
 import { afterToken } from './token-end.ts'
 
@@ -51,6 +51,8 @@ export interface OpenSession {
 export interface Sessions {
   /** The resource budgets shared by all sessions. */
   readonly budgets: SessionBudgets
+  /** Counts the sessions and their subscriptions. @internal */
+  readonly devices: Devices
   /** Starts a session on a connection. `name` identifies it in the log. */
   accept(link: Link, name: string): SessionEvents
   /** Returns all sessions, including those that have not completed the handshake. */
@@ -64,7 +66,7 @@ export interface Sessions {
 export interface SessionHooks {
   /** The extension channels of the sync protocol that the feature serves. */
   readonly extensions?: Extensions
-  /** Runs after authentication, and may throw to refuse the session. Returns a callback for when the session ends. */
+  /** Runs before a device's first session, and may throw to refuse it. Returns a callback for when its last ends. */
   beforeSession?(tenant: string): Promise<() => void>
 }
 
@@ -84,9 +86,15 @@ export function liveSessions(options: SessionsOptions): Sessions {
   const budgets = sessionBudgets(sessionLimits)
   const packer = new Packer(nodeCompression)
   const extensions: Extensions = Object.assign({}, ...options.hooks.map((hooks) => hooks.extensions))
-  const slots = new Budget(limits.connectionsMax, limits.sessionsTenantMax)
+  const devices = new Devices({
+    limits,
+    subscriptions: budgets.subscriptions,
+    subscriptionsMax: sessionLimits.subscriptionsMax,
+    connect: (tenant) => beforeSession(options.hooks, tenant),
+  })
   return {
     budgets,
+    devices,
     accept(link, name) {
       let sender: Sender | undefined
       const slot = slotOf(host, {
@@ -96,8 +104,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
           if (!options.access.cookies) sender = undefined
           return await grants.identify(() => principalOf(hello, from, options))
         },
-        slots,
-        connect: (tenant) => beforeSession(options.hooks, tenant),
+        devices,
         grants,
         onRevoked: ({ code, message }) => session.end(1008, code, message),
         awaitEnd: (principal) =>
@@ -194,9 +201,7 @@ interface Slot {
 interface SlotOptions {
   /** Authenticates a client's `Hello` message. Throws `SessionRefusal`. */
   readonly greet: (hello: Hello) => Promise<Principal>
-  readonly slots: Budget
-  /** Counts a connection against the tenant's quota and returns a release function. Throws `SessionRefusal`. */
-  readonly connect: (tenant: string) => Promise<() => void>
+  readonly devices: Devices
   readonly grants: CredentialWatch
   readonly onRevoked: (refusal: SessionRefusal) => void
   /** Schedules the session to end when its token expires. Returns a cancel function. */
@@ -206,7 +211,7 @@ interface SlotOptions {
 }
 
 function slotOf(host: Omit<SessionHost, 'admit' | 'renew'>, options: SlotOptions): Slot {
-  const { greet, slots, connect, grants, onRevoked, awaitEnd, onRenewed } = options
+  const { greet, devices, grants, onRevoked, awaitEnd, onRenewed } = options
   let cancelEnd = (): void => {}
   /** Ties the session's lifetime to a credential, replacing the previous one. */
   const hold = (principal: Principal): void => {
@@ -217,21 +222,15 @@ function slotOf(host: Omit<SessionHost, 'admit' | 'renew'>, options: SlotOptions
       cancel()
     }
   }
-  const releases: (() => void)[] = [() => cancelEnd()]
+  let tab: Tab | undefined
   let hasLeft = false
   return {
     host: {
       async admit(hello) {
         const principal = await greet(hello)
         if (hasLeft) return principal
-        const release = slots.take(principal.tenant, 1)
-        if (release === undefined) {
-          throw new SessionRefusal('rate_limited', 'too many connections for this tenant', { retryAfterMs: FULL_MS })
-        }
-        releases.push(release)
-        const disconnect = await connect(principal.tenant)
-        releases.push(disconnect)
-        if (hasLeft) disconnect()
+        tab = await devices.admit(principal, hello)
+        if (hasLeft) tab.leave()
         else hold(principal)
         return principal
       },
@@ -243,11 +242,13 @@ function slotOf(host: Omit<SessionHost, 'admit' | 'renew'>, options: SlotOptions
         onRenewed()
         return principal
       },
+      reserve: (request) => tab && devices.follow(tab, request),
       ...host,
     },
     leave() {
       hasLeft = true
-      for (const release of releases.splice(0)) release()
+      cancelEnd()
+      tab?.leave()
     },
   }
 }
@@ -257,9 +258,6 @@ function requireSame(before: Principal, { tenant, key, subject }: Principal): vo
   if (tenant === before.tenant && key === before.key && subject === before.subject) return
   throw new SessionRefusal('unauthenticated', 'the new credential belongs to another identity: reconnect to use it')
 }
-
-/** The retry delay when the connection limit has been reached. */
-const FULL_MS = 5_000
 
 const UNKNOWN: Sender = { remoteAddress: undefined, request: () => new Request('http://localhost') }
 

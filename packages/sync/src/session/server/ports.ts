@@ -140,6 +140,11 @@ export interface HostedList {
 
 /** What a `ServerSession` needs from its server: authentication and access to documents. */
 export interface SessionHost {
+  /**
+   * Counts a subscription, in place of the session's budget. Returns a release function, or undefined at a limit.
+   * @internal
+   */
+  reserve?(request: Subscribe): (() => void) | undefined
   /** Identifies the server's store. Versions from different stores cannot be compared. */
   readonly storeId: string
   /** Checks the credential and returns the client's identity. Throws `SessionRefusal`. */

@@ -154,10 +154,10 @@ export class Subscriptions implements ChannelOwner {
   }
 
   /** Reserves capacity for one subscription. Returns a release function, or a refusal. */
-  #admit({ tenant }: Principal, { query }: Subscribe): (() => void) | SessionRefusal {
-    const { limits, scheduler, following } = this.#owner
+  #admit({ tenant }: Principal, request: Subscribe): (() => void) | SessionRefusal {
+    const { limits, scheduler, following, host } = this.#owner
     const { channelsMax, retryAfterMs } = limits
-    const room = query === undefined ? channelsMax : channelsMax + listChannelsMax
+    const room = request.query === undefined ? channelsMax : channelsMax + listChannelsMax
     // Check this before the rate limit, so that the client learns immediately that it needs another connection.
     if (this.#open.size + this.#opening.size >= room) {
       return new SessionRefusal('payload_too_large', `at most ${channelsMax} documents can be open at once`)
@@ -166,7 +166,7 @@ export class Subscriptions implements ChannelOwner {
     if (waitMs > 0) {
       return new SessionRefusal('rate_limited', 'too many subscribe requests', { retryAfterMs: waitMs })
     }
-    const release = following.take(tenant, 1)
+    const release = host.reserve ? host.reserve(request) : following.take(tenant, 1)
     return (
       release ??
       new SessionRefusal('rate_limited', 'too many document subscriptions: close unused documents', { retryAfterMs })
