@@ -35,7 +35,7 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
     tolerates: ['revived', 'revived-by-repetition'],
   },
   'changed-seed-doubles-a-restored-record': {
-    features: ['changedSeed', 'seed', 'removal'],
+    features: ['changedSeed', 'seed', 'removal', 'records'],
     tolerates: ['doubled-after-removal'],
   },
   'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },

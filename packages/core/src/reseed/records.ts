@@ -102,6 +102,12 @@ export function compareTrees({ own, edited, stored }: Versions<Tree>, grafting: 
   const itemsOf = (tree: Tree): Item[] =>
     nodesOf(tree).flatMap(({ id }) => (isSeeded(id) || !own.has(id) ? itemOf(id, contentOf(tree, id)) : []))
   for (const [a, b] of match(itemsOf(own), itemsOf(stored), (id) => !!edited?.has(id))) names.pair(a.id, b.id)
+  // A deleted node is restored instead of copied, or undoing its deletion would show it twice.
+  const missing = itemsOf(own).filter(({ id }) => !stored.has(names.rename(id)))
+  const deleted = [...stored[$.shape].all()].flatMap(({ id, shows }) =>
+    !shows && isSeeded(id) ? itemOf(id, stored[$.childAt](id) as Target | undefined) : [],
+  )
+  for (const [a, b] of match(missing, deleted, () => false)) names.pair(a.id, b.id)
   grafting.isUnrelated &&=
     nodesOf(stored).some(({ id }) => isSeeded(id)) && !nodesOf(own).some(({ id }) => stored.has(names.rename(id)))
   const grafts = new Map<TreeNode | undefined, Graft>()

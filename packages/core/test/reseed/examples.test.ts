@@ -84,6 +84,12 @@ describe('nodes', () => {
     expect(outline?.join('; ')).toBe(expected)
   })
 
+  test('an edit restores a deleted page instead of copying it', () => {
+    const { merged, stored } = reseeded(schema, [pages('Work', 'Home'), remove], [pages('Home', 'Work'), child(1)])
+    expect(merged.root.pages.deleted()).toEqual([])
+    expect(merged.root.pages.children(stored.root.pages.deleted()[0]?.id).map(({ name }) => name.value)).toEqual(['x'])
+  })
+
   test('an edge joins the same nodes', () => {
     const tasks =
       (...names: string[]) =>
