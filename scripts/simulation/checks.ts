@@ -4,7 +4,7 @@ import { checkFiles } from './files.ts'
 import type { Feature } from './history.ts'
 import { judge, Violation } from './oracle/judge.ts'
 import { scheduler } from './runtime/scheduler.ts'
-import { difference, linesOf, ROUND_MS, settle } from './settle.ts'
+import { difference, isIdle, linesOf, ROUND_MS, settle } from './settle.ts'
 import { expectedLists } from './world/lists.ts'
 import type { Page } from './world/page.ts'
 import { MIGRATED } from './world/schema.ts'
@@ -17,7 +17,7 @@ export async function check(world: World, tolerated: readonly string[]): Promise
   judge(world.ledger, world.placesOf(witness.doc.root), tolerated)
   checkMigration(world, witness)
   if (world.features.has('lists')) await checkLists(world)
-  for (const checkAccess of [checkFiles, checkSecrecy]) {
+  for (const checkAccess of [checkFiles, checkGrants, checkSecrecy]) {
     await checkAccess(world, witness).catch((error: unknown) => {
       if (!(error instanceof Violation && tolerated.includes(error.kind))) throw error
     })
@@ -53,16 +53,27 @@ async function checkLists({ pages, server }: World): Promise<void> {
   }
 }
 
+/** A document that is created anew inherits no grants. In a tenant with rules, its creator owns it. */
+async function checkGrants({ server, operator, features }: World): Promise<void> {
+  if (server.auditor.anew === undefined) return
+  const { creator, grantedSince } = server.auditor.anew
+  const isExpected = (user: string) => grantedSince.has(user) || (features.has('rules') && user === creator)
+  const others = (await operator.grantees()).filter((user) => !isExpected(user))
+  if (others.length > 0) throw new Violation('unauthorized', `the new document grants roles to ${others}`)
+}
+
 async function checkSecrecy(world: World): Promise<void> {
   if (world.features.has('encryption')) {
     if (world.server.hasSeenMark) throw new Violation('leaked', 'the server has seen plain text')
     return
   }
-  // The grants were lost with the earlier document, and one without grants is open to the whole tenant.
-  if (world.server.auditor.isCreatedAnew) return
+  // Without rules, a document that has never had a grant is open to the whole tenant.
+  const isOpen = world.server.auditor.anew?.grantedSince.size === 0 && !world.features.has('rules')
   const outsider = await world.open(world.createDevice(OUTSIDER))
   await scheduler.pass(ROUND_MS)
-  if (/mark\d/.test(JSON.stringify(outsider.doc))) throw new Violation('leaked', 'an outsider reads the document')
+  if (isOpen && !isIdle(outsider)) throw new Violation('refused', 'an outsider cannot open a document without grants')
+  if (!isOpen && /mark\d/.test(JSON.stringify(outsider.doc)))
+    throw new Violation('leaked', 'an outsider reads the document')
   outsider.crash()
 }
 

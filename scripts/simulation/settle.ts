@@ -88,7 +88,7 @@ async function converge(world: World, witness: Page): Promise<void> {
 
 /** Creating a document makes an owner, but bringing it back does not. */
 function checkOwners({ features, pages, operator, server }: World): void {
-  if (features.has('jointCreation') || server.auditor.isCreatedAnew) return
+  if (features.has('jointCreation') || server.auditor.anew) return
   for (const { doc, device } of pages) {
     const { known, connection } = doc.status
     if (

@@ -6,25 +6,28 @@ import type { Ledger } from '../oracle/ledger.ts'
 import { type Mark, marksIn } from '../oracle/place.ts'
 import { DOCUMENT } from './schema.ts'
 
+const userIn = (attributes: string) => /"subject":"user:(\w+)"/.exec(attributes)?.[1]
+
 export class Auditor {
   /** The users who may not write, according to an answer of the server. */
   readonly barred = new Set<string>()
   /** The user who first stored each mark. */
   readonly senders = new Map<Mark, string | undefined>()
-  /** Whether a device without a copy has created the document anew, after the server had lost it. */
-  isCreatedAnew = false
-  readonly #incarnations = new Set<string>()
+  /** Set if a device without a copy has created the document anew, after the server had lost it. */
+  anew: { readonly creator: string; readonly grantedSince: Set<string> } | undefined
+  readonly #incarnations = new Map<string, Auditor['anew']>()
   #intruder: string | undefined
 
   committed({ key, kind, incarnation, entries }: Commit): void {
     if (key.id !== DOCUMENT) return
     if (kind === 'begin') {
       const isNew = this.#incarnations.size > 0 && !this.#incarnations.has(incarnation)
-      this.isCreatedAnew = isNew && entries.some(({ attributes }) => attributes.includes('"subject":"user:'))
-      this.#incarnations.add(incarnation)
+      const creator = entries.map(({ attributes }) => userIn(attributes)).find(Boolean)
+      this.anew = isNew && creator ? { creator, grantedSince: new Set() } : this.#incarnations.get(incarnation)
+      this.#incarnations.set(incarnation, this.anew)
     }
     for (const { change, attributes } of entries) {
-      const user = /"subject":"user:(\w+)"/.exec(attributes)?.[1]
+      const user = userIn(attributes)
       if (user !== undefined && this.barred.has(user)) this.#intruder ??= user
       for (const mark of marksIn(Buffer.from(change).toString('latin1'))) {
         // A snapshot brings back the changes of all authors.

@@ -55,6 +55,14 @@ export class Operator {
     if (!(await this.#setGrant(user, role)) && this.#features.has('rules')) await this.setRule(user, 'writer')
   }
 
+  /** Returns the users to whom the document grants a role. */
+  async grantees(): Promise<string[]> {
+    const { grants = [] }: { grants?: { who: string }[] } = JSON.parse(
+      (await this.#call('GET', `${PATH}/access`)) ?? '{}',
+    )
+    return grants.map(({ who }) => who.replace('user:', ''))
+  }
+
   async setRule(user: string, role: Role): Promise<void> {
     await this.#server.call('PUT', 'access/rules', { body: { documents: DOCUMENT, who: `user:${user}`, role } })
   }
@@ -103,7 +111,9 @@ export class Operator {
   }
 
   async #setGrant(user: string, role: Role | undefined): Promise<boolean> {
-    return (await this.#call(role ? 'PUT' : 'DELETE', `${PATH}/access/user:${user}`, role && { role })) !== undefined
+    const answer = await this.#call(role ? 'PUT' : 'DELETE', `${PATH}/access/user:${user}`, role && { role })
+    if (role && answer !== undefined) this.#server.auditor.anew?.grantedSince.add(user)
+    return answer !== undefined
   }
 
   /** Returns undefined if the document is missing or damaged, in a history that allows for that. */
