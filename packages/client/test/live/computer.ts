@@ -152,8 +152,12 @@ function platformOf(life: AbortSignal): Partial<ClientOptions> {
     for (const end of ends) end()
   })
   const setTimer: Host['setTimer'] = (ms, run) => {
-    const timer = setTimeout(() => life.aborted || run(), ms).unref()
-    return () => clearTimeout(timer)
+    const timer = setTimeout(run, ms).unref()
+    const cancel = () => clearTimeout(timer)
+    // A pending timer would keep the whole page in memory.
+    if (life.aborted) cancel()
+    ends.add(cancel)
+    return cancel
   }
   return {
     host: { nowMs: Date.now, random: Math.random, setTimer },
