@@ -52,12 +52,12 @@ export class WriteBehind<S extends FieldSpecs> implements DeferredWrites {
   /** Handles the newest pending change: either sends it before its commit, or commits it first. */
   write(change: LocalChange): void {
     const { copy, log } = this.#options
-    const isKept = this.#interim.put(change) && this.#keepUpdates()
+    const isKept = this.#interim.put(change) && this.#interim.updates.keep()
     const isNext = copy.state.pending.at(-2)?.state !== 'made' && change.actor === copy.state.actor.id
     if (isKept && isNext && this.#joinBurst()) this.#sendAhead(change)
     else void log.write()
     // Save the updates in a microtask too: a listener's edit arrives here before the update that triggered it.
-    queueMicrotask(() => this.#keepUpdates() || log.write())
+    queueMicrotask(() => this.#interim.updates.keep() || log.write())
   }
 
   /** Commits the edits that were sent before being stored, then marks the actor as reusable again. */
@@ -83,7 +83,7 @@ export class WriteBehind<S extends FieldSpecs> implements DeferredWrites {
     const { doc, actor, pending } = copy.state
     const suffix = this.#suffix
     this.endBurst()
-    this.#keepUpdates()
+    this.#interim.updates.keep()
     // Skip edits while a replacement state is being written, or the next page would find both old and new edits.
     if (copy.logged !== copy.state) return
     for (const change of [...this.ahead, ...unwritten(pending)]) this.#interim.put(change)
@@ -92,10 +92,6 @@ export class WriteBehind<S extends FieldSpecs> implements DeferredWrites {
     } catch {
       // If `localStorage` is full, the next page takes a new actor.
     }
-  }
-
-  #keepUpdates(): boolean {
-    return this.#interim.updates.keep()
   }
 
   #sendAhead(change: LocalChange): void {
@@ -128,7 +124,9 @@ export class WriteBehind<S extends FieldSpecs> implements DeferredWrites {
     this.#cancelPeriod = host.setTimer(limits.markDelayMs, () => {
       if (this.#entries === 0) return this.endBurst()
       this.#beginPeriod()
-      if (this.#burst) void this.#options.log.write()
+      // Saving the acknowledgements with the edits spares them a round of their own.
+      if (this.ahead.size > 0) void this.#options.log.save()
+      else if (this.#burst) void this.#options.log.write()
     })
   }
 

@@ -18,6 +18,7 @@ let ben: ListDoc
 
 afterEach(async () => {
   computer.crash()
+  vi.useRealTimers()
   await line.close()
   vi.unstubAllGlobals()
 })
@@ -182,6 +183,16 @@ it('keeps one actor over many visits, whether or not they end during a burst', a
   }
   await shows(ben, `${visits - 1}`)
   expect(openSnapshot(ben.snapshot()).version.size).toBe(2)
+})
+
+it('stores the acknowledgements of a burst in the same round as its edits', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  const { doc } = await startBurst(1_000)
+  await vi.advanceTimersByTimeAsync(1_500)
+  push(doc, 'a')
+  await until(() => doc.status.pending === 0)
+  await vi.advanceTimersByTimeAsync(500)
+  await until(async () => (await record()).stored > 0)
 })
 
 it('commits a large update at once', async () => {
