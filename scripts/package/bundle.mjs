@@ -9,23 +9,67 @@
 import { join } from 'node:path'
 import { build } from 'rolldown'
 import { root } from './packages.mjs'
+import { startChunks } from './start-chunks.mjs'
 
 /** What the command starts with, and what `joinery/cli` exports. */
 const ENTRIES = ['main.ts', 'index.ts'].map((file) => join(root, 'packages/cli/src', file))
 
-/** The server looks for this file beside its own code. */
-const WORKER = join(root, 'packages/server/src/compaction/compaction-worker.ts')
+/** The server looks for these files beside its own code. A thread shares no modules, so each is bundled by itself. */
+const WORKERS = ['packages/server/src/compaction/compaction-worker.ts'].map((file) => join(root, file))
+
+/** To import a CommonJS package, Node scans its source for exports, which can cost more than running it. */
+const REQUIRED = new Set(['commander', 'pino', 'prom-client', 'ws'])
+const WRAPPER = '\0required:'
+
+/** @type {import('rolldown').Plugin} */
+const dependenciesOutside = {
+  name: 'dependencies-outside',
+  resolveId: {
+    filter: { id: { include: /^[^./]/, exclude: [/^@joinery\//, /^.?rolldown\//] } },
+    handler: (id, importer) =>
+      REQUIRED.has(id) && !importer?.startsWith(WRAPPER) ? WRAPPER + id : { id, external: true },
+  },
+  load: {
+    filter: { id: /required:/ },
+    handler: (id) => `module.exports = require('${id.slice(WRAPPER.length)}')`,
+  },
+}
+
+/** @param {string[]} input @param {import('rolldown').OutputOptions} output written only if it has a `dir` */
+function bundle(input, output) {
+  return build({
+    input,
+    write: output.dir !== undefined,
+    preserveEntrySignatures: 'allow-extension',
+    platform: 'node',
+    resolve: { conditionNames: ['@joinery/source', 'node', 'default'] },
+    plugins: [dependenciesOutside],
+    transform: { target: 'node20.19' },
+    output: {
+      format: 'esm',
+      comments: false,
+      // V8 keeps the source in memory, with two bytes per character if any character needs them. Functions and classes
+      // keep their names for stack traces.
+      minify: { compress: false, mangle: { keepNames: true }, codegen: { asciiOnly: true } },
+      // With --enable-source-maps, stack traces name the files of the repository. Their text is in the maps of the
+      // other packages.
+      sourcemap: true,
+      sourcemapExcludeSources: true,
+      ...output,
+    },
+  })
+}
 
 /** @param {string} dir beside `package.json` and `templates` of the command */
 export async function bundleCommand(dir) {
-  await build({
-    input: [...ENTRIES, WORKER],
-    platform: 'node',
-    resolve: { conditionNames: ['@joinery/source', 'node', 'default'] },
-    external: (id) => /^[^./\0]/.test(id) && !id.startsWith('@joinery/'),
-    transform: { target: 'node20.19' },
-    // With --enable-source-maps, stack traces name the files of the repository. Their text is in the maps of the other
-    // packages.
-    output: { dir, format: 'esm', comments: false, sourcemap: true, sourcemapExcludeSources: true },
+  const { output } = await bundle(ENTRIES, { minify: false, sourcemap: false })
+  const names = startChunks(output.filter((file) => file.type === 'chunk'))
+  await bundle(ENTRIES, {
+    dir,
+    codeSplitting: {
+      includeDependenciesRecursively: false,
+      groups: [{ debugName: 'start', name: (id) => names.get(id) }],
+    },
   })
+  for (const worker of WORKERS) await bundle([worker], { dir, codeSplitting: false })
 }

@@ -9,14 +9,43 @@ function sourcesOf(chunk: string): readonly string[] {
   return read(chunk).includes('sourceMappingURL=') ? JSON.parse(read(`${chunk}.map`)).sources : []
 }
 
-test('`joinery serve` loads nothing of node replication', () => {
-  const chunks = readdirSync(dist).filter((file) => file.endsWith('.js'))
-  const isServe = (chunk: string) => sourcesOf(chunk).some((source) => source.endsWith('cli/src/serve.ts'))
-  const loaded = new Set(['main.js', ...chunks.filter(isServe)])
-  for (const chunk of loaded) {
-    for (const [, imported] of read(chunk).matchAll(/^import .*"\.\/(.+)";$/gm)) loaded.add(imported as string)
+const chunks = readdirSync(dist).filter((file) => file.endsWith('.js'))
+
+/** The chunks and packages that a chunk imports statically. */
+function importsOf(chunk: string): string[] {
+  const found = read(chunk).matchAll(/(?:^|;)import\s*(?:[\w$*,{} ]+from\s*)?"(?:\.\/)?([^"]+)"/gm)
+  return Array.from(found, ([, name]) => name as string)
+}
+
+function loadedWith(first: readonly string[]) {
+  const loaded = new Set(first)
+  for (const name of loaded) if (chunks.includes(name)) for (const next of importsOf(name)) loaded.add(next)
+  return {
+    files: [...loaded].filter((name) => chunks.includes(name)),
+    packages: [...loaded].filter((name) => !chunks.includes(name) && !name.startsWith('node:')),
   }
-  const sources = [...loaded].flatMap(sourcesOf)
+}
+
+const isServe = (chunk: string) => sourcesOf(chunk).some((source) => source.endsWith('cli/src/serve.ts'))
+const serve = loadedWith(['main.js', ...chunks.filter(isServe)])
+
+test('`joinery serve` starts without node replication and the HTTP API', () => {
+  const sources = serve.files.flatMap(sourcesOf)
   expect(sources).toContainEqual(expect.stringContaining('server/src/documents/commit.ts'))
-  expect(sources.filter((source) => /sync\/src\/replication|node\/src\/placement/.test(source))).toEqual([])
+  const unwanted = /sync\/src\/replication|node\/src\/placement|server\/src\/http\/(routes|schemas)/
+  expect(sources.filter((source) => unwanted.test(source))).toEqual([])
+  expect(serve.packages).toEqual(['hono/utils/mime'])
+})
+
+test('`joinery serve` starts from few files, with one byte per character', () => {
+  expect(serve.files.length).toBeLessThanOrEqual(25)
+  expect(serve.files.filter((file) => /\P{ASCII}/u.test(read(file)))).toEqual([])
+})
+
+test('the compaction thread loads one file', () => {
+  expect(loadedWith(['compaction-worker.js']).files).toHaveLength(1)
+})
+
+test('no files import each other, which could run a module before its dependencies', () => {
+  expect(serve.files.filter((file) => loadedWith(importsOf(file)).files.includes(file))).toEqual([])
 })

@@ -8,7 +8,7 @@ import { ConditionError, HttpError, type Refusal } from './errors.ts'
 import { type CrossOriginOptions, crossOrigin, headersGuard, hostGuard, securityHeaders, writeGuard } from './guard.ts'
 import { type JournalOptions, journal } from './journal.ts'
 import type { HttpLimits } from './limits.ts'
-import { loadGate } from './load.ts'
+import { type LoadGate, loadGate } from './load.ts'
 import { belowMount } from './mount.ts'
 import { problemOf } from './problem.ts'
 import type { Site } from './site.ts'
@@ -25,6 +25,8 @@ export interface HostAppOptions extends JournalOptions, CrossOriginOptions {
   readonly site?: Site | undefined
   /** API path patterns. Matching requests count against the load limits, and shutdown waits for them. */
   readonly gated: readonly string[]
+  /** @internal Counts the requests. For a server that needs its `Load` before it creates the app. */
+  readonly gate?: LoadGate
   /** Whether the resource at a path has an `ETag` and so supports conditional requests. Defaults to false. */
   readonly isTagged?: (path: string) => boolean
   /** Converts any thrown value to an error response. The cause of an unexpected error is only logged. */
@@ -48,7 +50,7 @@ export function guardApp<App extends RoutedApp>(
   pages?: MiddlewareHandler<HttpEnv>,
 ): GuardedApp<App> {
   const { limits, keys, loopbackOnly, gated, cookies = false } = options
-  const { load, middleware: gate } = loadGate(limits)
+  const { load, middleware: gate } = options.gate ?? loadGate(limits)
   app.onError((error, c) => refuse(c, error, options))
   app.use(journal(options))
   app.use(letGoOfUnsent)

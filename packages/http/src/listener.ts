@@ -1,8 +1,8 @@
 /** Wraps the application in Node's HTTP server: timeouts, TLS, and responses to malformed requests. */
-import { createServer as createHttpServer, type IncomingMessage, type Server } from 'node:http'
+import { createServer as createHttpServer, type IncomingMessage, type RequestListener, type Server } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import type { Socket } from 'node:net'
-import { getRequestListener } from '@hono/node-server'
+import { adapterOptions, type FetchCallback } from './adapter-options.ts'
 import { HttpError } from './errors.ts'
 import type { HttpLimits } from './limits.ts'
 import { Pending } from './pending.ts'
@@ -16,8 +16,6 @@ export interface TlsIdentity {
   /** The private key of the server's certificate. */
   readonly key: string | Uint8Array
 }
-
-type FetchCallback = Parameters<typeof getRequestListener>[0]
 
 export interface ListenerOptions {
   readonly fetch: FetchCallback
@@ -37,23 +35,6 @@ const LINGER_MS = 1000
 /** How often Node looks for connections that exceeded a timeout. */
 const TIMEOUT_CHECK_MS = 1000
 
-interface RequestListenerOptions {
-  readonly newRequestId: () => string
-  /** Prevents Hono from replacing the global `Request` and `Response` classes with its faster versions. */
-  readonly keepGlobals?: boolean
-}
-
-/** Adapts a fetch handler to a request listener for Node's HTTP server. */
-export function requestListener(
-  fetch: FetchCallback,
-  { newRequestId, keepGlobals = false }: RequestListenerOptions,
-): ReturnType<typeof getRequestListener> {
-  return getRequestListener(fetch, {
-    overrideGlobalObjects: !keepGlobals,
-    errorHandler: (error) => problemResponse(new HttpError('BODY_INVALID', (error as Error).message), newRequestId()),
-  })
-}
-
 export function createListener({ fetch, limits, tls, newRequestId }: ListenerOptions): Listener {
   const serverOptions = {
     maxHeaderSize: limits.headersBytesMax,
@@ -68,8 +49,8 @@ export function createListener({ fetch, limits, tls, newRequestId }: ListenerOpt
     shouldUpgradeCallback: ({ headers }: IncomingMessage) => headers.upgrade?.toLowerCase() === 'websocket',
     connectionsCheckingInterval: TIMEOUT_CHECK_MS,
   }
-  const listener = requestListener(fetch, { newRequestId })
-  const server = tls === undefined ? createHttpServer(serverOptions, listener) : secure(serverOptions, tls, listener)
+  const server = tls === undefined ? createHttpServer(serverOptions) : secure(serverOptions, tls)
+  answerRequests(server, fetch, newRequestId)
   server.maxConnections = limits.connectionsMax
   // Node silently drops excess headers. Accept one extra so that the application can detect and reject the request.
   server.maxHeadersCount = limits.headersMax + 1
@@ -85,6 +66,21 @@ export function createListener({ fetch, limits, tls, newRequestId }: ListenerOpt
     setTimeout(() => socket.destroy(), LINGER_MS).unref()
   })
   return Object.assign(server, { answered: trackAnswers(server) })
+}
+
+/** Loads the adapter at the first request. It brings in Node's `fetch` and HTTP/2, which WebSockets do not need. */
+function answerRequests(server: Server, fetch: FetchCallback, newRequestId: () => string): void {
+  let listener: RequestListener | undefined
+  server.on('request', async (request, response) => {
+    try {
+      listener ??= (await import('@hono/node-server')).getRequestListener(fetch, adapterOptions({ newRequestId }))
+    } catch (error) {
+      response.destroy()
+      server.emit('error', error)
+    }
+    // The adapter would never notice a caller that left while it was loading.
+    if (!response.destroyed) listener?.(request, response)
+  })
 }
 
 /** Minimum interval between sweeps for idle connections. */
@@ -109,11 +105,11 @@ function trackAnswers(server: Server): () => Promise<void> {
   return () => answers.none()
 }
 
-function secure(options: object, { cert, key }: TlsIdentity, listener: ReturnType<typeof getRequestListener>): Server {
+function secure(options: object, { cert, key }: TlsIdentity): Server {
   const pem = (bytes: string | Uint8Array): string | Buffer => (typeof bytes === 'string' ? bytes : Buffer.from(bytes))
   const identity = { cert: pem(cert), key: pem(key), minVersion: 'TLSv1.3' as const }
   try {
-    return createHttpsServer({ ...options, ...identity }, listener)
+    return createHttpsServer({ ...options, ...identity })
   } catch (cause) {
     throw new StartError(
       'START_TLS_INVALID',
@@ -133,11 +129,6 @@ function refusalOf(error: NodeJS.ErrnoException, headersBytesMax: number): HttpE
     return new HttpError('REQUEST_TIMEOUT', 'the request did not arrive in time', { cause: error })
   }
   return new HttpError('BODY_INVALID', 'the request is not valid HTTP/1.1', { cause: error })
-}
-
-function problemResponse(error: HttpError, requestId: string): Response {
-  const headers = { 'Content-Type': 'application/problem+json', 'X-Request-ID': requestId }
-  return new Response(JSON.stringify(problemOf(error, requestId)), { status: error.status, headers })
 }
 
 /** Builds a raw HTTP response, because Node provides no response object after a parser error. */

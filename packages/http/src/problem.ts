@@ -23,3 +23,9 @@ export function problemOf(error: Refusal, requestId: string): Problem {
   // Spread twice so that the standard fields come first and cannot be overridden by extra ones.
   return { ...standard, ...error.extra, ...standard }
 }
+
+/** The response to an error that occurs outside the app. */
+export function problemResponse(error: Refusal, requestId: string): Response {
+  const headers = { 'Content-Type': 'application/problem+json', 'X-Request-ID': requestId }
+  return new Response(JSON.stringify(problemOf(error, requestId)), { status: error.status, headers })
+}

@@ -17,7 +17,6 @@ import type { Identities, KeyLogs } from './features/encryption/types.ts'
 import { filesFeature } from './features/files/feature.ts'
 import type { FileOptions } from './features/files/service.ts'
 import type { DocumentFiles } from './features/files/types.ts'
-import { formatsFeature } from './features/formats/feature.ts'
 import { historyFeature } from './features/history/feature.ts'
 import type { KeptHistory } from './features/history/open-history.ts'
 import type { DocumentHistory } from './features/history/types.ts'
@@ -106,7 +105,6 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
   sharingFeature,
   encryptionFeature,
   filesFeature,
-  formatsFeature,
   webhooksFeature,
   quotasFeature,
   earlyRelayFeature,

@@ -7,15 +7,16 @@ import { boundedLog } from '@joinery/http'
 import { memoryStore } from '@joinery/storage/memory'
 import { build } from 'esbuild'
 import { pino } from 'pino'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import * as z from 'zod'
 import { createService } from '../src/api/service.ts'
 import { openContent } from '../src/content/open-content.ts'
 import { loadConverters } from '../src/content/rich-text/load.ts'
 import type { Feature } from '../src/feature.ts'
-import { createAppWith } from '../src/http/app.ts'
+import { createApi } from '../src/http/api.ts'
+import { type AppParts, createAppWith } from '../src/http/app.ts'
 import { describedHost } from '../src/http/described-host.ts'
-import { addEndpoint } from '../src/http/endpoint.ts'
+import { addEndpoint, type Endpoints } from '../src/http/endpoint.ts'
 import { noQuery } from '../src/http/schemas/requests.ts'
 import { openKeyRing } from '../src/keys.ts'
 import { defaultServerLimits as limits } from '../src/limits.ts'
@@ -28,20 +29,20 @@ const activityFeature: TestFeature = {
     const activity: string[] = []
     return { api: { activity }, afterCommit: ({ key, version }) => activity.push(`${key.id}@${version}`) }
   },
-  http: ({ activity }) => ({
-    routes: (to) =>
-      addEndpoint(to, {
-        method: 'get',
-        path: '/v1/activity',
-        operationId: 'getActivity',
-        summary: 'List commits',
-        description: 'Oldest first.',
-        query: noQuery,
-        answers: { 200: { description: 'The commits.', schema: z.object({ activity: z.array(z.string()) }) } },
-        refusals: [],
-        handle: async () => ({ status: 200, body: { activity } }),
-      }),
-  }),
+}
+
+function addActivityRoute(to: Endpoints, activity: readonly string[] | undefined): void {
+  addEndpoint(to, {
+    method: 'get',
+    path: '/v1/activity',
+    operationId: 'getActivity',
+    summary: 'List commits',
+    description: 'Oldest first.',
+    query: noQuery,
+    answers: { 200: { description: 'The commits.', schema: z.object({ activity: z.array(z.string()) }) } },
+    refusals: [],
+    handle: async () => ({ status: 200, body: { activity } }),
+  })
 }
 
 async function serverWith(...features: readonly TestFeature[]) {
@@ -56,15 +57,18 @@ async function serverWith(...features: readonly TestFeature[]) {
   onTestFinished(() => service.drain())
   const keys = await openKeyRing({ store, random, now })
   const log = boundedLog({ logger: pino({ level: 'silent' }), now, limits })
+  const loadApi = vi.fn(async (parts: AppParts) =>
+    createApi(parts, { host: describedHost('1'), routes: (to) => addActivityRoute(to, service.activity) }),
+  )
   const app = createAppWith(
     { service, keys, log, metrics, random, now, limits, allowOrigins: [], loopbackOnly: false, tls: false },
-    { host: describedHost('1'), hooks: features.flatMap((feature) => feature.http?.(service) ?? []) },
+    { loadApi, hooks: features.flatMap((feature) => feature.http?.(service) ?? []) },
   )
   const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone', 'Content-Type': 'application/json' }
   const call = async (path: string, init?: RequestInit) =>
     app.fetch(new Request(`http://localhost${path}`, { headers, ...init }))
   const put = (id: string) => call(`/v1/docs/${id}`, { method: 'PUT', body: '{"type":"lww","value":1}' })
-  return { call, put, metrics, warnings }
+  return { call, put, metrics, warnings, log, loadApi }
 }
 
 test('a feature sees commits, and serves a route that is described and measured', async () => {
@@ -74,6 +78,21 @@ test('a feature sees commits, and serves a route that is described and measured'
   expect(await (await call('/v1/activity')).json()).toEqual({ activity: ['plan@1', 'notes@1'] })
   expect(await (await call('/openapi.json')).text()).toContain('getActivity')
   expect(await metrics.text()).toContain('route="/v1/activity"')
+})
+
+test('the first requests load the API once', async () => {
+  const { put, loadApi } = await serverWith()
+  expect(loadApi).not.toHaveBeenCalled()
+  expect(await Promise.all([put('plan'), put('notes')])).toMatchObject([{ status: 201 }, { status: 201 }])
+  expect(loadApi).toHaveBeenCalledOnce()
+})
+
+test('an API that cannot be loaded fails the health check, and the cause is logged', async () => {
+  const { call, log, loadApi } = await serverWith()
+  const [cause, failed] = [new Error('no such module'), vi.spyOn(log, 'failed')]
+  loadApi.mockRejectedValue(cause)
+  expect(await (await call('/healthz')).json()).toMatchObject({ status: 500, code: 'INTERNAL' })
+  expect(failed).toHaveBeenCalledWith(cause, expect.anything(), expect.stringContaining('restart'))
 })
 
 test('a hook that throws after a commit fails neither the write nor the other hooks', async () => {
@@ -97,7 +116,10 @@ test('a feature can refuse a write that an earlier one has allowed asynchronousl
 
 test('a server without features bundles without their code', async () => {
   const resolveDir = fileURLToPath(new URL('../src', import.meta.url))
-  const stdin = { contents: "export * from './api/service.ts'; export * from './http/app.ts'", resolveDir }
+  const stdin = {
+    contents: "export * from './api/service.ts'; export * from './http/app.ts'; export * from './http/api.ts'",
+    resolveDir,
+  }
   const { metafile } = await build({
     stdin,
     bundle: true,

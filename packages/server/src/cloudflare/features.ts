@@ -13,25 +13,8 @@ import { sharingFeature } from '../features/sharing/feature.ts'
 import { signallingFeature } from '../features/signalling/feature.ts'
 import { webhooksFeature } from '../features/webhooks/feature.ts'
 import { recoveryFeature } from '../recovery/feature.ts'
-import { absentRoute } from './responses.ts'
 
 type ObjectFeature = Feature<DocumentServiceOptions, Partial<DocumentService>>
-
-const refuse = (detail: string) => (): never => {
-  throw absentRoute(detail)
-}
-
-/** Explains the routes that `joinery serve` has and this object lacks. */
-const absentRoutes: ObjectFeature = {
-  attach: () => undefined,
-  http: ({ files }) => ({
-    routes({ app }) {
-      const paths = ['/v1/docs/:id/geojson', '/v1/docs/:id/jsonld']
-      app.on('GET', paths, refuse('GeoJSON and JSON-LD over HTTP are not available on Cloudflare: use a client'))
-      if (!files) app.all('/v1/docs/:id/files/*', refuse('files are disabled: pass an R2 bucket as `files`'))
-    },
-  }),
-}
 
 /** The early relay is absent, because Cloudflare holds back all output until writes are durable. */
 export const objectFeatures: readonly ObjectFeature[] = [
@@ -46,5 +29,4 @@ export const objectFeatures: readonly ObjectFeature[] = [
   signallingFeature,
   deliveryFeature,
   bodySizeFeature,
-  absentRoutes,
 ]

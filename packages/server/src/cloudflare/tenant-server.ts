@@ -21,11 +21,11 @@ import { Resources } from '../resources.ts'
 import { collectFiles, purgeReceipts, type StartedBackend, startBackend } from '../start-backend.ts'
 import { absentMarkup } from './absent-markup.ts'
 import { keysRequired, tenantAccess } from './access.ts'
-import { objectHost } from './app-host.ts'
 import { cleanUpPeriodMs, whenDue } from './clean-up.ts'
 import { fetchCourier } from './courier.ts'
 import { objectFeatures } from './features.ts'
 import { documentBytesMax, objectLimits } from './limit-overrides.ts'
+import { objectApi } from './object-api.ts'
 import type { SyncObjectOptions } from './options.ts'
 import { mountPathOf } from './route.ts'
 import { closableScheduler } from './scheduler.ts'
@@ -124,7 +124,10 @@ function appOf(parts: TenantParts, backend: StartedBackend): App {
   const access = tenantAccess(accessOf(parts, backend, { limits, log }), { tenant, adminKey, onAdmitted })
   const network = { allowOrigins, loopbackOnly: false, tls: false, mountPath: mountPathOf(tenant) }
   const hooks = objectFeatures.flatMap((feature) => feature.http?.(service) ?? [])
-  return createAppWith({ service, keys, access, limits, log, random, now, ...network }, { host: objectHost, hooks })
+  return createAppWith(
+    { service, keys, access, limits, log, random, now, ...network },
+    { hooks, loadApi: async (shared) => objectApi(shared, service) },
+  )
 }
 
 async function drain({ load, sessions, links }: App, { service }: StartedBackend): Promise<void> {

@@ -9,8 +9,7 @@ import type { ResolvedOptions } from '../http/context.ts'
 import { type Endpoints, readBody } from '../http/endpoint.ts'
 import type { PeerNetwork } from '../peers/network.ts'
 import type { LoadRecorder } from './load-recorder.ts'
-
-export const CONSOLE_PATH = '/console'
+import { CONSOLE_PATH } from './path.ts'
 
 /** The console's dependencies. A server without them has no console. */
 export interface ServerConsole {

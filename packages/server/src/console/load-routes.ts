@@ -3,8 +3,9 @@ import { EVENT_STREAM_HEADERS, eventStream } from '@joinery/http'
 import { documentTypes } from '@joinery/sync'
 import * as z from 'zod'
 import type { ServersAnswer, ViewerAnswer } from './answers.ts'
-import { addConsoleEndpoint, admitted, CONSOLE_PATH, type ConsoleEndpoints } from './endpoint.ts'
+import { addConsoleEndpoint, admitted, type ConsoleEndpoints } from './endpoint.ts'
 import { wholeNumber } from './parameters.ts'
+import { CONSOLE_PATH } from './path.ts'
 import type { ServerGroup } from './server-group.ts'
 
 export function addLoadRoutes(to: ConsoleEndpoints, group: ServerGroup): void {

@@ -1,7 +1,7 @@
 /** Loads the static pages that a server hosts: the application's site and the console. */
 import { readSite, type Site, type SiteOptions } from '@joinery/http'
 import type { ServerConsole } from './endpoint.ts'
-import { CONSOLE_PATH } from './endpoint.ts'
+import { CONSOLE_PATH } from './path.ts'
 
 export interface PagesOptions {
   readonly site?: SiteOptions | undefined

@@ -24,7 +24,6 @@ import {
   type ControlAnswer,
   type ControlRequest,
   END_OF_ARCHIVE,
-  parseRequest,
   type ReadRequest,
   scopeOf,
   type VerifyRequest,
@@ -70,6 +69,11 @@ export function serveControl(path: string, options: ControlOptions): Promise<Con
 
 type Context = ControlOptions & { readonly limits: ControlLimits; readonly admin: Inspection }
 type Output = ServerResponse | Socket
+
+/** Loads the schemas on demand, so that the server starts without zod. */
+async function parseRequest(json: unknown): Promise<ControlRequest> {
+  return (await import('./parse-request.ts')).parseRequest(json)
+}
 
 /** Parses a `POST /COMMAND` request, whose JSON body holds the arguments. */
 async function requestIn(request: IncomingMessage, bytesMax: number): Promise<ControlRequest> {

@@ -1,28 +1,10 @@
 /** The HTTP application: a fetch handler over the document service, for use in `createServer` or another server. */
-import {
-  addHealthRoutes,
-  bodyReader,
-  type GuardedApp,
-  type HostAppOptions,
-  type Load,
-  type RoutedApp,
-} from '@joinery/http'
+import { HttpError, type Load, type LoadGate, loadGate, problemResponse, type RoutedApp } from '@joinery/http'
 import { HttpLinks } from '@joinery/transport/http-link-server'
 import { accessByKey } from '../access/by-key.ts'
-import { asServerError } from '../as-server-error.ts'
-import { isTagged } from '../entity-tag.ts'
 import type { HttpOptions, ResolvedOptions } from './context.ts'
 import { CredentialWatch } from './credential-watch.ts'
-import type { AddedEndpoint, HttpHooks } from './endpoint.ts'
-import { readinessFailure } from './readiness.ts'
-import { addDocumentRoutes } from './routes/documents.ts'
-import { addEventRoutes } from './routes/events.ts'
-import { addLinkRoutes, LINK_PATH } from './routes/links.ts'
-import { addMigrationRoute } from './routes/migrations.ts'
-import { addOperationRoutes } from './routes/operations.ts'
-import { addRestoreRoute } from './routes/restore.ts'
-import { addRichTextRoute } from './routes/rich-text.ts'
-import { routeNames } from './routes/route-of.ts'
+import type { HttpHooks } from './endpoint.ts'
 import { liveSessions, type SessionEvents, type Sessions } from './sessions.ts'
 import { Streams } from './streams.ts'
 
@@ -41,79 +23,47 @@ export interface App {
   readonly links: HttpLinks<SessionEvents>
 }
 
-/** Request headers that this API uses in addition to the common ones. */
-const HEADERS = [
-  'Accept',
-  'Authorization',
-  'X-Tenant-ID',
-  'X-Node-ID',
-  'Idempotency-Key',
-  'Last-Event-ID',
-  'X-Sync-Link',
-  'X-Sync-Turn',
-  'Content-Range',
-  'Range',
-]
-
-/** The parts of the application that depend on the runtime. */
-export interface AppHost<Routed extends RoutedApp> {
-  create(options: HostAppOptions): GuardedApp<Routed>
-  /** Adds the routes outside the API. */
-  addRoutes(app: Routed, options: ResolvedOptions, endpoints: readonly AddedEndpoint[]): void
+/** The state that the HTTP API shares with the sync sessions. */
+export interface AppParts extends Omit<App, 'fetch' | 'load'> {
+  readonly options: ResolvedOptions
+  readonly hooks: readonly HttpHooks[]
+  readonly gate: LoadGate
 }
 
-export function createAppWith<Routed extends RoutedApp>(
-  given: HttpOptions,
-  { host, hooks }: { readonly host: AppHost<Routed>; readonly hooks: readonly HttpHooks[] },
-): App {
-  const { service, limits, keys, metrics, access = accessByKey(keys) } = given
+interface Composition {
+  readonly hooks: readonly HttpHooks[]
+  /** Called at the first request, because the API and its schemas are costly to load and build. */
+  readonly loadApi: (parts: AppParts) => Promise<App['fetch']>
+}
+
+export function createAppWith(given: HttpOptions, { hooks, loadApi }: Composition): App {
+  const { service, limits, keys, access = accessByKey(keys) } = given
   const options: ResolvedOptions = { ...given, access }
-  const required = (): boolean => !access.isOpen()
-  const { app, load, seal } = host.create({
-    ...options,
-    keys: { required },
-    cookies: access.cookies,
-    headers: HEADERS,
-    gated: ['/v1/*', ...hooks.flatMap(({ gated = [] }) => gated)],
-    isTagged,
-    explainsOrigin: (path) => path === LINK_PATH,
-    routeOf: (path) => ({ route: (nameOf as (path: string) => string)(path), isNoted: path.startsWith('/v1/') }),
-    onAnswer({ code, ...measure }) {
-      metrics?.request(measure)
-      if (code !== undefined) metrics?.refused('http', code)
-    },
-    asRefusal: (error) => hooks.map((each) => each.asRefusal?.(error)).find(Boolean) ?? asServerError(error),
-  })
+  const gate = loadGate(limits)
+  const { load } = gate
   const { live, signOuts } = service
   const grants = new CredentialWatch({ access, signOuts, nowMs: () => live.scheduler.nowMs() })
   const streams = new Streams()
   const sessions = liveSessions({ ...options, load, grants, hooks })
   const links = httpLinks(options, sessions)
-  const routesOfFeatures = hooks.flatMap((each) => each.start?.({ sessions, options }) ?? each.routes ?? [])
-  let nameOf: ((path: string) => string) | undefined
-  /** Building the routes and their schemas is costly, and sync sessions need neither. */
-  const addRoutes = (): ((path: string) => string) => {
-    const bodies = bodyReader(limits)
-    const endpoints = { app, added: [], options, hooks, sessions, errors: {}, load, grants, streams, bodies }
-    addDocumentRoutes(endpoints)
-    addOperationRoutes(endpoints)
-    addRichTextRoute(endpoints)
-    addRestoreRoute(endpoints)
-    addMigrationRoute(endpoints)
-    addEventRoutes(endpoints)
-    for (const add of routesOfFeatures) add(endpoints)
-    addLinkRoutes(endpoints, links)
-    addHealthRoutes(app, load, () => readinessFailure(options))
-    host.addRoutes(app, options, endpoints.added)
-    const names = routeNames(app.routes)
-    seal()
-    return names
-  }
-  const fetch: App['fetch'] = (...request) => {
-    nameOf ??= addRoutes()
-    return app.fetch(...request)
-  }
+  const fetch = onFirstRequest(() => loadApi({ options, hooks, gate, grants, streams, sessions, links }), options)
   return { fetch, load, grants, streams, sessions, links }
+}
+
+function onFirstRequest(load: () => Promise<App['fetch']>, { log, random }: HttpOptions): App['fetch'] {
+  let loading: Promise<App['fetch']> | undefined
+  let loaded: App['fetch'] | undefined
+  return async (...request) => {
+    try {
+      loading ??= load()
+      loaded ??= await loading
+    } catch (cause) {
+      const requestId = Buffer.from(random(12)).toString('base64url')
+      log.failed(cause, { requestId }, 'the HTTP API could not be loaded; restart the server')
+      return problemResponse(new HttpError('INTERNAL', 'the HTTP API could not be loaded'), requestId)
+    }
+    return loaded(...request)
+  }
 }
 
 function httpLinks(

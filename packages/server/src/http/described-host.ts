@@ -1,5 +1,5 @@
 import { addDescription, addFrontPage, addMetricsRoute, type HostApp, hostApp } from '@joinery/http'
-import type { AppHost } from './app.ts'
+import type { AppHost } from './api.ts'
 import { describe } from './describe.ts'
 
 /** Serves static files, `/openapi.json`, `/metrics` and the front page beside the API. */

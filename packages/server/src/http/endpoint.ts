@@ -93,14 +93,8 @@ export interface AddedEndpoint {
   readonly errors: Readonly<Record<string, ErrorEntry>>
 }
 
-/** Hooks through which a feature adds routes and takes part in request handling. */
+/** Hooks through which a feature takes part in request handling. */
 export interface HttpHooks extends SessionHooks {
-  /** Adds routes when the first request arrives. */
-  routes?(to: Endpoints): void
-  /** Like `routes`, for a feature that must work before any request. Runs at startup, and returns its `routes`. */
-  start?(server: Pick<Endpoints, 'sessions' | 'options'>): (to: Endpoints) => void
-  /** Paths outside `/v1` that, like the API, reject requests while the server is overloaded or stopping. */
-  readonly gated?: readonly string[]
   /** Runs after authentication, except for operators. Throws to refuse the request. */
   beforeRequest?(c: HttpContext, caller: Caller): void
   /** Runs once the body is read and validated. */

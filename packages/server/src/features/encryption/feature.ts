@@ -3,7 +3,6 @@ import type { Feature } from '../../feature.ts'
 import { checkIncoming, requirePlain } from './fields.ts'
 import { StoredIdentities } from './identities.ts'
 import { appendKey } from './key-log.ts'
-import { addIdentityRoutes, addKeyLogRoute } from './routes.ts'
 import type { Identities, KeyLogs } from './types.ts'
 
 export const encryptionFeature: Feature<unknown, { identities?: Identities; keyLogs?: KeyLogs }> = {
@@ -20,10 +19,4 @@ export const encryptionFeature: Feature<unknown, { identities?: Identities; keyL
       erasePerson: (tenant, who) => identities.erase(tenant, who),
     }
   },
-  http: ({ identities, keyLogs }) => ({
-    routes(to) {
-      if (identities !== undefined) addIdentityRoutes(to, identities)
-      if (keyLogs !== undefined) addKeyLogRoute(to, keyLogs)
-    },
-  }),
 }

@@ -2,8 +2,7 @@
 
 import { within } from '@joinery/http'
 import type { Feature } from '../../feature.ts'
-import { FileError, fileErrors, isDamagedFile } from './errors.ts'
-import { addFileRoutes } from './routes.ts'
+import { FileError, isDamagedFile } from './errors.ts'
 import { type FileOptions, fileService } from './service.ts'
 import type { DocumentFiles } from './types.ts'
 
@@ -18,7 +17,6 @@ export const filesFeature: Feature<{ files?: FileOptions | undefined }, { files?
   },
   http: ({ files }) =>
     files && {
-      routes: (to) => addFileRoutes({ ...to, errors: fileErrors }, files),
       asRefusal: (cause) =>
         isDamagedFile(cause) ? new FileError('FILE_DAMAGED', 'the stored file is damaged', { cause }) : undefined,
     },

@@ -1,7 +1,6 @@
 /** The metadata of a complete file. It is written last and removed first, so a file exists only with a record. */
 import { createHash } from 'node:crypto'
 import type { FileStore } from '@joinery/sync'
-import * as z from 'zod'
 import { folderOfDocument, type Piece } from './pieces.ts'
 
 /** Ties a file to an incarnation of its document. See `bindings.ts`. */
@@ -40,19 +39,39 @@ export const RECORD = 'record'
 /** Returned instead of a record that cannot be parsed, fails its checksum or is in the wrong folder. */
 export const DAMAGED = 'damaged'
 
-const count = z.int().nonnegative()
-const binding = { incarnation: z.string().optional(), version: count.optional(), boundMs: z.number().optional() }
-const schema = z.looseObject({
-  tenant: z.string(),
-  document: z.string(),
-  size: count,
-  pieces: z.array(count),
-  imageType: z.string().optional(),
+type Check = (value: unknown) => boolean
+
+// Records are read in the background, where zod would be loaded for this check alone.
+const isText: Check = (value) => typeof value === 'string'
+const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0
+const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || check(value)
+const listOf =
+  (check: Check): Check =>
+  (value) =>
+    Array.isArray(value) && value.every(check)
+const objectWith =
+  (members: Readonly<Record<string, Check>>): Check =>
+  (value) =>
+    typeof value === 'object' &&
+    value !== null &&
+    !Array.isArray(value) &&
+    Object.entries(members).every(([name, check]) => check(Reflect.get(value, name)))
+
+const binding = { incarnation: optional(isText), version: optional(isCount), boundMs: optional(Number.isFinite) }
+const isRecord = objectWith({
+  tenant: isText,
+  document: isText,
+  size: isCount,
+  pieces: listOf(isCount),
+  imageType: optional(isText),
   ...binding,
-  others: z.array(z.looseObject(binding)).optional(),
-  unusedSinceMs: z.number().optional(),
-  unusedVersion: count.optional(),
-  deletedMs: z.number().optional(),
+  others: optional(listOf(objectWith(binding))),
+  unusedSinceMs: optional(Number.isFinite),
+  unusedVersion: optional(isCount),
+  deletedMs: optional(Number.isFinite),
 })
 
 export async function readRecord(store: FileStore, folder: string): Promise<FileRecord | typeof DAMAGED | undefined> {
@@ -71,7 +90,7 @@ export function parseRecord(bytes: Uint8Array): FileRecord | undefined {
     const text = Buffer.from(bytes).toString()
     // Return the parsed object rather than the schema's output, so that re-encoding yields the same bytes.
     const { checksum: _, ...record } = JSON.parse(text) as FileRecord & { readonly checksum?: unknown }
-    if (!schema.safeParse(record).success) return undefined
+    if (!isRecord(record)) return undefined
     return text.endsWith('}') || encodeRecord(record).equals(bytes) ? record : undefined
   } catch {
     // The caller reports the record as damaged.

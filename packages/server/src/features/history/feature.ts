@@ -4,10 +4,8 @@ import type { ServiceParts } from '../../api/assemble.ts'
 import { readStored } from '../../api/read-stored.ts'
 import type { Feature } from '../../feature.ts'
 import { measure } from '../../metrics/measure.ts'
-import { addHistoryRoute } from './history-route.ts'
 import type { KeptHistory } from './open-history.ts'
 import { readPage } from './read-history.ts'
-import { addVersionRoutes } from './routes.ts'
 import type { DocumentHistory } from './types.ts'
 import type { DocumentVersions } from './version-types.ts'
 
@@ -21,10 +19,4 @@ export const historyFeature: Feature<
       measure(parts, 'log', () => readStored(parts, caller, id, (head) => readPage(parts, head, query)))
     return { ...kept, api: { ...kept?.api, history: { read } } }
   },
-  http: ({ history, versions }) => ({
-    routes(to) {
-      if (history !== undefined) addHistoryRoute(to, history)
-      if (versions !== undefined) addVersionRoutes(to, versions)
-    },
-  }),
 }

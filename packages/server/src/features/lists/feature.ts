@@ -4,7 +4,6 @@ import type { BaseService } from '../../base-service.ts'
 import type { Feature } from '../../feature.ts'
 import { Collections } from './collections.ts'
 import { Directories } from './directories.ts'
-import { addListRoute } from './routes.ts'
 
 export const listsFeature: Feature<unknown, Pick<BaseService, 'lists' | 'collections'>> = {
   attach(parts) {
@@ -22,5 +21,4 @@ export const listsFeature: Feature<unknown, Pick<BaseService, 'lists' | 'collect
       },
     }
   },
-  http: ({ collections }) => collections && { routes: (to) => addListRoute(to, collections) },
 }

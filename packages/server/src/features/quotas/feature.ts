@@ -4,7 +4,6 @@ import { quotaExceeded, SessionRefusal } from '@joinery/sync'
 import type { Feature } from '../../feature.ts'
 import type { Quotas } from './open-quotas.ts'
 import { countOperations, countRequest } from './rate-limit.ts'
-import { addLimitsRoutes } from './routes.ts'
 import { tenantQuotas } from './service.ts'
 import type { TenantQuotas } from './types.ts'
 
@@ -36,7 +35,6 @@ export const quotasFeature: Feature<{ quotas?: Quotas }, { quotas?: TenantQuotas
     },
   http: ({ quotas }) =>
     quotas && {
-      routes: (to) => addLimitsRoutes(to, quotas),
       beforeRequest: (c, { tenant }) => countRequest(c, quotas, tenant),
       afterBody: ({ tenant }, body) => countOperations(quotas, tenant, body),
       beforeSession: (tenant) => quotas.connect(tenant),

@@ -3,15 +3,11 @@
 import type { BaseServiceOptions } from '../../api/service-options.ts'
 import type { Feature } from '../../feature.ts'
 import type { KeyRing } from '../../keys.ts'
-import { addAccessRoutes } from './access-routes.ts'
 import { erasePerson } from './erasure.ts'
 import { GrantEditor } from './grants.ts'
-import { addInvitationRoutes } from './invitation-routes.ts'
 import { InvitationEditor } from './invitations.ts'
 import type { People } from './people.ts'
-import { addPeopleRoutes } from './people-routes.ts'
 import { findPerson } from './person-search.ts'
-import { addRuleRoutes } from './rule-routes.ts'
 import { RuleEditor } from './rules.ts'
 import { signOutPerson } from './sign-out.ts'
 import type { DocumentAccess, DocumentInvitations, TenantAccess } from './types.ts'
@@ -32,12 +28,4 @@ export const sharingFeature: Feature<
     }
     return { api: { access: new GrantEditor(shared), invitations, rules, people } }
   },
-  http: ({ access, invitations, rules, people }) => ({
-    routes(to) {
-      if (access !== undefined) addAccessRoutes(to, access)
-      if (invitations !== undefined) addInvitationRoutes(to, invitations, access)
-      if (rules !== undefined) addRuleRoutes(to, rules)
-      if (people !== undefined) addPeopleRoutes(to, people)
-    },
-  }),
 }

@@ -1,8 +1,6 @@
 /** Sends events about changed documents to the webhooks of their tenant. */
 import type { Feature } from '../../feature.ts'
-import { webhookErrors } from './errors.ts'
 import type { Webhooks } from './open-webhooks.ts'
-import { addWebhookRoutes } from './routes.ts'
 import { tenantWebhooks } from './service.ts'
 import type { TenantWebhooks } from './types.ts'
 import { tenantsWithWebhooks } from './webhook-book.ts'
@@ -17,5 +15,4 @@ export const webhooksFeature: Feature<{ webhooks?: Webhooks }, { webhooks?: Tena
     followedLogs: () => tenantsWithWebhooks(parts.store),
     close: async () => webhooks?.close(),
   }),
-  http: ({ webhooks }) => webhooks && { routes: (to) => addWebhookRoutes({ ...to, errors: webhookErrors }, webhooks) },
 }

@@ -1,0 +1,29 @@
+/** The HTTP API with the routes of all built-in features and of the console. Import it only on demand. */
+
+import type { RunningConsole } from './console/console.ts'
+import { CONSOLE_PATH } from './console/path.ts'
+import { addConsoleRoutes } from './console/routes.ts'
+import type { DocumentService } from './document-service.ts'
+import { addFormatRoutes } from './features/formats/routes.ts'
+import { addFeatureRoutes } from './features/routes.ts'
+import { createApi } from './http/api.ts'
+import type { App, AppParts } from './http/app.ts'
+import { describedHost } from './http/described-host.ts'
+
+interface Served {
+  readonly service: DocumentService
+  readonly console: RunningConsole | undefined
+  readonly version: string
+}
+
+export function builtInApi(parts: AppParts, { service, console, version }: Served): App['fetch'] {
+  return createApi(parts, {
+    host: describedHost(version),
+    gated: console ? [`${CONSOLE_PATH}/api/*`] : [],
+    routes(to) {
+      addFeatureRoutes(to, service)
+      addFormatRoutes(to)
+      if (console) addConsoleRoutes({ ...to, options: { ...to.options, service }, console, version }, console)
+    },
+  })
+}
