@@ -185,8 +185,11 @@ describe('a commit that is not answered', () => {
     await write(store, 1)
     proxy.state.cut = 'after'
     proxy.state.isOpen = false
-    const committing = codesOf([store.commit(change(doc, 1))])
-    expect(await committing).toEqual(['STORE_UNKNOWN'])
+    await expect(store.commit(change(doc, 1))).rejects.toMatchObject({
+      code: 'STORE_UNKNOWN',
+      message: expect.stringMatching(/the last lookup failed: .*(terminated|ECONNRESET|EPIPE)/),
+      cause: expect.any(Error),
+    })
     proxy.state.isOpen = true
     // It was stored, which the caller was told to find out by reading.
     await until(async () => (await store.head(doc))?.version === 2)

@@ -20,6 +20,8 @@ export interface Writer {
   close(): Promise<void>
 }
 
+const UNKNOWN = 'the connection was lost during the commit, so its outcome is unknown'
+
 export function openWriter(options: WriterOptions): Writer {
   const { address, slot, wait, lose } = options
   let client: Client | undefined
@@ -72,43 +74,32 @@ export function openWriter(options: WriterOptions): Writer {
 
   /** Determines the outcome of a transaction whose COMMIT got no response. */
   async function outcomeOf({ decided, cause }: LostCommit): Promise<readonly Outcome[]> {
-    const commits = BigInt(decided.commits)
+    let reason = ''
     for (let attempts = 0; attempts < address.limits.outcomeAttemptsMax; attempts += 1) {
-      const count = await commitsOfSlot()
-      if (count === commits - 1n) throw cause
-      const isFound =
-        count === commits
-          ? await connected()
-              .then((connection) => findPositions(connection, decided))
-              .catch(() => {
-                // Ignore the error: the next attempt repeats the query, and the last reports `STORE_UNKNOWN`.
-              })
-          : undefined
-      if (isFound) return decided.outcomes
-      if (isFound === false) break
+      const found = await lookUp(decided).catch((error: unknown) => {
+        reason = `; the last lookup failed: ${error instanceof Error ? error.message : String(error)}`
+      })
+      if (found === 'stored') return decided.outcomes
+      if (found === 'absent') throw cause
+      if (found === 'unknown') throw new StoreError('STORE_UNKNOWN', UNKNOWN, { cause })
       await wait(address.limits.reconnectWaitMs)
     }
-    throw new StoreError('STORE_UNKNOWN', 'the connection was lost during the commit, so its outcome is unknown', {
-      cause,
-    })
+    throw new StoreError('STORE_UNKNOWN', UNKNOWN + reason, { cause })
   }
 
   /**
-   * Returns this process's commit count, or undefined if the query fails or the process was fenced off. `FOR UPDATE`
-   * waits for its unfinished transaction, if any, so the count is final.
+   * Looks a commit up by this process's commit count. `FOR UPDATE` waits for its unfinished transaction, if any, so the
+   * count is final. The outcome is unknown if the process was fenced off, or the commit's entries are gone.
    *
    * `pg_xact_status` would be unreliable, because a crash can cause an unlogged transaction id to be reused.
    */
-  async function commitsOfSlot(): Promise<bigint | undefined> {
-    try {
-      const connection = await connected()
-      const text = 'SELECT commits FROM seats WHERE seat = $1 AND fence = $2 FOR UPDATE'
-      const { rows } = await connection.query<{ commits: string }>(text, [slot.number, slot.fence])
-      return rows[0] && BigInt(rows[0].commits)
-    } catch {
-      // Ignore the error: the caller retries, and eventually reports `STORE_UNKNOWN`.
-      return undefined
-    }
+  async function lookUp(decided: LostCommit['decided']): Promise<'stored' | 'absent' | 'unknown'> {
+    const connection = await connected()
+    const text = 'SELECT commits FROM seats WHERE seat = $1 AND fence = $2 FOR UPDATE'
+    const { rows } = await connection.query<{ commits: string }>(text, [slot.number, slot.fence])
+    const missing = rows[0] && BigInt(decided.commits) - BigInt(rows[0].commits)
+    if (missing === 1n) return 'absent'
+    return missing === 0n && (await findPositions(connection, decided)) ? 'stored' : 'unknown'
   }
 
   async function flush(writes: Writes): Promise<readonly Outcome[]> {
