@@ -11,10 +11,11 @@ function sourcesOf(chunk: string): readonly string[] {
 
 const chunks = readdirSync(dist).filter((file) => file.endsWith('.js'))
 
-/** The chunks and packages that a chunk imports statically. */
+/** The chunks and packages that a chunk imports statically or requires. */
 function importsOf(chunk: string): string[] {
   const found = read(chunk).matchAll(/(?:^|;)import\s*(?:[\w$*,{} ]+from\s*)?"(?:\.\/)?([^"]+)"/gm)
-  return Array.from(found, ([, name]) => name as string)
+  const required = read(chunk).matchAll(/\.exports=[\w$]+\(`([^`]+)`\)/g)
+  return [...found, ...required].map(([, name]) => name as string)
 }
 
 function loadedWith(first: readonly string[]) {
@@ -29,12 +30,16 @@ function loadedWith(first: readonly string[]) {
 const isServe = (chunk: string) => sourcesOf(chunk).some((source) => source.endsWith('cli/src/serve.ts'))
 const serve = loadedWith(['main.js', ...chunks.filter(isServe)])
 
+test('the command loads the packages of a subcommand only when it runs that', () => {
+  expect(loadedWith(['main.js']).packages).toEqual(['commander'])
+})
+
 test('`joinery serve` starts without node replication and the HTTP API', () => {
   const sources = serve.files.flatMap(sourcesOf)
   expect(sources).toContainEqual(expect.stringContaining('server/src/documents/commit.ts'))
   const unwanted = /sync\/src\/replication|node\/src\/placement|server\/src\/http\/(routes|schemas)/
   expect(sources.filter((source) => unwanted.test(source))).toEqual([])
-  expect(serve.packages).toEqual(['hono/utils/mime'])
+  expect(serve.packages.sort()).toEqual(['commander', 'hono/utils/mime', 'pino', 'prom-client', 'ws'])
 })
 
 test('`joinery serve` starts from few files, with one byte per character', () => {
