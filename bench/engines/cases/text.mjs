@@ -1,16 +1,18 @@
 /**
- * A recorded writing of a text, by one author:
+ * A recorded writing of a text, by one author. Replicas have a listener, as they do behind an editor.
  *   edits   a transaction per edit, the update of each taken; then the text is read
  *   remote  these updates one by one on an empty replica, then read
  *   session both at once: each update is sent over a connection that keeps the order, received and applied; then both
  *   texts are read
- *   load    the stored document decoded and read
+ *   load    the stored document decoded and read, and the first edit made, which completes any lazy decoding
  *   resume  decoded, one character inserted in the middle, its update taken, one change from elsewhere applied; then
  *   read
  *   update  bytes of the update for one more character where the last one was typed
  *   sent    bytes of what is sent for it over that connection
- *   bytes   of the stored document
+ *   bytes   of the stored document, in a form that can still merge concurrent edits
+ *   deflated  the same after compression, which some engines have built in
  */
+import { deflateRawSync } from 'node:zlib'
 import { expectEqual } from '../bench.mjs'
 import { pack, unpack } from '../packed.mjs'
 import { edit, sequentialTrace, traceNames } from '../traces.mjs'
@@ -27,6 +29,7 @@ const metrics = {
   update: 'bytes',
   sent: 'bytes',
   bytes: 'bytes',
+  deflated: 'bytes',
   'memory-loaded': 'MB',
   'memory-edited': 'MB',
 }
@@ -53,14 +56,20 @@ function lastOfWord(make, replica) {
   return bytes
 }
 
+function watched(replica) {
+  replica.subscribe?.(() => undefined)
+  return replica
+}
+
 function typed(bench, edits) {
-  const replica = bench.open('text', 0)
+  const replica = watched(bench.open('text', 0))
   bench.time('edits', {
     run: () => ({ sent: type(replica, edits), text: replica.read() }),
     check: ({ text }) => expectEqual(text, edits.end, 'text'),
   })
-  const bytes = replica.encode()
+  const bytes = replica.archive?.() ?? replica.encode()
   bench.value('bytes', bytes.length)
+  bench.value('deflated', deflateRawSync(bytes).length)
   bench.artifact(bytes)
   const make = (mutate) => replica.change(mutate).length
   bench.value('update', lastOfWord(make, replica))
@@ -68,7 +77,7 @@ function typed(bench, edits) {
 }
 
 function received(bench, { edits, updates }) {
-  const replica = bench.open('text', 1)
+  const replica = watched(bench.open('text', 1))
   const messages = unpack(updates)
   bench.time('remote', {
     run: () => {
@@ -87,14 +96,19 @@ function changeElsewhere(bench, bytes) {
 
 function loaded(bench, { end }, bytes) {
   bench.time('load', {
-    run: () => bench.load('text', bytes, 2).read(),
+    run: () => {
+      const replica = watched(bench.load('text', bytes, 2))
+      const text = replica.read()
+      replica.change(() => replica.insert(text.length >> 1, '|'))
+      return text
+    },
     check: (text) => expectEqual(text, end, 'loaded text'),
   })
   const update = changeElsewhere(bench, bytes)
   const middle = end.length >> 1
   bench.time('resume', {
     run: () => {
-      const replica = bench.load('text', bytes, 4)
+      const replica = watched(bench.load('text', bytes, 4))
       const own = replica.change(() => replica.insert(middle, '|'))
       replica.apply(update)
       return { own, text: replica.read() }
@@ -113,7 +127,7 @@ const plain = (author, reader) => ({
 })
 
 function synced(bench, edits) {
-  const [author, reader] = [bench.open('text', 0), bench.open('text', 1)]
+  const [author, reader] = [bench.open('text', 0), bench.open('text', 1)].map(watched)
   const { send, receive } = (bench.peer.connect ?? plain)(author, reader)
   const pass = (mutate) => {
     const message = send(mutate)
@@ -136,7 +150,7 @@ const caseOf = (name) => ({
   name: `text:${name}`,
   kind: 'text',
   metrics,
-  sequence: ['edits', 'bytes', 'update', 'load', 'resume', 'remote', 'session', 'sent'],
+  sequence: ['edits', 'bytes', 'deflated', 'update', 'load', 'resume', 'remote', 'session', 'sent'],
   quick: QUICK.includes(name),
   // Minutes of some engines say no more.
   limitMs: 30_000,

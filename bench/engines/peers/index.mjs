@@ -20,6 +20,7 @@
  * A replica has
  *   change(mutate)    one transaction; answers its update
  *   apply(update), applyAll(updates)
+ *   subscribe(listener)   optional: calls it for local and remote changes
  *   encode()          the whole document, for `load`
  *   archive()         for `load`, where what `encode()` gives cannot be merged with what others wrote meanwhile
  *   whole()           what `merge` takes from another replica; by default `encode()`

@@ -26,6 +26,10 @@ class Replica {
     return this.#doc.change(mutate)
   }
 
+  subscribe(listener) {
+    this.#doc.subscribe(listener)
+  }
+
   apply(update) {
     this.#doc.apply(update)
   }

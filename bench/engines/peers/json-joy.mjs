@@ -38,6 +38,11 @@ class Replica {
     return this.#api.flush().toBinary()
   }
 
+  subscribe(listener) {
+    this.#api.onLocalChange.listen(listener)
+    this.#api.onPatch.listen(listener)
+  }
+
   apply(update) {
     this.#model.applyPatch(Patch.fromBinary(update))
   }

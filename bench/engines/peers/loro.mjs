@@ -1,6 +1,6 @@
 /**
- * Loro, compiled to WebAssembly. Stored as a shallow snapshot, which has no history before it. Updates come from its
- * own hook for local updates. Sets are keys of a map.
+ * Loro, compiled to WebAssembly. Recorded texts are stored with their history, and other data as a shallow snapshot.
+ * Updates come from its own hook for local updates. Sets are keys of a map.
  */
 import { createRequire } from 'node:module'
 import { FIELDS } from './fields.mjs'
@@ -43,6 +43,10 @@ class Replica {
     this.#doc.subscribeLocalUpdates((update) => {
       this.#update = update
     })
+  }
+
+  subscribe(listener) {
+    this.#doc.subscribe(listener)
   }
 
   apply(update) {
@@ -173,7 +177,7 @@ export const peer = {
   name: 'loro',
   version: versionOf('loro-crdt'),
   runs: 'wasm',
-  history: 'dropped',
+  history: 'kept',
   compresses: true,
   kinds: Object.keys(roots),
   objects: true,

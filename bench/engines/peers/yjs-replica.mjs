@@ -41,6 +41,10 @@ class Replica {
     })
   }
 
+  subscribe(listener) {
+    this.#field.observe(listener)
+  }
+
   apply(update) {
     this.#codec.apply(this.#doc, update)
   }
