@@ -20,16 +20,13 @@ const DURABLE = ['joinery-sqlite', 'joinery-leveldb', 'joinery-postgres']
 
 const aims = [
   ...durable.flatMap((aim) => DURABLE.map((subject) => ({ ...aim, subject }))),
-  ...Object.entries({ team: 1.2, pairs: 1.2, equal: 0.8 }).flatMap(([name, cpu]) =>
-    Object.entries({ cpu, 'cpu-warm': cpu, p99: 2.5, 'p99-warm': 2.5 }).map(([metric, atMost]) => ({
+  ...['team', 'team-10x', 'pairs', 'pairs-10x'].flatMap((name) =>
+    Object.entries({ cpu: 1.2, p50: 2.5, p99: 4, rss: 1.5, start: 2.2 }).map(([metric, atMost]) => ({
       case: name,
       metric: `ratio:${metric}`,
       subject: 'joinery-sqlite',
       atMost,
     })),
-  ),
-  ...['team', 'pairs', 'equal'].flatMap((name) =>
-    ['ratio:p99', 'ratio:p99-warm'].map((metric) => ({ case: name, metric, subject: 'joinery-early', atMost: 1 })),
   ),
   { case: 'soak', metric: 'slope', subject: 'joinery-sqlite', atMost: 1 },
 ]

@@ -1,5 +1,5 @@
 /**
- * Loaded into every server before its own code: says over IPC what the process occupies, after a collection if asked
+ * Loaded into a server before its own code: says over IPC what the process occupies, after a collection if asked
  * to.
  */
 process.on('message', ({ collect }) => {

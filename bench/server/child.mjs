@@ -35,7 +35,8 @@ export class Child {
     this.#exit = new Promise((resolve) => {
       this.#child.on('exit', (code, signal) => {
         running.delete(this.#child)
-        this.#ended = `process ended (${signal ?? code}) ${this.#said.trim().split('\n').at(-1) ?? ''}`.trim()
+        const reason = /^\w*Error.*/m.exec(this.#said)?.[0] ?? this.#said.trim().split('\n').at(-1)
+        this.#ended = `process ended (${signal ?? code}) ${reason}`.trim()
         resolve()
       })
     })

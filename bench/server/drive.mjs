@@ -22,7 +22,7 @@ class Run {
 }
 
 async function turn(run, found, effort) {
-  const pair = await Pair.start(run.subject)
+  const pair = await Pair.start(run.subject, found)
   try {
     const figures = await found.measure(pair, effort, run.subject)
     const wanted = Object.entries(figures).filter(([metric]) => found.metrics[metric] !== undefined)

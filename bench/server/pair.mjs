@@ -4,12 +4,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Child, profiling } from './child.mjs'
+import { liveThreadsCpuMs } from './load/procfs.mjs'
 
 const LOAD = fileURLToPath(new URL('./load/main.mjs', import.meta.url))
 const ANSWER_MEMORY = new URL('./answer-memory.mjs', import.meta.url).href
 const START_MS = 20_000
 
 export class Pair {
+  /** The CPU time that the server needed until it listened. */
+  startCpuMs
+  #flags
   #subject
   #folder = mkdtempSync(join(tmpdir(), 'bench-'))
   #store
@@ -17,12 +21,12 @@ export class Pair {
   #load
   #port
 
-  static async start(subject) {
-    const pair = new Pair(subject)
+  static async start(subject, { readsHeap }) {
+    const pair = new Pair(subject, readsHeap)
     try {
       pair.#store = await subject.prepare(pair.#folder)
       await pair.#startServer()
-      pair.#load = new Child({ script: LOAD, args: [subject.client] }, [])
+      pair.#load = new Child({ script: LOAD, args: [subject.client] }, ['--expose-gc'])
       return pair
     } catch (error) {
       await pair.stop()
@@ -30,14 +34,15 @@ export class Pair {
     }
   }
 
-  constructor(subject) {
+  constructor(subject, readsHeap) {
+    this.#flags = [...(readsHeap ? ['--expose-gc', '--import', ANSWER_MEMORY] : []), ...profiling()]
     this.#subject = subject
   }
 
   async #startServer() {
-    const flags = ['--expose-gc', '--import', ANSWER_MEMORY, ...profiling()]
-    this.#server = new Child(this.#subject.command({ folder: this.#folder, store: this.#store }), flags)
+    this.#server = new Child(this.#subject.command({ folder: this.#folder, store: this.#store }), this.#flags)
     this.#port = (await this.#server.output(/:\/\/127\.0\.0\.1:(\d+)/, START_MS))[1]
+    this.startCpuMs = liveThreadsCpuMs(this.#server.pid)
   }
 
   /** Has the load generator do something; it is told which server. */

@@ -19,9 +19,8 @@ below 1, Joinery is faster or smaller, unless the unit says that more is better.
 Servers and load shared the cores of one machine, so ratios and CPU time per edit are more meaningful than times.`
 
 const TITLES = {
-  equal: 'One document, 50 clients, 1,000 edits/s',
-  team: 'One document, 20 clients, 500 edits/s',
-  'team-10x': 'One document, 200 clients, 500 edits/s',
+  team: 'One text, 20 clients, 500 edits/s',
+  'team-10x': 'One text, 200 clients, 500 edits/s',
   pairs: '100 documents, 2 clients each, 500 edits/s',
   'pairs-10x': '1,000 documents, 2 clients each, 500 edits/s',
   fanout: 'One document, 50 clients, up to the maximum',
@@ -32,7 +31,7 @@ const TITLES = {
   soak: 'Ten minutes at half the maximum: 200 documents, 2 clients each',
 }
 
-const HEADLINE_CASES = ['team', 'team-10x', 'pairs', 'pairs-10x', 'equal']
+const HEADLINE_CASES = ['team', 'team-10x', 'pairs', 'pairs-10x']
 
 function headline(results) {
   const groups = HEADLINE_CASES.filter((name) => name in results.cases).map((name) => ({

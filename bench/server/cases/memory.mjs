@@ -17,6 +17,7 @@ async function connected(pair, prefix) {
 
 export const memory = {
   name: 'memory',
+  readsHeap: true,
   together: true,
   metrics: {
     idle: { unit: 'MB' },

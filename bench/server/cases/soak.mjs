@@ -32,6 +32,7 @@ function growth(found) {
 
 export const soak = {
   name: 'soak',
+  readsHeap: true,
   rounds: 1,
   only: ['joinery-sqlite'],
   metrics: {

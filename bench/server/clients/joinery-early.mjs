@@ -1,4 +1,4 @@
-/** The whole SDK with `receiveEarly`, for the steady loads. */
+/** The whole SDK with `receiveEarly`. */
 import { receiveEarly } from '../../../packages/client/dist/early.js'
 import { createClient } from '../../../packages/client/dist/index.js'
 import { CountingSocket } from './counting-socket.mjs'

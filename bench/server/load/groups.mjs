@@ -28,7 +28,7 @@ export async function connectGroups(connect, { port, groups, size, muted = 0, pr
   return made
 }
 
-async function inBatches(list, task) {
+export async function inBatches(list, task) {
   for (let i = 0; i < list.length; i += AT_ONCE) await Promise.all(list.slice(i, i + AT_ONCE).map(task))
 }
 

@@ -1,14 +1,11 @@
 /** The loads of a case: a fixed one, then more and more until the limit, then twice the limit. */
 import { connectGroups, leave } from './groups.mjs'
-import { residentBytes } from './procfs.mjs'
 import { step } from './step.mjs'
 import { Watch } from './watch.mjs'
 
 const PASS = { p99Ms: 1_000, delivered: 0.98 }
 const RAMP = { first: 300, factor: 1.6, halvings: 2, least: 20, most: 200_000 }
 const WARM_UP_SECONDS = 2
-/** Load between the two measurements of a fixed load, after which V8 has hardly anything left to compile. */
-const SETTLING_SECONDS = 20
 /** Keys of each client in a load that lasts. */
 const HELD_KEYS = 1000
 const PROBE = { quickMs: 100, limitMs: 30_000, pauseMs: 20 }
@@ -90,23 +87,15 @@ async function overload(watch, probe, options) {
   return { 'overload-delivered': 100 * delivered, 'overload-recovery': after }
 }
 
-async function warmFigures(watch, options) {
-  await step(watch, { ...options, seconds: SETTLING_SECONDS })
-  const { p50, p99, serverMicros } = await step(watch, options)
-  return { 'cpu-warm': serverMicros, 'p50-warm': p50, 'p99-warm': p99 }
-}
-
-export async function fixedLoad(connect, { fixed, repeatsWarm, ...options }) {
+async function fixedLoad(connect, { fixed, ...options }) {
   const groups = await connectGroups(connect, { ...options, prefix: 'fixed' })
   const watch = new Watch(groups)
   // Code is compiled, and caches fill.
   await step(watch, { ...options, ...fixed, seconds: WARM_UP_SECONDS })
   const found = await step(watch, { ...options, ...fixed })
-  const rss = residentBytes(options.serverPid) / 2 ** 20
-  const warm = repeatsWarm ? await warmFigures(watch, { ...options, ...fixed }) : {}
   leave(groups)
   const { p50, p99, delivered, serverMicros, loadMicros } = found
-  return { p50, p99, delivered: 100 * delivered, cpu: serverMicros, 'client-cpu': loadMicros, rss, ...warm }
+  return { p50, p99, delivered: 100 * delivered, cpu: serverMicros, 'client-cpu': loadMicros }
 }
 
 /** Connects clients, finds the maximum and stays. @returns the maximum, and what loads those clients further. */

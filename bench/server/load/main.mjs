@@ -1,7 +1,9 @@
 /** The process of the load generator: `main.mjs CLIENT`. Does one task per message, and answers with what it found. */
+
+import { replay } from '../replay/measure.mjs'
 import { connectGroups, leave, saved } from './groups.mjs'
 import { fill, join } from './join.mjs'
-import { fixedLoad, holdLoad, measureLoad } from './loads.mjs'
+import { holdLoad, measureLoad } from './loads.mjs'
 import { connectAtOnce } from './reconnect.mjs'
 
 const { connect } = await import(`../clients/${process.argv[2]}.mjs`)
@@ -14,8 +16,7 @@ let goOn
 const tasks = {
   /** Fixed load, ramp, overload: what the options say. */
   load: (options) => measureLoad(connect, options),
-  /** Fixed load alone. */
-  fixed: (options) => fixedLoad(connect, options),
+  replay: (options) => replay(process.argv[2], options),
   async fill(options) {
     const { groups, ...about } = await fill(connect, options)
     held = groups

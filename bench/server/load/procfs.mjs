@@ -21,6 +21,12 @@ export function treeCpuMicros(pid) {
   return children.reduce((sum, child) => sum + treeCpuMicros(child), cpuMicros(pid))
 }
 
+/** More precise than `cpuMicros`, but without the threads that have ended. */
+export function liveThreadsCpuMs(pid) {
+  const nanos = (task) => Number.parseInt(readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8'), 10)
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, task) => sum + nanos(task), 0) / 1e6
+}
+
 export function residentBytes(pid) {
   return 1024 * Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1])
 }
