@@ -27,7 +27,7 @@ const FAMILIES = [
   { title: 'Weight of a minimal import', admits: (name) => name.startsWith('weight:') },
 ]
 
-const HEADLINE_CASES = ['text:automerge-paper', 'conc:friendsforever', 'micro:map', 'small']
+const HEADLINE_CASES = ['text:rustcode', 'conc:friendsforever', 'micro:map', 'small']
 
 function headline({ cases }) {
   const groups = HEADLINE_CASES.filter((name) => name in cases).map((name) => ({ name, ...cases[name] }))

@@ -20,6 +20,8 @@ import { edit, sequentialTrace, traceNames } from '../traces.mjs'
 /** Recordings of a quick run. */
 const QUICK = ['seph-blog1', 'json-crdt-patch', 'sveltecomponent']
 
+const LOADS = 8
+
 const metrics = {
   edits: 'ms',
   remote: 'ms',
@@ -95,15 +97,16 @@ function changeElsewhere(bench, bytes) {
 }
 
 function loaded(bench, { end }, bytes) {
-  bench.time('load', {
-    run: () => {
-      const replica = watched(bench.load('text', bytes, 2))
-      const text = replica.read()
-      replica.change(() => replica.insert(text.length >> 1, '|'))
-      return text
-    },
-    check: (text) => expectEqual(text, end, 'loaded text'),
-  })
+  const load = () => {
+    const replica = watched(bench.load('text', bytes, 2))
+    const text = replica.read()
+    replica.change(() => replica.insert(text.length >> 1, '|'))
+    return text
+  }
+  const run = () => Array.from({ length: LOADS }, load).at(-1)
+  // Slow engines get fewer rounds. Without a warm-up, their cold loads would be compared with the warm ones of others.
+  run()
+  bench.time('load', { run, per: LOADS, check: (text) => expectEqual(text, end, 'loaded text') })
   const update = changeElsewhere(bench, bytes)
   const middle = end.length >> 1
   bench.time('resume', {

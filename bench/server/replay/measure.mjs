@@ -4,6 +4,8 @@ import { residentBytes, treeCpuMicros } from '../load/procfs.mjs'
 import { Script } from './script.mjs'
 import { Stage } from './stage.mjs'
 
+const protocols = { joinery: () => import('./joinery.mjs'), hocuspocus: () => import('./hocuspocus.mjs') }
+
 const MB = 2 ** 20
 /** Unacknowledged edits of all clients together, while the highest rate is measured. */
 const PENDING_MAX = 2_000
@@ -33,7 +35,7 @@ async function highestRate(stage, edits) {
 }
 
 export async function replay(product, options) {
-  const { Client } = await import(`./${product}.mjs`)
+  const { Client } = await protocols[product]()
   const stage = new Stage()
   await stage.connect(Client, options)
   const script = new Script(stage.groups, options.work)
