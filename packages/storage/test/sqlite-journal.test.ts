@@ -1,4 +1,15 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  constants,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -85,6 +96,14 @@ describe('the files', () => {
     expect(readdirSync(dirname(path)).sort()).toEqual(['store', 'store.fence'])
     expect(formatOf(path)).toBe(5)
     expect(await changesOf(await reopen(path))).toEqual(firstChanges(5))
+  })
+
+  test.runIf(process.platform === 'linux')('the journal is open for writes that wait for the disk', async () => {
+    const journal = realpathSync(`${(await started()).path}.journal`)
+    const flags = readdirSync('/proc/self/fd')
+      .filter((file) => existsSync(`/proc/self/fd/${file}`) && readlinkSync(`/proc/self/fd/${file}`) === journal)
+      .map((file) => /flags:\s*(\d+)/.exec(readFileSync(`/proc/self/fdinfo/${file}`, 'utf8'))![1]!)
+    expect(flags.filter((octal) => Number.parseInt(octal, 8) & constants.O_DSYNC)).toHaveLength(1)
   })
 
   test('any opener recovers the journal, continues its positions, and removes it', async () => {

@@ -2,6 +2,8 @@ import { defaultQueueLimits, type QueueLimits } from '../common/limits.ts'
 
 /** Limits specific to the PostgreSQL store: connection counts and timeouts. */
 const ownPostgresLimits = {
+  /** Interval between the starts of transactions under load. Default 0: one starts when the previous has ended. */
+  gatherMsMax: 0,
   /** Size of the read pool. Default 4, as reads are short. Writing and LISTEN each use one more connection. */
   readConnectionsMax: 4,
   /** Maximum number of processes sharing the store. Default 64, well above the practical limit for one database. */

@@ -50,17 +50,13 @@ export class Group {
     const { journal, log, full } = this.#context
     const isChecked = journal?.isCheckDue === true
     const appended = journal?.append(isChecked ? withinSpace(full, writes) : writes)
-    if (journal && appended) {
-      const flushed = this.#flush(journal.file, appended, isChecked)
-      journal.catchUp()
-      return flushed
-    }
+    if (appended) return this.#flush(appended, appended.outcomes, isChecked)
     const outcomes = isolateFaults(withinSpace(full, writes), (some) => attempt(this.#context, some), storeFailure)
     return outcomes.some(({ ok }) => ok) ? this.#flush(log, outcomes) : outcomes
   }
 
-  #flush(file: LogFile, outcomes: readonly Outcome[], isChecked = true): Promise<readonly Outcome[]> {
-    const { counters, fence, journal, presence, lose } = this.#context
+  #flush(file: Pick<LogFile, 'flush'>, outcomes: readonly Outcome[], isChecked = true): Promise<readonly Outcome[]> {
+    const { counters, fence, log, journal, presence, lose } = this.#context
     const flushed = new Promise<readonly Outcome[]>((resolve) => {
       file.flush((cause) => {
         this.#flushing = undefined
@@ -68,7 +64,7 @@ export class Group {
         const gone = isChecked ? presence.check() : presence.gone
         if (cause === null && gone === undefined) {
           fence.advance(counters.transactions)
-          if (file !== journal?.file) journal?.rewind()
+          if (file === log) journal?.rewind()
           resolve(outcomes)
           return
         }

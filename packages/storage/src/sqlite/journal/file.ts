@@ -1,7 +1,18 @@
 /** The journal's file. It is filled with zeros in advance, so that a flush needs no space and changes no metadata. */
-import { closeSync, fdatasyncSync, fstatSync, openSync, readFileSync, rmSync, statSync, writeSync } from 'node:fs'
+import {
+  closeSync,
+  constants,
+  fdatasyncSync,
+  fstatSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  write,
+  writeSync,
+} from 'node:fs'
 import { type FindGone, watchFile } from '../../common/presence.ts'
-import type { LogFile } from '../log-file.ts'
+import { type LogFile, openLogFile } from '../log-file.ts'
 import { MAGIC } from './records.ts'
 
 /** Linux may cache a larger write as one unit, and would then write all of it with each flush. */
@@ -9,14 +20,20 @@ const ZEROS = new Uint8Array(4096)
 
 export const journalPath = (file: string): string => `${file}.journal`
 
-export interface JournalFile extends LogFile {
+/** One write with `O_DSYNC` costs half as much as a write and a flush. Other platforms may not honour the flag. */
+const HAS_DURABLE_WRITES = process.platform === 'linux' && !process.versions.deno && !process.versions.bun
+
+type Done = Parameters<LogFile['flush']>[0]
+
+export interface JournalFile {
   readonly findGone: FindGone
-  /** Copies a range of `content` to the same range of the file. */
-  write(content: Uint8Array, offset: number, length: number): void
+  /** Calls `done` once the bytes are durable, or with an error if they may not be. */
+  write(bytes: Uint8Array, position: number, done: Done): void
   /** Overwrites all records, durably. */
   erase(): void
   /** Deletes the file, unless another has taken its path. */
   remove(): void
+  close(): void
 }
 
 /** Returns the content of a journal, or undefined if there is no such file. */
@@ -37,21 +54,25 @@ export function createJournalFile(path: string, bytes: number): void {
   } catch (error) {
     rmSync(path)
     throw error
-  } finally {
-    closeSync(file)
   }
 }
 
 export function openJournalFile(path: string, openLog: (path: string) => LogFile): JournalFile {
   const findGone = watchFile(path)
-  const file = openSync(path, 'r+')
+  const isDurable = HAS_DURABLE_WRITES && openLog === openLogFile
+  const file = openSync(path, isDurable ? constants.O_RDWR | constants.O_DSYNC : 'r+')
   try {
     const log = openLog(path)
     return {
       findGone,
-      write: (content, offset, length) => writeWhole(file, content.subarray(offset, offset + length), offset),
-      flush: (done) => log.flush(done),
-      erase: () => clear(file, fstatSync(file).size),
+      write(bytes, position, done) {
+        write(file, bytes, 0, bytes.length, position, (error, written) => {
+          if (error || written < bytes.length) done(error ?? new Error(`wrote ${written} of ${bytes.length} bytes`))
+          else if (isDurable) done(null)
+          else log.flush(done)
+        })
+      },
+      erase: () => void (findGone() ?? clear(openSync(path, 'r+'), fstatSync(file).size)),
       remove: () => void (findGone() ?? rmSync(path)),
       close() {
         closeSync(file)
@@ -64,10 +85,15 @@ export function openJournalFile(path: string, openLog: (path: string) => LogFile
   }
 }
 
+/** Fills a file with an empty journal, and closes it. */
 function clear(file: number, bytes: number): void {
-  writeWhole(file, MAGIC, 0)
-  for (let at = MAGIC.length; at < bytes; at += ZEROS.length) writeWhole(file, ZEROS.subarray(0, bytes - at), at)
-  fdatasyncSync(file)
+  try {
+    writeWhole(file, MAGIC, 0)
+    for (let at = MAGIC.length; at < bytes; at += ZEROS.length) writeWhole(file, ZEROS.subarray(0, bytes - at), at)
+    fdatasyncSync(file)
+  } finally {
+    closeSync(file)
+  }
 }
 
 function writeWhole(file: number, bytes: Uint8Array, position: number): void {

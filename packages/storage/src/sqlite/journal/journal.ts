@@ -3,6 +3,7 @@ import type { Commit, LogEntry } from '@joinery/sync'
 import type { Write } from '../../common/adapter.ts'
 import type { Outcome } from '../../common/outcome.ts'
 import type { LogContext } from '../deferred-index.ts'
+import type { LogFile } from '../log-file.ts'
 import { findAppendable, type RowIds } from '../transaction.ts'
 import type { Backlog } from './backlog.ts'
 import type { JournalFile } from './file.ts'
@@ -19,6 +20,11 @@ const CHECK_INTERVAL = 32
 interface Tip extends RowIds {
   readonly incarnation: string
   version: number
+}
+
+/** A group that has become a record. */
+interface Appended extends Pick<LogFile, 'flush'> {
+  readonly outcomes: readonly Outcome[]
 }
 
 export interface JournalParts {
@@ -53,24 +59,13 @@ export class Journal {
   }
 
   /**
-   * Writes a group as one record, which the caller must flush. Returns undefined if SQLite has to take the group. The
+   * Adds a group as one record, which the caller must flush. Returns undefined if SQLite has to take the group. The
    * journal then accepts nothing until it is rewound.
    */
-  append(writes: readonly Pick<Write, 'commit'>[]): readonly Outcome[] | undefined {
-    const outcomes = this.#attempt(() => this.#append(writes))
-    if (outcomes === undefined) this.#tips = undefined
-    return outcomes
-  }
-
-  /** Does a step of SQLite's work if one is due. Called during a flush, when the writes wait for the disk anyway. */
-  catchUp(): void {
-    if (this.backlog.unappliedBytes >= STEP_BYTES) this.#attempt(() => this.backlog.apply())
-    this.#recent += 1
-    this.#timer ??= setTimeout(() => {
-      this.#timer = undefined
-      this.#recent = 0
-      this.#attempt(() => this.backlog.commit())
-    }, COMMIT_MS).unref()
+  append(writes: readonly Pick<Write, 'commit'>[]): Appended | undefined {
+    const appended = this.#attempt(() => this.#append(writes))
+    if (appended === undefined) this.#tips = undefined
+    return appended
   }
 
   /** Starts again at the beginning of the file. SQLite must have committed and flushed all records. */
@@ -84,6 +79,17 @@ export class Journal {
     this.file.close()
   }
 
+  /** Does a step of SQLite's work if one is due. Called during a flush, when the writes wait for the disk anyway. */
+  #catchUp(): void {
+    if (this.backlog.unappliedBytes >= STEP_BYTES) this.#attempt(() => this.backlog.apply())
+    this.#recent += 1
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined
+      this.#recent = 0
+      this.#attempt(() => this.backlog.commit())
+    }, COMMIT_MS).unref()
+  }
+
   #attempt<T>(step: () => T): T | undefined {
     try {
       return step()
@@ -94,7 +100,7 @@ export class Journal {
     }
   }
 
-  #append(writes: readonly Pick<Write, 'commit'>[]): readonly Outcome[] | undefined {
+  #append(writes: readonly Pick<Write, 'commit'>[]): Appended | undefined {
     const { counters } = this.#context
     const appends: Append[] = []
     let { lastPosition } = counters
@@ -107,11 +113,18 @@ export class Journal {
       lastPosition += commit.entries.length
     }
     const { records } = this.backlog
-    const write = (offset: number, length: number): void => this.file.write(records.bytes, offset, length)
-    if (!records.add(counters.transactions + 1, appends, write)) return undefined
+    const offset = records.end
+    const record = records.add(counters.transactions + 1, appends)
+    if (record === undefined) return undefined
     counters.transactions += 1
     counters.lastPosition = lastPosition
-    return appends.map(({ entries }) => ({ ok: true, value: entries }))
+    return {
+      outcomes: appends.map(({ entries }) => ({ ok: true, value: entries })),
+      flush: (done) => {
+        this.file.write(record, offset, done)
+        this.#catchUp()
+      },
+    }
   }
 
   #tipOf(commit: Commit): Tip | undefined {

@@ -39,14 +39,14 @@ export interface JournalRecord {
 }
 
 export class Records {
-  readonly bytes: Buffer
+  readonly #bytes: Buffer
   readonly #view: DataView
   #end: number = MAGIC.length
   #chain = 0
 
   /** Finds the intact records in the content of a file. */
   constructor(bytes: Buffer, token: Uint8Array) {
-    this.bytes = bytes
+    this.#bytes = bytes
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     this.rewind(token)
     while (this.#end + RECORD_BYTES <= bytes.length) {
@@ -70,17 +70,14 @@ export class Records {
     this.#chain = checksum([], [], token)
   }
 
-  /**
-   * Encodes a record and passes its offset and length to `write`. Adds nothing if `write` throws, or if the record does
-   * not fit, in which case it returns false.
-   */
-  add(transaction: number, appends: readonly Append[], write: (offset: number, length: number) => void): boolean {
+  /** Adds a record and returns its bytes, or undefined if it does not fit. */
+  add(transaction: number, appends: readonly Append[]): Uint8Array | undefined {
     const start = this.#end
     let end = start + RECORD_BYTES
     for (const { ids, entries } of appends) {
       for (const entry of entries) {
         // UTF-8 needs at most three bytes for each UTF-16 unit.
-        if (end + ENTRY_BYTES + entry.change.length + 3 * entry.attributes.length > this.bytes.length) return false
+        if (end + ENTRY_BYTES + entry.change.length + 3 * entry.attributes.length > this.#bytes.length) return undefined
         end = this.#putEntry(end, ids, entry)
       }
     }
@@ -88,10 +85,9 @@ export class Records {
     this.#view.setFloat64(start + 8, transaction, true)
     const sum = this.#checksumUpTo(end)
     this.#view.setUint32(start, sum, true)
-    write(start, end - start)
     this.#chain = sum
     this.#end = end
-    return true
+    return this.#bytes.subarray(start, end)
   }
 
   /** Returns the records after a transaction, or undefined if they do not start with the next one. */
@@ -121,9 +117,9 @@ export class Records {
     view.setFloat64(at + 24, entry.position, true)
     view.setUint32(at + 32, entryChecksum(entry), true)
     view.setUint32(at + 36, entry.change.length, true)
-    this.bytes.set(entry.change, at + 40)
+    this.#bytes.set(entry.change, at + 40)
     const textAt = at + ENTRY_BYTES + entry.change.length
-    const textBytes = this.bytes.write(entry.attributes, textAt)
+    const textBytes = this.#bytes.write(entry.attributes, textAt)
     view.setUint32(textAt - 4, textBytes, true)
     return textAt + textBytes
   }
@@ -143,7 +139,7 @@ export class Records {
   }
 
   #blockAt(at: number): Uint8Array {
-    return this.bytes.subarray(at + 4, at + 4 + this.#view.getUint32(at, true))
+    return this.#bytes.subarray(at + 4, at + 4 + this.#view.getUint32(at, true))
   }
 
   #endOf(offset: number): number {
@@ -151,6 +147,6 @@ export class Records {
   }
 
   #checksumUpTo(end: number): number {
-    return checksum([this.#chain], [], this.bytes.subarray(this.#end + 4, end))
+    return checksum([this.#chain], [], this.#bytes.subarray(this.#end + 4, end))
   }
 }

@@ -8,7 +8,7 @@ import { encodeFrame } from '../wire/frame-codec.ts'
 import type { From, Subscribe } from '../wire/frames.ts'
 import { frameOverheadBytes, ownEditsBytesMax, type SessionLimits } from '../wire/limits.ts'
 import type { RefusalCode } from '../wire/refusal.ts'
-import type { FeedUpdate, Follower } from './feed.ts'
+import { encodingsOf, type FeedUpdate, type Follower } from './feed.ts'
 import type { CatchUp, HostedDocument } from './ports.ts'
 import { type ShortUpdates, shortUpdatesOf } from './short-updates.ts'
 
@@ -296,10 +296,8 @@ function plainName(transfer: string | undefined): string | undefined {
   return transfer?.endsWith(PACKED) ? transfer.slice(0, -PACKED.length) : transfer
 }
 
-/** Caches encoded update frames by payload, since all subscribers of a document get the same bytes. */
-const frames = new WeakMap<Uint8Array, Uint8Array>()
-
 function frameOf(update: FeedUpdate, payload: Uint8Array, handle: number): Uint8Array {
+  const { frames } = encodingsOf(update)
   const known = frames.get(payload)
   if (known !== undefined) return known
   const frame = encodeFrame({ kind: 'update', handle, version: update.to, payload })

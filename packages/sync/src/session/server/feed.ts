@@ -2,9 +2,19 @@
  * The recent updates of one document, encoded once for all followers. Changes stored in the same turn form one update.
  * Followers track only a version; one that falls behind the oldest cached update catches up from the log.
  */
-import { encodeBundle, isSnapshot } from '@joinery/core'
+import { encodeBundle, isSnapshot, type ShortBundle } from '@joinery/core'
 import type { SessionLimits } from '../wire/limits.ts'
 import type { RefusalCode } from '../wire/refusal.ts'
+
+/** What followers have made of an update. The values of a `WeakMap` would survive until a full garbage collection. */
+interface Encodings {
+  /** The shortest payload, which may refer to earlier updates. */
+  short: ShortBundle | undefined
+  /** A self-contained payload for followers that are missing an update that `short` refers to. */
+  alone: Uint8Array | undefined
+  /** The frame of each payload that was sent. */
+  readonly frames: Map<Uint8Array, Uint8Array>
+}
 
 /** All changes between two log versions. */
 export interface FeedUpdate {
@@ -16,6 +26,13 @@ export interface FeedUpdate {
   readonly payload: Uint8Array
   /** The follower that sent all of these changes; undefined if they did not all come from one follower. */
   readonly source: object | undefined
+  /** @internal */
+  encodings?: Encodings
+}
+
+export function encodingsOf(update: FeedUpdate): Encodings {
+  update.encodings ??= { short: undefined, alone: undefined, frames: new Map() }
+  return update.encodings
 }
 
 /** A stored change that is to be published to a document's followers. */

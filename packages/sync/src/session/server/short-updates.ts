@@ -1,13 +1,6 @@
 /** Encodes a feed's updates as short (delta-encoded) bundles, once for all followers. */
 import { type ActorId, isSnapshot, readBundle, replicaOf, type ShortBundle, ShortBundleWriter } from '@joinery/core'
-import type { Feed, FeedUpdate } from './feed.ts'
-
-interface Forms {
-  /** The shortest form, which may refer to earlier updates. */
-  readonly short: ShortBundle
-  /** A self-contained form for followers that are missing an update that `short` refers to. */
-  alone?: Uint8Array
-}
+import { encodingsOf, type Feed, type FeedUpdate } from './feed.ts'
 
 /** The encoder of each feed. Not a member of `Feed`, so that the public type does not change. */
 const byFeed = new WeakMap<Feed, ShortUpdates>()
@@ -24,7 +17,6 @@ export function shortUpdatesOf(feed: Feed): ShortUpdates {
 
 export class ShortUpdates {
   readonly #writer = new ShortBundleWriter()
-  readonly #made = new WeakMap<FeedUpdate, Forms>()
 
   /**
    * Returns the payload of an update for one follower.
@@ -33,11 +25,8 @@ export class ShortUpdates {
    */
   of(update: FeedUpdate, since: number, actor: string): Uint8Array {
     if (isSnapshot(update.payload)) return update.payload
-    let forms = this.#made.get(update)
-    if (forms === undefined) {
-      forms = { short: this.#writer.write(readBundle(update.payload), update.from) }
-      this.#made.set(update, forms)
-    }
+    const forms = encodingsOf(update)
+    forms.short ??= this.#writer.write(readBundle(update.payload), update.from)
     const { short } = forms
     if (short.needs >= since && !isOwn(short, actor)) return short.bytes
     forms.alone ??= new ShortBundleWriter().write(readBundle(update.payload), update.from).bytes
