@@ -35,7 +35,7 @@ import { Rights, roleToRecover } from '../permissions/rights.ts'
 import type { Judgement } from '../policy/judge.ts'
 import type { DocumentType } from '../types.ts'
 import { Arrivals } from './arrivals.ts'
-import { type Arrived, documentAttributes, grantsOf, suspendedOf, writeEntryAttributes } from './attributes.ts'
+import { type Arrived, changeAttributes, documentAttributes, grantsOf, suspendedOf, writeEntryAttributes } from './attributes.ts'
 import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
 import type { Hooks } from './hooks.ts'
 import { type LoadedDocument, RESIDENT } from './loaded-document.ts'
@@ -104,8 +104,7 @@ export function admitAll(
     const { principal, source } = submission
     const by = { node: principal.node, time }
     const op = { type: 'change' } as const
-    // Avoid spreading `by`: an object spread followed by more properties is slow.
-    const attributes = writeEntryAttributes({ node: by.node, time, op, subject: principal.subject })
+    const attributes = changeAttributes(principal, time)
     const attributesOf = ({ actor }: ChangeHeader): string =>
       isReservedActor(actor) ? writeEntryAttributes({ ...by, op, by: principal.subject }) : attributes
     const recoveryOf = (arrived: readonly Arrived[]): string =>
@@ -203,7 +202,7 @@ function admitBatch(
   try {
     if (doc === undefined) throw new SessionRefusal('deleted', 'the document does not exist')
     for (const [i, change] of changes.entries()) {
-      const applied = admit(doc, change, { denied: judgement[i], ...rules })
+      const applied = admit(doc, change, judgement[i] ? { denied: judgement[i], ...rules } : rules)
       if (applied !== undefined) onApplied(change, applied)
       accepted += 1
     }
@@ -216,7 +215,7 @@ function admitBatch(
 
 interface ChangeRules extends Rules {
   /** The policy's refusal of this change, if any. */
-  readonly denied: SessionRefusal | undefined
+  readonly denied?: SessionRefusal | undefined
 }
 
 /** Applies a permitted change. Returns undefined for a duplicate. Throws `SessionRefusal` without side effects. */

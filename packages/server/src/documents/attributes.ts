@@ -133,6 +133,22 @@ export function writeEntryAttributes(attributes: EntryAttributes): string {
   return JSON.stringify(attributes)
 }
 
+type Sender = Pick<EntryAttributes, 'node' | 'subject'>
+
+/** For each sender, the attributes of a change before and after its time. */
+const aroundTime = new WeakMap<Sender, readonly string[]>()
+
+/** Returns the attributes of a session's change. Serializes them only once for each sender. */
+export function changeAttributes(sender: Sender, time: string): string {
+  let parts = aroundTime.get(sender)
+  if (parts === undefined) {
+    const { node, subject } = sender
+    parts = writeEntryAttributes({ node, time: '', op: { type: 'change' }, subject }).split(',"time":""')
+    aroundTime.set(sender, parts)
+  }
+  return `${parts[0]},"time":"${time}"${parts[1]}`
+}
+
 export function arrivedWith({ attributes }: LogEntry): readonly Arrived[] {
   return (JSON.parse(attributes) as EntryAttributes).arrived ?? []
 }

@@ -225,6 +225,8 @@ export class Inbox {
   async #storeAll(): Promise<void> {
     this.#isStoring = true
     while (this.#batches.length > 0) {
+      // A round: whatever the sockets deliver in this turn of the event loop is admitted together.
+      await new Promise<void>((resolve) => this.#options.scheduler.soon(resolve))
       const batches = this.#take()
       const verdicts = await this.#verdictsOf(batches)
       for (const [i, batch] of batches.entries()) this.#answer(batch, verdicts[i] as Verdict)
