@@ -35,7 +35,14 @@ import { Rights, roleToRecover } from '../permissions/rights.ts'
 import type { Judgement } from '../policy/judge.ts'
 import type { DocumentType } from '../types.ts'
 import { Arrivals } from './arrivals.ts'
-import { type Arrived, changeAttributes, documentAttributes, grantsOf, suspendedOf, writeEntryAttributes } from './attributes.ts'
+import {
+  type Arrived,
+  changeAttributes,
+  documentAttributes,
+  grantsOf,
+  suspendedOf,
+  writeEntryAttributes,
+} from './attributes.ts'
 import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
 import type { Hooks } from './hooks.ts'
 import { type LoadedDocument, RESIDENT } from './loaded-document.ts'
