@@ -123,8 +123,22 @@ describe('the files', () => {
     expect(await changesOf(await reopen(path))).toEqual(firstChanges(5))
   })
 
-  test.each([[['.journal']], [['.journal', '.fence']]])('reports lost writes without %s', async (without) => {
-    const store = await reopen(killed((await started()).path, without))
+  test.each([[['.journal']], [['.journal', '.fence']]])(
+    'without %s, the store waits for its journal',
+    async (without) => {
+      const { path } = await started()
+      const copy = killed(path, without)
+      await expect(reopen(copy)).rejects.toThrow('store.journal is missing')
+      await expect(reopen(copy)).rejects.toThrow('store.journal is missing')
+      cpSync(`${path}.journal`, `${copy}.journal`)
+      expect(await changesOf(await reopen(copy))).toEqual(firstChanges(5))
+    },
+  )
+
+  test('an empty file gives up a missing journal', async () => {
+    const path = killed((await started()).path, ['.fence'])
+    writeFileSync(`${path}.journal`, '')
+    const store = await reopen(path)
     expect(await changesOf(store)).toEqual(firstChanges(1))
     expect(store.identity.missingSteps).toBeGreaterThan(0)
   })

@@ -16,7 +16,7 @@ import { journalPath, readJournalFile } from './journal/file.ts'
 import { Records } from './journal/records.ts'
 import { CHECKSUMS_FORMAT, newStore } from './open.ts'
 import { type Row, scanRows, scanTable } from './readable-rows.ts'
-import { applicationId, journalFormat, migrations } from './schema.ts'
+import { applicationId, format, journalFormat, migrations } from './schema.ts'
 
 const PAGE_COUNT_OFFSET = 28
 
@@ -33,7 +33,10 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
       const [from, to] = [driver.open(damaged), driver.open(rebuilt)]
       try {
         mark = rebuild(from, to)
-        if (formatOf(from) === journalFormat) mark = markWithJournal(rebuilt, mark)
+        if (formatOf(from) === journalFormat) {
+          if (existsSync(journalPath(rebuilt))) mark = markWithJournal(rebuilt, mark)
+          else to.exec(`PRAGMA user_version = ${format}`)
+        }
         isMixed = compareDigests(from, true).isMixed
       } finally {
         from.close()

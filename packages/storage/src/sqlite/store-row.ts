@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs'
 import { missingStepsValue } from '@joinery/sync/internal'
 import { valueChecksum } from '../common/checksums.ts'
-import { isCaughtUp } from '../common/fence.ts'
 import {
   beginIdentity,
   continueIdentity,
@@ -73,8 +72,7 @@ export function establishIdentity(
   }
   const noted = statements.value.get(toBytes(missingStepsValue)) as { readonly value: Uint8Array } | undefined
   const notedMissing = noted && Buffer.from(noted.value).toString()
-  const isEmptied = left === 'gap' || (left === 'missing' && !isCaughtUp(fencePath, mark))
-  const options = { mark, fencePath, random, notedMissing, isMixed, isEmptied }
+  const options = { mark, fencePath, random, notedMissing, isMixed, isEmptied: left === 'lost' }
   const continued = continueIdentity(options)
   if (continued !== undefined) return continued
   // The journal cannot be read with the new token.

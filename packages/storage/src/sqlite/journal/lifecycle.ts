@@ -2,8 +2,10 @@
  * Starts, recovers and ends a journal. The database has `journalFormat` for as long as the journal may hold writes that
  * it lacks, so that releases without a journal refuse it.
  */
+import { isCaughtUp } from '../../common/fence.ts'
 import type { LogContext } from '../deferred-index.ts'
 import type { SqliteDatabase } from '../driver.ts'
+import { damaged } from '../failure.ts'
 import type { SqliteLimits } from '../limits.ts'
 import type { LogFile } from '../log-file.ts'
 import { format, journalFormat } from '../schema.ts'
@@ -20,17 +22,29 @@ export interface JournalContext extends LogContext {
   readonly openLog: (path: string) => LogFile
 }
 
-/** What the previous owner of a database has left. `gap` means that transactions before the journal are lost. */
-export type LeftJournal = Backlog | 'none' | 'missing' | 'gap'
+/**
+ * What the previous owner of a database has left. A journal is `obsolete` if it is gone but was not needed, and `lost`
+ * if it is empty or does not continue the database.
+ */
+export type LeftJournal = Backlog | 'none' | 'obsolete' | 'lost'
 
+/** Throws if the journal is missing, because it could not be applied once the store has been used without it. */
 export function recoverJournal(context: JournalContext, token: Uint8Array): LeftJournal {
+  const { transactions } = context.counters
+  const path = journalPath(context.file)
   const { user_version } = context.database.prepare('PRAGMA user_version').get() as { user_version: number }
   if (user_version !== journalFormat) return 'none'
-  const content = readJournalFile(journalPath(context.file))
-  if (content === undefined) return 'missing'
+  const content = readJournalFile(path)
+  if (content === undefined) {
+    if (isCaughtUp(`${context.file}.fence`, { token, transactions })) return 'obsolete'
+    throw damaged(
+      `${path} is missing, and may hold the last second of writes; put it back, or create an empty file there to continue without them`,
+    )
+  }
+  if (content.length === 0) return 'lost'
   const records = new Records(content, token)
-  const recovered = records.following(context.counters.transactions)
-  return recovered === undefined ? 'gap' : new Backlog(context, records, recovered)
+  const recovered = records.following(transactions)
+  return recovered === undefined ? 'lost' : new Backlog(context, records, recovered)
 }
 
 /** Continues a recovered journal, which needs no disk space, or creates one if it is wanted. */
@@ -59,7 +73,7 @@ export function startJournal(
   }
 }
 
-/** Moves the remaining records to the database and deletes the journal. If this throws, the next owner recovers them. */
+/** Moves the remaining records to the database and deletes the journal. On failure, the next owner recovers them. */
 export function endJournal(database: SqliteDatabase, journal: Journal): void {
   journal.backlog.commit()
   setFormat(database, format)

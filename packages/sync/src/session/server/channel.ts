@@ -72,7 +72,7 @@ export class Channel implements Follower {
   mayRecover = false
   /** Number of times the client has restarted sending. Each restart abandons all earlier batches. */
   restarts = 0
-  /** Whether the channel is in its connection's queue for sending. */
+  /** Whether the channel is in its connection's queue for sending. @internal */
   isReady = false
 
   constructor(document: HostedDocument, request: Subscribe, owner: ChannelOwner) {
