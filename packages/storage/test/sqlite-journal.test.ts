@@ -56,6 +56,12 @@ function killed(path: string, without: readonly string[] = []): string {
   return copy
 }
 
+function warnings() {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  return warn
+}
+
 function formatOf(path: string): unknown {
   const database = real.open(path)
   const version = peekInto(database)('user_version', 'pragma_user_version')
@@ -162,6 +168,33 @@ describe('the files', () => {
     expect(found.identity.missingSteps).toBe(1)
   })
 
+  test.each([true, false])(
+    'a store without its -wal keeps the journal (after a checkpoint: %s)',
+    async (hasCheckpoint) => {
+      const warn = warnings()
+      const { path, store } = await started()
+      if (hasCheckpoint) await store.scrub?.()
+      await store.setValue('a', 'b')
+      await write(store, 1)
+      const copy = killed(path, ['-wal', '.fence'])
+      const found = await reopen(copy, { journal: true })
+      await write(found, 3)
+      expect(await found.scrub?.()).toContain('store.journal')
+      await found.close()
+      expect(readFileSync(`${copy}.journal`).equals(readFileSync(`${path}.journal`))).toBe(true)
+      expect(warn).toHaveBeenCalledWith(expect.stringContaining('store-wal'))
+    },
+  )
+
+  test('a journal whose records are all in a closed database is removed', async () => {
+    const { path, store } = await started()
+    const content = readFileSync(`${path}.journal`)
+    await store.close()
+    writeFileSync(`${path}.journal`, content)
+    await reopen(path)
+    expect(existsSync(`${path}.journal`)).toBe(false)
+  })
+
   test('the journal of another store is not applied', async () => {
     const [path, other] = [killed((await started()).path), await started()]
     cpSync(`${other.path}.journal`, `${path}.journal`)
@@ -169,8 +202,7 @@ describe('the files', () => {
   })
 
   test('another kind of file at its path is left alone', async () => {
-    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-    onTestFinished(() => warn.mockRestore())
+    const warn = warnings()
     const path = newPath()
     writeFileSync(`${path}.journal`, 'Dear diary')
     const store = await reopen(path, { journal: true })

@@ -1,11 +1,12 @@
 /** Removes deleted data from the free pages of the database, its write-ahead log and its journal. */
+import { isUsedJournal, journalPath } from './journal/file.ts'
 import type { OpenedStore } from './open.ts'
 
 const USED_BYTES = `SELECT (page_count - freelist_count) * page_size AS bytes
   FROM pragma_page_count, pragma_freelist_count, pragma_page_size`
 
 /** Erases deleted data with VACUUM. `secure_delete` would slow every compaction and miss earlier deletions. */
-export function scrub({ database, journal, limits }: OpenedStore): string | undefined {
+export function scrub({ file, database, journal, limits }: OpenedStore): string | undefined {
   const { bytes } = database.prepare(USED_BYTES).get() as { bytes: number }
   if (bytes > limits.scrubBytesMax) {
     return 'the SQLite file is too large to be rewritten while in use: stop the server and run VACUUM on it'
@@ -14,5 +15,6 @@ export function scrub({ database, journal, limits }: OpenedStore): string | unde
   database.exec('VACUUM; PRAGMA wal_checkpoint(TRUNCATE)')
   journal?.rewind()
   journal?.file.erase()
-  return undefined
+  const path = journalPath(file)
+  return !journal && isUsedJournal(path) ? `${path} is left over from a crash: delete it` : undefined
 }

@@ -38,14 +38,23 @@ export interface JournalFile {
 
 /** Returns the content of a journal, or undefined if there is no such file. */
 export function readJournalFile(path: string): Buffer | undefined {
-  return statSync(path, { throwIfNoEntry: false }) && readFileSync(path)
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path) : undefined
 }
 
-/** Creates an empty journal, in place of an obsolete one if necessary. Throws if another kind of file has the path. */
+const isBlank = (bytes: Uint8Array): boolean => bytes.every((byte) => byte === 0)
+const hasMagic = (content: Buffer): boolean => content.subarray(0, MAGIC.length).equals(MAGIC)
+
+/** Whether the file is a journal that has been written to, by any store. */
+export function isUsedJournal(path: string): boolean {
+  const content = readJournalFile(path)
+  return content !== undefined && hasMagic(content) && !isBlank(content.subarray(MAGIC.length))
+}
+
+/** Creates an empty journal. Throws if a file with other content has the path. */
 export function createJournalFile(path: string, bytes: number): void {
   const found = readJournalFile(path)
   // A crash during the creation can leave a file without `MAGIC`.
-  if (found && !found.subarray(0, MAGIC.length).equals(MAGIC) && found.some((byte) => byte !== 0)) {
+  if (found && !isBlank(found.subarray(hasMagic(found) ? MAGIC.length : 0))) {
     throw new Error(`${path} exists and is not a journal`)
   }
   const file = openSync(path, 'w', 0o600)

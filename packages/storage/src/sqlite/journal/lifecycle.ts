@@ -2,6 +2,7 @@
  * Starts, recovers and ends a journal. The database has `journalFormat` for as long as the journal may hold writes that
  * it lacks, so that releases without a journal refuse it.
  */
+import { rmSync } from 'node:fs'
 import { isCaughtUp } from '../../common/fence.ts'
 import type { LogContext } from '../deferred-index.ts'
 import type { SqliteDatabase } from '../driver.ts'
@@ -10,7 +11,7 @@ import type { SqliteLimits } from '../limits.ts'
 import type { LogFile } from '../log-file.ts'
 import { format, journalFormat } from '../schema.ts'
 import { Backlog } from './backlog.ts'
-import { createJournalFile, journalPath, openJournalFile, readJournalFile } from './file.ts'
+import { createJournalFile, isUsedJournal, journalPath, openJournalFile, readJournalFile } from './file.ts'
 import { Journal } from './journal.ts'
 import { Records } from './records.ts'
 
@@ -33,8 +34,12 @@ export function recoverJournal(context: JournalContext, token: Uint8Array): Left
   const { transactions } = context.counters
   const path = journalPath(context.file)
   const { user_version } = context.database.prepare('PRAGMA user_version').get() as { user_version: number }
-  if (user_version !== journalFormat) return 'none'
   const content = readJournalFile(path)
+  if (user_version !== journalFormat) {
+    const last = content && new Records(content, token).all().at(-1)
+    if (last && last.transaction <= transactions) rmSync(path)
+    return 'none'
+  }
   if (content === undefined) {
     if (isCaughtUp(`${context.file}.fence`, { token, transactions })) return 'obsolete'
     throw damaged(
@@ -57,6 +62,13 @@ export function startJournal(
   const open = (backlog: Backlog) => new Journal({ context, backlog, token, file: openJournalFile(path, openLog) })
   if (left instanceof Backlog) return open(left)
   if (left !== 'none') setFormat(database, format)
+  if (isUsedJournal(path)) {
+    process.emitWarning(
+      `${path} does not continue this database, and is left alone. If ${context.file}-wal was left behind, stop and ` +
+        "restore the store's files together. Otherwise delete the journal: the store is slower until then.",
+    )
+    return undefined
+  }
   if (!isWanted) return undefined
   let journal: Journal | undefined
   try {

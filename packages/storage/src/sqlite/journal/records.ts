@@ -90,9 +90,13 @@ export class Records {
     return this.#bytes.subarray(start, end)
   }
 
+  all(): JournalRecord[] {
+    return [...this.read(MAGIC.length)]
+  }
+
   /** Returns the records after a transaction, or undefined if they do not start with the next one. */
   following(transaction: number): JournalRecord[] | undefined {
-    const later = [...this.read(MAGIC.length)].filter((record) => record.transaction > transaction)
+    const later = this.all().filter((record) => record.transaction > transaction)
     return later.length === 0 || later[0]?.transaction === transaction + 1 ? later : undefined
   }
 
