@@ -70,6 +70,8 @@ export class Relay implements InboxWatcher {
     }
   }
 
+  pauseBefore(): undefined {}
+
   get #messageBytesMax(): number {
     return this.#parts.sessionLimits.frameBytesMax - frameOverheadBytes
   }
