@@ -9,6 +9,7 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { Replica } from '../../../core/src/document/replica.ts'
 import { snapshotAt } from '../../src/compaction/snapshot-at.ts'
 import { SnapshotThread } from '../../src/compaction/snapshot-thread.ts'
+import { compactionThreadBytesMin } from '../../src/documents/limits.ts'
 import { testService } from '../http/harness.ts'
 
 const caller = { tenant: 't', node: 'n' }
@@ -17,7 +18,7 @@ const OF_LIBRARY = 'server/dist/compaction/compaction-worker.js'
 
 afterEach(() => void vi.restoreAllMocks())
 
-async function prepare(file = OF_LIBRARY, length = 70_000) {
+async function prepare(file = OF_LIBRARY, length: number = compactionThreadBytesMin) {
   const store = memoryStore()
   const service = testService(store)
   const add = (elems: readonly (string | number)[]) =>
@@ -63,8 +64,8 @@ test('a small document stays on the main thread', async () => {
   expect(onMainThread).toHaveBeenCalledOnce()
 })
 
-test('a long log after a small snapshot goes to the thread', async () => {
-  const { job, log, expected, thread, onMainThread } = await prepare(OF_LIBRARY, 10)
+test('the log counts toward the size that goes to the thread', async () => {
+  const { job, log, expected, thread, onMainThread } = await prepare(OF_LIBRARY, compactionThreadBytesMin - 10_000)
   expect(await thread.build(job, log)).toEqual(expected)
   expect(onMainThread).not.toHaveBeenCalled()
 })
