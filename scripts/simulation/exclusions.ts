@@ -38,6 +38,10 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
     features: ['changedSeed', 'seed', 'removal', 'records'],
     tolerates: ['doubled-after-removal'],
   },
+  'repeated-item-follows-a-moved-one': {
+    features: ['changedSeed', 'seed', 'moves'],
+    tolerates: ['reordered-by-repetition'],
+  },
   'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },
   'edits-behind-a-peer-change-places': { features: ['endedTickets'], tolerates: ['reordered-by-repetition'] },
   'edit-behind-a-relayed-change-changes-places': {
