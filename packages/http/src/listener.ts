@@ -5,6 +5,7 @@ import type { Socket } from 'node:net'
 import { adapterOptions, type FetchCallback } from './adapter-options.ts'
 import { HttpError } from './errors.ts'
 import type { HttpLimits } from './limits.ts'
+import { begunRequests } from './load.ts'
 import { Pending } from './pending.ts'
 import { problemOf } from './problem.ts'
 import { StartError } from './start-error.ts'
@@ -72,6 +73,7 @@ export function createListener({ fetch, limits, tls, newRequestId }: ListenerOpt
 function answerRequests(server: Server, fetch: FetchCallback, newRequestId: () => string): void {
   let listener: RequestListener | undefined
   server.on('request', async (request, response) => {
+    if (server.listening) begunRequests.add(request)
     try {
       listener ??= (await import('@hono/node-server')).getRequestListener(fetch, adapterOptions({ newRequestId }))
     } catch (error) {

@@ -13,6 +13,9 @@ export interface LoadGate {
   readonly middleware: MiddlewareHandler<HttpEnv>
 }
 
+/** Node's requests that arrived before a shutdown. They are served, even if the API has loaded only since. */
+export const begunRequests: WeakSet<object> = new WeakSet()
+
 export function loadGate(limits: LoadLimits): LoadGate {
   let active = 0
   const leaving = new AbortController()
@@ -66,8 +69,10 @@ export function loadGate(limits: LoadLimits): LoadGate {
     enter: visit,
     idle: () => (active === 0 ? Promise.resolve() : new Promise((resolve) => waiting.push(resolve))),
   }
-  const middleware: MiddlewareHandler<HttpEnv> = async (_, next) => {
-    if (load.draining) throw new HttpError('SHUTTING_DOWN', 'the server is stopping and accepts no new requests')
+  const middleware: MiddlewareHandler<HttpEnv> = async ({ env }, next) => {
+    if (load.draining && !(env?.incoming && begunRequests.has(env.incoming))) {
+      throw new HttpError('SHUTTING_DOWN', 'the server is stopping and accepts no new requests')
+    }
     if (active >= limits.requestsConcurrentMax) {
       throw new HttpError('OVERLOADED', `the server already has ${active} requests in progress`)
     }
