@@ -149,7 +149,7 @@ describe('a server that stops', () => {
     const closing = server.close()
     await until(() => a.session.goodbye !== undefined, 'goodbye')
     expect(a.session.goodbye).toMatchObject({ code: 'shutting_down', windowMs: 5_000 })
-    slow.end(`{"type":"lww","value":1}${' '.repeat(76)}`)
+    slow.write(`{"type":"lww","value":1}${' '.repeat(76)}`)
     expect(`${(await once(slow, 'data'))[0]}`, 'what was begun is still answered').toMatch(/^HTTP\/1.1 201 /)
     expect(await closing).toBe(true)
   })
