@@ -129,24 +129,15 @@ describe('the files', () => {
     expect(await changesOf(await reopen(path))).toEqual(firstChanges(5))
   })
 
-  test.each([[['.journal']], [['.journal', '.fence']]])(
-    'without %s, the store waits for its journal',
-    async (without) => {
-      const { path } = await started()
-      const copy = killed(path, without)
-      await expect(reopen(copy)).rejects.toThrow('store.journal is missing')
-      await expect(reopen(copy)).rejects.toThrow('store.journal is missing')
-      cpSync(`${path}.journal`, `${copy}.journal`)
-      expect(await changesOf(await reopen(copy))).toEqual(firstChanges(5))
-    },
-  )
-
-  test('an empty file gives up a missing journal', async () => {
-    const path = killed((await started()).path, ['.fence'])
-    writeFileSync(`${path}.journal`, '')
-    const store = await reopen(path)
+  test.each([
+    [['.journal'], 4],
+    [['.journal', '.fence'], undefined],
+  ])('a copy without %s opens with a warning, as another store', async (without, missingSteps) => {
+    const warn = warnings()
+    const store = await reopen(killed((await started()).path, without))
     expect(await changesOf(store)).toEqual(firstChanges(1))
-    expect(store.identity.missingSteps).toBeGreaterThan(0)
+    expect(store.identity).toEqual({ storeId: expect.any(String), continuous: false, missingSteps })
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('store.journal is missing'))
   })
 
   test('after a second, the database needs no journal', async () => {
@@ -259,6 +250,17 @@ describe('failures', () => {
     expect(again.identity).toEqual({ storeId: store.identity.storeId, continuous: true })
     expect(await changesOf(again)).toEqual(firstChanges(2))
     driver.isFull = false
+  })
+
+  test('a failure that no caller sees is reported once', async () => {
+    const [warn, driver] = [warnings(), fillableDisk()]
+    const { store } = await started({ driver })
+    driver.isFull = true
+    vi.advanceTimersByTime(1_000)
+    driver.isFull = false
+    await write(store, 1)
+    expect(await changesOf(store)).toEqual(firstChanges(6))
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('bypasses its journal'))
   })
 
   test('a busy store notices a nearly full disk within 32 flushes', async () => {

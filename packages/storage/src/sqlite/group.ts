@@ -9,14 +9,15 @@ import type { Fence } from '../common/fence.ts'
 import { type Outcome, refused } from '../common/outcome.ts'
 import type { Presence } from '../common/presence.ts'
 import { indexMany, type LogContext } from './deferred-index.ts'
+import { rollBack, type SqliteDatabase } from './driver.ts'
 import { storeFailure } from './failure.ts'
 import { isolateFaults, runOne } from './isolate-faults.ts'
 import type { Journal } from './journal/journal.ts'
 import type { LogFile } from './log-file.ts'
-import { takeBack } from './statements.ts'
 import { SqliteTransaction } from './transaction.ts'
 
 export interface GroupContext extends LogContext {
+  readonly database: SqliteDatabase
   readonly fence: Fence
   readonly log: LogFile
   readonly journal: Journal | undefined
@@ -115,7 +116,7 @@ function attempt(context: GroupContext, writes: readonly Write<SqliteTransaction
     return outcomes
   } catch (error) {
     Object.assign(counters, before)
-    takeBack(statements)
+    rollBack(context.database)
     throw error
   }
 }

@@ -119,11 +119,3 @@ export function prepareStatements(database: SqliteDatabase): Statements {
   const prepared = Object.entries(statementSql).map(([name, sql]) => [name, database.prepare(sql)])
   return Object.fromEntries(prepared) as Statements
 }
-
-export function takeBack(statements: Statements): void {
-  try {
-    statements.rollback.run()
-  } catch {
-    // Ignore the error: either SQLite has already rolled back, as on a full disk, or the next BEGIN will fail.
-  }
-}

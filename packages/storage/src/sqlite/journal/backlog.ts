@@ -3,8 +3,12 @@
  * reads see them without anything being written to the disk. If it is rolled back, they are applied again.
  */
 import { type Counters, countUnindexed, indexMany, type LogContext } from '../deferred-index.ts'
-import { takeBack } from '../statements.ts'
+import { rollBack, type SqliteDatabase } from '../driver.ts'
 import type { JournalRecord, Records } from './records.ts'
+
+export interface BacklogContext extends LogContext {
+  readonly database: SqliteDatabase
+}
 
 interface OpenTransaction {
   /** The offset of the first record that is not applied. */
@@ -17,13 +21,13 @@ interface OpenTransaction {
 
 export class Backlog {
   readonly records: Records
-  readonly #context: LogContext
+  readonly #context: BacklogContext
   /** The offset of the first record that is not committed. */
   #start: number
   #open: OpenTransaction | undefined
 
   /** @param recovered the records that the database lacks. The counters advance past them. */
-  constructor(context: LogContext, records: Records, recovered: readonly JournalRecord[] = []) {
+  constructor(context: BacklogContext, records: Records, recovered: readonly JournalRecord[] = []) {
     const { counters } = context
     this.#context = context
     this.records = records
@@ -116,7 +120,7 @@ export class Backlog {
   }
 
   #rollBack(): void {
-    takeBack(this.#context.statements)
+    rollBack(this.#context.database)
     Object.assign(this.#context.counters, this.#open?.before)
     this.#open = undefined
   }

@@ -93,8 +93,9 @@ export class Journal {
   #attempt<T>(step: () => T): T | undefined {
     try {
       return step()
-    } catch {
+    } catch (error) {
       // No record is lost. The next group goes to SQLite, and its callers get the error if it persists.
+      if (this.#tips) process.emitWarning(`The SQLite store bypasses its journal after an error (${String(error)})`)
       this.#tips = undefined
       return undefined
     }

@@ -4,32 +4,25 @@
  */
 import { rmSync } from 'node:fs'
 import { isCaughtUp } from '../../common/fence.ts'
-import type { LogContext } from '../deferred-index.ts'
 import type { SqliteDatabase } from '../driver.ts'
-import { damaged } from '../failure.ts'
 import type { SqliteLimits } from '../limits.ts'
 import type { LogFile } from '../log-file.ts'
 import { format, journalFormat } from '../schema.ts'
-import { Backlog } from './backlog.ts'
+import { Backlog, type BacklogContext } from './backlog.ts'
 import { createJournalFile, isUsedJournal, journalPath, openJournalFile, readJournalFile } from './file.ts'
 import { Journal } from './journal.ts'
 import { Records } from './records.ts'
 
-export interface JournalContext extends LogContext {
+export interface JournalContext extends BacklogContext {
   /** The real path of the database. */
   readonly file: string
-  readonly database: SqliteDatabase
   readonly limits: SqliteLimits
   readonly openLog: (path: string) => LogFile
 }
 
-/**
- * What the previous owner of a database has left. A journal is `obsolete` if it is gone but was not needed, and `lost`
- * if it is empty or does not continue the database.
- */
-export type LeftJournal = Backlog | 'none' | 'obsolete' | 'lost'
+/** What the previous owner of a database has left. A journal is `lost` if it does not continue the database. */
+export type LeftJournal = Backlog | 'none' | 'missing' | 'lost'
 
-/** Throws if the journal is missing, because it could not be applied once the store has been used without it. */
 export function recoverJournal(context: JournalContext, token: Uint8Array): LeftJournal {
   const { transactions } = context.counters
   const path = journalPath(context.file)
@@ -40,13 +33,15 @@ export function recoverJournal(context: JournalContext, token: Uint8Array): Left
     if (last && last.transaction <= transactions) rmSync(path)
     return 'none'
   }
-  if (content === undefined) {
-    if (isCaughtUp(`${context.file}.fence`, { token, transactions })) return 'obsolete'
-    throw damaged(
-      `${path} is missing, and may hold the last second of writes; put it back, or create an empty file there to continue without them`,
-    )
+  if (content === undefined || content.length === 0) {
+    if (!isCaughtUp(`${context.file}.fence`, { token, transactions })) {
+      process.emitWarning(
+        `${path} is missing or empty, so the store may lack its last second of writes. ` +
+          "If the journal was left behind, stop and copy the store's files again, together.",
+      )
+    }
+    return 'missing'
   }
-  if (content.length === 0) return 'lost'
   const records = new Records(content, token)
   const recovered = records.following(transactions)
   return recovered === undefined ? 'lost' : new Backlog(context, records, recovered)
