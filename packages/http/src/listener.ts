@@ -4,6 +4,7 @@ import { createServer as createHttpsServer } from 'node:https'
 import type { Socket } from 'node:net'
 import { adapterOptions, type FetchCallback } from './adapter-options.ts'
 import { HttpError } from './errors.ts'
+import { holdRequest } from './held-request.ts'
 import type { HttpLimits } from './limits.ts'
 import { begunRequests } from './load.ts'
 import { Pending } from './pending.ts'
@@ -71,11 +72,13 @@ export function createListener({ fetch, limits, tls, newRequestId }: ListenerOpt
 
 /** Loads the adapter at the first request. It brings in Node's `fetch` and HTTP/2, which WebSockets do not need. */
 function answerRequests(server: Server, fetch: FetchCallback, newRequestId: () => string): void {
+  const load = async (): Promise<RequestListener> =>
+    (await import('@hono/node-server')).getRequestListener(fetch, adapterOptions({ newRequestId }))
   let listener: RequestListener | undefined
   server.on('request', async (request, response) => {
     if (server.listening) begunRequests.add(request)
     try {
-      listener ??= (await import('@hono/node-server')).getRequestListener(fetch, adapterOptions({ newRequestId }))
+      listener ??= await holdRequest(request, load)
     } catch (error) {
       response.destroy()
       server.emit('error', error)

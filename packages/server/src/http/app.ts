@@ -1,5 +1,14 @@
 /** The HTTP application: a fetch handler over the document service, for use in `createServer` or another server. */
-import { HttpError, type Load, type LoadGate, loadGate, problemResponse, type RoutedApp } from '@joinery/http'
+import {
+  type HttpEnv,
+  HttpError,
+  holdRequest,
+  type Load,
+  type LoadGate,
+  loadGate,
+  problemResponse,
+  type RoutedApp,
+} from '@joinery/http'
 import { HttpLinks } from '@joinery/transport/http-link-server'
 import { accessByKey } from '../access/by-key.ts'
 import type { HttpOptions, ResolvedOptions } from './context.ts'
@@ -53,10 +62,13 @@ export function createAppWith(given: HttpOptions, { hooks, loadApi }: Compositio
 function onFirstRequest(load: () => Promise<App['fetch']>, { log, random }: HttpOptions): App['fetch'] {
   let loading: Promise<App['fetch']> | undefined
   let loaded: App['fetch'] | undefined
+  const loadOnce = (): Promise<App['fetch']> => {
+    loading ??= load()
+    return loading
+  }
   return async (...request) => {
     try {
-      loading ??= load()
-      loaded ??= await loading
+      loaded ??= await holdRequest((request[1] as HttpEnv['Bindings'] | undefined)?.incoming, loadOnce)
     } catch (cause) {
       const requestId = Buffer.from(random(12)).toString('base64url')
       log.failed(cause, { requestId }, 'the HTTP API could not be loaded; restart the server')

@@ -115,6 +115,12 @@ describe('a connection that comes and goes', () => {
   })
 })
 
+it('answers a first request whose sender half-closes the connection', async () => {
+  const { server } = await startServer()
+  const socket = connect(server.port, '127.0.0.1').end('GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n')
+  expect((await socket.toArray()).join('')).toMatch(/^HTTP\/1.1 200 /)
+})
+
 describe('a server that stops', () => {
   it('stores what came in, says so, and tells everybody to come back within a window', async () => {
     const { wsUrl, server, store } = await startServer()
@@ -149,7 +155,7 @@ describe('a server that stops', () => {
     const closing = server.close()
     await until(() => a.session.goodbye !== undefined, 'goodbye')
     expect(a.session.goodbye).toMatchObject({ code: 'shutting_down', windowMs: 5_000 })
-    slow.write(`{"type":"lww","value":1}${' '.repeat(76)}`)
+    slow.end(`{"type":"lww","value":1}${' '.repeat(76)}`)
     expect(`${(await once(slow, 'data'))[0]}`, 'what was begun is still answered').toMatch(/^HTTP\/1.1 201 /)
     expect(await closing).toBe(true)
   })

@@ -94,7 +94,7 @@ export const selection: Readonly<Record<string, Readonly<Record<string, string>>
     'batches announced and not sent': TENANTS,
   },
   'live/short-bundles': {},
-  'live/sync': { 'the server is gone for a while': STOPS, 'a server that stops': STOPS },
+  'live/sync': { 'the server is gone for a while': STOPS, 'a server that stops': STOPS, 'half-closes': WIRE },
   'permissions/invitation-makers': { 'earlier: true': STORE, 'an earlier invitation': STORE },
   'signalling/delivery': {
     'after a restart': STORE,
