@@ -1,4 +1,4 @@
-/** The subscriptions of one connection: opens them, serves them round-robin and closes them. */
+/** The subscriptions of one connection: opens them, routes their frames and closes them. */
 
 import type { Packer } from '../wire/compression.ts'
 import type { Broadcast } from '../wire/event-frames.ts'
@@ -16,6 +16,7 @@ import type { ServedExtension, ServeExtension } from './extensions.ts'
 import { peersFrames } from './peers-frames.ts'
 import type { Opened, Principal, SessionHost } from './ports.ts'
 import { PresenceBoard, type PresenceWatcher } from './presence-board.ts'
+import { SendQueue } from './send-queue.ts'
 import { SessionEvents } from './session-events.ts'
 import { TokenBucket } from './token-bucket.ts'
 
@@ -76,8 +77,7 @@ export class Subscriptions implements ChannelOwner {
   readonly #open = new Map<number, Subscription>()
   /** The handles of closed subscriptions. Once this set is full, unknown handles are no longer treated as errors. */
   readonly #ended = new Set<number>()
-  /** Channels with frames to send, longest waiting first. */
-  readonly #ready: Channel[] = []
+  readonly #ready = new SendQueue()
   /** Requests that are still opening, each with a refusal if it was revoked in the meantime. */
   readonly #opening = new Map<Subscribe, SessionRefusal | undefined>()
 
@@ -295,7 +295,7 @@ export class Subscriptions implements ChannelOwner {
     if (subscription === undefined) return
     this.#open.delete(handle)
     if (this.#ended.size < ENDED_MAX) this.#ended.add(handle)
-    if (subscription.channel.isReady) this.#ready.splice(this.#ready.indexOf(subscription.channel), 1)
+    this.#ready.remove(subscription.channel)
     this.#batches.end(handle)
     for (const served of subscription.extensions?.values() ?? []) served.ended(code)
     subscription.unwatch()
@@ -329,14 +329,8 @@ export class Subscriptions implements ChannelOwner {
   }
 
   ready(channel: Channel): void {
-    this.#enqueue(channel)
+    this.#ready.add(channel)
     this.#owner.wake()
-  }
-
-  #enqueue(channel: Channel): void {
-    if (channel.isReady) return
-    channel.isReady = true
-    this.#ready.push(channel)
   }
 
   prepared(bytes: number): void {
@@ -354,15 +348,12 @@ export class Subscriptions implements ChannelOwner {
     this.#owner.send({ kind: 'closed', handle: channel.handle, code, message })
   }
 
-  /** Sends ready frames round-robin, one per document, so that a large document does not delay the others. */
+  /** Sends the frames that are ready, until the socket's buffer is full. */
   sendReady(): void {
-    while (this.#ready.length > 0 && this.#owner.waitingBytes <= this.limits.socketBytesMax) {
-      const channel = this.#ready.shift() as Channel
-      channel.isReady = false
-      const frame = channel.next()
-      if (frame === undefined) continue
+    while (this.#owner.waitingBytes <= this.limits.socketBytesMax) {
+      const frame = this.#ready.next()
+      if (frame === undefined) return
       this.#owner.sendEncoded(frame)
-      this.#enqueue(channel)
     }
   }
 }
