@@ -16,6 +16,14 @@ interface Run {
   readonly version: number
 }
 
+/** A document has a run per edit, so runs are kept as consecutive numbers. Objects would take twice the memory. */
+const RUN_LENGTH = 3
+
+function runAt(runs: readonly number[], index: number): Run {
+  const at = RUN_LENGTH * index
+  return { first: runs[at] as number, last: runs[at + 1] as number, version: runs[at + 2] as number }
+}
+
 /** For each actor, the `[counter, version]` pairs of its dots in ascending order. */
 export type ArrivalsJson = Readonly<Record<ActorId, readonly (readonly [number, number])[]>>
 
@@ -24,7 +32,7 @@ const ERASED = 'erased'
 export const SERVER = 'server'
 
 export class Arrivals {
-  readonly #runs = new Map<ActorId, Run[]>()
+  readonly #runs = new Map<ActorId, number[]>()
   readonly #owners: Map<ActorId, string>
   #hasServerChanges = false
 
@@ -54,17 +62,19 @@ export class Arrivals {
   }
 
   /** Records the version at which a run of dots arrived. Must be called in ascending order per actor. */
-  add(actor: ActorId, run: Run): void {
+  add(actor: ActorId, { first, last, version }: Run): void {
     const runs = this.#runs.get(actor)
-    if (runs === undefined) this.#runs.set(actor, [run])
-    else runs.push(run)
+    if (runs === undefined) this.#runs.set(actor, [first, last, version])
+    else runs.push(first, last, version)
     if (runs === undefined && this.ownerOf(actor) === SERVER) this.#hasServerChanges = true
   }
 
   /** Returns the version at which a dot arrived, or 0 if the dot has been pruned. O(log n). */
   versionOf({ actor, counter }: Dot): number {
     const runs = this.#runs.get(actor) ?? []
-    const run = runs[firstWhere(runs.length, (i) => (runs[i] as Run).last >= counter)]
+    const count = runs.length / RUN_LENGTH
+    const index = firstWhere(count, (i) => runAt(runs, i).last >= counter)
+    const run = index < count ? runAt(runs, index) : undefined
     return run !== undefined && run.first <= counter ? run.version : 0
   }
 
@@ -75,13 +85,18 @@ export class Arrivals {
     for (const tag of old) {
       kept.add(tag.actor, { first: tag.counter, last: tag.counter, version: this.versionOf(tag) })
     }
-    for (const [actor, runs] of this.#runs) for (const run of runs) if (run.version > version) kept.add(actor, run)
+    for (const [actor, runs] of this.#runs) {
+      for (let i = 0; i < runs.length / RUN_LENGTH; i += 1) {
+        const run = runAt(runs, i)
+        if (run.version > version) kept.add(actor, run)
+      }
+    }
     return kept
   }
 
   get size(): number {
     let size = 0
-    for (const runs of this.#runs.values()) size += runs.length
+    for (const runs of this.#runs.values()) size += runs.length / RUN_LENGTH
     return size
   }
 
