@@ -4,9 +4,10 @@ import { Doc } from '@joinery/core'
 import { Budget, type Scheduler, type SessionLimits, type Store, sessionLimits } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { nodeScheduler } from '@joinery/transport/scheduler'
+import { Pacing } from '../compaction/pacing.ts'
 import type { SnapshotBuilder } from '../compaction/snapshot-at.ts'
 import { Committer } from '../documents/commit.ts'
-import { Compactor } from '../documents/compactor.ts'
+import { Compactor, type CompactorOptions } from '../documents/compactor.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { Hooks } from '../documents/hooks.ts'
 import { serviceLimits } from '../documents/limits.ts'
@@ -121,9 +122,10 @@ export function assemble(options: BaseServiceOptions, { openContent, snapshotBui
         (await hooks.losses?.isLeftOut(key, copy)) ? () => true : hooks.keptVersions?.heldFor(key),
     },
   })
-  const compactor = compactorOf(context, registry, snapshotBuilder)
+  const pacing = new Pacing()
+  const compactor = compactorOf(context, registry, { snapshotBuilder, pacing })
   const turns = new Turns({ store, nowMs })
-  const committer = new Committer({ ...context, registry, turns, compactor })
+  const committer = new Committer({ ...context, registry, turns, compactor, pacing })
   const live = new ReleasedLiveDocuments({ ...shared, registry, compactor })
   const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, content })
   const writer = new Writer({ ...context, content, actor, newIncarnation, gate, previews, committer })
@@ -144,10 +146,14 @@ export function assemble(options: BaseServiceOptions, { openContent, snapshotBui
   return { ...resources, ...documents, writer: writesOf(writer, peers), stop }
 }
 
-function compactorOf(context: ServiceContext, registry: DocumentRegistry, builder?: SnapshotBuilder): Compactor {
+function compactorOf(
+  context: ServiceContext,
+  registry: DocumentRegistry,
+  parts: Pick<CompactorOptions, 'snapshotBuilder' | 'pacing'>,
+): Compactor {
   const { store, limits, nowMs, hooks, observer, onWarning } = context
   return new Compactor({
-    snapshotBuilder: builder,
+    ...parts,
     store,
     limits,
     nowMs,

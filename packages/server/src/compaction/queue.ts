@@ -23,6 +23,11 @@ export class CompactionQueue {
     return this.#documents.tasks
   }
 
+  /** Whether so many tasks are waiting that they start to overlap. */
+  get hasBacklog(): boolean {
+    return this.size > BACKLOG_PER_TASK
+  }
+
   /** Queues a task. Tasks for the same document never overlap. */
   run<A>(name: string, task: Task<A>): Promise<A> {
     const unblock = (): void => {

@@ -5,6 +5,7 @@ import { compactionPageEntriesMax } from '../documents/limits.ts'
 import { PastLoader } from '../documents/loaded-document.ts'
 import { writeSnapshotAttributes } from '../documents/snapshot-attributes.ts'
 import { yieldToEventLoop } from '../documents/yield-to-event-loop.ts'
+import type { Pause } from './pacing.ts'
 
 export interface SnapshotJob {
   readonly head: DocumentHead
@@ -34,19 +35,23 @@ export function pageLength(entries: number): number {
 }
 
 /** Builds the snapshot at `job.version`. Resolves to undefined if that version can no longer be rebuilt. */
-export async function snapshotAt(job: SnapshotJob, log: Store['log']): Promise<StoredSnapshot | undefined> {
+export async function snapshotAt(
+  job: SnapshotJob,
+  log: Store['log'],
+  pause: Pause = yieldToEventLoop,
+): Promise<StoredSnapshot | undefined> {
   const { head, stored, version, erased } = job
   const page = pageLength(changeCount(job))
   const loader = new PastLoader({ log, snapshot: async () => stored }, new HybridClock(Date.now), page)
   const past = await loader.at(head, version)
   if (past?.doc === undefined) return undefined
   if (erased !== undefined) past.arrivals.forget(erased)
-  // Yield to the event loop between steps, because each takes milliseconds for a large document.
-  await yieldToEventLoop()
+  // Pause between steps, because each takes milliseconds for a large document.
+  await pause()
   const attributes = writeSnapshotAttributes(past.doc, past.arrivals)
-  await yieldToEventLoop()
+  await pause()
   const bytes = past.doc.snapshot()
-  await yieldToEventLoop()
+  await pause()
   return { version, incarnation: head.incarnation, bytes, attributes }
 }
 

@@ -6,6 +6,7 @@ import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import type { Store, StoredSnapshot } from '@joinery/sync'
 import { compactionThreadBytesMin, compactionThreadIdleMsMax } from '../documents/limits.ts'
 import type { WorkerMessage } from './compaction-worker.ts'
+import type { Pause } from './pacing.ts'
 import { inputBytes, type SnapshotJob, snapshotAt } from './snapshot-at.ts'
 
 type OnWarning = ((message: string, cause: unknown) => void) | undefined
@@ -34,9 +35,9 @@ export class SnapshotThread {
   }
 
   /** Like `snapshotAt`, but runs large jobs in the worker thread. */
-  async build(job: SnapshotJob, log: Store['log']): Promise<StoredSnapshot | undefined> {
+  async build(job: SnapshotJob, log: Store['log'], pause?: Pause): Promise<StoredSnapshot | undefined> {
     const reply = inputBytes(job) >= compactionThreadBytesMin ? await this.#run(job, log) : FAILED
-    return reply.kind === 'done' ? reply.snapshot : snapshotAt(job, log)
+    return reply.kind === 'done' ? reply.snapshot : snapshotAt(job, log, pause)
   }
 
   /** Stops the worker thread. Jobs in progress are rerun on the main thread. A later job starts a new worker. */

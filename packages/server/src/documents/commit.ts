@@ -16,6 +16,7 @@ import {
 } from '@joinery/sync'
 import { requireAdmitted } from '../access/admission.ts'
 import { audited, auditedRevocation } from '../audit/audit.ts'
+import type { Pacing } from '../compaction/pacing.ts'
 import { ServerError } from '../errors.ts'
 import type { Caller, DocumentState, Idempotency } from '../types.ts'
 import { Arrivals } from './arrivals.ts'
@@ -40,6 +41,7 @@ export interface CommitterOptions extends ServiceContext {
   readonly registry: DocumentRegistry
   readonly turns: Turns
   readonly compactor: Pick<Compactor, 'consider'>
+  readonly pacing?: Pacing
 }
 
 /** Maximum attempts per commit. A conflict means that another server committed, so some writer makes progress. */
@@ -251,12 +253,14 @@ export class Committer {
     { entries, sources, access, invitations }: Outcome<unknown>,
     receipt: Receipt | undefined,
   ): Promise<readonly LogEntry[]> {
-    const { store, nowMs, observer } = this.#options
+    const { store, nowMs, observer, pacing } = this.#options
     const { key, version, incarnation, attributes } = head
     const expectedVersion = version - entries.length
     const startedMs = nowMs()
     const commit = { key, expectedVersion, kind, incarnation, entries, ...(isDescribedAnew && { attributes }) }
-    const stored = await store.commit(receipt === undefined ? commit : { ...commit, receipt })
+    const storing = store.commit(receipt === undefined ? commit : { ...commit, receipt })
+    pacing?.committing(storing)
+    const stored = await storing
     const door = sources === undefined ? 'http' : 'session'
     observer?.stored(door, stored.length, (nowMs() - startedMs) / 1000, documentAttributes(head).type)
     const isGrantedAnew = access !== undefined || invitations !== undefined

@@ -1,6 +1,7 @@
 /** Compacts old history into snapshots in the background. Durability does not depend on compaction. */
 
 import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
+import { type Pacing, type Pause, pacedLog } from '../compaction/pacing.ts'
 import { CompactionQueue } from '../compaction/queue.ts'
 import { rememberedLog } from '../compaction/remembered-log.ts'
 import { inputBytes, type SnapshotBuilder, snapshotAt } from '../compaction/snapshot-at.ts'
@@ -8,7 +9,7 @@ import { documentAttributes } from './attributes.ts'
 import { labelOf, nameOf } from './document-name.ts'
 import { oldestHeld } from './holds.ts'
 import type { Cut, KeptVersions } from './kept-versions.ts'
-import type { ServiceLimits } from './limits.ts'
+import { compactionPageEntriesMax, type ServiceLimits } from './limits.ts'
 import type { MakeRoom } from './loaded-document.ts'
 import { isConflict } from './other-servers.ts'
 
@@ -17,6 +18,7 @@ export interface CompactorOptions {
   readonly limits: ServiceLimits
   readonly nowMs: () => number
   readonly snapshotBuilder?: SnapshotBuilder | undefined
+  readonly pacing?: Pacing
   /** Returns whether a tenant's log has consumers that may be lagging. */
   readonly hasLogReaders?: ((tenant: string) => boolean) | undefined
   /** Returns whether a feature takes over the routine compaction of a document. */
@@ -31,6 +33,9 @@ export interface CompactorOptions {
 
 /** A log that reaches this multiple of the retained length is compacted immediately. No hold reaches further back. */
 const LONG = 50
+
+/** A log that reaches this multiple of the retained length is compacted without giving priority to edits. */
+const URGENT = 8
 
 /** After a compaction, wait this multiple of its duration before compacting the same document again. */
 const REST = 20
@@ -185,7 +190,16 @@ export class Compactor {
     await this.#builder.stop?.()
   }
 
-  async #fold(head: DocumentHead, kept: Kept, { isBackground, erased, allowOverlap }: Cause): Promise<boolean> {
+  /** Returns undefined if the compaction is short, if somebody waits for it, or if compactions have fallen behind. */
+  #pauseFor(head: DocumentHead, { isBackground, isOversized }: Cause): Pause | undefined {
+    const { pacing } = this.#options
+    const isUrgent = !isBackground || isOversized || this.#queue.hasBacklog || this.#hasReached(head, URGENT)
+    const isShort = head.version - beginOf(head) <= 2 * compactionPageEntriesMax
+    return isUrgent || isShort || pacing === undefined ? undefined : () => pacing.pause()
+  }
+
+  async #fold(head: DocumentHead, kept: Kept, cause: Cause): Promise<boolean> {
+    const { isBackground, erased, allowOverlap } = cause
     const { store, keptVersions, onDone } = this.#options
     const { key } = head
     const version = head.version - (kept === 'all' ? SNAPSHOT_BEHIND : kept)
@@ -195,9 +209,11 @@ export class Compactor {
     await this.#options.makeRoom?.(key)
     const stored = await store.snapshot(key)
     if (inputBytes({ head, stored, version }) <= OVERLAP_BYTES_MAX) allowOverlap?.()
-    const log = rememberedLog(store, version)
+    const pause = this.#pauseFor(head, cause)
+    const remembered = rememberedLog(store, version)
+    const log = pause ? pacedLog(remembered, pause) : remembered
     const snapshotAt: Cut['snapshotAt'] = (at, earlier) =>
-      this.#builder.build({ head, stored: earlier ?? stored, version: at, erased }, log)
+      this.#builder.build({ head, stored: earlier ?? stored, version: at, erased }, log, pause)
     // Reuse a newer snapshot, which can exist if the server previously kept all history.
     const snapshot = version < head.snapshotVersion ? stored : await snapshotAt(version, undefined)
     if (snapshot === undefined) return false
@@ -206,6 +222,7 @@ export class Compactor {
       const isAutomatic = isBackground === true && kept > 0
       await keptVersions?.beforeCut({ head, keepAfter, snapshot, isAutomatic, log, snapshotAt })
     }
+    await pause?.()
     await store.compact(key, snapshot, keepAfter)
     onDone(key, snapshot, keepAfter)
     return true

@@ -2,10 +2,12 @@
 import { isSnapshot } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { until } from '../../../../scripts/vitest/until.ts'
 import { Replica } from '../../../core/src/document/replica.ts'
 import { rememberedLog } from '../../src/compaction/remembered-log.ts'
 import { compactionPageEntriesMax, vectorCatchUpBytesMax } from '../../src/documents/limits.ts'
 import { readSnapshotChain } from '../../src/documents/snapshot-attributes.ts'
+import { yieldToEventLoop } from '../../src/documents/yield-to-event-loop.ts'
 import { caller, historyServer, MINUTE_MS } from '../history/history-server.ts'
 
 const key = { tenant: caller.tenant, id: 'plan' }
@@ -24,6 +26,25 @@ test('a compaction and its checkpoints read each entry once, in short pages', as
   // The history looks up a few single entries as well.
   expect(limits.reduce((sum, limit) => sum + limit)).toBeLessThan(110)
   for (const version of [40, 80, 100]) expect(await at.read(version)).toBe(version)
+})
+
+test('a routine compaction takes no step during a commit', async () => {
+  const at = historyServer({ limits: { historyVersionsMin: 200 } })
+  const put = (id: string) => at.service.put(caller, id, { type: 'lww', value: 0, idempotency: undefined })
+  for (let n = 1; n < 400; n += 1) await at.write(n)
+  await put(key.id)
+  const [reads, commit] = [vi.spyOn(at.store, 'log'), at.store.commit.bind(at.store)]
+  let readsDuringCommit: number | undefined
+  vi.spyOn(at.store, 'commit').mockImplementationOnce(async (slow) => {
+    reads.mockClear()
+    for (let turn = 0; turn < 50; turn += 1) await yieldToEventLoop()
+    readsDuringCommit = reads.mock.calls.length
+    return commit(slow)
+  })
+  await put('other')
+  expect(readsDuringCommit).toBe(0)
+  await until(() => at.service.backlog.compactions === 0)
+  expect(await at.store.head(key)).toMatchObject({ compactedVersion: 200 })
 })
 
 test('entries after the cut are not remembered, so that an erasure shows', async () => {
