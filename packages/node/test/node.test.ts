@@ -4,7 +4,7 @@ import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import type { Store } from '@joinery/sync'
 import { replicationLimits } from '@joinery/sync/replication'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { pace } from '../../../scripts/vitest/pace.ts'
 import type { JoineryNode } from '../src/index.ts'
 import {
@@ -231,6 +231,22 @@ describe('nodes', () => {
     expect(again.status().replication.digest).toBe(digest)
     expect(await value(again, 'page')).toEqual({ last: 'visit 199', visits: 200 })
     expect(replicationLimits.foldBytesMin).toBeGreaterThan(2_000)
+  })
+
+  test('postpone compactions that the store cannot keep up with', async () => {
+    const store = closing(await memoryPlace()())
+    const [compact, slow] = [store.compact.bind(store), [] as (() => void)[]]
+    const compactions = vi.spyOn(store, 'compact').mockImplementation(async (...given) => {
+      await new Promise<void>((resolve) => slow.push(resolve))
+      return compact(...given)
+    })
+    const a = await testNetwork().start({ node: 'a', store })
+    for (let i = 0; i < 20; i += 1) await set(a, `page-${i}`, write('text', 'x'.repeat(400_000)))
+    compactions.mockImplementation(compact)
+    for (const resume of slow) resume()
+    expect(slow.length).toBeLessThan(10)
+    for (let i = 0; i < 20; i += 1) await set(a, `page-${i}`, increment('visits'))
+    await expect.poll(() => compactions.mock.calls.length).toBe(20)
   })
 })
 

@@ -12,6 +12,12 @@ import { summaryOf } from './summary.ts'
 /** Length above which expired entries are pruned from `replica.recent`. */
 const RECENT_MAX = 1_000
 
+/**
+ * While this much is being replaced in the store, further documents are compacted only after their next write. No edit
+ * waits for a compaction, so they would otherwise pile up, each keeping its document in memory.
+ */
+const REPLACING_BYTES_MAX = 2_097_152
+
 export type OnDurable = (replica: DocumentReplica, parts: readonly StagedPart[]) => void
 
 export class WriteQueue {
@@ -22,6 +28,7 @@ export class WriteQueue {
   readonly #failed = new Set<DocumentReplica>()
   readonly #writing = new Map<number, DocumentReplica>()
   #lastWrite = 0
+  #replacingBytes = 0
   /** Number of bytes waiting to be stored, across all replicas. */
   stagedBytes = 0
 
@@ -78,6 +85,7 @@ export class WriteQueue {
     replica.writeAgainAtMs = undefined
     this.#failed.delete(replica)
     this.#writing.set(write, replica)
+    if (kind === 'replace') this.#replacingBytes += logBytes
     const summary = summaryOf(this.#context.hashKey, replica, replica.staged.slice(0, count))
     this.#context.emit({ type: 'write', write: { ...replica.key, write, kind, parts, summary } })
   }
@@ -86,7 +94,7 @@ export class WriteQueue {
     const replica = this.#writing.get(write)
     const writing = replica?.writing
     if (replica === undefined || writing?.write !== write) return
-    this.#writing.delete(write)
+    this.#end(write, replica)
     const parts = this.#settle(replica, writing)
     for (const { ticket, headers } of parts) {
       if (ticket !== undefined) this.#context.emit({ type: 'admitted', ticket, headers })
@@ -109,9 +117,14 @@ export class WriteQueue {
     this.writeNext(replica)
   }
 
+  #end(write: number, replica: DocumentReplica): void {
+    if (replica.writing?.kind === 'replace') this.#replacingBytes -= replica.writing.logBytes
+    this.#writing.delete(write)
+    replica.writing = undefined
+  }
+
   /** Records that a write is durable, and returns its parts. */
   #settle(replica: DocumentReplica, { count, kind, logBytes, rewrites }: PendingWrite): readonly StagedPart[] {
-    replica.writing = undefined
     const parts = replica.staged.splice(0, count)
     for (const { bytes, knows } of parts) {
       this.stagedBytes -= bytes.length
@@ -128,8 +141,7 @@ export class WriteQueue {
   failed(write: number): void {
     const replica = this.#writing.get(write)
     if (replica === undefined) return
-    this.#writing.delete(write)
-    replica.writing = undefined
+    this.#end(write, replica)
     replica.writeAgainAtMs = this.#context.nowMs + this.#context.limits.writeAgainMs
     this.#failed.add(replica)
   }
@@ -149,7 +161,7 @@ export class WriteQueue {
     const { document, histories, tombstone, staged, logBytes } = replica
     if (histories?.keepsChanges || document === undefined || tombstone !== undefined) return
     const foldBytes = Math.max(this.#context.limits.foldBytesMin, 4 * replica.snapshotBytes)
-    if (logBytes < foldBytes) return
+    if (logBytes < foldBytes || this.#replacingBytes > REPLACING_BYTES_MAX) return
     if (staged.length > 0) {
       // Pause edits until the next write completes. Otherwise, a continuously edited document would never be compacted.
       if (logBytes >= 2 * foldBytes) replica.isHeld = true
