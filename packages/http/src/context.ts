@@ -56,4 +56,6 @@ export interface KeyCheck {
   required(): boolean
   /** Returns whether a presented key grants access. */
   isValid(key: string | undefined): boolean
+  /** Returns whether a key that `isValid` rejects may nevertheless read data and metrics. */
+  mayRead?(key: string | undefined): boolean
 }

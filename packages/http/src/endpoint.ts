@@ -7,6 +7,7 @@ import { checkQuery, checkValue, rawSegment } from './checks.ts'
 import type { HttpEnv, KeyCheck, Load, Visit } from './context.ts'
 import { describeEndpoint, type EndpointDescription, pathParameters } from './describe.ts'
 import { type ErrorEntry, HttpError, type HttpErrorCode } from './errors.ts'
+import { type Access, accessOf } from './key-access.ts'
 import type { HttpLimits } from './limits.ts'
 import { segmentText, type TextRule } from './text.ts'
 
@@ -33,6 +34,8 @@ export interface EndpointAnswer {
 export interface Endpoint<Query, Body, Code extends string> extends EndpointDescription<Query, Body> {
   /** Error codes in addition to those common to all endpoints. */
   readonly refusals: readonly Code[]
+  /** What the caller's key must allow. Default: `read` for GET, and otherwise `write`. */
+  readonly access?: Access
   readonly handle: (input: EndpointInput<Query, Body>) => Promise<EndpointAnswer>
 }
 
@@ -85,6 +88,8 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
   const about = Object.fromEntries(Object.entries(parameters).map(([name, rule]) => [name, rule.about]))
   const params = pathParameters(endpoint.path, about)
   const refusals = [...endpoint.refusals, ...common, ...(endpoint.body === undefined ? [] : bodyRefusals)]
+  const { access = endpoint.method === 'get' ? 'read' : 'write' } = endpoint
+  if (access === 'write') refusals.push('FORBIDDEN')
   app.openAPIRegistry.registerPath(
     describeEndpoint<Query, Body, string>(endpoint, {
       ...wrapper,
@@ -94,9 +99,9 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
     }),
   )
   app.on([endpoint.method.toUpperCase()], [endpoint.path.replaceAll(/\{(\w+)\}/g, ':$1')], async (c) => {
-    if (keys.required() && !keys.isValid(c.req.header('x-api-key'))) {
-      throw new HttpError('UNAUTHENTICATED', 'X-API-Key is missing or invalid')
-    }
+    const granted = accessOf(keys, c.req.header('x-api-key'))
+    if (granted === undefined) throw new HttpError('UNAUTHENTICATED', 'X-API-Key is missing or invalid')
+    if (granted === 'read' && access === 'write') throw new HttpError('FORBIDDEN', 'the API key is read-only')
     const visit = load.enter(EVERYBODY)
     try {
       const input = await inputOf(c, to, endpoint, visit)

@@ -1,7 +1,7 @@
 /** Defines an endpoint that responds with status 200 and a JSON body. */
 import * as z from 'zod'
 import type { EndpointDescription } from './describe.ts'
-import { addEndpoint, type EndpointInput, type Endpoints } from './endpoint.ts'
+import { addEndpoint, type Endpoint, type EndpointInput, type Endpoints } from './endpoint.ts'
 import type { HttpErrorCode } from './errors.ts'
 
 /** Extracts the parameter names from a path such as `/v1/vms/{vm}`. */
@@ -15,7 +15,10 @@ export interface JsonInput<Path extends string, Query, Body> extends Omit<Endpoi
 }
 
 export interface JsonEndpoint<Path extends string, Query, Body, Code extends string>
-  extends Pick<EndpointDescription<Query, Body>, 'operationId' | 'summary' | 'description' | 'body' | 'withoutBody'> {
+  extends Pick<
+    Endpoint<Query, Body, Code>,
+    'access' | 'operationId' | 'summary' | 'description' | 'body' | 'withoutBody'
+  > {
   /** The schema of the query string. By default, no query parameters are accepted. */
   readonly query?: z.ZodType<Query>
   readonly returns: z.ZodType

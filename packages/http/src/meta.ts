@@ -4,6 +4,7 @@ import * as z from 'zod'
 import type { HttpEnv, KeyCheck, Load } from './context.ts'
 import { HttpError, Refusal } from './errors.ts'
 import type { RoutedApp } from './guarded-app.ts'
+import { accessOf } from './key-access.ts'
 import { health, problem } from './schemas.ts'
 
 export interface ApiInfo {
@@ -60,7 +61,7 @@ export function addMetricsRoute(app: RoutedApp, keys: KeyCheck, metrics: { text(
   app.openAPIRegistry?.registerPath({ method: 'get', path: '/metrics', summary, responses })
   app.get('/metrics', async (c) => {
     const bearer = /^Bearer (\S+)$/.exec(c.req.header('authorization') ?? '')?.[1]
-    if (keys.required() && !keys.isValid(bearer ?? c.req.header('x-api-key'))) {
+    if (accessOf(keys, bearer ?? c.req.header('x-api-key')) === undefined) {
       throw new HttpError('UNAUTHENTICATED', 'metrics require a valid API key, in X-API-Key or as a bearer token')
     }
     return c.body(await metrics.text(), 200, { 'Content-Type': METRICS_TYPE })

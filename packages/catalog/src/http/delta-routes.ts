@@ -92,6 +92,8 @@ export function addDeltaRoutes(to: CatalogEndpoints): void {
     summary: 'Fetch unacknowledged deltas',
     description:
       'Returns the deltas that the consumer named by `X-Node-ID` has not acknowledged, page by page. Each change comes after the changes that it depends on.',
+    // Fetching decides what the consumer's next acknowledgement covers.
+    access: 'write',
     query: pageQuery(deltasPageMax, deltasPageDefault),
     returns: deltaPage,
     errors: ['CATALOG_CURSOR_INVALID'],

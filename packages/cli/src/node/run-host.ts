@@ -1,7 +1,6 @@
 /** Runs a host (a cluster or catalog node with an HTTP API) until it is stopped. */
 import { type RunningHost, type ServeApiOptions, tryAddress } from '@joinery/http'
 import { type NodeObserver, type NodeStatus, nodeLog, nodeMetrics, observers } from '@joinery/node'
-import { openKeyRing } from '@joinery/server'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, parseStoreUrl } from '@joinery/storage/url'
 import type { Scheduler, Store } from '@joinery/sync'
@@ -16,6 +15,7 @@ import { defined } from '../options.ts'
 import { stopRequest, storeLoss } from '../stop-request.ts'
 import { readTls } from '../tls.ts'
 import { serveBackups } from './backup-socket.ts'
+import { openHostKeys } from './host-keys.ts'
 import type { Peering, PeeringParts } from './peering.ts'
 import type { NodeOptions } from './peering-flags.ts'
 import { type Tuning, tuningOf } from './tuning.ts'
@@ -78,7 +78,7 @@ export async function runHost(options: HostOptions, environment: Environment, ki
       node.watch(() => started.status())
       const host = await started.serve({
         address: options.addr,
-        keys: await openKeyRing({ store, random: randomBytes, now: wallMs }),
+        keys: await openHostKeys({ store, random: randomBytes, now: wallMs }),
         logger,
         metrics: { text: async () => (await node.text()) + (await started.metrics.text()) },
         random: randomBytes,

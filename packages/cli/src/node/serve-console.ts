@@ -9,12 +9,12 @@ import {
   serveApi,
 } from '@joinery/http'
 import { type JoineryNode, placementOf } from '@joinery/node'
-import { openKeyRing } from '@joinery/server'
 import type { Scheduler, Store } from '@joinery/sync'
 import { z } from 'zod'
 import { consoleSite } from '../console.ts'
 import type { Environment } from '../environment.ts'
 import { readTls, type TlsOptions } from '../tls.ts'
+import { openHostKeys } from './host-keys.ts'
 
 const STATUS = '/v1/placement'
 const WATCH = '/v1/watch'
@@ -44,7 +44,7 @@ export async function serveConsole(
     address: options.http,
     insecure: options.insecure,
     tls: await readTls(options),
-    keys: await openKeyRing({ store, random, now: nowMs }),
+    keys: await openHostKeys({ store, random, now: nowMs }),
     site: consoleSite('node'),
     now: () => scheduler.nowMs(),
     random,
