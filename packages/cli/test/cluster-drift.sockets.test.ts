@@ -9,10 +9,9 @@ import { expect, onTestFinished, test } from 'vitest'
 import { closedUrl } from '../../../scripts/vitest/closed-port.ts'
 import { section } from '../../core/test/source-tables.ts'
 import { driftInstruments } from '../src/cluster/drift/instruments.ts'
+import { ANY_PORT, startCluster } from './cluster-node.ts'
 import { joineryHere, temporaryDirectory } from './joinery.ts'
 import { startHere } from './start-here.ts'
-
-const ANY_PORT = '127.0.0.1:0'
 
 const start = (...args: string[]) => startHere(['cluster', ...args])
 
@@ -22,16 +21,6 @@ function replace(file: string, text: string): void {
 }
 
 const textAt = async (url: string): Promise<string> => (await fetch(url)).text()
-
-async function startCluster() {
-  const directory = temporaryDirectory()
-  const [file, secret] = [join(directory, 'inventory'), join(directory, 'secret')]
-  await joineryHere(['node', 'keygen', '--secret', secret])
-  const addresses = ['--listen', `tcp://${ANY_PORT}`, '--addr', ANY_PORT]
-  const node = start('start', '--name', 'a', '--secret', secret, '--store', 'memory:', ...addresses)
-  const url = await node.url()
-  return { file, node, url }
-}
 
 test('duplicate ids and extra machines cause warnings, and do not change the exit status', async () => {
   const { file, url } = await startCluster()

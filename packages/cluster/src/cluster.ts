@@ -29,7 +29,7 @@ import { assign } from './view/assignments.ts'
 import { shown } from './view/conflicts.ts'
 import type { ClusterListener } from './view/events.ts'
 import { resourceOf } from './view/resources.ts'
-import { deleteVm, writeVms } from './view/vm-writes.ts'
+import { deleteVms, writeVms } from './view/vm-writes.ts'
 import { listVms, vmOf } from './view/vms.ts'
 
 const states = new WeakMap<Cluster, () => RunningCluster>()
@@ -173,7 +173,7 @@ export class Cluster {
   /** Removes a virtual machine. Concurrent updates from other nodes survive. Throws `CLUSTER_VM_UNKNOWN`. */
   async removeVm(id: string, options: EditOptions = {}): Promise<void> {
     this.#requireVm(id)
-    await deleteVm(this.#usable, id, options)
+    await deleteVms(this.#usable, [id], options)
   }
 
   /**
@@ -184,7 +184,7 @@ export class Cluster {
     const running = this.#usable
     this.#requireVm(id)
     requireFound('node', node, running.nodes.has(node) || undefined)
-    await assign(running, id, node, options)
+    await assign(running, new Map([[id, node]]), options)
     return this.#requireVm(id)
   }
 
@@ -221,7 +221,7 @@ export class Cluster {
   async removeNode(id: string, options: EditOptions = {}): Promise<void> {
     const { nodeRecords } = this.#usable
     requireFound('node', id, nodeRecords.get(id))
-    await nodeRecords.remove(id, options)
+    await nodeRecords.remove([id], options)
   }
 
   /** Adds to a counter and returns its new value. Throws `CLUSTER_FIELD_INVALID`. */
@@ -262,7 +262,7 @@ export class Cluster {
   async removeResource(id: string, options: EditOptions = {}): Promise<void> {
     const { resources } = this.#usable
     requireFound('resource', id, resources.get(id))
-    await resources.remove(id, options)
+    await resources.remove([id], options)
   }
 
   /** Adds credits to this node's share of a resource. Throws `CLUSTER_FIELD_INVALID`. */

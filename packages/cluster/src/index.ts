@@ -1,8 +1,17 @@
 export { Cluster, createCluster } from './cluster.ts'
 export { ClusterError, type ClusterErrorCode, clusterErrors } from './errors.ts'
 export { type ServeClusterOptions, serveCluster } from './http/serve.ts'
+export { checkRecord } from './inventory/check.ts'
 export { type Comparison, compareInventory, type Difference } from './inventory/compare.ts'
-export { checkRecord, type InventoryRecord, joinRecords, vmNumbers, vmTexts } from './inventory/records.ts'
+export {
+  type ClusterRecord,
+  type InventoryRecord,
+  joinRecords,
+  keyOfRecord,
+  type RecordKey,
+  vmNumbers,
+  vmTexts,
+} from './inventory/records.ts'
 export { type ClusterLimits, clusterLimits } from './limits.ts'
 export { type ClusterMetrics, clusterMetrics } from './metrics/metrics.ts'
 export { SHARDS, shardOf } from './model/shards.ts'

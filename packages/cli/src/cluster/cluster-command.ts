@@ -13,13 +13,16 @@ import type { ClusterStartOptions } from './start.ts'
 const DEFAULT_STORE = 'sqlite:joinery-cluster.sqlite'
 const DEFAULT_ADDRESS = ':8090'
 const DEFAULT_URL = 'http://127.0.0.1:8090'
+const DEFAULT_PRUNE_LIMIT = 100
 
 export function addCluster(program: Command, environment: Environment, done: (status: number) => void): void {
   const cluster = program
     .command('cluster')
     .description('manage virtual machine and node metadata, writable in any region')
   addStart(cluster, environment, done)
-  addQueries(cluster, environment, done)
+  const queries = queriesOf(cluster, environment)
+  addQueries(queries, environment)
+  addInventory(queries, environment, done)
   cluster
     .command('demo')
     .description('start a cluster on this machine, disconnect a region and reconnect it')
@@ -50,8 +53,13 @@ interface QueryFlags {
   readonly json: boolean
 }
 
-/** The commands that query a running node. */
-function addQueries(cluster: Command, environment: Environment, done: (status: number) => void): void {
+interface Queries {
+  /** Adds a command that calls a running node. */
+  command(name: string, description: string): Command
+  query(flags: QueryFlags): QueryOptions
+}
+
+function queriesOf(cluster: Command, environment: Environment): Queries {
   const command = (name: string, description: string): Command =>
     cluster
       .command(name)
@@ -64,8 +72,11 @@ function addQueries(cluster: Command, environment: Environment, done: (status: n
     advice: 'Start a node with joinery cluster start, or point to a running one with --url.',
     json,
   })
+  return { command, query }
+}
+
+function addQueries({ command, query }: Queries, environment: Environment): void {
   const ask = () => import('./ask.ts')
-  const inventory = () => import('./inventory.ts')
   command('join', 'connect the node to another one')
     .argument('<address>')
     .action(async (address: string, flags: QueryFlags) => (await ask()).joinCluster(address, query(flags)))
@@ -99,6 +110,14 @@ function addQueries(cluster: Command, environment: Environment, done: (status: n
   command('watch', 'print changes as they happen').action(async (flags: QueryFlags) =>
     (await ask()).watchCluster(query(flags), environment),
   )
+}
+
+const inventory = () => import('./inventory/commands.ts')
+
+function addInventory({ command, query }: Queries, environment: Environment, done: (status: number) => void): void {
+  command('export', 'print nodes, resources, counters and machines as an inventory, in JSON Lines').action(
+    async (flags: QueryFlags) => (await inventory()).exportInventory(query(flags), environment),
+  )
   command('import', 'import an inventory from a file: JSON Lines, a JSON array or CSV')
     .argument('<file>', 'the file, or - for standard input')
     .action(async (file: string, flags: QueryFlags) =>
@@ -107,6 +126,12 @@ function addQueries(cluster: Command, environment: Environment, done: (status: n
   command('compare', 'shadow mode: compare the inventory of another system with the cluster')
     .argument('<file>', 'the inventory of the other system, or - for standard input')
     .option('--mirror', 'apply the differences to the cluster', false)
+    .option('--prune', 'with --mirror: remove records that are not in the file', false)
+    .option(
+      '--prune-limit <count>',
+      `change nothing if more would be removed (default ${DEFAULT_PRUNE_LIMIT})`,
+      (text) => wholeNumber('--prune-limit', text),
+    )
     .option('--every <seconds>', 'keep running, and compare the file again after this pause', milliseconds('--every'))
     .option('--metrics-addr <address>', 'with --every: HOST:PORT or :PORT for /metrics (default: not served)')
     .action(async (file: string, flags: QueryFlags & CompareFlags) =>
@@ -116,6 +141,8 @@ function addQueries(cluster: Command, environment: Environment, done: (status: n
 
 interface CompareFlags {
   readonly mirror: boolean
+  readonly prune: boolean
+  readonly pruneLimit?: number
   /** In milliseconds. */
   readonly every?: number
   readonly metricsAddr?: string
@@ -123,14 +150,17 @@ interface CompareFlags {
 
 async function compare(
   file: string,
-  { every, ...options }: QueryOptions & CompareFlags,
+  { every, prune, pruneLimit, ...flags }: QueryOptions & CompareFlags,
   environment: Environment,
 ): Promise<number> {
+  if (prune && !flags.mirror) throw new UsageError('--prune requires --mirror', 'Omit it to list the extra records.')
+  if (pruneLimit !== undefined && !prune) throw new UsageError('--prune-limit requires --prune', 'Add --prune.')
+  const options = { ...flags, pruneMax: prune ? (pruneLimit ?? DEFAULT_PRUNE_LIMIT) : undefined }
   if (every !== undefined) {
     const { watchDrift } = await import('./drift/watch.ts')
     return await watchDrift({ ...options, file, pauseMs: every }, environment)
   }
   if (options.metricsAddr !== undefined) throw new UsageError('--metrics-addr requires --every', 'Add --every 60.')
-  const { compareInventory } = await import('./inventory.ts')
+  const { compareInventory } = await inventory()
   return await compareInventory(file, options, environment)
 }

@@ -1,8 +1,6 @@
 /** The schemas that several endpoints share. */
 import { z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
-import type { InventoryRecord } from '../inventory/records.ts'
-import type { ClusterLimits } from '../limits.ts'
 import type { NodeFields, TagChanges, VmFields } from '../model/types.ts'
 
 export const json: z.ZodType<JsonValue> = z.unknown() as never
@@ -78,7 +76,7 @@ export const namedValues: z.ZodType<Record<string, JsonValue>> = z
   .refine((value) => metadata.safeParse(value).success, 'must be an object')
   .openapi({ type: 'object', additionalProperties: {} }) as never
 
-const writtenFields = Object.fromEntries(
+export const writtenFields: z.ZodRawShape = Object.fromEntries(
   Object.entries({ ...vmFields, metadata: namedValues }).map(([name, schema]) => [name, schema.nullish()]),
 )
 
@@ -90,12 +88,6 @@ export const vmBody: z.ZodType<VmFields> = z.strictObject(writtenFields).openapi
 export const tagsBody: z.ZodType<TagChanges> = z.strictObject({ add: tags, remove: tags }).openapi('TagChanges')
 
 export const nodeBody: z.ZodType<NodeFields> = z.strictObject(nodeFields).openapi('NodeFields') as never
-
-export function batchBody({ batchMax }: Pick<ClusterLimits, 'batchMax'>): z.ZodType<{
-  readonly vms: readonly InventoryRecord[]
-}> {
-  return z.strictObject({ vms: z.array(z.strictObject({ id: z.string(), ...writtenFields })).max(batchMax) }) as never
-}
 
 export const writeQuery: z.ZodType<{ readonly ack: 'stored' | 'replicated' }> = z.strictObject({
   ack: z

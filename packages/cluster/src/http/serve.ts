@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster.ts'
 import { clusterErrors } from '../errors.ts'
 import { clusterHttpLimits } from '../limits.ts'
 import { clusterTokens } from '../tokens.ts'
+import { addInventoryRoutes } from './inventory-routes.ts'
 import { addNodeRoutes } from './node-routes.ts'
 import { asClusterRefusal } from './refusals.ts'
 import { addResourceRoutes } from './resource-routes.ts'
@@ -54,6 +55,7 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
       })
       const endpoints = { ...to, wrapper, cluster, scheduler }
       addVmRoutes(endpoints)
+      addInventoryRoutes(endpoints)
       addNodeRoutes(endpoints)
       addResourceRoutes(endpoints)
     },

@@ -1,13 +1,11 @@
-/** The endpoints for virtual machines, their assignments, and inventories of other systems. */
+/** The endpoints for virtual machines and their assignments. */
 
 import { z } from '@hono/zod-openapi'
 import { addJsonEndpoint, flag, pageLimit } from '@joinery/http'
-import { compareInventory } from '../inventory/compare.ts'
-import { joinRecords } from '../inventory/records.ts'
 import { requireFound } from '../require-found.ts'
 import { tagVm } from '../tag-vm.ts'
 import { type ClusterEndpoints, editOptions, writeErrors } from './endpoints.ts'
-import { batchBody, done, json, tagsBody, vm, vmBody, write, writeQuery } from './schemas.ts'
+import { done, tagsBody, vm, vmBody, write, writeQuery } from './schemas.ts'
 
 export function addVmRoutes(to: ClusterEndpoints): void {
   addReads(to)
@@ -17,19 +15,6 @@ export function addVmRoutes(to: ClusterEndpoints): void {
 }
 
 const text = z.string().optional()
-const differences = z
-  .strictObject({
-    same: z.number().int(),
-    differences: z.array(
-      z.strictObject({
-        id: z.string(),
-        field: z.string().optional().openapi({ description: 'Absent if the whole virtual machine is missing.' }),
-        theirs: json.optional(),
-        ours: json.optional(),
-      }),
-    ),
-  })
-  .openapi('Differences')
 
 function addReads(to: ClusterEndpoints): void {
   const { cluster } = to
@@ -68,15 +53,6 @@ function addReads(to: ClusterEndpoints): void {
     errors: ['CLUSTER_VM_UNKNOWN'],
     handle: ({ params }) => cluster.explainVm(params.vm),
   })
-  addJsonEndpoint(to, 'POST /v1/inventory/compare', {
-    operationId: 'compareInventory',
-    summary: 'Compare the inventory of another system with the cluster',
-    description: 'Read-only. Only the fields present in each record are compared.',
-    body: batchBody(cluster.limits),
-    returns: differences,
-    errors: writeErrors,
-    handle: ({ body }) => compareInventory(cluster, joinRecords(body.vms)),
-  })
 }
 
 function addWrites(to: ClusterEndpoints): void {
@@ -91,21 +67,6 @@ function addWrites(to: ClusterEndpoints): void {
     returns: vm,
     errors: writeErrors,
     handle: ({ params, body, query }) => cluster.updateVm(params.vm, body, editOptions(query)),
-  })
-  addJsonEndpoint(to, 'POST /v1/vms', {
-    operationId: 'updateVms',
-    summary: 'Create or update many virtual machines',
-    description:
-      'All records are validated before any is written. Records with the same id are merged in the order given.',
-    query,
-    body: batchBody(cluster.limits),
-    returns: z.strictObject({ written: z.number().int() }).openapi('Written'),
-    errors: writeErrors,
-    async handle({ body, query }) {
-      const all = new Map(joinRecords(body.vms).map(({ id, ...fields }) => [id, fields]))
-      await cluster.updateVms(all, editOptions(query))
-      return { written: all.size }
-    },
   })
   addJsonEndpoint(to, 'DELETE /v1/vms/{vm}', {
     operationId: 'removeVm',

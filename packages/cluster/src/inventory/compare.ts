@@ -3,14 +3,12 @@ import type { JsonValue } from '@joinery/core'
 import { canonicalJson } from '@joinery/core/internal'
 import type { Cluster } from '../cluster.ts'
 import { sortedTags } from '../model/tags.ts'
-import type { Vm } from '../model/types.ts'
-import type { InventoryRecord } from './records.ts'
+import { type ClusterRecord, type InventoryRecord, isVm, type RecordKey } from './records.ts'
+import { type Resolved, resolve, resolveRecords } from './resolve.ts'
 
 /** A mismatch between an external inventory and the cluster. */
-export interface Difference {
-  /** The virtual machine's id, unique within the cluster. */
-  readonly id: string
-  /** The field that differs. Absent if the virtual machine is missing from the cluster. */
+export interface Difference extends RecordKey {
+  /** The field that differs. Absent if the record is missing from the cluster. */
   readonly field?: string
   /** The value in the external inventory. Absent if the field is not set there. */
   readonly theirs?: JsonValue
@@ -22,43 +20,46 @@ export interface Difference {
 export interface Comparison {
   /** The number of records that match the cluster. */
   readonly same: number
-  /** One item for each missing virtual machine and each field that differs. */
+  /** One item for each missing record and each field that differs. */
   readonly differences: readonly Difference[]
 }
 
 /** Compares records with the cluster, considering only the fields present in each record. */
 export function compareInventory(cluster: Pick<Cluster, 'getVm'>, records: readonly InventoryRecord[]): Comparison {
-  const differences: Difference[] = []
-  let same = 0
-  for (const record of records) {
-    const found = differencesOf(record, cluster.getVm(record.id))
-    if (found.length === 0) same += 1
-    differences.push(...found)
-  }
-  return { same, differences }
+  return compare(records.map((record) => resolve(record, cluster.getVm(record.id))))
 }
 
-function differencesOf({ id, metadata, tags, ...fields }: InventoryRecord, vm: Vm | undefined): Difference[] {
-  if (vm === undefined) return [{ id }]
-  const theirs: Record<string, JsonValue | undefined> = {}
-  for (const [name, value] of Object.entries(fields)) theirs[name] = value ?? undefined
-  const ours: Record<string, JsonValue | undefined> = { ...(vm as unknown as Record<string, JsonValue>) }
-  if (tags !== undefined) {
-    theirs.tags = sortedTags(tags ?? [])
-    ours.tags ??= []
-  }
-  for (const [name, value] of Object.entries(metadata ?? {})) {
-    theirs[`metadata.${name}`] = value ?? undefined
-    ours[`metadata.${name}`] = Object.hasOwn(vm.metadata, name) ? vm.metadata[name] : undefined
-  }
-  return Object.keys(theirs)
-    .filter((field) => !isSame(theirs[field], ours[field]))
-    .map((field) => ({
-      id,
-      field,
-      ...(theirs[field] !== undefined && { theirs: theirs[field] }),
-      ...(ours[field] !== undefined && { ours: ours[field] }),
-    }))
+/** Like `compareInventory`, for records of any kind. */
+export async function compareRecords(cluster: Cluster, records: readonly ClusterRecord[]): Promise<Comparison> {
+  return compare(await resolveRecords(cluster, records))
+}
+
+function compare(records: readonly Resolved[]): Comparison {
+  const found = records.map(differencesOf)
+  return { same: found.filter(({ length }) => length === 0).length, differences: found.flat() }
+}
+
+function differencesOf({ wanted, current }: Resolved): Difference[] {
+  const { kind = 'vm', id } = wanted
+  const key = kind === 'vm' ? { id } : { kind, id }
+  if (current === undefined) return [key]
+  const held = fieldsOf({ kind, tags: [], ...current })
+  return [...fieldsOf(wanted)].flatMap(([field, theirs]) => {
+    const ours = held.get(field)
+    if (isSame(theirs, ours)) return []
+    return { ...key, field, ...(theirs !== undefined && { theirs }), ...(ours !== undefined && { ours }) }
+  })
+}
+
+/** Returns the fields that a write of the record sets, with undefined for those that it clears. */
+function fieldsOf(record: ClusterRecord): Map<string, JsonValue | undefined> {
+  const { kind: _kind, id: _id, complete: _complete, updatedAt: _at, metadata, tags, ...plain } = record
+  const fields = new Map<string, JsonValue | undefined>()
+  for (const [name, value] of Object.entries(plain)) fields.set(name, value ?? undefined)
+  if (isVm(record)) fields.delete('region')
+  if (tags !== undefined) fields.set('tags', sortedTags(tags ?? []))
+  for (const [name, value] of Object.entries(metadata ?? {})) fields.set(`metadata.${name}`, value ?? undefined)
+  return fields
 }
 
 function isSame(a: JsonValue | undefined, b: JsonValue | undefined): boolean {

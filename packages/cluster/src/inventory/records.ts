@@ -1,63 +1,69 @@
-/** Records of virtual machines from the inventories of other systems. */
-import { type JsonValue, normalizeJson } from '@joinery/core'
-import { isDotSegment } from '@joinery/http'
-import { ClusterError } from '../errors.ts'
-import { type ClusterLimits, clusterLimits } from '../limits.ts'
-import { checkId, vmFields } from '../model/checks.ts'
-import type { VmFields } from '../model/types.ts'
+/** The records of an inventory: the one format of export, import and mirror. */
+import type { NodeFields, VmFields } from '../model/types.ts'
 
 /** A virtual machine as an external inventory describes it. */
 export type InventoryRecord = { readonly id: string } & VmFields
+
+export const recordKinds = ['vm', 'node', 'resource', 'counter'] as const
+
+/** Identifies a record of an inventory. */
+export interface RecordKey {
+  /** Default: `vm`. */
+  readonly kind?: (typeof recordKinds)[number]
+  /** Unique among the records of its kind. */
+  readonly id: string
+}
+
+/** A virtual machine, node, resource or counter. Each kind has only some of the fields. In JSON, null clears one. */
+export interface ClusterRecord extends RecordKey, VmFields, NodeFields {
+  /** Whether the fields that a machine or resource omits are cleared. By default, they keep their values. */
+  readonly complete?: boolean
+  /** The node that a machine is assigned to. If the node is unknown, the machine's `region` registers it. */
+  readonly nodeId?: string | null
+  /** A machine's creation time in RFC 3339 format. */
+  readonly createdAt?: string
+  /** Ignored: the cluster records the time of its own last write. */
+  readonly updatedAt?: string
+  /** A counter's value. */
+  readonly value?: number
+}
 
 /** The string and numeric fields of a record, other than `id` and `metadata`. */
 export const vmTexts = ['status', 'ipAddress'] as const
 /** The names of the numeric fields of a virtual machine. */
 export const vmNumbers = ['cpuCores', 'memoryMb', 'diskGb'] as const
 
-const names: ReadonlySet<string> = new Set(['id', 'metadata', ...vmTexts, ...vmNumbers, 'tags'])
+export const isVm = ({ kind = 'vm' }: RecordKey): boolean => kind === 'vm'
 
-/** Read-only fields of a virtual machine, which the cluster sets. */
-const readOnly: ReadonlySet<string> = new Set(['nodeId', 'region', 'createdAt', 'updatedAt'])
-
-function explainUnknown(name: string): string {
-  if (readOnly.has(name)) return `"${name}" is read-only (set by the cluster): omit it`
-  return `unknown virtual machine field ${JSON.stringify(name.slice(0, 100))}; valid fields: ${[...names].join(', ')}`
-}
-
-/** Validates a record as a node would, before it is sent. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`. */
-export function checkRecord(record: InventoryRecord, limits: ClusterLimits = clusterLimits): void {
-  const { id, ...fields } = record
-  checkId('virtual machine', id, limits)
-  if (isDotSegment(id)) {
-    throw new ClusterError('ID_INVALID', `a virtual machine cannot be named "${id}": it is reserved in URL paths`)
-  }
-  const unknown = Object.keys(fields).find((name) => !names.has(name))
-  if (unknown !== undefined) throw new ClusterError('CLUSTER_FIELD_INVALID', explainUnknown(unknown))
-  vmFields(fields, limits)
-  for (const [name, value] of Object.entries(fields.metadata ?? {})) checkJson(name, value)
-}
-
-/** Rejects values that cannot be stored, such as deeply nested ones. */
-function checkJson(name: string, value: JsonValue): void {
-  try {
-    normalizeJson(value)
-  } catch (cause) {
-    const detail = `the value of ${JSON.stringify(name)} cannot be stored: ${(cause as Error).message}`
-    throw new ClusterError('CLUSTER_FIELD_INVALID', detail, { cause })
-  }
-}
+/** Returns a string that is equal for records of the same kind and id. */
+export const keyOfRecord = ({ kind = 'vm', id }: RecordKey): string => `${kind} ${id}`
 
 /** Merges records with the same id, as if they were written one after the other. */
 export function joinRecords(records: readonly InventoryRecord[]): InventoryRecord[] {
-  const byId = new Map<string, InventoryRecord>()
-  for (const record of records) {
-    const before = byId.get(record.id)
-    byId.set(record.id, before === undefined ? record : joined(before, record))
-  }
-  return [...byId.values()]
+  const byKey = new Map<string, ClusterRecord>()
+  for (const record of records) byKey.set(keyOfRecord(record), joined(byKey.get(keyOfRecord(record)), record))
+  return [...byKey.values()]
 }
 
-function joined(before: InventoryRecord, after: InventoryRecord): InventoryRecord {
+function joined(before: ClusterRecord | undefined, after: ClusterRecord): ClusterRecord {
+  if (before === undefined || after.complete) return after
   const metadata = { ...before.metadata, ...after.metadata }
   return { ...before, ...after, ...(Object.keys(metadata).length > 0 && { metadata }) }
+}
+
+/** Returns a complete record with null for each field that only the cluster's `current` record has. */
+export function withRemovals(record: ClusterRecord, current: ClusterRecord | undefined): ClusterRecord {
+  if (!record.complete || current === undefined) return record
+  const nulls = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, null]))
+  return {
+    ...nulls([...vmTexts, ...vmNumbers, 'tags', 'nodeId'].filter((name) => name in current)),
+    ...record,
+    metadata: { ...nulls(Object.keys(current.metadata ?? {})), ...record.metadata },
+  }
+}
+
+/** Returns the fields that a machine stores itself. */
+export function ownFields(record: ClusterRecord): VmFields {
+  const { kind: _kind, id: _id, complete: _complete, nodeId: _node, region: _region, updatedAt: _at, ...own } = record
+  return own
 }

@@ -104,6 +104,6 @@ export function checkUsage({ cpu, memory, disk }: NodeUsage): NodeUsage {
   return { cpu, memory, disk }
 }
 
-function invalid(detail: string): never {
+export function invalid(detail: string): never {
   throw new ClusterError('CLUSTER_FIELD_INVALID', detail)
 }

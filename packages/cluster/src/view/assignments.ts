@@ -25,18 +25,19 @@ export function isAssignmentField(field: string): boolean {
   return cleared.has(field)
 }
 
+/** @param nodes the node of each machine, or undefined to end its assignment. */
 export async function assign(
   { vms, assignments }: AssignmentSources,
-  id: string,
-  node: string,
+  nodes: ReadonlyMap<string, string | undefined>,
   options: EditOptions,
 ): Promise<void> {
-  const [last] = (await vms.writes(id)).get('updatedAt') ?? []
-  const fields: FieldWrites = new Map([
-    ['node', node],
-    ['after', last && formatDot(last.dot)],
-  ])
-  await assignments.edit([id], () => fields, options)
+  const writes = new Map<string, FieldWrites>()
+  for (const [id, node] of nodes) {
+    if (node === undefined) continue
+    const [last] = (await vms.writes(id)).get('updatedAt') ?? []
+    writes.set(id, new Map(Object.entries({ node, after: last && formatDot(last.dot) })))
+  }
+  await assignments.edit([...nodes.keys()], (id) => writes.get(id) ?? cleared, options)
 }
 
 /** Removes the assignments of machines that no longer exist. */

@@ -1,5 +1,5 @@
 /** Cluster-wide counters: concurrent increments from all nodes are summed. */
-import { orMap, pnCounter } from '@joinery/core'
+import { type Doc, orMap, pnCounter } from '@joinery/core'
 import type { EditOptions, JoineryNode } from '@joinery/node'
 import { ClusterError } from '../errors.ts'
 import { readOr } from './missing-documents.ts'
@@ -31,6 +31,26 @@ export class Counters {
       options,
     )
     return value
+  }
+
+  /** Adds the difference from the value that this node knows. Concurrent additions elsewhere still count. */
+  async set(name: string, value: number, options: EditOptions): Promise<void> {
+    const edit = (doc: Doc): void => {
+      const counter = doc.field(COUNTERS_DOCUMENT, spec).open(name)
+      const by = value - Number(counter.value)
+      // A counter exists only once it has been written, so even a difference of 0 is written.
+      const [up, down] = by === 0 ? [1, 1] : [by, -by]
+      if (up > 0) counter.increment(up)
+      if (down > 0) counter.decrement(down)
+    }
+    await this.#node.edit(COUNTERS_DOCUMENT, edit, options)
+  }
+
+  async remove(names: readonly string[], options: EditOptions): Promise<void> {
+    const edit = (doc: Doc): void => {
+      for (const name of names) doc.field(COUNTERS_DOCUMENT, spec).remove(name)
+    }
+    if (names.length > 0) await this.#node.edit(COUNTERS_DOCUMENT, edit, options)
   }
 
   async all(): Promise<ReadonlyMap<string, number>> {

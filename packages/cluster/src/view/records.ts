@@ -147,12 +147,18 @@ export class Records {
     write: (id: string, now: Row | undefined) => FieldWrites,
     options: EditOptions,
   ): Promise<void> {
+    await this.#editEach(ids, (doc, some) => this.#write(doc, some, write), options)
+  }
+
+  async #editEach(
+    ids: readonly string[],
+    edit: (doc: Doc, ids: string[]) => void,
+    options: EditOptions,
+  ): Promise<void> {
     const byDocument = new Map<string, string[]>()
     for (const id of ids) pushTo(byDocument, this.#documentOf(id), id)
     const { node } = this.#options
-    await Promise.all(
-      [...byDocument].map(([document, some]) => node.edit(document, (doc) => this.#write(doc, some, write), options)),
-    )
+    await Promise.all([...byDocument].map(([document, some]) => node.edit(document, (doc) => edit(doc, some), options)))
   }
 
   #write(doc: Doc, ids: readonly string[], write: (id: string, now: Row | undefined) => FieldWrites): void {
@@ -165,16 +171,14 @@ export class Records {
     }
   }
 
-  /** Removes all fields of a record, hidden ones included. */
-  async remove(id: string, options: EditOptions): Promise<void> {
-    await this.#options.node.edit(
-      this.#documentOf(id),
-      (doc) => {
-        const map = fieldsOf(doc)
-        for (const key of map.keys()) if (parseFieldKey(key)?.id === id) map.remove(key)
-      },
-      options,
-    )
+  /** Removes all fields of records, hidden ones included. */
+  async remove(ids: readonly string[], options: EditOptions): Promise<void> {
+    const removed = new Set<string | undefined>(ids)
+    const edit = (doc: Doc): void => {
+      const map = fieldsOf(doc)
+      for (const key of map.keys()) if (removed.has(parseFieldKey(key)?.id)) map.remove(key)
+    }
+    await this.#editEach(ids, edit, options)
   }
 
   #documentOf(id: string): string {

@@ -50,14 +50,18 @@ function onlyRemovesTags(row: Row | undefined, fields: ReadonlyMap<string, JsonV
   )
 }
 
-/** Removes a VM and then its assignment. In this order, a VM that cannot be removed stays assigned. */
-export async function deleteVm(sources: AssignmentSources, id: string, options: EditOptions): Promise<void> {
+/** Removes VMs and then their assignments. In this order, a VM that cannot be removed stays assigned. */
+export async function deleteVms(
+  sources: AssignmentSources,
+  ids: readonly string[],
+  options: EditOptions,
+): Promise<void> {
   try {
-    await sources.vms.remove(id, options)
+    await sources.vms.remove(ids, options)
   } catch (error) {
     // The VM may be removed locally even if no peer confirmed. Unassign it, or a new VM could inherit its node.
-    await unassign(sources, [id], {})
+    await unassign(sources, ids, {})
     throw error
   }
-  await unassign(sources, [id], options)
+  await unassign(sources, ids, options)
 }

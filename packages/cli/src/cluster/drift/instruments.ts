@@ -13,11 +13,11 @@ const define = instrument<DriftStatus, `joinery_inventory_${string}`>
 export const driftInstruments: readonly Instrument<DriftStatus>[] = [
   define(
     'joinery_inventory_drift_vms',
-    'Machines that differed in the last successful round, before mirroring (missing, changed, extra).',
+    'Records that differed in the last successful round, before mirroring (missing, changed, extra).',
     ({ last }) => last?.counts ?? {},
     'kind',
   ),
-  define('joinery_inventory_vms', 'Machines in the file.', ({ last }) => last?.records ?? 0),
+  define('joinery_inventory_vms', 'Records in the file.', ({ last }) => last?.records ?? 0),
   define('joinery_inventory_rounds_total', 'Comparisons (succeeded, failed).', ({ rounds }) => rounds, 'outcome'),
   define(
     'joinery_inventory_compared_timestamp_seconds',

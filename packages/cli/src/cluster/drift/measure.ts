@@ -1,15 +1,18 @@
 /** One round of a continuous comparison. */
 import { stat } from 'node:fs/promises'
+import { joinRecords, keyOfRecord, type RecordKey } from '@joinery/cluster'
 import type { HostApi } from '../../host-api.ts'
-import { comparisons, EXAMPLES_MAX, extraIds, readInventory } from '../inventory.ts'
+import { readInventory, recordOf } from '../inventory/file.ts'
+import { comparisons, extraRecords, type MirrorOptions, prune } from '../inventory/mirror.ts'
+import { examplesOf } from '../inventory/text.ts'
 
 type Kind = 'missing' | 'changed' | 'extra'
 
 export interface Drift {
-  /** The number of machines in the file. */
+  /** The number of records in the file. */
   readonly records: number
   readonly modifiedMs: number
-  /** The number of machines that were only in the file, had other values, or were only in the cluster. */
+  /** The number of records that were only in the file, had other values, or were only in the cluster. */
   readonly counts: Readonly<Record<Kind, number>>
   /** The first few ids of each kind. */
   readonly examples: Readonly<Record<Kind, readonly string[]>>
@@ -17,21 +20,26 @@ export interface Drift {
   readonly duplicates: readonly string[]
 }
 
-/** Counts the drift before mirroring. Never removes extra machines, because the file may be incomplete. */
-export async function measureDrift(api: HostApi, file: string, mirror: boolean): Promise<Drift> {
+/** Counts the drift before mirroring. */
+export async function measureDrift(api: HostApi, file: string, { mirror, pruneMax }: MirrorOptions): Promise<Drift> {
   const { mtimeMs } = await stat(file)
-  const { records, duplicates } = await readInventory(file)
-  const [missing, changed] = [new Set<string>(), new Set<string>()]
+  const { lines, duplicates } = await readInventory(file)
+  const records = joinRecords(Array.from(lines, recordOf))
+  const removed = pruneMax === undefined ? undefined : await prune(api, records, pruneMax)
+  const [missing, changed] = [new Map<string, RecordKey>(), new Map<string, RecordKey>()]
   for await (const { differences } of comparisons(api, records, mirror)) {
-    for (const { id, field } of differences) (field === undefined ? missing : changed).add(id)
+    for (const each of differences) (each.field === undefined ? missing : changed).set(keyOfRecord(each), each)
   }
-  const extra = await extraIds(api, records)
-  const first = (ids: Iterable<string>): string[] => [...ids].slice(0, EXAMPLES_MAX)
+  const extra = removed ?? (await extraRecords(api, records))
   return {
     records: records.length,
     modifiedMs: mtimeMs,
     counts: { missing: missing.size, changed: changed.size, extra: extra.length },
-    examples: { missing: first(missing), changed: first(changed), extra: first(extra) },
-    duplicates: first(duplicates),
+    examples: {
+      missing: examplesOf(missing.values()),
+      changed: examplesOf(changed.values()),
+      extra: examplesOf(extra),
+    },
+    duplicates: examplesOf(duplicates),
   }
 }

@@ -7,13 +7,13 @@ import { UsageError } from '../../failure.ts'
 import { hostApi, type QueryOptions } from '../../host-api.ts'
 import { createLog } from '../../log.ts'
 import { stopRequest } from '../../stop-request.ts'
-import { DUPLICATES } from '../inventory.ts'
+import type { MirrorOptions } from '../inventory/mirror.ts'
+import { DUPLICATES } from '../inventory/text.ts'
 import { type DriftStatus, driftInstruments } from './instruments.ts'
 import { measureDrift } from './measure.ts'
 
-interface WatchOptions extends QueryOptions {
+interface WatchOptions extends QueryOptions, MirrorOptions {
   readonly file: string
-  readonly mirror: boolean
   readonly pauseMs: number
   readonly metricsAddr?: string
 }
@@ -74,7 +74,7 @@ class Rounds {
     this.#interrupt = () => requests.abort()
     const api = hostApi(this.#options, { signal: requests.signal })
     try {
-      const drift = await measureDrift(api, file, mirror)
+      const drift = await measureDrift(api, file, this.#options)
       this.status.last = { ...drift, endedMs: this.#nowMs() }
       this.status.rounds.succeeded += 1
       const { records, counts, examples, duplicates } = drift
