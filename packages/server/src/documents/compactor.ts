@@ -37,7 +37,7 @@ const LONG = 50
 /** A log that reaches this multiple of the retained length is compacted without giving priority to edits. */
 const URGENT = 8
 
-/** After a compaction, wait this multiple of its duration before compacting the same document again. */
+/** After a compaction, the document rests for this multiple of its duration, not counting its pauses. */
 const REST = 20
 
 /** If all history is kept, snapshots are still taken this many versions behind the head, to speed up loading. */
@@ -59,6 +59,8 @@ interface Cause {
   readonly isOversized?: boolean
   readonly erased?: string
   readonly allowOverlap?: () => void
+  /** Gives edits priority. Only a routine compaction has it. */
+  readonly pause?: Pause
 }
 
 export class Compactor {
@@ -120,16 +122,22 @@ export class Compactor {
   #foldBeside(name: string, key: DocumentKey): Promise<unknown> {
     this.#putOff.delete(name)
     this.#queued.add(name)
-    const { nowMs, limits } = this.#options
+    const { nowMs, limits, pacing } = this.#options
+    let pausedMs = 0
+    const pause = async (): Promise<void> => {
+      const fromMs = nowMs()
+      await pacing?.pause()
+      pausedMs += nowMs() - fromMs
+    }
     const task = async (allowOverlap: () => void): Promise<void> => {
       this.#queued.delete(name)
       const begunMs = nowMs()
       if (begunMs > this.#deadlineMs) return
       const soonestMs = begunMs + limits.compactionMsMin
       this.#rest(name, soonestMs)
-      await this.#foldNow(key, this.#keepsAll ? 'all' : 'routine', { isBackground: true, allowOverlap })
+      await this.#foldNow(key, this.#keepsAll ? 'all' : 'routine', { isBackground: true, allowOverlap, pause })
       const endedMs = nowMs()
-      this.#rest(name, Math.max(soonestMs, endedMs + REST * (endedMs - begunMs)))
+      this.#rest(name, Math.max(soonestMs, endedMs + REST * (endedMs - begunMs - pausedMs)))
     }
     return this.#queue.run(name, task).catch((cause) => this.#failed(key, cause))
   }
@@ -191,11 +199,10 @@ export class Compactor {
   }
 
   /** Returns undefined if the compaction is short, if somebody waits for it, or if compactions have fallen behind. */
-  #pauseFor(head: DocumentHead, { isBackground, isOversized }: Cause): Pause | undefined {
-    const { pacing } = this.#options
-    const isUrgent = !isBackground || isOversized || this.#queue.hasBacklog || this.#hasReached(head, URGENT)
+  #pauseFor(head: DocumentHead, { pause }: Cause): Pause | undefined {
+    const isUrgent = this.#queue.hasBacklog || this.#hasReached(head, URGENT)
     const isShort = head.version - beginOf(head) <= 2 * compactionPageEntriesMax
-    return isUrgent || isShort || pacing === undefined ? undefined : () => pacing.pause()
+    return isUrgent || isShort ? undefined : pause
   }
 
   async #fold(head: DocumentHead, kept: Kept, cause: Cause): Promise<boolean> {

@@ -47,6 +47,23 @@ test('a routine compaction takes no step during a commit', async () => {
   expect(await at.store.head(key)).toMatchObject({ compactedVersion: 200 })
 })
 
+test('waiting for commits does not postpone the next compaction', async () => {
+  const at = historyServer({ limits: { historyVersionsMin: 200, compactionMsMin: 0 } })
+  const put = (id: string) => at.service.put(caller, id, { type: 'lww', value: 0, idempotency: undefined })
+  for (let n = 1; n < 400; n += 1) await at.write(n)
+  await put(key.id)
+  const commit = at.store.commit.bind(at.store)
+  vi.spyOn(at.store, 'commit').mockImplementationOnce(async (slow) => {
+    for (let turn = 0; turn < 50; turn += 1) await yieldToEventLoop()
+    at.clock.nowMs += MINUTE_MS
+    return commit(slow)
+  })
+  await put('other')
+  await until(() => at.service.backlog.compactions === 0)
+  for (let n = 0; n < 200; n += 1) await at.write(n)
+  expect(await at.store.head(key)).toMatchObject({ compactedVersion: 400 })
+})
+
 test('entries after the cut are not remembered, so that an erasure shows', async () => {
   const at = historyServer({ limits: { historyVersionsMin: 100 } })
   for (let n = 0; n < 3; n += 1) await at.write(n)
