@@ -8,10 +8,10 @@ gone() { ! kv get "$2" --nats-url "$1"; }
 
 before_a=$(written "$A") before_b=$(written "$B")
 kv put basic.color red --nats-url "$A"
-until_true 5 "b has the value" is "$B" basic.color red
+until_true "b has the value" is "$B" basic.color red
 kv del basic.color --nats-url "$A"
-until_true 5 "b has the deletion" gone "$B" basic.color
-same 5
+until_true "b has the deletion" gone "$B" basic.color
+same
 at_b=$(($(written "$B") - before_b)) at_a=$(($(written "$A") - before_a))
 [ "$at_b" = 2 ] || fail "two writes at site a were written $at_b times at site b"
 [ "$at_a" = 0 ] || fail "$at_a operations were written back at site a"

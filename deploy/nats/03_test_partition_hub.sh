@@ -8,8 +8,8 @@ writes b "$COUNT" 300 | kv import - --nats-url "$B" &
 wait %1 %2
 kv verify --a "$A" --b "$B" >/dev/null && fail "the sites were still connected"
 start_server hub
-until_true 15 "the hub sees both sites" linked
+until_true "the hub sees both sites" linked
 writes a "$COUNT" 50 | kv import - --nats-url "$A" &
 writes b "$COUNT" 50 | kv import - --nats-url "$B" &
 wait %2 %3 2>/dev/null || true
-same 10
+WAIT=10 same

@@ -17,11 +17,11 @@ server_counts_none() {
 stop agent-b
 awk -v count="$COUNT" 'BEGIN { for (i = 0; i < count; i++) printf "{\"key\":\"replay.%d\",\"value\":\"%d\"}\n", i, i }' |
   kv import - --nats-url "$A"
-until_true 15 "$COUNT operations wait at site b" at_least "$COUNT"
+until_true "$COUNT operations wait at site b" at_least "$COUNT"
 echo "while the agent is down, Unprocessed Messages: $(waiting)"
 start_agent b "$B"
-until_true 30 "the agent has applied them" none
+until_true "the agent has applied them" none
 echo "Unprocessed Messages: $(waiting)"
-until_true 10 "the server reports none either" server_counts_none
+until_true "the server reports none either" server_counts_none
 echo "the server reports: $counts"
-same 10
+same

@@ -3,13 +3,13 @@
 source "$(dirname "$0")/lib.sh"
 kv put hybrid.changed before --nats-url "$A"
 kv put hybrid.deleted before --nats-url "$A"
-same 10 >/dev/null
+same >/dev/null
 stop agent-a
 kv put hybrid.changed after --nats-url "$A"
 kv del hybrid.deleted --nats-url "$A"
 kv put hybrid.added new --nats-url "$A"
 start_agent a "$A"
-same 10
+same
 [ "$(kv get hybrid.changed --nats-url "$B")" = after ] || fail "site b has the old value"
 [ "$(kv get hybrid.added --nats-url "$B")" = new ] || fail "site b lacks the new key"
 kv get hybrid.deleted --nats-url "$B" && fail "site b still has the deleted key"

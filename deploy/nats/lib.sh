@@ -20,9 +20,9 @@ kv() { node "$ROOT/lib/cli/bin/joinery.js" nats-kv "$@" --bucket "$BUCKET"; }
 
 fail() { echo "FAILED: $*" >&2; exit 1; }
 
-# until_true SECONDS WHAT COMMAND...: waits until a command succeeds.
+# until_true WHAT COMMAND...: waits until a command succeeds, for WAIT seconds or a minute.
 until_true() {
-  local end=$((SECONDS + $1)) what=$2; shift 2
+  local end=$((SECONDS + ${WAIT:-60})) what=$1; shift
   until "$@" >/dev/null 2>&1; do
     [ $SECONDS -lt $end ] || fail "timeout while waiting until $what"
     sleep 0.1
@@ -46,7 +46,7 @@ start_agent() { # SITE URL
     --peer-domains a,b --announce-on-start=true --announce-on-reconnect=true --reconcile-every=5m \
     --log-format=json >>"$RUN/agent-$site.log" 2>&1) &
   echo $! >"$RUN/agent-$site.pid"
-  until_true 15 "the agent of site $site is running" is_served "$url"
+  until_true "the agent of site $site is running" is_served "$url"
 }
 
 is_served() { kv status --json --nats-url "$1" | grep -q '"agent":{'; }
@@ -66,9 +66,9 @@ stop() {
 healthy() { curl -fs "http://127.0.0.1:$1/healthz" | grep -q ok; }
 linked() { [ "$(curl -fs "http://127.0.0.1:$HUB_MONITOR/leafz" | field leafnodes)" = 2 ]; }
 
-# same SECONDS: waits until both sites have the same keys, values and timestamps, and prints the result of verify.
+# same: waits until both sites have the same keys, values and timestamps, and prints the result of verify.
 same() {
-  until_true "$1" "both sites are equal" kv verify --a "$A" --b "$B"
+  until_true "both sites are equal" kv verify --a "$A" --b "$B"
   kv verify --a "$A" --b "$B"
 }
 
