@@ -1,4 +1,4 @@
-/** The API keys of a node, a cluster or a catalog. These have no tenants, and a key's role applies to all their data. */
+/** The API keys of a node, a cluster or a catalog. A key's role applies to all data, since there are no tenants. */
 import type { KeyCheck } from '@joinery/http'
 import { type KeyRing, type KeyRingOptions, openKeyRing } from '@joinery/server'
 import { type Role, roles } from '@joinery/sync'
