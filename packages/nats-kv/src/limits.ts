@@ -33,6 +33,8 @@ export const natsKvLimits = {
   rowsMax: 2_000,
   /** How long the log retains operations. Sites that are disconnected for longer catch up by comparing buckets. */
   logDays: 7,
+  /** Maximum size of the log of a bucket that is kept in memory. Beyond it, the oldest operations are dropped. */
+  memoryLogBytesMax: 67_108_864,
 } as const
 
 /** The agent's limits. `natsKvLimits` describes them and has the defaults. */

@@ -1,10 +1,11 @@
 /** Connects to the NATS server of a site and creates the buckets that an agent needs. */
-import { jetstream, jetstreamManager, type StreamInfo } from '@nats-io/jetstream'
+import { jetstream, jetstreamManager, StorageType, type StreamInfo } from '@nats-io/jetstream'
 import { Kvm } from '@nats-io/kv'
 import { connect, type NatsConnection, type NodeConnectionOptions } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
+import { type Durability, ensureStream } from './durability.ts'
 import { Health } from './health.ts'
-import { clockBucket, metaBucket } from './names.ts'
+import { clockBucket, metaBucket, streamOf } from './names.ts'
 import { isForbidden } from './nats-errors.ts'
 import { whilePermitted } from './permissions.ts'
 import { Publisher } from './publisher.ts'
@@ -51,11 +52,18 @@ export async function openSite({ connection: options, closing, ...given }: OpenS
       await kvm.create(bucket, { history: isRecent(connection) ? HISTORY : HISTORY_OLD })
     ).status()
     checkBucket(bucket, streamInfo)
-    await kvm.create(metaBucket(bucket), { history: 1 })
-    await kvm.create(clockBucket(bucket), { history: 1 })
+    const durability = { num_replicas: streamInfo.config.num_replicas, storage: streamInfo.config.storage }
+    const ensureBucket = (name: string, wanted: Durability): Promise<void> =>
+      ensureStream({ manager, logger, durability: wanted }, streamOf(name), ({ num_replicas: replicas, storage }) =>
+        kvm.create(name, { history: 1, replicas, storage }),
+      )
+    await ensureBucket(metaBucket(bucket), durability)
+    // The clock must outlast a bucket in memory. Otherwise new writes would lose to the old ones of other sites.
+    await ensureBucket(clockBucket(bucket), { ...durability, storage: StorageType.File })
     const retry = retryUntilClosed(logger, closing, health)
     const publisher = new Publisher(connection, domain)
-    return { ...given, connection, stream: jetstream(connection), manager, publisher, domain, retry, health }
+    const stream = jetstream(connection)
+    return { ...given, connection, stream, manager, publisher, domain, durability, retry, health }
   }
 }
 

@@ -18,6 +18,7 @@ import {
 } from '@nats-io/jetstream'
 import { millis, nanos } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
+import { type Durability, ensureStream } from './durability.ts'
 import { orMissing } from './nats-errors.ts'
 import { isRecent } from './open-site.ts'
 import type { Site } from './site.ts'
@@ -74,10 +75,13 @@ export class OperationStream {
   /** Creates or updates the stream. */
   async ensure(): Promise<void> {
     const { streams } = this.#site.manager
-    const before = await orMissing(streams.info(this.options.name))
-    if (before !== undefined) this.#domains = domainsOf(before)
-    if (before === undefined) await streams.add(this.#config())
-    else await streams.update(this.options.name, { ...before.config, ...this.#changes(before) })
+    const { name } = this.options
+    const before = await orMissing(streams.info(name))
+    if (before !== undefined) {
+      this.#domains = domainsOf(before)
+      await streams.update(name, { ...before.config, ...this.#changes(before) })
+    }
+    await ensureStream(this.#site, name, (durability) => streams.add(this.#config(durability)))
   }
 
   /** Adds a domain's stream as a source. Returns false if it already is one or cannot be sourced. */
@@ -188,14 +192,17 @@ export class OperationStream {
     )
   }
 
-  #config(): Partial<StreamConfig> & { readonly name: string } {
+  #config({ num_replicas, storage }: Durability): Partial<StreamConfig> & { readonly name: string } {
+    const { logDays, memoryLogBytesMax } = this.#site.limits
     return {
       name: this.options.name,
       description: 'Operations of this site and of the sites that it fetches from',
       subjects: this.#subjects(),
       retention: RetentionPolicy.Limits,
-      storage: StorageType.File,
-      max_age: nanos(this.#site.limits.logDays * DAY_MS),
+      num_replicas,
+      storage,
+      max_age: nanos(logDays * DAY_MS),
+      ...(storage === StorageType.Memory && { max_bytes: memoryLogBytesMax }),
       sources: this.#sources(),
     }
   }

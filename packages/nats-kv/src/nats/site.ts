@@ -3,6 +3,7 @@ import type { JetStreamClient, JetStreamManager } from '@nats-io/jetstream'
 import type { NatsConnection } from '@nats-io/transport-node'
 import type { Logger } from 'pino'
 import type { NatsKvLimits } from '../limits.ts'
+import type { Durability } from './durability.ts'
 import type { Health } from './health.ts'
 import type { Publisher } from './publisher.ts'
 import type { Retry } from './retry.ts'
@@ -15,6 +16,8 @@ export interface Site {
   /** The JetStream domain, by which other sites reach this one. */
   readonly domain: string | undefined
   readonly bucket: string
+  /** How the bucket was stored when the agent started. */
+  readonly durability: Durability
   readonly node: string
   readonly limits: NatsKvLimits
   readonly logger: Logger
