@@ -213,7 +213,7 @@ class RunningAgent implements Agent {
       operations,
       peers,
       foreign: new ForeignSites(site, { replica, log, reconcile, peers: () => peers.all() }),
-      entries: new BucketReader(site, { take: (entry) => replica.entry(entry), onLost: (error) => this.#fail(error) }),
+      entries: new BucketReader(site, { take: (entry, reading) => replica.entry(entry, reading), onLost: (error) => this.#fail(error) }),
       requests: new AgentRequests(site, this.#instance, replica, () => this.status()),
     }
   }

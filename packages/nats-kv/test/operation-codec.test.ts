@@ -41,6 +41,7 @@ describe('operations', () => {
     const operation = fc.record({
       key: fc.stringMatching(/^[\w-]{1,8}(\.[\w=/-]{1,8}){0,3}$/),
       value: fc.option(fc.oneof(fc.uint8Array({ maxLength: 3_000 }), fc.string().map(bytes)), { nil: undefined }),
+      purges: fc.constantFrom(true, undefined),
       stamp: fc.record({
         ts: fc.nat(limits.clockTicksMax),
         node: fc.string({ unit: 'grapheme', minLength: 1, maxLength: 8 }),

@@ -2,7 +2,7 @@
 import { historySeed, type SeededRandom, seededRandom } from '@joinery/testing'
 import { describe, expect, it } from 'vitest'
 import { BlockClock } from '../src/merge/block-clock.ts'
-import type { Operation } from '../src/merge/ports.ts'
+import type { Bucket, Operation } from '../src/merge/ports.ts'
 import { Replica } from '../src/merge/replica.ts'
 import { digestOf } from '../src/nats/digest.ts'
 import { Writes } from './simulator/sim-bucket.ts'
@@ -13,6 +13,9 @@ const RUNS = process.env.JOINERY_SOAK === undefined ? 40 : 20_000
 const ACTIONS = 200
 /** More steps than any run needs, to detect endless loops. */
 const STEPS_MAX = 50_000
+
+const nothing = async (): Promise<undefined> => undefined
+const emptyBucket: Bucket = { write: nothing, last: nothing, next: nothing, erase: nothing }
 
 function worldOf(random: SeededRandom): SimWorld {
   return { random, steps: new Steps(random), writes: new Writes() }
@@ -37,8 +40,8 @@ function text(value: string): Uint8Array {
   return new TextEncoder().encode(value)
 }
 
-/** Runs a random history. Throws unless all sites become equal, without values that a user had replaced. */
-async function play(seed: number): Promise<void> {
+/** Runs a random history. Throws unless all sites become equal, without what a user had replaced or purged. */
+async function play(seed: number, hasPurges = false): Promise<void> {
   const random = seededRandom(seed)
   const world = worldOf(random)
   const sites = ['a', 'b', 'c'].slice(0, 2 + random.below(2)).map((node) => new SimSite(node, world))
@@ -52,6 +55,7 @@ async function play(seed: number): Promise<void> {
     else if (action === 3) linked = random.below(3) > 0
     else if (action === 4 && site.isRunning) site.stop()
     else if (action < 7 && !site.isRunning) site.start()
+    else if (action === 7 && hasPurges) site.bucket.purge(any(keys))
     else await world.steps.take()
     if (linked) pull(sites)
   }
@@ -64,16 +68,17 @@ async function play(seed: number): Promise<void> {
   }
   const lost = first.bucket.entries().filter(({ write }) => world.writes.isReplaced(write))
   expect(lost.map(({ key }) => key)).toEqual([])
+  for (const { bucket } of sites) expect(bucket.history().filter(({ write }) => world.writes.isPurged(write))).toEqual([])
 }
 
 describe('replicas of a bucket', () => {
   // In this history, an operation that was published before a crash arrives after its repetition.
-  it.each([20_263_034, 20_276_361])('end equal where an entry got two stamps (seed %i)', play)
+  it.each([20_263_034, 20_276_361])('end equal where an entry got two stamps (seed %i)', (seed) => play(seed))
 
-  it('become equal, and never with a value that a user has seen and replaced', async () => {
+  it('become equal, and never with a value that a user has seen and replaced or purged', async () => {
     for (let run = 0; run < RUNS; run += 1) {
       const seed = historySeed + run
-      await play(seed).catch((cause) => {
+      await play(seed, run % 2 === 1).catch((cause) => {
         throw new Error(`seed ${seed}: ${cause.message}`, { cause })
       })
     }
@@ -104,8 +109,7 @@ describe('replicas of a bucket', () => {
     const replica = new Replica({
       node: 'a',
       clock: new BlockClock({ reserved: 0, size: 10, reserve: async () => {} }),
-      // The bucket is empty.
-      bucket: { write: async () => undefined, last: async () => undefined },
+      bucket: emptyBucket,
       log: { publish: async (operation) => void told.push(operation) },
       metas: { set: () => {} },
       digest: digestOf,
@@ -128,7 +132,7 @@ describe('replicas of a bucket', () => {
     const replica = new Replica({
       node: 'a',
       clock: new BlockClock({ reserved: 0, size: 10, reserve: async () => {} }),
-      bucket: { write: async () => undefined, last: async () => undefined },
+      bucket: emptyBucket,
       log: { publish: async (operation) => void told.push(operation) },
       metas: { set: () => {} },
       digest: digestOf,

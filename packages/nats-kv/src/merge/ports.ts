@@ -4,9 +4,11 @@ import type { Stamp } from './stamp.ts'
 export interface Content {
   /** Undefined if the key has been deleted. */
   readonly value: Uint8Array | undefined
+  /** Whether the write also erases the earlier revisions of the key. */
+  readonly purges?: boolean | undefined
 }
 
-/** The last entry of a key in the bucket. */
+/** A revision of a key in the bucket. */
 export interface BucketEntry extends Content {
   readonly key: string
   /** Increases with every write to the bucket. */
@@ -34,6 +36,10 @@ export interface Bucket {
   write(entry: Omit<BucketEntry, 'revision'>, expected: number): Promise<number | undefined>
   /** The last entry of a key; undefined if there is none, not even a deletion. */
   last(key: string): Promise<BucketEntry | undefined>
+  /** The oldest entry of a key after the given revision. */
+  next(key: string, after: number): Promise<BucketEntry | undefined>
+  /** Erases the entries of a key up to and including the given revision. */
+  erase(key: string, through: number): Promise<void>
 }
 
 /** Publishes writes to the other sites. */

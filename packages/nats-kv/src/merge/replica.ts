@@ -9,6 +9,7 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { BlockClock } from './block-clock.ts'
 import { type Digest, isEqual, isLarger, KeyTable, type Known } from './key-table.ts'
 import type { Bucket, BucketEntry, Meta, MetaStore, Operation, OperationLog } from './ports.ts'
+import { followsPurge, purgeHistory } from './purges.ts'
 import { compareStamps, type Stamp } from './stamp.ts'
 
 /** A write that lost to a concurrent write. */
@@ -35,6 +36,9 @@ export interface ReplicaOptions {
  * larger stamp. `settled`: tied with a different write, so the winner was republished with a new stamp.
  */
 export type Outcome = 'applied' | 'known' | 'beaten' | 'settled'
+
+/** How an entry was read: as the `next` write to the bucket, or as the `last` of its key, which may skip others. */
+export type Reading = 'next' | 'last'
 
 /** The last known revision of a bucket, and the NATS server time at which it was recorded. */
 export interface Past {
@@ -143,8 +147,8 @@ export class Replica {
   }
 
   /** Processes a bucket entry. User writes are stamped and published. */
-  entry(entry: BucketEntry): Promise<void> {
-    return this.#mutex.run(entry.key, () => this.#takeEntry(entry))
+  entry(entry: BucketEntry, reading: Reading = 'next'): Promise<void> {
+    return this.#mutex.run(entry.key, () => this.#takeEntry(entry, reading))
   }
 
   /** Applies an operation from another site. Resolves once the bucket is up to date. */
@@ -158,17 +162,18 @@ export class Replica {
     return this.read(key, (operation, revision) => this.#options.log.publish(operation, revision))
   }
 
-  /** Passes the current entry of a key to `publish`, unless it was purged. */
+  /** Passes the current entry of a key to `publish`, unless it has vanished from the bucket. */
   read(key: string, publish: OperationLog['publish']): Promise<void> {
     return this.#mutex.run(key, async () => {
       const entry = await this.#lookUp(key)
       const known = this.table.get(key)
-      if (known === undefined || isPurged(entry, known)) return
-      await publish({ key, value: entry?.value, stamp: known.stamp, replaces: undefined }, known.revision)
+      if (known === undefined || hasVanished(entry, known)) return
+      const { stamp, revision } = known
+      await publish({ key, value: entry?.value, purges: entry?.purges, stamp, replaces: undefined }, revision)
     })
   }
 
-  async #takeEntry(entry: BucketEntry): Promise<void> {
+  async #takeEntry(entry: BucketEntry, reading: Reading): Promise<void> {
     const remembered = this.table.get(entry.key)
     const known = this.#isReused(entry, remembered) ? undefined : remembered
     if (known !== undefined && entry.revision <= known.revision) {
@@ -181,7 +186,7 @@ export class Replica {
     this.#adopted.delete(entry.key)
     const isStamped = (entry.writtenMs ?? 0) <= stampedMs && (entry.value === undefined) === known?.deleted
     if (isStamped) this.#learn(entry, known.stamp)
-    else if (entry.stamp === undefined) await this.#stamp(entry, known)
+    else if (entry.stamp === undefined) await this.#stamp(entry, known, reading)
     else {
       this.#options.clock.observe(entry.stamp.ts)
       this.#learn(entry, entry.stamp)
@@ -206,22 +211,24 @@ export class Replica {
     this.#learn(entry, entry.stamp ?? { ts: 0, node: this.#options.node })
   }
 
-  async #stamp(entry: BucketEntry, known: Known | undefined): Promise<void> {
-    const { node, clock, log } = this.#options
+  async #stamp(entry: BucketEntry, known: Known | undefined, reading: Reading): Promise<void> {
+    const { node, clock, bucket, log } = this.#options
+    const mayHaveSkipped = reading === 'last' && known !== undefined
+    const purges = entry.purges || (mayHaveSkipped && (await followsPurge(bucket, entry, known.revision)))
     const stamp = { ts: await clock.tick(), node }
     const { key, value, revision } = entry
-    await log.publish({ key, value, stamp, replaces: known?.stamp }, revision)
+    await log.publish({ key, value, purges, stamp, replaces: known?.stamp }, revision)
     this.#learn(entry, stamp)
   }
 
   async #takeOperation(operation: Operation): Promise<Outcome> {
-    const { key, value, stamp } = operation
+    const { key, value, purges, stamp } = operation
     for (;;) {
       const known = this.table.get(key)
       const order = known === undefined ? 1 : compareStamps(stamp, known.stamp)
       if (known !== undefined && order <= 0) return await this.#keep(operation, known, order)
       await this.#options.clock.secure(stamp.ts)
-      const revision = await this.#options.bucket.write({ key, value, stamp }, known?.revision ?? 0)
+      const revision = await this.#options.bucket.write({ key, value, purges, stamp }, known?.revision ?? 0)
       if (revision === undefined) {
         await this.#lookUp(key)
         continue
@@ -234,12 +241,14 @@ export class Replica {
 
   async #keep(operation: Operation, known: Known, order: number): Promise<Outcome> {
     const { key, stamp } = operation
+    const isOwn = stamp.node === this.#options.node
+    if (operation.purges && !isOwn) await purgeHistory(this.#options.bucket, operation, known.revision)
     if (order < 0) {
       if (known.stamp.node !== stamp.node) this.#reportOverride(key, stamp, known.stamp)
       return 'beaten'
     }
     // Skip this site's own operations, which the log also delivers.
-    if (stamp.node === this.#options.node) return 'known'
+    if (isOwn) return 'known'
     const digest = this.#options.digest(operation, stamp)
     const same = isEqual(digest, known.digest) || isEqual(UNKNOWN, known.digest)
     return same ? 'known' : await this.#settle(operation, known, digest)
@@ -254,7 +263,7 @@ export class Replica {
     const own = await this.#lookUp(key)
     // A newer write has replaced the entry, so the tie no longer matters.
     if (own !== undefined && own.revision !== known.revision) return 'beaten'
-    const winner = isLarger(digest, known.digest) || isPurged(own, known) ? value : own?.value
+    const winner = isLarger(digest, known.digest) || hasVanished(own, known) ? value : own?.value
     // This site applies the winner when it reads the operation back from the log.
     await log.publish({ key, value: winner, stamp: { ts: await clock.tick(), node }, replaces: stamp }, known.revision)
     return 'settled'
@@ -266,7 +275,7 @@ export class Replica {
     const known = this.table.get(key)
     // The known entry was purged.
     if (known !== undefined && (last?.revision ?? 0) < known.revision) this.table.set(key, { ...known, revision: 0 })
-    if (last !== undefined) await this.#takeEntry(last)
+    if (last !== undefined) await this.#takeEntry(last, 'last')
     return last
   }
 
@@ -288,8 +297,8 @@ export class Replica {
 /** The digest of a key whose value is not known: its entry has not been read, or was purged. */
 const UNKNOWN: Digest = [0, 0]
 
-/** Whether an entry was purged rather than deleted. A purge is not replicated. */
-function isPurged(entry: BucketEntry | undefined, known: Known): boolean {
+/** Whether an entry was removed without leaving a marker, as by a purge of the stream. That is not replicated. */
+function hasVanished(entry: BucketEntry | undefined, known: Known): boolean {
   return entry === undefined && (!known.deleted || isEqual(known.digest, UNKNOWN))
 }
 

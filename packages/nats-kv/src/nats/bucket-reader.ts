@@ -1,6 +1,7 @@
 /** Passes every entry of the bucket to the replica: first the existing entries, then each write. */
 import type { JsMsg } from '@nats-io/jetstream'
 import type { BucketEntry } from '../merge/ports.ts'
+import type { Reading } from '../merge/replica.ts'
 import { readAhead } from './consume-limits.ts'
 import { Follower } from './follower.ts'
 import { Gate } from './gate.ts'
@@ -10,7 +11,7 @@ import { millisecondsOf } from './recovery.ts'
 import type { Site } from './site.ts'
 
 export interface BucketReaderOptions {
-  readonly take: (entry: BucketEntry) => Promise<void>
+  readonly take: (entry: BucketEntry, reading: Reading) => Promise<void>
   /** Called when the bucket can no longer be read. */
   readonly onLost: (error: unknown) => void
 }
@@ -54,7 +55,7 @@ export class BucketReader {
     for await (const message of this.#follower.read()) {
       if (message !== undefined) {
         const leave = await gate.enter(message.data.length)
-        const done = this.#take(message).finally(leave)
+        const done = this.#take(message, first === undefined ? 'next' : 'last').finally(leave)
         first?.push(done)
       }
       if (first === undefined || (message?.info.pending ?? 0) > 0) continue
@@ -63,9 +64,9 @@ export class BucketReader {
     }
   }
 
-  #take(message: JsMsg): Promise<void> {
+  #take(message: JsMsg, reading: Reading): Promise<void> {
     const { bucket, retry } = this.#site
     const entry = { ...entryOf(bucket, message, message.headers), writtenMs: millisecondsOf(message) }
-    return retry('process an entry', () => this.#options.take(entry))
+    return retry('process an entry', () => this.#options.take(entry, reading))
   }
 }

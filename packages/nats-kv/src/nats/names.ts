@@ -10,8 +10,12 @@ export const REPLACES = 'Joinery-Replaces'
 export const ENCODING = 'Joinery-Encoding'
 /** Header with all of an operation's fields except the value. Used when the message body is the raw value. */
 export const OPERATION = 'Joinery-Operation'
+/** Operation header that marks a write which also erases the earlier revisions of its key. */
+export const PURGE = 'Joinery-Purge'
 /** The standard NATS header that marks an entry as a deletion. */
 export const KV_OPERATION = 'KV-Operation'
+/** The standard NATS header that makes an entry erase earlier ones. */
+export const ROLLUP = 'Nats-Rollup'
 
 export function streamOf(bucket: string): string {
   return `KV_${bucket}`

@@ -1,14 +1,19 @@
 /** Reads and writes a NATS KV bucket. Stamped entries are written with compare-and-set. */
-import { JetStreamApiCodes, JetStreamApiError, type JsMsg, PubHeaders, type StoredMsg } from '@nats-io/jetstream'
+import { JetStreamApiCodes, JetStreamApiError, type JsMsg, type MsgRequest, type NextMsgRequest, PubHeaders, type StoredMsg } from '@nats-io/jetstream'
 import { headers, type MsgHdrs } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
 import type { Bucket, BucketEntry } from '../merge/ports.ts'
 import { readAhead } from './consume-limits.ts'
 import { Gate } from './gate.ts'
-import { KV_OPERATION, keyOf, STAMP, streamOf, subjectOf } from './names.ts'
+import { KV_OPERATION, keyOf, ROLLUP, STAMP, streamOf, subjectOf } from './names.ts'
+import { isForbidden } from './nats-errors.ts'
 import { TOO_LARGE } from './publisher.ts'
 import type { Site } from './site.ts'
 import { formatStamp, parseStamp } from './stamp-text.ts'
+
+/** The JetStream error codes of streams that are configured not to erase entries. */
+const PURGE_REFUSED = 10110
+const ROLLUP_REFUSED = 10111
 
 export class NatsBucket implements Bucket {
   readonly #site: Site
@@ -23,9 +28,10 @@ export class NatsBucket implements Bucket {
     )
   }
 
-  async write({ key, value, stamp }: Omit<BucketEntry, 'revision'>, expected: number): Promise<number | undefined> {
+  async write(entry: Omit<BucketEntry, 'revision'>, expected: number): Promise<number | undefined> {
     const { publisher, bucket, retry } = this.#site
-    const headers = entryHeaders(stamp, value)
+    const { key, value } = entry
+    const headers = entryHeaders(entry)
     headers.set(PubHeaders.ExpectedLastSubjectSequenceHdr, `${expected}`)
     const message = { subject: subjectOf(bucket, key), payload: value, headers }
     try {
@@ -39,6 +45,10 @@ export class NatsBucket implements Bucket {
     } catch (error) {
       const code = error instanceof JetStreamApiError ? error.code : undefined
       if (isOutdated(code)) return undefined
+      if (code === ROLLUP_REFUSED && entry.purges) {
+        this.#reportKept(key, error)
+        return await this.write({ ...entry, purges: false }, expected)
+      }
       const isTooLarge = code === TOO_LARGE
       throw new NatsKvError(
         isTooLarge ? 'NATS_KV_TOO_LARGE' : 'NATS_KV_REFUSED',
@@ -51,13 +61,36 @@ export class NatsBucket implements Bucket {
   /** Deletes a key without a stamp, as a user would. */
   async remove(key: string): Promise<void> {
     const { publisher, bucket, retry } = this.#site
-    const message = { subject: subjectOf(bucket, key), payload: undefined, headers: entryHeaders(undefined, undefined) }
+    const message = { subject: subjectOf(bucket, key), payload: undefined, headers: entryHeaders({ stamp: undefined, value: undefined }) }
     await retry('delete a key', () => publisher.publish(message))
   }
 
-  async last(key: string): Promise<BucketEntry | undefined> {
+  last(key: string): Promise<BucketEntry | undefined> {
+    return this.#read({ last_by_subj: subjectOf(this.#site.bucket, key) })
+  }
+
+  next(key: string, after: number): Promise<BucketEntry | undefined> {
+    const query = { seq: after + 1, next_by_subj: subjectOf(this.#site.bucket, key) } satisfies NextMsgRequest
+    return this.#read(query)
+  }
+
+  async erase(key: string, through: number): Promise<void> {
+    const { manager, bucket } = this.#site
+    try {
+      await manager.streams.purge(streamOf(bucket), { filter: subjectOf(bucket, key), seq: through + 1 })
+    } catch (error) {
+      const isRefused = isForbidden(error) || (error instanceof JetStreamApiError && error.code === PURGE_REFUSED)
+      if (!isRefused) throw error
+      this.#reportKept(key, error)
+    }
+  }
+
+  #reportKept(key: string, error: unknown): void {
+    this.#site.logger.warn({ err: error, key }, 'NATS refused a purge: earlier revisions of the key remain at this site')
+  }
+
+  async #read(query: MsgRequest): Promise<BucketEntry | undefined> {
     const { manager, bucket, retry } = this.#site
-    const query = { last_by_subj: subjectOf(bucket, key) }
     const leave = await this.#reads.enter()
     const read = retry('read an entry', () => manager.streams.getMessage(streamOf(bucket), query))
     const message = await read.finally(leave)
@@ -82,13 +115,15 @@ export function entryOf(
     revision: seq,
     // NATS sets this header on deletions and purges.
     value: header?.get(KV_OPERATION) ? undefined : data,
+    purges: header?.get(ROLLUP) === 'sub',
     stamp: stamp ? parseStamp(stamp) : undefined,
   }
 }
 
-function entryHeaders(stamp: BucketEntry['stamp'], value: Uint8Array | undefined): MsgHdrs {
+function entryHeaders({ stamp, value, purges }: Pick<BucketEntry, 'stamp' | 'value' | 'purges'>): MsgHdrs {
   const header = headers()
   if (stamp !== undefined) header.set(STAMP, formatStamp(stamp))
-  if (value === undefined) header.set(KV_OPERATION, 'DEL')
+  if (value === undefined) header.set(KV_OPERATION, purges ? 'PURGE' : 'DEL')
+  if (purges) header.set(ROLLUP, 'sub')
   return header
 }

@@ -6,7 +6,7 @@ import { isUtf8 } from 'node:buffer'
 import { NatsKvError } from '../errors.ts'
 import type { NatsKvLimits } from '../limits.ts'
 import type { Operation } from '../merge/ports.ts'
-import { ENCODING, OPERATION, REPLACES, REVISION } from './names.ts'
+import { ENCODING, OPERATION, PURGE, REPLACES, REVISION } from './names.ts'
 import { formatStamp, parseStamp } from './stamp-text.ts'
 
 export interface OperationMessage {
@@ -25,7 +25,7 @@ interface Body {
 
 /** Encodes an operation as JSON. If that exceeds `bytesMax`, the body is the raw value instead. */
 export function encodeOperation(
-  { key, value, stamp, replaces }: Operation,
+  { key, value, purges, stamp, replaces }: Operation,
   { bucket, revision, bytesMax }: { readonly bucket: string; readonly revision: number; readonly bytesMax: number },
 ): OperationMessage {
   const op = value === undefined ? 'delete' : 'put'
@@ -33,6 +33,7 @@ export function encodeOperation(
   const headers = {
     [REVISION]: `${revision}`,
     ...(replaces !== undefined && { [REPLACES]: formatStamp(replaces) }),
+    ...(purges && { [PURGE]: 'true' }),
   }
   if (value === undefined) return { payload: json({ op, bucket, key, ...rest }), headers }
   const isText = isUtf8(value)
@@ -67,6 +68,7 @@ export function decodeOperation(
     operation: {
       key,
       value: op === 'delete' ? undefined : bytes,
+      purges: header(PURGE) === 'true' || undefined,
       stamp: { ts, node },
       replaces: parseStamp(header(REPLACES)),
     },

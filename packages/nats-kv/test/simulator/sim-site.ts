@@ -73,7 +73,7 @@ export class SimSite {
       replica.recall(operation.key, { revision, stamp: operation.stamp, deleted: operation.value === undefined })
     }
     this.bucket.watcher = (entry) => this.#do(replica, () => replica.entry(entry))
-    for (const entry of this.bucket.entries()) this.bucket.watcher(entry)
+    for (const entry of this.bucket.entries()) this.#do(replica, () => replica.entry(entry, 'last'))
   }
 
   /** Simulates a crash. Sent messages may still arrive. */
@@ -130,6 +130,8 @@ export class SimSite {
       bucket: {
         write: (entry, expected) => request(() => this.bucket.compareAndSet(entry, expected)),
         last: (key) => request(() => this.bucket.last(key)),
+        next: (key, after) => request(() => this.bucket.next(key, after)),
+        erase: (key, through) => request(() => this.bucket.erase(key, through)),
       },
       log: { publish: (operation, revision) => request(() => this.#append({ operation, revision })) },
       metas: { set: (key, meta) => this.#do(replica, () => request(() => this.#note(key, meta))) },
