@@ -27,6 +27,8 @@ export const natsKvLimits = {
   presenceMs: 500,
   /** An agent that sends no heartbeat for this long is considered disconnected. */
   absenceMs: 1_500,
+  /** How long an agent writes after it last confirmed that it owns the bucket. A standby takes over after two leases. */
+  leaseMs: 5_000,
   /** Maximum number of tracked peers. */
   peersMax: 256,
   /** Maximum keys per response during a bucket comparison. */

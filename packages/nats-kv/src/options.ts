@@ -23,6 +23,11 @@ export interface AgentOptions {
   readonly fetchBatch: number
   /** How long a request waits for new operations. */
   readonly fetchWaitMs: number
+  /**
+   * Whether to wait while another agent with the same `node` serves the bucket, and to take over when it stops or falls
+   * silent. By default, the start fails with `NATS_KV_AGENT_RUNS`.
+   */
+  readonly standby?: boolean
   /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<NatsKvLimits>
   /** Receives the log entries. */

@@ -7,6 +7,8 @@ export interface AgentStatus extends Backlog {
   readonly node: string
   /** The name of the replicated bucket. */
   readonly bucket: string
+  /** True while the agent waits for another one at its site to stop. Its counts are then 0. */
+  readonly isStandby?: boolean
   /** The site's JetStream domain, if it has one. */
   readonly domain?: string
   /** How operations travel between this site and the others. */

@@ -6,6 +6,8 @@ export interface Link {
   readonly url: string
   /** Holds back all further messages of the server. */
   hold(): void
+  /** Delivers the messages that were held back. */
+  release(): void
   /** Closes all connections, and allows new ones. */
   cut(): void
   close(): Promise<void>
@@ -14,12 +16,13 @@ export interface Link {
 export async function startLink(target: string): Promise<Link> {
   const { port: targetPort } = new URL(target)
   const sockets = new Set<Socket>()
-  let isHeld = false
+  let held: (() => void)[] | undefined
   const server = createServer((client) => {
     const upstream = connect(Number(targetPort), '127.0.0.1')
     client.pipe(upstream)
     upstream.on('data', (data) => {
-      if (!isHeld) client.write(data)
+      if (held === undefined) client.write(data)
+      else held.push(() => client.write(data))
     })
     for (const [socket, other] of [
       [client, upstream],
@@ -35,13 +38,17 @@ export async function startLink(target: string): Promise<Link> {
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const cut = (): void => {
-    isHeld = false
+    held = undefined
     for (const socket of sockets) socket.destroy()
   }
   return {
     url: `nats://127.0.0.1:${(server.address() as AddressInfo).port}`,
     hold() {
-      isHeld = true
+      held ??= []
+    },
+    release() {
+      for (const write of held ?? []) write()
+      held = undefined
     },
     cut,
     async close() {

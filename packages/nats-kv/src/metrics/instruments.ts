@@ -12,6 +12,7 @@ type Row = readonly [name: string, help: string, read: NatsKvInstrument['read']]
 
 const rows: readonly Row[] = [
   ['ready', 'Whether the agent can replicate the bucket: 1 or 0.', ({ trouble }) => (trouble ? 0 : 1)],
+  ['standby', 'Whether the agent waits for another one to stop: 1 or 0.', ({ isStandby }) => (isStandby ? 1 : 0)],
   ['clock', 'Lamport time of the bucket.', ({ clock }) => clock],
   ['keys', 'Keys with a value.', ({ keys }) => keys],
   ['tombstones', 'Deleted keys.', ({ tombstones }) => tombstones],

@@ -3,10 +3,9 @@
  * been replaced finds out no later than its next clock reservation.
  */
 import { JetStreamApiError, type JetStreamManager, PubHeaders } from '@nats-io/jetstream'
-import { headers, NoRespondersError, RequestError } from '@nats-io/transport-node'
+import { headers } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
 import { BlockClock } from '../merge/block-clock.ts'
-import { listen } from './listen.ts'
 import { clockBucket, streamOf, subjectOf } from './names.ts'
 import { isOutdated } from './nats-bucket.ts'
 import { orMissing } from './nats-errors.ts'
@@ -14,9 +13,7 @@ import type { Site } from './site.ts'
 
 const CLOCK = 'clock'
 const OWNER = 'owner'
-const PING = 'ping'
 const CREATED = 'created'
-const PING_MS = 2_000
 
 /** The agent that replicates the bucket at this site. */
 export interface Owner {
@@ -26,6 +23,8 @@ export interface Owner {
   /** The stream and durable consumer from which the agent reads operations. */
   readonly stream: string
   readonly durable: string
+  /** How long the agent may go on writing after this record has changed. Absent if it has no lease. */
+  readonly lease_ms?: number
 }
 
 /** Reads the bucket's owner record. Returns undefined if no agent has ever run for the bucket. */
@@ -59,17 +58,13 @@ export class ClockStore {
     return new BlockClock({ reserved, reserve, size: this.#site.limits.clockBlockTicks })
   }
 
-  /** Registers this agent as the bucket's owner. Throws if the previous owner is still running. */
-  async takeOver(own: Owner): Promise<void> {
+  async owner(): Promise<Owner | undefined> {
     const stored = await this.#read(OWNER)
-    const before: Owner | undefined = stored && JSON.parse(stored)
-    if (before !== undefined && (await isRunning(this.#site, before.instance))) {
-      const { bucket } = this.#site
-      throw new NatsKvError(
-        'NATS_KV_AGENT_RUNS',
-        `an agent named ${before.node_id} is already running for the bucket ${bucket}`,
-      )
-    }
+    return stored ? JSON.parse(stored) : undefined
+  }
+
+  /** Replaces the owner record that was read or written last. Throws if it has changed since. */
+  async setOwner(own: Owner): Promise<void> {
     this.#own = JSON.stringify(own)
     await this.#write(OWNER, this.#own)
   }
@@ -96,7 +91,8 @@ export class ClockStore {
     const { publisher, retry, bucket } = this.#site
     const header = headers()
     header.set(PubHeaders.ExpectedLastSubjectSequenceHdr, `${this.#revisions.get(key) ?? 0}`)
-    const message = { subject: subjectOf(clockBucket(bucket), key), payload: value, headers: header }
+    const subject = subjectOf(clockBucket(bucket), key)
+    const message = { subject, payload: value, headers: header, needsNoLease: key === OWNER }
     try {
       const { seq } = await retry(
         'write the clock',
@@ -109,33 +105,15 @@ export class ClockStore {
       // An earlier attempt may have succeeded even though its response was lost.
       const isOwn = (await this.#read(key)) === value && (await this.#read(OWNER)) === this.#own
       if (isOwn) return
-      const replaced = new NatsKvError(
-        'NATS_KV_REPLACED',
-        'another agent has taken over the bucket: run only one agent per bucket and site',
-        { cause: error },
-      )
-      this.#onReplaced(replaced)
-      throw replaced
+      const failure = replaced(error)
+      this.#onReplaced(failure)
+      throw failure
     }
   }
 }
 
-/** The subject of a request to an agent. */
-export function agentSubject(instance: string, verb: string): string {
-  return `joinery.kv.agent.${instance}.${verb}`
-}
-
-/** Responds to other agents that check whether this one is running. */
-export function answerPing({ connection }: Site, instance: string): void {
-  listen(connection, agentSubject(instance, PING), (message) => void message.respond())
-}
-
-async function isRunning({ connection }: Site, instance: string): Promise<boolean> {
-  try {
-    await connection.request(agentSubject(instance, PING), '', { timeout: PING_MS })
-    return true
-  } catch (error) {
-    // Only "no responders" proves that the agent has stopped. A timeout may just mean that it is busy.
-    return !(error instanceof NoRespondersError || (error instanceof RequestError && error.isNoResponders()))
-  }
+/** The error of an agent whose bucket another one has taken over. */
+export function replaced(cause?: unknown): NatsKvError {
+  const message = 'another agent has taken over the bucket: run only one agent per bucket and site'
+  return new NatsKvError('NATS_KV_REPLACED', message, { cause })
 }

@@ -29,6 +29,11 @@ export function keyOf(bucket: string, subject: string): string {
   return subject.slice(subjectOf(bucket, '').length)
 }
 
+/** The subject of a request to an agent. */
+export function agentSubject(instance: string, verb: string): string {
+  return `joinery.kv.agent.${instance}.${verb}`
+}
+
 /** Returns the name of the bucket that stores each entry's Lamport timestamp. */
 export function metaBucket(bucket: string): string {
   return `${bucket}_meta`

@@ -5,6 +5,7 @@ import { connect, type NatsConnection, type NodeConnectionOptions } from '@nats-
 import { NatsKvError } from '../errors.ts'
 import { type Durability, ensureStream } from './durability.ts'
 import { Health } from './health.ts'
+import { Lease } from './lease.ts'
 import { clockBucket, metaBucket, streamOf } from './names.ts'
 import { isForbidden } from './nats-errors.ts'
 import { whilePermitted } from './permissions.ts'
@@ -28,13 +29,12 @@ const reconnecting = {
   ignoreAuthErrorAbort: true,
 }
 
-export interface OpenSiteOptions extends Pick<Site, 'bucket' | 'node' | 'limits' | 'logger'> {
+export interface OpenSiteOptions extends Pick<Site, 'bucket' | 'node' | 'limits' | 'logger' | 'closing'> {
   readonly connection: NodeConnectionOptions
-  readonly closing: AbortSignal
 }
 
-export async function openSite({ connection: options, closing, ...given }: OpenSiteOptions): Promise<Site> {
-  const { bucket, logger } = given
+export async function openSite({ connection: options, ...given }: OpenSiteOptions): Promise<Site> {
+  const { bucket, logger, closing } = given
   const connection = await connected({ ...reconnecting, ...options })
   const health = new Health()
   try {
@@ -61,9 +61,10 @@ export async function openSite({ connection: options, closing, ...given }: OpenS
     // The clock must outlast a bucket in memory. Otherwise new writes would lose to the old ones of other sites.
     await ensureBucket(clockBucket(bucket), { ...durability, storage: StorageType.File })
     const retry = retryUntilClosed(logger, closing, health)
-    const publisher = new Publisher(connection, domain)
+    const lease = new Lease()
+    const publisher = new Publisher(connection, lease, domain)
     const stream = jetstream(connection)
-    return { ...given, connection, stream, manager, publisher, domain, durability, retry, health }
+    return { ...given, connection, stream, manager, publisher, domain, durability, retry, health, lease }
   }
 }
 

@@ -16,6 +16,10 @@ const REFUSED_MS = 5_000
 /** The outcome of processing a message. */
 export type Taken = Outcome | 'malformed' | 'foreign' | 'refused'
 
+export function noOperations(): Record<Taken, number> {
+  return { applied: 0, known: 0, beaten: 0, settled: 0, malformed: 0, foreign: 0, refused: 0 }
+}
+
 export interface OperationReaderOptions {
   readonly source: OperationStream
   readonly take: (operation: Operation) => Promise<Outcome>
@@ -31,15 +35,7 @@ export interface OperationReaderOptions {
 }
 
 export class OperationReader {
-  readonly counts: Record<Taken, number> = {
-    applied: 0,
-    known: 0,
-    beaten: 0,
-    settled: 0,
-    malformed: 0,
-    foreign: 0,
-    refused: 0,
-  }
+  readonly counts: Record<Taken, number> = noOperations()
   readonly #site: Site
   readonly #options: OperationReaderOptions
   /** Sequence numbers of operations that are being applied. */

@@ -52,6 +52,8 @@ export interface Backlog {
   readonly isFetching: boolean
 }
 
+export const NO_BACKLOG: Backlog = { pending: 0, ackPending: 0, lag: 0, isFetching: false }
+
 /** How operations travel between sites: by subject transform, by per-site subjects, or only over live links. */
 export type Route = 'renamed' | 'own-subjects' | 'live-only'
 

@@ -13,6 +13,7 @@ import {
   PermissionViolationError,
   type Subscription,
 } from '@nats-io/transport-node'
+import type { Lease } from './lease.ts'
 import { listen } from './listen.ts'
 
 const ACK_MS_MAX = 5_000
@@ -43,10 +44,13 @@ export interface Outgoing {
   readonly headers?: MsgHdrs | undefined
   /** Whether to count the acknowledgements of all streams, including those of other sites. */
   readonly isCounted?: boolean
+  /** Whether to send the message even if the agent does not hold the lease. */
+  readonly needsNoLease?: boolean
 }
 
 export class Publisher {
   readonly #connection: NatsConnection
+  readonly #lease: Lease
   readonly #domain: string | undefined
   readonly #inbox = createInbox()
   readonly #waiting = new Map<string, Waiting>()
@@ -60,7 +64,8 @@ export class Publisher {
   readonly acknowledged: Map<string, number> = new Map()
 
   /** @param domain this site's domain, used to distinguish local acknowledgements from those of other sites. */
-  constructor(connection: NatsConnection, domain?: string) {
+  constructor(connection: NatsConnection, lease: Lease, domain?: string) {
+    this.#lease = lease
     this.#domain = domain
     this.#connection = connection
     this.#acks = listen(connection, `${this.#inbox}.*`, (message) => this.#receive(message))
@@ -125,7 +130,12 @@ export class Publisher {
     const outgoing = this.#outgoing
     this.#outgoing = []
     if (this.#connection.isClosed()) return
-    for (const { subject, payload, headers, reply } of outgoing) {
+    const isHeld = this.#lease.state === 'held'
+    for (const { subject, payload, headers, reply, needsNoLease } of outgoing) {
+      if (!isHeld && !needsNoLease) {
+        this.#take(reply)?.reject(new Error('the agent cannot confirm that it still owns the bucket'))
+        continue
+      }
       const options = { ...(headers && { headers }), ...(reply !== undefined && { reply }) }
       try {
         this.#connection.publish(subject, payload, options)

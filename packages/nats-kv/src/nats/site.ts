@@ -5,6 +5,7 @@ import type { Logger } from 'pino'
 import type { NatsKvLimits } from '../limits.ts'
 import type { Durability } from './durability.ts'
 import type { Health } from './health.ts'
+import type { Lease } from './lease.ts'
 import type { Publisher } from './publisher.ts'
 import type { Retry } from './retry.ts'
 
@@ -23,4 +24,7 @@ export interface Site {
   readonly logger: Logger
   readonly retry: Retry
   readonly health: Health
+  readonly lease: Lease
+  /** Aborted when the agent stops. */
+  readonly closing: AbortSignal
 }

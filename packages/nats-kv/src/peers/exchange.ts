@@ -6,8 +6,8 @@ import type { Msg, Subscription } from '@nats-io/transport-node'
 import { type Differences, differencesOf, differingRanges, type Row, rowsIn } from '../merge/comparison.ts'
 import { type KeyTable, RANGES, rangeOf } from '../merge/key-table.ts'
 import type { Replica } from '../merge/replica.ts'
-import { agentSubject } from '../nats/clock-store.ts'
 import { listen } from '../nats/listen.ts'
+import { agentSubject } from '../nats/names.ts'
 import type { Site } from '../nats/site.ts'
 import type { AgentStatus } from '../status.ts'
 
@@ -63,7 +63,7 @@ export class AgentRequests {
     const verb = message.subject.slice(message.subject.lastIndexOf('.') + 1)
     switch (verb) {
       case 'ping':
-        // Handled by `answerPing`, which must respond even before the agent is ready.
+        // Handled by `Ownership`, which must respond even before the agent is ready.
         return undefined
       case 'status':
         return JSON.stringify(await this.#status())

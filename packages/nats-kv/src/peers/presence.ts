@@ -71,12 +71,14 @@ export class PresenceTable {
   }
 
   #send(): void {
-    const { connection, limits } = this.#site
+    const { connection, lease, limits } = this.#site
     const silent = performance.now() - limits.absenceMs
     for (const [node, peer] of this.#peers) {
       if (peer.isThere && peer.heardMs < silent) this.#peers.set(node, { ...peer, isThere: false })
     }
-    if (!connection.isClosed()) connection.publish(this.#subject, JSON.stringify(this.#options.own()))
+    // A successor would take the heartbeats of a replaced agent for those of another site with its name.
+    if (connection.isClosed() || lease.state !== 'held') return
+    connection.publish(this.#subject, JSON.stringify(this.#options.own()))
   }
 
   #receive(presence: Presence | undefined): void {
