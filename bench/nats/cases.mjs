@@ -1,7 +1,18 @@
 /** What is measured of agents, as their users see it: written at one site, visible at the other. */
 import { setTimeout as delay } from 'node:timers/promises'
 import { median, percentile } from '../lib/statistics.mjs'
-import { countOf, putAll, residentBytes, startAgent, status, stopAgent, watch, withSites } from './sites.mjs'
+import {
+  countOf,
+  cpuMs,
+  putAll,
+  residentBytes,
+  startAgent,
+  status,
+  stopAgent,
+  watch,
+  withMirror,
+  withSites,
+} from './sites.mjs'
 
 const VALUE = 'v'.repeat(100)
 const KEYS = 10_000
@@ -22,26 +33,81 @@ async function seen(site, count) {
   return { all: all.then(stop), left: () => left }
 }
 
+/** Writes all keys several times, and waits until the other site shows the last value of each. */
+async function sustainedRound({ sites }, round, count) {
+  const [a, b] = sites
+  const valueAt = (i) => `${round} ${i} ${VALUE}`
+  const awaited = new Map(Array.from({ length: KEYS }, (_, i) => [key(i), valueAt(count - KEYS + i)]))
+  let done
+  const visible = new Promise((resolve) => {
+    done = resolve
+  })
+  const stop = await watch(b, (entry) => {
+    if (awaited.get(entry.key) === entry.string()) awaited.delete(entry.key)
+    if (awaited.size === 0) done()
+  })
+  const agentsMs = async () => (await cpuMs(a)) + (await cpuMs(b))
+  const [beforeMs, beganMs] = [await agentsMs(), performance.now()]
+  const rate = () => (1000 * count) / (performance.now() - beganMs)
+  await putAll(a, count, 200, (i) => [key(i % KEYS), valueAt(i)])
+  const written = rate()
+  await visible
+  const result = { written, visible: rate() }
+  stop()
+  // The agents' remaining work must not fall into the round of another subject.
+  for (const site of sites) if (site.agent !== undefined) await until(async () => (await waitingFor(site)) === 0)
+  return { ...result, cpu: (1000 * ((await agentsMs()) - beforeMs)) / count }
+}
+
+/** Runs rounds with each subject in turn. Returns their results by subject. */
+async function alternate(subjects, quick) {
+  const results = Object.fromEntries(Object.keys(subjects).map((name) => [name, []]))
+  for (let round = 0; round <= (quick ? 2 : 5); round += 1) {
+    for (const [name, stage] of Object.entries(subjects)) {
+      // The first round only creates the keys.
+      const result = await sustainedRound(stage, round, quick || round === 0 ? KEYS : 3 * KEYS)
+      if (round > 0) results[name].push(result)
+    }
+  }
+  return results
+}
+
 const sustained = {
   name: 'sustained',
   title: 'As many puts as one site takes, 200 in flight, until the last is visible at the other',
   async run(quick) {
-    const rates = []
-    const puts = []
-    const count = quick ? KEYS : 3 * KEYS
-    await withSites(async ({ sites: [a, b] }) => {
-      for (let round = 0; round < (quick ? 2 : 5); round += 1) {
-        const visible = await seen(b, count)
-        const beganMs = performance.now()
-        await putAll(a, count, 200, (i) => [key(i % KEYS), `${round} ${i} ${VALUE}`])
-        puts.push((1000 * count) / (performance.now() - beganMs))
-        await visible.all
-        rates.push((1000 * count) / (performance.now() - beganMs))
-      }
+    const measure = async (single, batched) => {
+      await until(async () => (await status(batched.sites[0])).agent.isBatching)
+      const { history } = await single.sites[0].bucket.status()
+      return await withMirror(history, (mirror) => alternate({ batched, mirror, single }, quick))
+    }
+    let version
+    const { batched, mirror, single } = await withSites((single) => {
+      version = single.sites[0].connection.info.version
+      return withSites((batched) => measure(single, batched), ['--batch'])
     })
+    const runs = mirror.length
+    const rowOf = (subject, rounds, metric, unit) => ({
+      subject,
+      metric,
+      value: median(rounds.map((each) => each[metric])),
+      unit,
+      runs,
+    })
+    const rates = (subject, rounds) => ['visible', 'written'].map((metric) => rowOf(subject, rounds, metric, 'puts/s'))
+    const agentRows = (subject, rounds, aim) => {
+      const ratios = rounds.map(({ visible }, i) => visible / mirror[i].visible)
+      const unit = `of the mirror's rate (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`
+      return [
+        ...rates(subject, rounds),
+        rowOf(subject, rounds, 'cpu', 'µs a put in both agents'),
+        { subject, metric: 'ratio', value: median(ratios), unit, runs, ...aim },
+      ]
+    }
     return [
-      { metric: 'visible', value: median(rates), unit: 'puts/s', runs: rates.length, atLeast: 4_000 },
-      { metric: 'written', value: median(puts), unit: 'puts/s', runs: puts.length },
+      ...agentRows('joinery --batch', batched, { atLeast: 0.55 }),
+      ...agentRows('joinery', single),
+      ...rates(`mirror of NATS ${version}`, mirror),
     ]
   },
 }

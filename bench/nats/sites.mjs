@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { Kvm } from '@nats-io/kv'
 import { connect } from '@nats-io/transport-node'
 import { entriesOf, openBucket, siteStatus } from '../../packages/nats-kv/dist/index.js'
 import { startNatsSites } from '../../packages/test-servers/dist/index.js'
@@ -11,11 +12,11 @@ const MAIN = fileURLToPath(new URL('../../lib/cli/bin/joinery.js', import.meta.u
 const BUCKET = 'config'
 
 /** Starts a hub and two sites, runs something with them, and stops all whatever comes of it. */
-export async function withSites(run) {
+export async function withSites(run, args = []) {
   const servers = await startNatsSites({ leaves: ['a', 'b'] })
   const sites = []
   try {
-    for (const server of servers.leaves) sites.push(await openSite(server))
+    for (const server of servers.leaves) sites.push(await openSite(server, args))
     await Promise.all(sites.map((site, i) => warmUp(site, sites[1 - i])))
     return await run({ hub: servers.hub, sites })
   } finally {
@@ -23,6 +24,23 @@ export async function withSites(run) {
       site.agent?.kill('SIGKILL')
       await site.connection.close()
     }
+    await servers.remove()
+  }
+}
+
+/** Like `withSites`, but without agents: the bucket of the second site is a mirror of the first one's. */
+export async function withMirror(history, run) {
+  const servers = await startNatsSites({ leaves: ['a', 'b'] })
+  const sites = []
+  try {
+    for (const server of servers.leaves) sites.push({ server, connection: await connect({ servers: server.url }) })
+    const [a, b] = sites
+    a.bucket = await new Kvm(a.connection).create(BUCKET, { history })
+    b.bucket = await new Kvm(b.connection).create(BUCKET, { history, mirror: { name: BUCKET, domain: 'a' } })
+    await warmUp(a, b)
+    return await run({ sites })
+  } finally {
+    for (const { connection } of sites) await connection.close()
     await servers.remove()
   }
 }
@@ -35,9 +53,9 @@ async function warmUp(site, other) {
   while ((await other.bucket.get(`${prefix}.last`)) === null) await delay(20)
 }
 
-async function openSite(server) {
+async function openSite(server, args) {
   const site = { server, agent: undefined, connection: await connect({ servers: server.url }) }
-  await startAgent(site)
+  await startAgent(site, args)
   site.bucket = await openBucket(site.connection, BUCKET)
   return site
 }
@@ -103,6 +121,14 @@ export async function countOf({ bucket }) {
   let count = 0
   for await (const _ of entriesOf(bucket)) count += 1
   return count
+}
+
+/** The CPU time of a site's agent in all its threads; 0 for a site without one. */
+export async function cpuMs({ agent }) {
+  if (agent === undefined) return 0
+  const fields = (await readFile(`/proc/${agent.pid}/stat`, 'utf8')).split(') ')[1].split(' ')
+  // User and system time, in hundredths of a second.
+  return 10 * (Number(fields[11]) + Number(fields[12]))
 }
 
 export async function residentBytes({ agent }) {

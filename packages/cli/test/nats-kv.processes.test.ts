@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
-import { entriesOf, openBucket, verifySites, withConnection, writeAll } from '@joinery/nats-kv'
+import { entriesOf, openBucket, siteStatus, verifySites, withConnection, writeAll } from '@joinery/nats-kv'
 import { freePorts, type NatsSites, type RefusingServer, startNatsSites, startRefusing } from '@joinery/test-servers'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { pace } from '../../../scripts/vitest/pace.ts'
@@ -24,18 +24,23 @@ describe('two sites', () => {
     await servers?.remove()
   })
 
-  async function agent(index: number, more: readonly string[] = []): Promise<Running> {
+  async function agent(index: number, more: readonly string[] = [], ready = /the agent is ready/): Promise<Running> {
     const { name, url } = servers.leaves[index] as NatsSites['leaves'][number]
     const place = ['--nats-url', url, '--node-id', `site-${name}`, '--peer-domains', 'a,b', '--log-format=json']
     const running = spawnJoinery(['nats-kv', 'sync', ...place, ...more])
-    await running.says(/the agent is ready/)
+    await running.says(ready)
     return running
   }
 
   const url = (index: number): string => servers.leaves[index]?.url as string
+  const statusOf = (index: number) => withConnection({ servers: url(index) }, (site) => siteStatus(site, 'config'))
 
-  it('lose no writes while their agents are killed repeatedly', async () => {
-    const agents = [await agent(0), await agent(1)]
+  it.each([
+    ['single operations', []],
+    ['batches', ['--batch']],
+  ])('lose no writes while their agents are killed repeatedly, with %s', async (_, flags) => {
+    const agents = [await agent(0, flags), await agent(1, flags)]
+    const areBatching = () => Promise.all([0, 1].map(async (index) => (await statusOf(index)).agent?.isBatching))
     let isWriting = true
     const written: number[] = []
     const users = [0, 1].map((index) =>
@@ -56,11 +61,12 @@ describe('two sites', () => {
       }),
     )
     for (let i = 0; i < KILLS; i += 1) {
+      if (flags.length > 0) await expect.poll(areBatching).toEqual([true, true])
       await pace(50 + 97 * (i % 5))
       const at = i % 2
       agents[at]?.child.kill('SIGKILL')
       await agents[at]?.exited
-      agents[at] = await agent(at)
+      agents[at] = await agent(at, flags)
     }
     isWriting = false
     await Promise.all(users)
@@ -79,6 +85,25 @@ describe('two sites', () => {
       }),
     )
     for (const { child, exited } of agents) {
+      child.kill('SIGTERM')
+      expect((await exited).code).toBe(0)
+    }
+  })
+
+  it('replicate through a standby after an agent is killed', async () => {
+    const [port] = await freePorts(1)
+    const [first, other] = [await agent(0, ['--standby']), await agent(1)]
+    const second = await agent(0, ['--standby', '--metrics-addr', `:${port}`], /serving metrics/)
+    const metrics = async () => await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
+    expect(await metrics()).toMatch(/^joinery_nats_kv_standby 1$/m)
+    expect((await fetch(`http://127.0.0.1:${port}/readyz`)).status).toBe(200)
+    first.child.kill('SIGKILL')
+    await joineryHere(['nats-kv', 'put', 'taken', 'over', '--nats-url', url(0)])
+    await expect
+      .poll(async () => (await joineryHere(['nats-kv', 'get', 'taken', '--nats-url', url(1)])).stdout)
+      .toBe('over\n')
+    await expect.poll(metrics).toMatch(/^joinery_nats_kv_standby 0$/m)
+    for (const { child, exited } of [second, other]) {
       child.kill('SIGTERM')
       expect((await exited).code).toBe(0)
     }

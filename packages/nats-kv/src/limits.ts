@@ -12,7 +12,9 @@ export const natsKvLimits = {
   envelopeBytes: 1_024,
   /** The number of Lamport times reserved as one block. After a crash, the block's unused times are skipped. */
   clockBlockTicks: 1_000,
-  /** Maximum unacknowledged operations that the server delivers. */
+  /** Maximum size of a batch of operations. A larger operation is published alone. */
+  batchBytesMax: 65_536,
+  /** Maximum unacknowledged operations that the server delivers. A batch counts as one. */
   ackPendingMax: 5_000,
   /**
    * Maximum data in flight to one reader. A server closes a connection with more than 64 MiB of pending data, and an

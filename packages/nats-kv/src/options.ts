@@ -19,7 +19,7 @@ export interface AgentOptions {
   readonly reconcile: ReconcileOptions
   /** What to do with keys that were purged while no agent was running. */
   readonly missing: 'restore' | 'delete'
-  /** The maximum number of operations fetched per request. */
+  /** The maximum number of operations fetched per request. A batch counts as one. */
   readonly fetchBatch: number
   /** How long a request waits for new operations. */
   readonly fetchWaitMs: number
@@ -28,6 +28,11 @@ export interface AgentOptions {
    * silent. By default, the start fails with `NATS_KV_AGENT_RUNS`.
    */
   readonly standby?: boolean
+  /**
+   * Whether to publish concurrent operations in one message while the agents of all sites have this option. Programs that
+   * read the subject of operations then receive JSON arrays too. Off by default.
+   */
+  readonly batch?: boolean
   /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<NatsKvLimits>
   /** Receives the log entries. */

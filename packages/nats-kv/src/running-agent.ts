@@ -141,6 +141,7 @@ export class RunningAgent {
     return {
       ...this.identity(),
       ...(trouble !== undefined && { trouble }),
+      ...(this.#options.batch && { isBatching: log.isBatching }),
       clock: clock.time,
       keys: replica.table.live,
       tombstones: replica.table.size - replica.table.live,
@@ -197,7 +198,7 @@ export class RunningAgent {
 
   #make(clock: BlockClock): Parts {
     const site = this.#site
-    const { fetchBatch, fetchWaitMs, reconcile } = this.#options
+    const { fetchBatch, fetchWaitMs, reconcile, batch: wantsBatches = false } = this.#options
     const log = new NatsOperationLog(site, { own: this.#source.ownSubject, all: this.#source.options.subject })
     const replica = new Replica({
       node: site.node,
@@ -224,7 +225,18 @@ export class RunningAgent {
     const onNameTaken = (): void => {
       this.#fail(new NatsKvError('NATS_KV_NODE_TAKEN', `another site is already using the node id ${site.node}`))
     }
-    const peers = new Peers(site, { source: this.#source, replica, reconcile, own, onNameTaken })
+    const onAgreement = (areAgreed: boolean): void => {
+      log.areBatchesAgreed = areAgreed
+    }
+    const peers = new Peers(site, {
+      source: this.#source,
+      replica,
+      reconcile,
+      own,
+      wantsBatches,
+      onAgreement,
+      onNameTaken,
+    })
     return {
       clock,
       replica,
@@ -232,7 +244,10 @@ export class RunningAgent {
       operations,
       peers,
       foreign: new ForeignSites(site, { replica, log, reconcile, peers: () => peers.all() }),
-      entries: new BucketReader(site, { take: (entry, reading) => replica.entry(entry, reading), onLost: (error) => this.#fail(error) }),
+      entries: new BucketReader(site, {
+        take: (entry, reading) => replica.entry(entry, reading),
+        onLost: (error) => this.#fail(error),
+      }),
       requests: new AgentRequests(site, this.#instance, replica, () => this.status()),
     }
   }

@@ -19,6 +19,8 @@ export interface AgentStatus extends Backlog {
   readonly trouble?: string
   /** The number of times the NATS connection was lost. */
   readonly breaks?: number
+  /** Whether operations are published in batches. Absent unless the option `batch` is set. */
+  readonly isBatching?: boolean
   /** The current value of the site's Lamport clock. */
   readonly clock: number
   /** The number of keys that have a value. */

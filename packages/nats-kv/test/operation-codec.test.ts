@@ -1,9 +1,18 @@
 /** The encoding of operations, which other implementations share. */
+import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { natsKvLimits as limits, NatsKvError } from '../src/index.ts'
 import type { Operation } from '../src/merge/ports.ts'
-import { decodeOperation, encodeOperation } from '../src/nats/operation-codec.ts'
+import {
+  BATCH_OPERATIONS_MAX,
+  decodeOperation,
+  decodeOperations,
+  encodeBatch,
+  encodeBatchItem,
+  encodeOperation,
+  type OperationMessage,
+} from '../src/nats/operation-codec.ts'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 const encoding = { bucket: 'config', revision: 7, bytesMax: 1_000 }
@@ -22,6 +31,17 @@ function code(run: () => unknown): string | undefined {
   return undefined
 }
 
+const anyOperation = fc.record({
+  key: fc.stringMatching(/^[\w-]{1,8}(\.[\w=/-]{1,8}){0,3}$/),
+  value: fc.option(fc.oneof(fc.uint8Array({ maxLength: 3_000 }), fc.string().map(bytes)), { nil: undefined }),
+  purges: fc.constantFrom(true, undefined),
+  stamp: fc.record({
+    ts: fc.nat(limits.clockTicksMax),
+    node: fc.string({ unit: 'grapheme', minLength: 1, maxLength: 8 }),
+  }),
+  replaces: fc.option(fc.record({ ts: fc.nat(), node: fc.constant('ø å') }), { nil: undefined }),
+})
+
 describe('operations', () => {
   it('are JSON that all implementations can read', () => {
     const { payload } = encodeOperation({ key: 'a.b', value: bytes('1'), stamp, replaces: undefined }, encoding)
@@ -38,18 +58,8 @@ describe('operations', () => {
   })
 
   it('are decoded unchanged, with any value', () => {
-    const operation = fc.record({
-      key: fc.stringMatching(/^[\w-]{1,8}(\.[\w=/-]{1,8}){0,3}$/),
-      value: fc.option(fc.oneof(fc.uint8Array({ maxLength: 3_000 }), fc.string().map(bytes)), { nil: undefined }),
-      purges: fc.constantFrom(true, undefined),
-      stamp: fc.record({
-        ts: fc.nat(limits.clockTicksMax),
-        node: fc.string({ unit: 'grapheme', minLength: 1, maxLength: 8 }),
-      }),
-      replaces: fc.option(fc.record({ ts: fc.nat(), node: fc.constant('ø å') }), { nil: undefined }),
-    })
     fc.assert(
-      fc.property(operation, (sent: Operation) => {
+      fc.property(anyOperation, (sent: Operation) => {
         const { payload, headers } = encodeOperation(sent, encoding)
         expect(payload.length).toBeLessThanOrEqual(Math.max(encoding.bytesMax, sent.value?.length ?? 0))
         const { operation: received, ...rest } = decode(payload, headers)
@@ -113,6 +123,69 @@ describe('operations', () => {
       fc.property(fc.uint8Array({ maxLength: 200 }), header, (noise, changed) => {
         for (const data of [noise, payload]) {
           expect([undefined, 'NATS_KV_OPERATION']).toContain(code(() => decode(data, { ...headers, ...changed })))
+        }
+      }),
+    )
+  })
+})
+
+describe('batches', () => {
+  const batchOf = (operations: readonly Operation[]): OperationMessage =>
+    encodeBatch(operations.map((operation, i) => encodeBatchItem(operation, 'config', 7 + i)))
+  const decodeAll = ({ payload, headers }: OperationMessage) =>
+    decodeOperations(payload, (name) => headers[name] ?? '', limits)
+  const put: Operation = { key: 'a', value: bytes('1'), stamp, replaces: undefined }
+  const { headers } = batchOf([put])
+  const item = JSON.parse(encodeBatchItem(put, 'config', 7))
+
+  it('have the vectors of docs/protocol/nats-kv.md', () => {
+    const page = readFileSync(new URL('../../../docs/protocol/nats-kv.md', import.meta.url), 'utf8')
+    const binary = { key: 'b', value: Uint8Array.of(255, 0), stamp: { ts: 13, node: 'site-a' }, replaces: undefined }
+    const purge = { key: 'a', value: undefined, purges: true, stamp: { ts: 14, node: 'site-a' }, replaces: stamp }
+    const messages = [put, purge].map((operation) => encodeOperation(operation, encoding))
+    const vectors = [...messages, batchOf([put, binary, purge])].map(({ payload, headers }) => {
+      const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\n`)
+      return `${lines.join('')}\n${Buffer.from(payload)}\n`
+    })
+    expect([...page.matchAll(/```text\n(.*?)```/gs)].map(([, text]) => text)).toEqual(vectors)
+  })
+
+  it('are decoded unchanged', () => {
+    fc.assert(
+      fc.property(fc.array(anyOperation, { minLength: 1 }), (sent) => {
+        const received = sent.map(({ value, ...rest }, i) => {
+          return { bucket: 'config', revision: 7 + i, operation: { ...rest, value: value && Buffer.from(value) } }
+        })
+        expect(decodeAll(batchOf(sent))).toEqual(received)
+      }),
+    )
+  })
+
+  it('are accepted at the limit', () => {
+    expect(decodeAll(batchOf(Array(BATCH_OPERATIONS_MAX).fill(put)))).toHaveLength(BATCH_OPERATIONS_MAX)
+  })
+
+  it.each<[string, unknown, string?]>([
+    ['no array', item],
+    ['no operations', []],
+    ['too many operations', Array(BATCH_OPERATIONS_MAX + 1).fill(item)],
+    ['one invalid key', [item, { ...item, key: 'a.>' }]],
+    ['no revision', [{ ...item, revision: undefined }]],
+    ['an unknown encoding', [{ ...item, encoding: 'hex' }]],
+    ['a later format', [item], '3'],
+  ])('are refused with %s', (_, body, format = '2') => {
+    const message = { payload: bytes(JSON.stringify(body)), headers: { 'Joinery-Format': format } }
+    expect(code(() => decodeAll(message))).toBe('NATS_KV_OPERATION')
+  })
+
+  it('are decoded or rejected, whatever is damaged', () => {
+    const fields = fc.dictionary(fc.constantFrom(...Object.keys(item), 'replaces', 'encoding', 'purge'), fc.jsonValue())
+    fc.assert(
+      fc.property(fields, fc.nat(), fc.nat(255), (changed, at, byte) => {
+        const damaged = Buffer.from(JSON.stringify([item, item]))
+        damaged[at % damaged.length] = byte
+        for (const payload of [damaged, bytes(JSON.stringify([{ ...item, ...changed }]))]) {
+          expect([undefined, 'NATS_KV_OPERATION']).toContain(code(() => decodeAll({ payload, headers })))
         }
       }),
     )

@@ -68,7 +68,8 @@ async function play(seed: number, hasPurges = false): Promise<void> {
   }
   const lost = first.bucket.entries().filter(({ write }) => world.writes.isReplaced(write))
   expect(lost.map(({ key }) => key)).toEqual([])
-  for (const { bucket } of sites) expect(bucket.history().filter(({ write }) => world.writes.isPurged(write))).toEqual([])
+  for (const { bucket } of sites)
+    expect(bucket.history().filter(({ write }) => world.writes.isPurged(write))).toEqual([])
 }
 
 describe('replicas of a bucket', () => {

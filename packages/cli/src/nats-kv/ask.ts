@@ -35,11 +35,15 @@ function statusText(bucket: string, { node, pending, ackPending, agent }: SiteSt
     .join('\n')
 }
 
-function agentLines({ trouble, clock, keys, tombstones, lag, overrides, peers, reconciled }: AgentStatus): string[] {
+function agentLines(status: AgentStatus): string[] {
+  const { trouble, clock, keys, tombstones, lag, isBatching, overrides, peers, reconciled } = status
   return [
     ...(trouble === undefined ? [] : [`  problem: ${trouble}`]),
     `  clock ${clock}, ${keys} keys, ${tombstones} deleted keys`,
     `  operations to fetch: ${lag}`,
+    ...(isBatching === undefined
+      ? []
+      : [`  batches: ${isBatching ? 'on' : 'off until all sites have asked for them'}`]),
     `  overwritten concurrent writes: ${overrides}`,
     ...peers.map(({ node, isThere, isEqual, silentMs }) => {
       const state = isThere ? 'alive' : `silent for ${Math.round(silentMs / 1000)} s`

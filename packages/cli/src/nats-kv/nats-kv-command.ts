@@ -33,6 +33,7 @@ interface SyncFlags extends ConnectionFlags {
   readonly reconcileEvery: string
   readonly peerDomains?: string
   readonly missing: string
+  readonly batch: string | true
   readonly standby: string | true
   readonly fetchBatch: string
   readonly fetchWait: string
@@ -58,6 +59,7 @@ function addSync(natsKv: Command, environment: Environment, done: (status: numbe
     )
     .option('--missing <policy>', 'how to handle keys purged while no agent was running: restore or delete', 'restore')
     .option('--standby [bool]', 'wait while another agent with this --node-id runs, and take over from it', 'false')
+    .option('--batch [bool]', 'publish operations in batches while the agents of all sites have this option', 'false')
     .option('--fetch-batch <count>', 'number of operations to fetch at once', '256')
     .option('--fetch-wait <duration>', 'how long a fetch waits for new operations', '5s')
     .option('--metrics-addr <address>', 'HOST:PORT or :PORT for /metrics and /healthz (default: not served)')
@@ -93,6 +95,7 @@ function syncOptions(flags: SyncFlags): Omit<SyncOptions, 'connection'> {
     peerDomains: listed(flags.peerDomains ?? '').map((domain) => name('--peer-domains', domain)),
     missing: choice('--missing', flags.missing, ['restore', 'delete']),
     standby: goTruth('--standby', flags.standby),
+    batch: goTruth('--batch', flags.batch),
     fetchBatch,
     fetchWaitMs: Math.max(1_000, goDuration('--fetch-wait', flags.fetchWait)),
     logFormat: choice('--log-format', flags.logFormat, ['auto', 'json', 'text']),

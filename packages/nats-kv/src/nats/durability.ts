@@ -1,10 +1,7 @@
 /** The agent's streams inherit the replicas and storage of the bucket, so that replication works whenever it does. */
-import { JetStreamApiError, StorageType, type StreamConfig } from '@nats-io/jetstream'
+import { JetStreamApiError, StorageType } from '@nats-io/jetstream'
 import { orMissing } from './nats-errors.ts'
-import type { Site } from './site.ts'
-
-/** How a stream is stored. */
-export type Durability = Pick<StreamConfig, 'num_replicas' | 'storage'>
+import type { Durability, Site } from './site.ts'
 
 const DEFAULT: Durability = { num_replicas: 1, storage: StorageType.File }
 

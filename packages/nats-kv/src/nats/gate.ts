@@ -13,8 +13,8 @@ export class Gate {
   }
 
   /** Waits until enough permits are free. Resolves with a function that releases them. */
-  async enter(bytes = 0): Promise<() => void> {
-    const places = Math.min(1 + Math.floor(bytes / BYTES_PER_PLACE), this.#places)
+  async enter(bytes = 0, tasks = 1): Promise<() => void> {
+    const places = Math.min(tasks + Math.floor(bytes / BYTES_PER_PLACE), this.#places)
     if (this.#waiting.length === 0 && this.#free >= places) this.#free -= places
     else await new Promise<void>((enter) => this.#waiting.push({ places, enter }))
     return () => this.#leave(places)

@@ -12,6 +12,8 @@ export const ENCODING = 'Joinery-Encoding'
 export const OPERATION = 'Joinery-Operation'
 /** Operation header that marks a write which also erases the earlier revisions of its key. */
 export const PURGE = 'Joinery-Purge'
+/** Header with the format of a message in the log. Absent in format 1, a single operation. */
+export const FORMAT = 'Joinery-Format'
 /** The standard NATS header that marks an entry as a deletion. */
 export const KV_OPERATION = 'KV-Operation'
 /** The standard NATS header that makes an entry erase earlier ones. */

@@ -1,5 +1,13 @@
 /** Reads and writes a NATS KV bucket. Stamped entries are written with compare-and-set. */
-import { JetStreamApiCodes, JetStreamApiError, type JsMsg, type MsgRequest, type NextMsgRequest, PubHeaders, type StoredMsg } from '@nats-io/jetstream'
+import {
+  JetStreamApiCodes,
+  JetStreamApiError,
+  type JsMsg,
+  type MsgRequest,
+  type NextMsgRequest,
+  PubHeaders,
+  type StoredMsg,
+} from '@nats-io/jetstream'
 import { headers, type MsgHdrs } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
 import type { Bucket, BucketEntry } from '../merge/ports.ts'
@@ -61,7 +69,11 @@ export class NatsBucket implements Bucket {
   /** Deletes a key without a stamp, as a user would. */
   async remove(key: string): Promise<void> {
     const { publisher, bucket, retry } = this.#site
-    const message = { subject: subjectOf(bucket, key), payload: undefined, headers: entryHeaders({ stamp: undefined, value: undefined }) }
+    const message = {
+      subject: subjectOf(bucket, key),
+      payload: undefined,
+      headers: entryHeaders({ stamp: undefined, value: undefined }),
+    }
     await retry('delete a key', () => publisher.publish(message))
   }
 
@@ -86,7 +98,10 @@ export class NatsBucket implements Bucket {
   }
 
   #reportKept(key: string, error: unknown): void {
-    this.#site.logger.warn({ err: error, key }, 'NATS refused a purge: earlier revisions of the key remain at this site')
+    this.#site.logger.warn(
+      { err: error, key },
+      'NATS refused a purge: earlier revisions of the key remain at this site',
+    )
   }
 
   async #read(query: MsgRequest): Promise<BucketEntry | undefined> {

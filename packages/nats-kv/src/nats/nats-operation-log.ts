@@ -5,8 +5,16 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { createInbox, headers, type MsgHdrs } from '@nats-io/transport-node'
 import type { Operation, OperationLog } from '../merge/ports.ts'
+import { Batcher } from './batcher.ts'
 import { listen } from './listen.ts'
-import { encodeOperation, isReplicable, type OperationMessage } from './operation-codec.ts'
+import {
+  BATCH_OPERATIONS_MAX,
+  encodeBatch,
+  encodeBatchItem,
+  encodeOperation,
+  isReplicable,
+  type OperationMessage,
+} from './operation-codec.ts'
 import type { Outgoing } from './publisher.ts'
 import type { Site } from './site.ts'
 
@@ -30,6 +38,12 @@ export interface Reach {
   readonly foreign: boolean
 }
 
+interface BatchItem {
+  readonly operation: Operation
+  readonly revision: number
+  readonly text: string
+}
+
 export class NatsOperationLog implements OperationLog {
   readonly #site: Site
   readonly #subjects: LogSubjects
@@ -38,17 +52,48 @@ export class NatsOperationLog implements OperationLog {
   #published = 0
   /** Assumes that third-party programs exist until discovery shows otherwise. */
   reach: Reach = { others: false, foreign: true }
+  /** Whether this agent and those of all other sites have asked for batches. */
+  areBatchesAgreed = false
+  readonly #batcher: Batcher<BatchItem>
+  readonly #batchBytesMax: number
 
   constructor(site: Site, subjects: LogSubjects) {
     this.#site = site
     this.#subjects = subjects
+    this.#batchBytesMax = Math.min(site.limits.batchBytesMax, this.#bytesMax())
+    this.#batcher = new Batcher({
+      itemsMax: BATCH_OPERATIONS_MAX,
+      bytesMax: this.#batchBytesMax,
+      send: (items) => this.#publishBatch(items),
+    })
+  }
+
+  get isBatching(): boolean {
+    return this.areBatchesAgreed && !this.reach.foreign
   }
 
   /**
    * Resolves once the operation is stored locally. A retry may store it twice, which is harmless. Message ids are not
    * used for deduplication, because servers that source this stream stall on an id they have already seen.
    */
-  async publish(operation: Operation, revision: number): Promise<void> {
+  publish(operation: Operation, revision: number): Promise<void> {
+    const { bucket, limits } = this.#site
+    const { key, value } = operation
+    if (this.isBatching && (value?.length ?? 0) < this.#batchBytesMax && isReplicable(key, limits)) {
+      const text = encodeBatchItem(operation, bucket, revision)
+      const bytes = Buffer.byteLength(text) + ','.length
+      if (bytes <= this.#batchBytesMax) return this.#batcher.add({ operation, revision, text }, bytes)
+    }
+    return this.#publishSingle(operation, revision)
+  }
+
+  async #publishBatch(items: readonly BatchItem[]): Promise<void> {
+    if (items.length > 1 && this.isBatching)
+      await this.#send(this.#subjects.own, encodeBatch(items.map(({ text }) => text)))
+    else await Promise.all(items.map(({ operation, revision }) => this.#publishSingle(operation, revision)))
+  }
+
+  async #publishSingle(operation: Operation, revision: number): Promise<void> {
     const { own, all } = this.#subjects
     const message = this.#encodeOrLog(operation, revision)
     if (message === undefined) return

@@ -3,7 +3,7 @@ import { jetstream, jetstreamManager, StorageType, type StreamInfo } from '@nats
 import { Kvm } from '@nats-io/kv'
 import { connect, type NatsConnection, type NodeConnectionOptions } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
-import { type Durability, ensureStream } from './durability.ts'
+import { ensureStream } from './durability.ts'
 import { Health } from './health.ts'
 import { Lease } from './lease.ts'
 import { clockBucket, metaBucket, streamOf } from './names.ts'
@@ -11,7 +11,7 @@ import { isForbidden } from './nats-errors.ts'
 import { whilePermitted } from './permissions.ts'
 import { Publisher } from './publisher.ts'
 import { retryUntilClosed } from './retry.ts'
-import type { Site } from './site.ts'
+import type { Durability, Site } from './site.ts'
 
 /** The number of revisions per key that a newly created bucket keeps. */
 const HISTORY = 5

@@ -1,19 +1,21 @@
-/** Reads operations from all sites, applies them, and acknowledges each once its result is stored. */
+/** Reads operations from all sites, applies them, and acknowledges each message once its results are stored. */
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Consumer, ConsumerMessages, JsMsg } from '@nats-io/jetstream'
 import { NatsKvError } from '../errors.ts'
 import type { Operation } from '../merge/ports.ts'
 import type { Outcome } from '../merge/replica.ts'
 import { readAhead, requestOptions } from './consume-limits.ts'
 import { Gate } from './gate.ts'
-import { REVISION } from './names.ts'
-import { decodeOperation } from './operation-codec.ts'
+import { FORMAT, REVISION } from './names.ts'
+import { decodeOperations, type ReceivedOperation } from './operation-codec.ts'
 import type { OperationStream } from './operation-stream.ts'
 import type { Site } from './site.ts'
 
 /** The delay before a rejected operation is delivered again. */
 const REFUSED_MS = 5_000
+const RETRY_MS = 250
 
-/** The outcome of processing a message. */
+/** The outcome of processing an operation. */
 export type Taken = Outcome | 'malformed' | 'foreign' | 'refused'
 
 export function noOperations(): Record<Taken, number> {
@@ -27,7 +29,7 @@ export interface OperationReaderOptions {
   readonly stored: () => Promise<void>
   /** Republishes a third-party operation on this site's subject, so that other sites can fetch it. */
   readonly relay: (operation: Operation) => Promise<void>
-  /** The maximum number of operations per pull request, and how long the request waits for them. */
+  /** The maximum number of messages per pull request, and how long the request waits for them. */
   readonly fetchBatch: number
   readonly fetchWaitMs: number
   /** Called when operations can no longer be read. */
@@ -38,7 +40,7 @@ export class OperationReader {
   readonly counts: Record<Taken, number> = noOperations()
   readonly #site: Site
   readonly #options: OperationReaderOptions
-  /** Sequence numbers of operations that are being applied. */
+  /** Sequence numbers of the messages that are being applied. */
   readonly #inProgress = new Set<number>()
   #messages: ConsumerMessages | undefined
   #isStopped = false
@@ -74,65 +76,95 @@ export class OperationReader {
     }
   }
 
-  /** @param aheads the batch sizes to use initially and after a lost connection */
+  /**
+   * Requests the next messages only when those of the last request have begun. The client's `consume` would request
+   * them on arrival, until so many batches wait that the server delivers them again.
+   *
+   * @param aheads the number of messages per request, initially and after a lost connection
+   */
   async #read(consumer: Consumer, aheads: readonly [number, number]): Promise<void> {
-    const gate = new Gate(this.#site.limits.entriesConcurrentMax)
-    while (!this.#isStopped) {
-      const messagesMax = aheads[this.#isCareful ? 1 : 0]
-      this.#messages = await consumer.consume({
-        max_messages: messagesMax,
+    const { connection, limits, logger } = this.#site
+    const gate = new Gate(limits.entriesConcurrentMax)
+    while (!this.#isStopped && !connection.isClosed()) {
+      this.#messages = await consumer.fetch({
+        max_messages: aheads[this.#isCareful ? 1 : 0],
         ...requestOptions(this.#options.fetchWaitMs),
       })
-      for await (const message of this.#messages) {
-        const leave = await gate.enter(message.data.length)
-        void this.#take(message).finally(leave)
+      try {
+        for await (const message of this.#messages) await this.#admit(message, gate)
+      } catch (error) {
+        // `watchBucket` reports a consumer that is gone or stays unavailable.
+        logger.debug({ err: error }, 'a request for operations failed: retrying')
+        await delay(RETRY_MS)
       }
-      if (this.#site.connection.isClosed()) return
     }
   }
 
-  async #take(message: JsMsg): Promise<void> {
-    const { seq } = message
-    // Ignore redeliveries of an operation that is still being applied.
+  /** Resolves once the operations of a message have begun. */
+  async #admit(message: JsMsg, gate: Gate): Promise<void> {
+    const { seq, data } = message
+    // Ignore redeliveries of a message that is still being applied.
     if (this.#inProgress.has(seq)) return
+    const operations = this.#decode(message)
+    if (operations === undefined) return
+    const leave = await gate.enter(data.length, operations.length)
     this.#inProgress.add(seq)
+    void this.#take(message, operations)
+      .catch((error) => this.#site.logger.debug({ err: error, seq }, 'failed to acknowledge: NATS will deliver again'))
+      .finally(() => {
+        this.#inProgress.delete(seq)
+        leave()
+      })
+  }
+
+  /** Returns undefined for a malformed message, which is not delivered again. */
+  #decode(message: JsMsg): readonly ReceivedOperation[] | undefined {
     try {
-      const taken = await this.#apply(message)
-      this.counts[taken] += 1
-      await this.#options.stored()
-      message.ack()
+      return decodeOperations(message.data, (name) => message.headers?.get(name) ?? '', this.#site.limits)
     } catch (error) {
-      this.#refuse(message, error)
-    } finally {
-      this.#inProgress.delete(seq)
-    }
-  }
-
-  async #apply(message: JsMsg): Promise<Taken> {
-    const header = (name: string): string => message.headers?.get(name) ?? ''
-    const received = decodeOperation(message.data, header, this.#site.limits)
-    if (received.bucket !== this.#site.bucket) return 'foreign'
-    const taken = await this.#options.take(received.operation)
-    const { source, relay } = this.#options
-    const isForeign = header(REVISION) === ''
-    if (isForeign && source.route === 'own-subjects' && message.subject === source.options.subject)
-      await relay(received.operation)
-    return taken
-  }
-
-  #refuse(message: JsMsg, error: unknown): void {
-    const { logger } = this.#site
-    const { subject, seq } = message
-    const code = error instanceof NatsKvError ? error.code : undefined
-    if (code === 'NATS_KV_OPERATION' || code === 'NATS_KV_TOO_LARGE') {
-      this.counts[code === 'NATS_KV_OPERATION' ? 'malformed' : 'refused'] += 1
-      logger.warn({ subject, seq, code, why: (error as Error).message }, 'skipping a message that cannot be applied')
+      if (!(error instanceof NatsKvError)) throw error
+      this.counts.malformed += 1
+      this.#reportSkipped(message, error)
       // Pass no reason to `term`, because servers before 2.11 do not support one.
       message.term()
-      return
+      return undefined
     }
-    this.counts.refused += 1
-    logger.error({ err: error, subject, seq }, 'failed to apply an operation; will retry')
-    message.nak(REFUSED_MS)
+  }
+
+  async #take(message: JsMsg, operations: readonly ReceivedOperation[]): Promise<void> {
+    const areDone = await Promise.all(operations.map((received) => this.#apply(message, received)))
+    if (areDone.includes(false)) return message.nak(REFUSED_MS)
+    await this.#options.stored()
+    message.ack()
+  }
+
+  /** Returns false if the operation has to be delivered again. */
+  async #apply(message: JsMsg, { bucket, operation, revision }: ReceivedOperation): Promise<boolean> {
+    try {
+      const isOurs = bucket === this.#site.bucket
+      const taken = isOurs ? await this.#options.take(operation) : 'foreign'
+      if (isOurs && revision === 0 && this.#needsRelay(message)) await this.#options.relay(operation)
+      this.counts[taken] += 1
+      return true
+    } catch (error) {
+      this.counts.refused += 1
+      if (error instanceof NatsKvError && error.code === 'NATS_KV_TOO_LARGE') {
+        this.#reportSkipped(message, error)
+        return true
+      }
+      const { subject, seq } = message
+      this.#site.logger.error({ err: error, subject, seq }, 'failed to apply an operation; will retry')
+      return false
+    }
+  }
+
+  /** Whether a third-party program published the message on a subject that other sites do not fetch. */
+  #needsRelay({ subject, headers }: JsMsg): boolean {
+    const { route, options } = this.#options.source
+    return route === 'own-subjects' && subject === options.subject && !headers?.get(REVISION) && !headers?.get(FORMAT)
+  }
+
+  #reportSkipped({ subject, seq }: JsMsg, { code, message: why }: NatsKvError): void {
+    this.#site.logger.warn({ subject, seq, code, why }, 'skipping a message that cannot be applied')
   }
 }

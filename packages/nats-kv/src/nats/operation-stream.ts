@@ -18,10 +18,10 @@ import {
 } from '@nats-io/jetstream'
 import { millis, nanos } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
-import { type Durability, ensureStream } from './durability.ts'
+import { ensureStream } from './durability.ts'
 import { orMissing } from './nats-errors.ts'
 import { isRecent } from './open-site.ts'
-import type { Site } from './site.ts'
+import type { Durability, Site } from './site.ts'
 
 const DAY_MS = 86_400_000
 /** Unacknowledged operations are delivered again after this time. */
@@ -40,7 +40,7 @@ export interface OperationStreamOptions {
   readonly durable: string
 }
 
-/** Counts of operations that have not been applied at this site yet. */
+/** Counts of operations that have not been applied at this site yet. A batch counts as one. */
 export interface Backlog {
   /** The number of operations stored at this site but not read yet. */
   readonly pending: number
@@ -72,6 +72,11 @@ export class OperationStream {
     this.options = options
     this.route = routeOf(site)
     this.ownSubject = this.route === 'own-subjects' ? this.#subjectOf(site.domain as string) : options.subject
+  }
+
+  /** The domains of the sites that the stream fetches from. */
+  get domains(): ReadonlySet<string> {
+    return this.#domains
   }
 
   /** Creates or updates the stream. */

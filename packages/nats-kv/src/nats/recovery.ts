@@ -6,7 +6,7 @@ import { ANOTHER_BUCKET, type Past, type Replica } from '../merge/replica.ts'
 import { readAhead } from './consume-limits.ts'
 import { Follower, type FollowerOptions } from './follower.ts'
 import { KV_OPERATION, keyOf, metaBucket, REVISION, streamOf, subjectOf } from './names.ts'
-import { decodeOperation } from './operation-codec.ts'
+import { decodeOperations, type ReceivedOperation } from './operation-codec.ts'
 import type { OperationStream } from './operation-stream.ts'
 import type { Site } from './site.ts'
 
@@ -91,16 +91,21 @@ async function* unacknowledged(
 ): AsyncGenerator<{ readonly key: string; readonly meta: Meta; readonly rememberedMs: number }> {
   const { name: stream } = source.options
   for await (const message of replay(site, { stream, subject: source.ownSubject, from: acknowledged + 1 })) {
-    const header = (header: string): string => message.headers?.get(header) ?? ''
-    try {
-      const { bucket, operation, revision } = decodeOperation(message.data, header, site.limits)
+    for (const { bucket, operation, revision } of operationsOf(site, message)) {
       const { key, stamp, value } = operation
       if (bucket !== site.bucket || stamp.node !== site.node) continue
       const meta = { stamp, revision, deleted: value === undefined }
       yield { key, meta, rememberedMs: millisecondsOf(message) }
-    } catch {
-      // Skip the malformed operation. `OperationReader` will report it.
     }
+  }
+}
+
+function operationsOf({ limits }: Site, { data, headers }: JsMsg): readonly ReceivedOperation[] {
+  try {
+    return decodeOperations(data, (name) => headers?.get(name) ?? '', limits)
+  } catch {
+    // Skip the malformed message. `OperationReader` will report it.
+    return []
   }
 }
 

@@ -1,13 +1,15 @@
 /** A site's NATS connection and the context shared by all components of its agent. */
-import type { JetStreamClient, JetStreamManager } from '@nats-io/jetstream'
+import type { JetStreamClient, JetStreamManager, StreamConfig } from '@nats-io/jetstream'
 import type { NatsConnection } from '@nats-io/transport-node'
 import type { Logger } from 'pino'
 import type { NatsKvLimits } from '../limits.ts'
-import type { Durability } from './durability.ts'
 import type { Health } from './health.ts'
 import type { Lease } from './lease.ts'
 import type { Publisher } from './publisher.ts'
 import type { Retry } from './retry.ts'
+
+/** How a stream is stored. */
+export type Durability = Pick<StreamConfig, 'num_replicas' | 'storage'>
 
 export interface Site {
   readonly connection: NatsConnection

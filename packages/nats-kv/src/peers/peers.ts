@@ -4,6 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Replica } from '../merge/replica.ts'
+import { BATCH_FORMAT } from '../nats/operation-codec.ts'
 import type { OperationStream } from '../nats/operation-stream.ts'
 import type { Site } from '../nats/site.ts'
 import type { ReconcileOptions } from '../options.ts'
@@ -23,6 +24,9 @@ export interface PeersOptions {
   readonly replica: Replica
   readonly reconcile: ReconcileOptions
   readonly own: { readonly instance: string; readonly beganMs: number }
+  readonly wantsBatches: boolean
+  /** Told repeatedly whether the agents of all sites want batches. */
+  readonly onAgreement: (areBatchesAgreed: boolean) => void
   readonly onNameTaken: () => void
 }
 
@@ -44,6 +48,7 @@ export class Peers {
     this.#presence = new PresenceTable(site, {
       own: () => this.#own(),
       onArrival: (peer, arrival) => this.#enqueue(() => this.#welcome(peer, arrival), peer),
+      onHeard: () => options.onAgreement(this.#areBatchesAgreed()),
       onNameTaken: options.onNameTaken,
     })
   }
@@ -78,7 +83,7 @@ export class Peers {
 
   #own(): Presence {
     const { node, domain } = this.#site
-    const { own, replica } = this.#options
+    const { own, replica, wantsBatches } = this.#options
     return {
       instance: own.instance,
       node_id: node,
@@ -86,7 +91,19 @@ export class Peers {
       uptime_ms: Math.round(performance.now() - own.beganMs),
       breaks: this.#site.publisher.breaks,
       sum: replica.table.total(),
+      ...(wantsBatches && { format: BATCH_FORMAT }),
     }
+  }
+
+  /** A site that this one fetches from, but has not heard from, may have an agent that cannot read batches. */
+  #areBatchesAgreed(): boolean {
+    const { wantsBatches, source } = this.#options
+    const heard = this.#presence.peers().map(({ presence }) => presence)
+    return (
+      wantsBatches &&
+      heard.every(({ format = 1 }) => format >= BATCH_FORMAT) &&
+      [...source.domains].every((domain) => heard.some((peer) => peer.domain === domain))
+    )
   }
 
   async #welcome(peer: Presence, arrival: Arrival): Promise<void> {

@@ -17,6 +17,8 @@ export interface Presence {
   readonly breaks: number
   /** A digest of all keys, stamps and values, used to check whether two buckets match. */
   readonly sum: string
+  /** The highest format in which the agent wants operations. Absent for format 1. */
+  readonly format?: number
 }
 
 export interface Peer {
@@ -33,6 +35,8 @@ export type Arrival = 'new' | 'returned' | 'restarted'
 
 export interface PresenceOptions {
   readonly onArrival: (peer: Presence, arrival: Arrival) => void
+  /** Called after each heartbeat of another agent. */
+  readonly onHeard: () => void
   /** Called when this agent's node name is already in use by an agent that started earlier. */
   readonly onNameTaken: () => void
   readonly own: () => Presence
@@ -91,6 +95,7 @@ export class PresenceTable {
     if (before?.presence.instance !== presence.instance) this.#send()
     const isEqual = presence.sum === own.sum
     this.#peers.set(presence.node_id, { presence, heardMs: performance.now(), isThere: true, isEqual })
+    this.#options.onHeard()
     if (before === undefined) this.#options.onArrival(presence, 'new')
     else if (before.presence.instance !== presence.instance) this.#options.onArrival(presence, 'restarted')
     else if (!before.isThere || before.presence.breaks !== presence.breaks)
@@ -112,6 +117,7 @@ function parsePresence(text: string): Presence | undefined {
       uptime_ms: uptime,
       breaks,
       sum,
+      format,
     } = JSON.parse(text) as Record<string, unknown>
     const isValid =
       typeof instance === 'string' &&
@@ -122,7 +128,15 @@ function parsePresence(text: string): Presence | undefined {
       typeof sum === 'string' &&
       (domain === undefined || (typeof domain === 'string' && /^[\w-]{1,64}$/.test(domain)))
     if (!isValid) return undefined
-    return { instance, node_id: node, uptime_ms: uptime, breaks, sum, ...(typeof domain === 'string' && { domain }) }
+    return {
+      instance,
+      node_id: node,
+      uptime_ms: uptime,
+      breaks,
+      sum,
+      ...(typeof domain === 'string' && { domain }),
+      ...(typeof format === 'number' && { format }),
+    }
   } catch {
     // Not an agent heartbeat. Any client may publish to this subject.
     return undefined
