@@ -64,6 +64,11 @@ export class KeyTable {
     }
   }
 
+  revisionOf(key: string): number | undefined {
+    const row = this.#rows.get(key)
+    return row === undefined ? undefined : this.#revisions[row]
+  }
+
   set(key: string, { revision, stamp, deleted, digest }: Known): void {
     const row = this.#rows.get(key) ?? this.#add(key)
     this.#count(key, row, -1)

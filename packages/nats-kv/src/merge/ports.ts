@@ -16,7 +16,7 @@ export interface BucketEntry extends Content {
   /** Undefined for user writes, because only agents add stamps. */
   readonly stamp: Stamp | undefined
   /** The time of the write in milliseconds according to the NATS server, if known. */
-  readonly writtenMs?: number
+  readonly writtenMs?: number | undefined
 }
 
 /** A write in the form exchanged between sites. */

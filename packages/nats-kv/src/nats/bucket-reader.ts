@@ -5,13 +5,15 @@ import type { Reading } from '../merge/replica.ts'
 import { readAhead } from './consume-limits.ts'
 import { Follower } from './follower.ts'
 import { Gate } from './gate.ts'
-import { streamOf, subjectOf } from './names.ts'
+import { keyOf, streamOf, subjectOf } from './names.ts'
 import { entryOf } from './nats-bucket.ts'
 import { millisecondsOf } from './recovery.ts'
 import type { Site } from './site.ts'
 
 export interface BucketReaderOptions {
   readonly take: (entry: BucketEntry, reading: Reading) => Promise<void>
+  /** Whether the entry needs no processing, because the replica wrote it. */
+  readonly isKnown: (key: string, revision: number) => boolean
   /** Called when the bucket can no longer be read. */
   readonly onLost: (error: unknown) => void
 }
@@ -53,7 +55,7 @@ export class BucketReader {
     const gate = new Gate(this.#site.limits.entriesConcurrentMax)
     let first: Promise<void>[] | undefined = []
     for await (const message of this.#follower.read()) {
-      if (message !== undefined) {
+      if (message !== undefined && (first !== undefined || !this.#isKnown(message))) {
         const leave = await gate.enter(message.data.length)
         const done = this.#take(message, first === undefined ? 'next' : 'last').finally(leave)
         first?.push(done)
@@ -64,9 +66,13 @@ export class BucketReader {
     }
   }
 
+  #isKnown({ subject, seq }: JsMsg): boolean {
+    return this.#options.isKnown(keyOf(this.#site.bucket, subject), seq)
+  }
+
   #take(message: JsMsg, reading: Reading): Promise<void> {
     const { bucket, retry } = this.#site
-    const entry = { ...entryOf(bucket, message, message.headers), writtenMs: millisecondsOf(message) }
+    const entry = entryOf(bucket, message, message.headers, millisecondsOf(message))
     return retry('process an entry', () => this.#options.take(entry, reading))
   }
 }

@@ -3,9 +3,9 @@
  * been replaced finds out no later than its next clock reservation.
  */
 import { JetStreamApiError, type JetStreamManager, PubHeaders } from '@nats-io/jetstream'
-import { headers } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
 import { BlockClock } from '../merge/block-clock.ts'
+import { EncodedHeaders } from './encoded-headers.ts'
 import { clockBucket, streamOf, subjectOf } from './names.ts'
 import { isOutdated } from './nats-bucket.ts'
 import { orMissing } from './nats-errors.ts'
@@ -89,10 +89,9 @@ export class ClockStore {
 
   async #write(key: string, value: string): Promise<void> {
     const { publisher, retry, bucket } = this.#site
-    const header = headers()
-    header.set(PubHeaders.ExpectedLastSubjectSequenceHdr, `${this.#revisions.get(key) ?? 0}`)
+    const headers = new EncodedHeaders({ [PubHeaders.ExpectedLastSubjectSequenceHdr]: this.#revisions.get(key) ?? 0 })
     const subject = subjectOf(clockBucket(bucket), key)
-    const message = { subject, payload: value, headers: header, needsNoLease: key === OWNER }
+    const message = { subject, payload: value, headers, needsNoLease: key === OWNER }
     try {
       const { seq } = await retry(
         'write the clock',

@@ -8,10 +8,11 @@ import {
   PubHeaders,
   type StoredMsg,
 } from '@nats-io/jetstream'
-import { headers, type MsgHdrs } from '@nats-io/transport-node'
+import type { MsgHdrs } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
 import type { Bucket, BucketEntry } from '../merge/ports.ts'
 import { readAhead } from './consume-limits.ts'
+import { EncodedHeaders } from './encoded-headers.ts'
 import { Gate } from './gate.ts'
 import { KV_OPERATION, keyOf, ROLLUP, STAMP, streamOf, subjectOf } from './names.ts'
 import { isForbidden } from './nats-errors.ts'
@@ -39,9 +40,7 @@ export class NatsBucket implements Bucket {
   async write(entry: Omit<BucketEntry, 'revision'>, expected: number): Promise<number | undefined> {
     const { publisher, bucket, retry } = this.#site
     const { key, value } = entry
-    const headers = entryHeaders(entry)
-    headers.set(PubHeaders.ExpectedLastSubjectSequenceHdr, `${expected}`)
-    const message = { subject: subjectOf(bucket, key), payload: value, headers }
+    const message = { subject: subjectOf(bucket, key), payload: value, headers: entryHeaders(entry, expected) }
     try {
       // If the response is lost, the retry fails the revision check, and the replica then finds its own entry.
       const { seq } = await retry(
@@ -109,7 +108,7 @@ export class NatsBucket implements Bucket {
     const leave = await this.#reads.enter()
     const read = retry('read an entry', () => manager.streams.getMessage(streamOf(bucket), query))
     const message = await read.finally(leave)
-    return message === null ? undefined : entryOf(bucket, message, message.header)
+    return message === null ? undefined : entryOf(bucket, message, message.header, undefined)
   }
 }
 
@@ -123,6 +122,7 @@ export function entryOf(
   bucket: string,
   { subject, seq, data }: Pick<StoredMsg | JsMsg, 'subject' | 'seq' | 'data'>,
   header: MsgHdrs | undefined,
+  writtenMs: number | undefined,
 ): BucketEntry {
   const stamp = header?.get(STAMP)
   return {
@@ -132,13 +132,16 @@ export function entryOf(
     value: header?.get(KV_OPERATION) ? undefined : data,
     purges: header?.get(ROLLUP) === 'sub',
     stamp: stamp ? parseStamp(stamp) : undefined,
+    writtenMs,
   }
 }
 
-function entryHeaders({ stamp, value, purges }: Pick<BucketEntry, 'stamp' | 'value' | 'purges'>): MsgHdrs {
-  const header = headers()
-  if (stamp !== undefined) header.set(STAMP, formatStamp(stamp))
-  if (value === undefined) header.set(KV_OPERATION, purges ? 'PURGE' : 'DEL')
-  if (purges) header.set(ROLLUP, 'sub')
-  return header
+function entryHeaders({ stamp, value, purges }: Pick<BucketEntry, 'stamp' | 'value' | 'purges'>, expected?: number): MsgHdrs {
+  const removal = purges ? 'PURGE' : 'DEL'
+  return new EncodedHeaders({
+    [STAMP]: stamp && formatStamp(stamp),
+    [KV_OPERATION]: value === undefined ? removal : undefined,
+    [ROLLUP]: purges ? 'sub' : undefined,
+    [PubHeaders.ExpectedLastSubjectSequenceHdr]: expected,
+  })
 }

@@ -2,8 +2,8 @@
  * Stores each entry's stamp under the same key in a separate bucket, as `{"ts":12,"node_id":"site-a","deleted":false}`.
  * Writes are batched after a short delay, keeping only the latest stamp per key.
  */
-import { headers } from '@nats-io/transport-node'
 import type { Meta, MetaStore } from '../merge/ports.ts'
+import { EncodedHeaders } from './encoded-headers.ts'
 import { KV_OPERATION, metaBucket, REVISION, subjectOf } from './names.ts'
 import type { Outgoing } from './publisher.ts'
 import type { Site } from './site.ts'
@@ -59,13 +59,9 @@ export class NatsMetas implements MetaStore {
 
   #messageOf(key: string, meta: Meta | undefined): Outgoing {
     const subject = subjectOf(metaBucket(this.#site.bucket), key)
-    const header = headers()
-    if (meta === undefined) {
-      header.set(KV_OPERATION, 'DEL')
-      return { subject, payload: undefined, headers: header }
-    }
+    if (meta === undefined) return { subject, payload: undefined, headers: new EncodedHeaders({ [KV_OPERATION]: 'DEL' }) }
     const { stamp, deleted, revision } = meta
-    header.set(REVISION, `${revision}`)
-    return { subject, payload: JSON.stringify({ ts: stamp.ts, node_id: stamp.node, deleted }), headers: header }
+    const payload = Buffer.from(JSON.stringify({ ts: stamp.ts, node_id: stamp.node, deleted }))
+    return { subject, payload, headers: new EncodedHeaders({ [REVISION]: revision }) }
   }
 }

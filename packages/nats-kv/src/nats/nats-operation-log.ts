@@ -3,9 +3,10 @@
  * require a per-site subject for this, so third-party programs need a second message on the common subject.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import { createInbox, headers, type MsgHdrs } from '@nats-io/transport-node'
+import { createInbox } from '@nats-io/transport-node'
 import type { Operation, OperationLog } from '../merge/ports.ts'
 import { Batcher } from './batcher.ts'
+import { EncodedHeaders } from './encoded-headers.ts'
 import { listen } from './listen.ts'
 import {
   BATCH_OPERATIONS_MAX,
@@ -15,7 +16,6 @@ import {
   isReplicable,
   type OperationMessage,
 } from './operation-codec.ts'
-import type { Outgoing } from './publisher.ts'
 import type { Site } from './site.ts'
 
 /** Keys are truncated to this many characters in log lines. */
@@ -124,8 +124,7 @@ export class NatsOperationLog implements OperationLog {
       const { domain = '', error } = answer.headers?.code ? { error: answer.headers.code } : answer.json<Answer>()
       if (error === undefined) answers.set(domain, (answers.get(domain) ?? 0) + 1)
     })
-    const { payload, headers } = outgoing(this.#subjects.all, message)
-    connection.publish(this.#subjects.all, payload, { headers, reply: inbox })
+    connection.publish(this.#subjects.all, message.payload, { headers: new EncodedHeaders(message.headers), reply: inbox })
     await delay(ACK_MS)
     subscription.unsubscribe()
     return answers
@@ -167,7 +166,7 @@ export class NatsOperationLog implements OperationLog {
   async #send(subject: string, message: OperationMessage): Promise<void> {
     const { publisher, retry } = this.#site
     const isCounted = subject === this.#subjects.all
-    const out = { ...outgoing(subject, message), isCounted }
+    const out = { subject, payload: message.payload, headers: new EncodedHeaders(message.headers), isCounted }
     await retry('publish an operation', () => {
       if (isCounted) this.#published += 1
       return publisher.publish(out)
@@ -178,12 +177,6 @@ export class NatsOperationLog implements OperationLog {
 interface Answer {
   readonly domain?: string
   readonly error?: unknown
-}
-
-function outgoing(subject: string, { payload, headers: named }: OperationMessage): Outgoing & { headers: MsgHdrs } {
-  const header = headers()
-  for (const [name, value] of Object.entries(named)) header.set(name, value)
-  return { subject, payload, headers: header }
 }
 
 /** The size of a message with its headers, as sent. */

@@ -194,7 +194,7 @@ export function isReplicable(key: string, { keyBytesMax }: NatsKvLimits): boolea
 /** Checks the server's subject rules (some clients are stricter): no empty tokens, spaces or wildcards. */
 function isKey(key: string): boolean {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they would break the protocol line of the subject.
-  return !/[\s*>\u0000-\u001f\u007f]/.test(key) && key.split('.').every((token) => token !== '')
+  return !/[\s*>\u0000-\u001f\u007f]|^\.|\.\.|\.$/.test(key)
 }
 
 function refuse(why: string): never {

@@ -56,7 +56,7 @@ export class Publisher {
   readonly #waiting = new Map<string, Waiting>()
   readonly #acks: Subscription
   readonly #timer: ReturnType<typeof setInterval>
-  #outgoing: (Outgoing & { readonly reply?: string })[] = []
+  #outgoing: { readonly message: Outgoing; readonly reply: string }[] = []
   /** The number of disconnects so far. Messages sent before a disconnect may have been lost. */
   #breaks = 0
   #count = 0
@@ -82,7 +82,7 @@ export class Publisher {
   publish(message: Outgoing): Promise<Stored> {
     this.#count += 1
     const id = `${message.isCounted ? COUNTED : ''}${this.#count}`
-    this.#send({ ...message, reply: `${this.#inbox}.${id}` })
+    this.#send(message, `${this.#inbox}.${id}`)
     return new Promise((resolve, reject) => {
       this.#waiting.set(id, { subject: message.subject, sentMs: performance.now(), resolve, reject })
     })
@@ -101,9 +101,10 @@ export class Publisher {
     if (breaks !== this.#breaks) throw new Error('the connection was lost while publishing; messages may be missing')
   }
 
-  #send(message: Outgoing & { readonly reply?: string }): void {
+  /** @param reply the subject for the acknowledgement; empty if none is wanted */
+  #send(message: Outgoing, reply = ''): void {
     if (this.#outgoing.length === 0) setImmediate(() => this.#flush())
-    this.#outgoing.push(message)
+    this.#outgoing.push({ message, reply })
   }
 
   async #watch(): Promise<void> {
@@ -131,14 +132,14 @@ export class Publisher {
     this.#outgoing = []
     if (this.#connection.isClosed()) return
     const isHeld = this.#lease.state === 'held'
-    for (const { subject, payload, headers, reply, needsNoLease } of outgoing) {
+    for (const { message, reply } of outgoing) {
+      const { subject, payload, headers, needsNoLease } = message
       if (!isHeld && !needsNoLease) {
         this.#take(reply)?.reject(new Error('the agent cannot confirm that it still owns the bucket'))
         continue
       }
-      const options = { ...(headers && { headers }), ...(reply !== undefined && { reply }) }
       try {
-        this.#connection.publish(subject, payload, options)
+        this.#connection.publish(subject, payload, headers ? { headers, reply } : { reply })
       } catch (error) {
         this.#take(reply)?.reject(error instanceof InvalidArgumentError ? tooLarge(error) : (error as Error))
       }
@@ -149,8 +150,8 @@ export class Publisher {
     this.acknowledged.set(domain, (this.acknowledged.get(domain) ?? 0) + 1)
   }
 
-  #take(reply: string | undefined): Waiting | undefined {
-    const id = reply?.slice(this.#inbox.length + 1) ?? ''
+  #take(reply: string): Waiting | undefined {
+    const id = reply.slice(this.#inbox.length + 1)
     const waiting = this.#waiting.get(id)
     this.#waiting.delete(id)
     return waiting

@@ -124,6 +124,6 @@ async function* replay(
 }
 
 /** The time at which the server stored a message. */
-export function millisecondsOf({ timestampNanos }: Pick<JsMsg, 'timestampNanos'>): number {
-  return Number(timestampNanos / 1_000n) / 1_000
+export function millisecondsOf({ info }: Pick<JsMsg, 'info'>): number {
+  return info.timestampNanos / 1_000_000
 }
