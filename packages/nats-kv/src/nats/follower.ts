@@ -24,6 +24,9 @@ import { identityOf, isSameStream, type StreamIdentity } from './same-stream.ts'
 /** How long a request waits for new messages. */
 const REQUEST_MS = 5_000
 const RETRY_MS = 250
+/** A consumer that sends neither messages nor heartbeats for this many checks is replaced. */
+const SILENT_CHECKS_MAX = 5
+const CHECK_MS = 1_000
 
 export interface FollowerOptions {
   readonly client: JetStreamClient
@@ -124,10 +127,19 @@ export class Follower {
     return undefined
   }
 
-  /** Restarts reading when messages were lost, or when the client has lost its position. */
+  /** Restarts reading when messages were lost, the client has lost its position, or the consumer is silent. */
   async #watch(messages: ConsumerMessages): Promise<void> {
+    let [received, silentChecks] = [0, 0]
+    // In a cluster, the consumer is on one server. The client would wait until that server returns.
+    const timer = setInterval(() => {
+      silentChecks = messages.getReceived() === received ? silentChecks + 1 : 0
+      received = messages.getReceived()
+      if (silentChecks === SILENT_CHECKS_MAX) void messages.close()
+    }, CHECK_MS).unref()
+    void messages.closed().then(() => clearInterval(timer))
     for await (const status of messages.status()) {
       const isIdle = status.type === 'heartbeat'
+      if (isIdle) silentChecks = 0
       const isGap = isIdle && status.lastConsumerSequence > messages.getReceived()
       // If the consumer goes idle before catching up, the remaining messages were overwritten and will never be sent.
       const isOver = isIdle && !isGap && !this.#isLive
