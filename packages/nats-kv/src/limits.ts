@@ -13,7 +13,7 @@ export const natsKvLimits = {
   /** The number of Lamport times reserved as one block. After a crash, the block's unused times are skipped. */
   clockBlockTicks: 1_000,
   /** Maximum size of a batch of operations. A larger operation is published alone. */
-  batchBytesMax: 65_536,
+  batchBytesMax: 32_768,
   /** Maximum unacknowledged operations that the server delivers. A batch counts as one. */
   ackPendingMax: 5_000,
   /**
@@ -29,7 +29,7 @@ export const natsKvLimits = {
   presenceMs: 500,
   /** An agent that sends no heartbeat for this long is considered disconnected. */
   absenceMs: 1_500,
-  /** How long an agent writes after it last confirmed that it owns the bucket. A standby takes over after two leases. */
+  /** How long an agent writes after it last confirmed that it owns the bucket. A takeover needs up to two leases. */
   leaseMs: 5_000,
   /** Maximum number of tracked peers. */
   peersMax: 256,

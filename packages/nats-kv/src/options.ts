@@ -29,8 +29,8 @@ export interface AgentOptions {
    */
   readonly standby?: boolean
   /**
-   * Whether to publish concurrent operations in one message while the agents of all sites have this option. Programs that
-   * read the subject of operations then receive JSON arrays too. Off by default.
+   * Whether to publish concurrent operations in one message while the agents of all sites have this option. Programs
+   * that read the subject of operations then receive JSON arrays too. Off by default.
    */
   readonly batch?: boolean
   /** Overrides individual limits. The others keep their defaults. */

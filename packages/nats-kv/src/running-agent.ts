@@ -246,7 +246,7 @@ export class RunningAgent {
       foreign: new ForeignSites(site, { replica, log, reconcile, peers: () => peers.all() }),
       entries: new BucketReader(site, {
         take: (entry, reading) => replica.entry(entry, reading),
- isKnown: (key, revision) => replica.table.revisionOf(key) === revision,
+        isKnown: (key, revision) => replica.table.revisionOf(key) === revision,
         onLost: (error) => this.#fail(error),
       }),
       requests: new AgentRequests(site, this.#instance, replica, () => this.status()),

@@ -25,8 +25,8 @@ async function countBatches(): Promise<number> {
   const subscriptions = ['rep.kv.ops', 'rep.kv.ops.site.a'].map((subject) =>
     a.connection.subscribe(subject, {
       callback: (_, message) => {
- if (Array.isArray(message.json())) batches += 1
-},
+        if (Array.isArray(message.json())) batches += 1
+      },
     }),
   )
   await Promise.all([a, b].map((site) => writeAtRandom(site, keys, 500)))
@@ -49,7 +49,7 @@ it('values of any size and encoding arrive among batches, also at an agent that 
   await restart(b, true)
   await expectBatching(a, true)
   await b.stopAgent()
-  const sizes = [0, 1, 100, 20_000, 20_000, 20_000, 20_000, 60_000, 70_000]
+  const sizes = [0, 1, 100, 20_000, 20_000, 20_000, 20_000, 30_000, 70_000]
   const values = sizes.flatMap((size) => [120, 255].map((byte) => Buffer.alloc(size, byte)))
   await Promise.all(values.map((value, i) => a.bucket.put(`sized.${i}`, value)))
   await eventually(async () => expect(await a.metas.get(`sized.${values.length - 1}`)).not.toBeNull())

@@ -42,18 +42,26 @@ it('an agent that was cut off writes nothing after a takeover, and becomes the s
   const link = await startLink(a.server.url)
   onTestFinished(() => link.close())
   const first = await standby({ connection: { servers: link.url } })
-  await expectStandby(first, undefined)
+  // The first agent reserves a block of times for these writes, and has some left.
+  await expectReplication('before')
   const second = await standby()
+  const times = new Set<number>()
+  for (const subject of ['rep.kv.ops', 'rep.kv.ops.site.a']) {
+    a.connection.subscribe(subject, {
+      callback: (_, message) => {
+        const { key, ts } = message.json<{ key: string; ts: number }>()
+        if (key === 'once') times.add(ts)
+      },
+    })
+  }
   link.hold()
   await a.bucket.put('once', '1')
   await eventually(async () => expect(await b.get('once')).toBe('1'))
-  await expectEqual(a, b)
-  const stamp = (await a.metas.get('once'))?.string()
   // The first agent now receives the write, which it has not seen a stamp for.
   link.release()
   await expectStandby(first, true)
   await expectReplication('after')
-  expect((await a.metas.get('once'))?.string()).toBe(stamp)
+  expect(times.size).toBe(1)
   await second.stop()
   await expectReplication('back')
   await expectEqual(a, b)

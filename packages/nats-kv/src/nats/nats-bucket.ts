@@ -136,7 +136,10 @@ export function entryOf(
   }
 }
 
-function entryHeaders({ stamp, value, purges }: Pick<BucketEntry, 'stamp' | 'value' | 'purges'>, expected?: number): MsgHdrs {
+function entryHeaders(
+  { stamp, value, purges }: Pick<BucketEntry, 'stamp' | 'value' | 'purges'>,
+  expected?: number,
+): MsgHdrs {
   const removal = purges ? 'PURGE' : 'DEL'
   return new EncodedHeaders({
     [STAMP]: stamp && formatStamp(stamp),

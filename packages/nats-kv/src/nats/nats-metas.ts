@@ -59,7 +59,8 @@ export class NatsMetas implements MetaStore {
 
   #messageOf(key: string, meta: Meta | undefined): Outgoing {
     const subject = subjectOf(metaBucket(this.#site.bucket), key)
-    if (meta === undefined) return { subject, payload: undefined, headers: new EncodedHeaders({ [KV_OPERATION]: 'DEL' }) }
+    if (meta === undefined)
+      return { subject, payload: undefined, headers: new EncodedHeaders({ [KV_OPERATION]: 'DEL' }) }
     const { stamp, deleted, revision } = meta
     const payload = Buffer.from(JSON.stringify({ ts: stamp.ts, node_id: stamp.node, deleted }))
     return { subject, payload, headers: new EncodedHeaders({ [REVISION]: revision }) }

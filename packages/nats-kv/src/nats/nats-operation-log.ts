@@ -124,7 +124,10 @@ export class NatsOperationLog implements OperationLog {
       const { domain = '', error } = answer.headers?.code ? { error: answer.headers.code } : answer.json<Answer>()
       if (error === undefined) answers.set(domain, (answers.get(domain) ?? 0) + 1)
     })
-    connection.publish(this.#subjects.all, message.payload, { headers: new EncodedHeaders(message.headers), reply: inbox })
+    connection.publish(this.#subjects.all, message.payload, {
+      headers: new EncodedHeaders(message.headers),
+      reply: inbox,
+    })
     await delay(ACK_MS)
     subscription.unsubscribe()
     return answers
