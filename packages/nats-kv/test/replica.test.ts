@@ -76,6 +76,8 @@ describe('replicas of a bucket', () => {
   // In this history, an operation that was published before a crash arrives after its repetition.
   it.each([20_263_034, 20_276_361])('end equal where an entry got two stamps (seed %i)', (seed) => play(seed))
 
+  it('replicate the purge of a key whose first stamp was lost in a crash', () => play(20_260_893, true))
+
   it('become equal, and never with a value that a user has seen and replaced or purged', async () => {
     for (let run = 0; run < RUNS; run += 1) {
       const seed = historySeed + run

@@ -213,8 +213,9 @@ export class Replica {
 
   async #stamp(entry: BucketEntry, known: Known | undefined, reading: Reading): Promise<void> {
     const { node, clock, bucket, log } = this.#options
-    const mayHaveSkipped = reading === 'last' && known !== undefined
-    const purges = entry.purges || (mayHaveSkipped && (await followsPurge(bucket, entry, known.revision)))
+    // At the very first start, nothing has been replicated that a purge could erase.
+    const mayHaveSkipped = reading === 'last' && this.#past?.revision !== 0
+    const purges = entry.purges || (mayHaveSkipped && (await followsPurge(bucket, entry, known?.revision ?? 0)))
     const stamp = { ts: await clock.tick(), node }
     const { key, value, revision } = entry
     await log.publish({ key, value, purges, stamp, replaces: known?.stamp }, revision)
