@@ -66,6 +66,7 @@ async function alternate(subjects, quick) {
     for (const [name, stage] of Object.entries(subjects)) {
       // The first round only creates the keys.
       const result = await sustainedRound(stage, round, quick || round === 0 ? KEYS : 3 * KEYS)
+      process.stderr.write(`round ${round}, ${name}: ${Math.round(result.visible)} puts/s\n`)
       if (round > 0) results[name].push(result)
     }
   }
