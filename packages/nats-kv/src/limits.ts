@@ -12,7 +12,9 @@ export const natsKvLimits = {
   envelopeBytes: 1_024,
   /** The number of Lamport times reserved as one block. After a crash, the block's unused times are skipped. */
   clockBlockTicks: 1_000,
-  /** Maximum unacknowledged operations that the server delivers. */
+  /** Maximum size of a batch of operations. A larger operation is published alone. */
+  batchBytesMax: 32_768,
+  /** Maximum unacknowledged operations that the server delivers. A batch counts as one. */
   ackPendingMax: 5_000,
   /**
    * Maximum data in flight to one reader. A server closes a connection with more than 64 MiB of pending data, and an
@@ -27,12 +29,16 @@ export const natsKvLimits = {
   presenceMs: 500,
   /** An agent that sends no heartbeat for this long is considered disconnected. */
   absenceMs: 1_500,
+  /** How long an agent writes after it last confirmed that it owns the bucket. A takeover needs up to two leases. */
+  leaseMs: 5_000,
   /** Maximum number of tracked peers. */
   peersMax: 256,
   /** Maximum keys per response during a bucket comparison. */
   rowsMax: 2_000,
   /** How long the log retains operations. Sites that are disconnected for longer catch up by comparing buckets. */
   logDays: 7,
+  /** Maximum size of the log of a bucket that is kept in memory. Beyond it, the oldest operations are dropped. */
+  memoryLogBytesMax: 67_108_864,
 } as const
 
 /** The agent's limits. `natsKvLimits` describes them and has the defaults. */

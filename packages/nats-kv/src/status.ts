@@ -7,6 +7,8 @@ export interface AgentStatus extends Backlog {
   readonly node: string
   /** The name of the replicated bucket. */
   readonly bucket: string
+  /** True while the agent waits for another one at its site to stop. Its counts are then 0. */
+  readonly isStandby?: boolean
   /** The site's JetStream domain, if it has one. */
   readonly domain?: string
   /** How operations travel between this site and the others. */
@@ -17,6 +19,8 @@ export interface AgentStatus extends Backlog {
   readonly trouble?: string
   /** The number of times the NATS connection was lost. */
   readonly breaks?: number
+  /** Whether operations are published in batches. Absent unless the option `batch` is set. */
+  readonly isBatching?: boolean
   /** The current value of the site's Lamport clock. */
   readonly clock: number
   /** The number of keys that have a value. */

@@ -10,8 +10,14 @@ export const REPLACES = 'Joinery-Replaces'
 export const ENCODING = 'Joinery-Encoding'
 /** Header with all of an operation's fields except the value. Used when the message body is the raw value. */
 export const OPERATION = 'Joinery-Operation'
+/** Operation header that marks a write which also erases the earlier revisions of its key. */
+export const PURGE = 'Joinery-Purge'
+/** Header with the format of a message in the log. Absent in format 1, a single operation. */
+export const FORMAT = 'Joinery-Format'
 /** The standard NATS header that marks an entry as a deletion. */
 export const KV_OPERATION = 'KV-Operation'
+/** The standard NATS header that makes an entry erase earlier ones. */
+export const ROLLUP = 'Nats-Rollup'
 
 export function streamOf(bucket: string): string {
   return `KV_${bucket}`
@@ -23,6 +29,11 @@ export function subjectOf(bucket: string, key: string): string {
 
 export function keyOf(bucket: string, subject: string): string {
   return subject.slice(subjectOf(bucket, '').length)
+}
+
+/** The subject of a request to an agent. */
+export function agentSubject(instance: string, verb: string): string {
+  return `joinery.kv.agent.${instance}.${verb}`
 }
 
 /** Returns the name of the bucket that stores each entry's Lamport timestamp. */

@@ -18,9 +18,10 @@ import {
 } from '@nats-io/jetstream'
 import { millis, nanos } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
+import { ensureStream } from './durability.ts'
 import { orMissing } from './nats-errors.ts'
 import { isRecent } from './open-site.ts'
-import type { Site } from './site.ts'
+import type { Durability, Site } from './site.ts'
 
 const DAY_MS = 86_400_000
 /** Unacknowledged operations are delivered again after this time. */
@@ -39,7 +40,7 @@ export interface OperationStreamOptions {
   readonly durable: string
 }
 
-/** Counts of operations that have not been applied at this site yet. */
+/** Counts of operations that have not been applied at this site yet. A batch counts as one. */
 export interface Backlog {
   /** The number of operations stored at this site but not read yet. */
   readonly pending: number
@@ -50,6 +51,8 @@ export interface Backlog {
   /** Whether all other sites are reachable. */
   readonly isFetching: boolean
 }
+
+export const NO_BACKLOG: Backlog = { pending: 0, ackPending: 0, lag: 0, isFetching: false }
 
 /** How operations travel between sites: by subject transform, by per-site subjects, or only over live links. */
 export type Route = 'renamed' | 'own-subjects' | 'live-only'
@@ -71,13 +74,21 @@ export class OperationStream {
     this.ownSubject = this.route === 'own-subjects' ? this.#subjectOf(site.domain as string) : options.subject
   }
 
+  /** The domains of the sites that the stream fetches from. */
+  get domains(): ReadonlySet<string> {
+    return this.#domains
+  }
+
   /** Creates or updates the stream. */
   async ensure(): Promise<void> {
     const { streams } = this.#site.manager
-    const before = await orMissing(streams.info(this.options.name))
-    if (before !== undefined) this.#domains = domainsOf(before)
-    if (before === undefined) await streams.add(this.#config())
-    else await streams.update(this.options.name, { ...before.config, ...this.#changes(before) })
+    const { name } = this.options
+    const before = await orMissing(streams.info(name))
+    if (before !== undefined) {
+      this.#domains = domainsOf(before)
+      await streams.update(name, { ...before.config, ...this.#changes(before) })
+    }
+    await ensureStream(this.#site, name, (durability) => streams.add(this.#config(durability)))
   }
 
   /** Adds a domain's stream as a source. Returns false if it already is one or cannot be sourced. */
@@ -188,14 +199,17 @@ export class OperationStream {
     )
   }
 
-  #config(): Partial<StreamConfig> & { readonly name: string } {
+  #config({ num_replicas, storage }: Durability): Partial<StreamConfig> & { readonly name: string } {
+    const { logDays, memoryLogBytesMax } = this.#site.limits
     return {
       name: this.options.name,
       description: 'Operations of this site and of the sites that it fetches from',
       subjects: this.#subjects(),
       retention: RetentionPolicy.Limits,
-      storage: StorageType.File,
-      max_age: nanos(this.#site.limits.logDays * DAY_MS),
+      num_replicas,
+      storage,
+      max_age: nanos(logDays * DAY_MS),
+      ...(storage === StorageType.Memory && { max_bytes: memoryLogBytesMax }),
       sources: this.#sources(),
     }
   }
