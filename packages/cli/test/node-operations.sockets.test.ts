@@ -114,3 +114,18 @@ test('a node reports that the author of the rules is not a signer, and recovers 
   await expect.poll(() => b.text('place')).toContain('eu/*')
   expect(await b.text('status')).not.toContain('add its key')
 })
+
+test('a change of a rule prints its plan and warns of confined data; a dry run changes nothing', async () => {
+  const { start } = await site()
+  const a = await start('a', { variables: { REGION: 'eu' } })
+  await start('b', { variables: { REGION: 'asia' } })
+  await a.run('node', 'set', 'd', INCREMENT, '--replicated')
+  await a.run('node', 'place', 'eu/*', '--copies', '1', '--region', 'eu', '--confined')
+  const widen = (...flags: string[]) => a.run('node', 'place', 'eu/*', '--copies', '2', ...flags)
+  const stdout = 'plan  eu/*  moves 256 of 256 shards, from 1 to 2 copies, enters asia\n'
+  const stderr = 'Warning: the documents of "eu/*" were confined to eu, and are copied to b (asia)\n'
+  expect(await widen('--dry-run')).toEqual({ code: 0, stdout, stderr })
+  expect(await a.text('place')).toContain('(confined)')
+  expect(await widen()).toEqual({ code: 0, stdout: expect.stringContaining(stdout), stderr })
+  await a.says(/a placement rule was relaxed/)
+})

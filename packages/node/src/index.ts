@@ -2,10 +2,13 @@ export {
   type HandOverStatus,
   type Listing,
   type PlacedNode,
+  type PlacementChange,
   PlacementError,
   type PlacementErrorCode,
+  type PlacementPlan,
   type PlacementRule,
   type PlacementStatus,
+  type PlannedMove,
   type RuleStatus,
 } from '@joinery/sync/placement'
 export { keyAuthentication, secretAuthentication } from '@joinery/transport/nodes'
@@ -23,7 +26,7 @@ export { placementMetrics } from './metrics/placement-metrics.ts'
 export { startNode } from './node.ts'
 export { type NodeLogOptions, nodeLog, observers } from './node-log.ts'
 export type { NodeObserver } from './observer.ts'
-export { placementOf } from './placement/registry.ts'
+export { placementOf, planPlacement } from './placement/registry.ts'
 export type { NodePlacement, NodePlacementStatus, PlacementEvent } from './placement/types.ts'
 export { type NodeSigning, signingWith } from './signing.ts'
 export { TokenError, type TokenErrorCode } from './tokens/errors.ts'

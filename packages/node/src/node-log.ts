@@ -38,6 +38,7 @@ export function nodeLog({ logger, scheduler, limits }: NodeLogOptions): NodeObse
     storeFailed: (error, document) => say('error', { document, ...described(error) }, 'the store failed'),
     output: (output) => sayOutput(output, say),
     placement: (event) => say(...logLineOf(event)),
+    placementWarning: (detail) => logger.warn({ detail }, 'a placement rule was relaxed'),
     // Not rate-limited: it is reported only once, amid the refusals that use up the limit.
     unknownSigner: (signer) =>
       logger.error({ signer }, 'rejecting the changes and placement rules of a node that is not among the signers'),
@@ -102,6 +103,7 @@ export function observers(all: readonly NodeObserver[]): NodeObserver {
     refused: (code, who) => each((one) => one.refused?.(code, who)),
     output: (output) => each((one) => one.output?.(output)),
     placement: (event) => each((one) => one.placement?.(event)),
+    placementWarning: (warning) => each((one) => one.placementWarning?.(warning)),
     unknownSigner: (node) => each((one) => one.unknownSigner?.(node)),
     stored: (seconds) => each((one) => one.stored?.(seconds)),
     storeFailed: (error, document) => each((one) => one.storeFailed?.(error, document)),

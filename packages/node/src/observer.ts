@@ -15,6 +15,8 @@ export interface NodeObserver {
   output?(output: Output): void
   /** The placement has changed, or a handover has made progress. */
   placement?(event: PlacementEvent): void
+  /** A changed rule lets documents leave the regions or nodes that they were restricted to. */
+  placementWarning?(warning: string): void
   /** A change was rejected because its author is not among the signers. Called once for each author. */
   unknownSigner?(node: string): void
   /** A write became durable. `seconds` is its duration. */

@@ -3,12 +3,14 @@ import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
 import { collectAll, wholeNumber } from '../options.ts'
 import type { RequestFlags } from './ask.ts'
-import type { RuleFlags } from './placement.ts'
+import type { ChangeFlags, RuleFlags } from './placement.ts'
 
 /** @param command adds a subcommand that sends a request to the running node. */
 export function addPlacement(command: (name: string, description: string) => Command, environment: Environment): void {
   const load = () => import('./placement.ts')
-  command('place', 'store matching documents on some nodes only; without a pattern, list the rules')
+  const changing = (name: string, description: string): Command =>
+    command(name, description).option('--dry-run', 'show what would move, and change nothing', false)
+  changing('place', 'store matching documents on some nodes only; without a pattern, list the rules')
     .argument('[pattern]', "a document name, or a prefix followed by *, such as 'eu/*'")
     .option('--copies <count>', 'nodes that store each document (default: all of --nodes, or else 3)', (text) =>
       wholeNumber('--copies', text),
@@ -18,10 +20,10 @@ export function addPlacement(command: (name: string, description: string) => Com
     .option('--lazy', 'leave replication to anti-entropy instead of pushing each change')
     .option('--confined', 'also forbid nodes outside --region and --nodes to read and write the documents')
     .action(async (pattern: string | undefined, flags: RuleFlags) => (await load()).place(pattern, flags, environment))
-  command('unplace', 'remove a rule; its documents follow the next matching rule, or are copied to all nodes')
+  changing('unplace', 'remove a rule; its documents follow the next matching rule, or are copied to all nodes')
     .argument('<pattern>')
-    .action(async (pattern: string, flags: RequestFlags) =>
-      (await load()).placementAt(flags).change({ kind: 'unplace', pattern }),
+    .action(async (pattern: string, flags: ChangeFlags) =>
+      (await load()).change({ kind: 'unplace', pattern }, flags, environment),
     )
   command('owners', 'list the nodes that should store a document')
     .argument('<document>')
@@ -30,8 +32,8 @@ export function addPlacement(command: (name: string, description: string) => Com
     ['retire', 'move all shards of a node, which may be down, to other nodes'],
     ['declare', 'let a retired node own shards again'],
   ] as const) {
-    command(kind, description)
+    changing(kind, description)
       .argument('<node>')
-      .action(async (node: string, flags: RequestFlags) => (await load()).placementAt(flags).change({ kind, node }))
+      .action(async (node: string, flags: ChangeFlags) => (await load()).change({ kind, node }, flags, environment))
   }
 }

@@ -1,5 +1,5 @@
 /** Formats the placement for `joinery node status` and `joinery node place`. */
-import type { NodePlacementStatus, PlacedNode, RuleStatus } from '@joinery/node'
+import type { NodePlacementStatus, PlacedNode, PlannedMove, RuleStatus } from '@joinery/node'
 
 export function placementLines(status: NodePlacementStatus): string[] {
   const { version, rules, nodes, handOver, receiving, isErasing, residue } = status
@@ -31,6 +31,17 @@ export function ruleText(rule: RuleStatus): string {
     unavailable > 0 && `${unavailable} unavailable`,
   )
   return `${pattern}  ${settings.join(' ')}  ${state.join(', ')}`
+}
+
+export function moveText(move: PlannedMove): string {
+  const { pattern, shards, shardsMoved, copiesBefore, copiesAfter, regionsGained, regionsLost } = move
+  const effects = present(
+    `moves ${shardsMoved} of ${counted(shards, 'shard')}`,
+    copiesAfter !== copiesBefore && `from ${copiesBefore} to ${counted(copiesAfter, 'copy', 'copies')}`,
+    regionsGained.length > 0 && `enters ${regionsGained.join(',')}`,
+    regionsLost.length > 0 && `leaves ${regionsLost.join(',')}`,
+  )
+  return `plan  ${pattern}  ${effects.join(', ')}`
 }
 
 /** Counts shards by pattern, as in `eu/* (17 shards), us/*`. A pattern that is not divided has no count. */

@@ -1,15 +1,19 @@
 /** `joinery node place|owners|ls`: requests that concern the whole cluster. */
 import { type PlacementControlClient, placementControlClient } from '@joinery/node/control'
-import { PlacementError } from '@joinery/sync/placement'
+import { type PlacementChange, PlacementError } from '@joinery/sync/placement'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { defined } from '../options.ts'
 import { type Output, printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 import { type NodeTarget, nodeAt, type RequestFlags, socketOf } from './ask.ts'
-import { ruleText, shardsText } from './placement-text.ts'
+import { moveText, ruleText, shardsText } from './placement-text.ts'
 
-export interface RuleFlags extends RequestFlags {
+export interface ChangeFlags extends RequestFlags {
+  readonly dryRun: boolean
+}
+
+export interface RuleFlags extends ChangeFlags {
   readonly copies?: number
   readonly region?: readonly string[]
   readonly nodes?: readonly string[]
@@ -17,21 +21,34 @@ export interface RuleFlags extends RequestFlags {
   readonly confined?: boolean
 }
 
-export function placementAt(target: NodeTarget): PlacementControlClient {
+function placementAt(target: NodeTarget): PlacementControlClient {
   return placementControlClient(socketOf(target))
 }
 
+/** Changes the placement, unless this is a dry run, and prints the plan. */
+export async function change(change: PlacementChange, flags: ChangeFlags, { stdout, stderr }: Environment): Promise<void> {
+  const { dryRun, json } = flags
+  const plan = await placementAt(flags)[dryRun ? 'plan' : 'change'](change)
+  const warnings = plan?.warnings ?? ['the node is too old to show what the change moves']
+  for (const warning of warnings) printLine(stderr, printable(`Warning: ${warning}`))
+  if (plan === undefined || (json && !dryRun)) return
+  if (json) printLine(stdout, plan)
+  else printList(stdout, plan.moves.length === 0 ? ['plan  nothing moves'] : plan.moves.map(moveText), false)
+}
+
 /** Adds a rule and prints it, or prints all rules if there is no pattern. */
-export async function place(pattern: string | undefined, flags: RuleFlags, { stdout }: Environment): Promise<void> {
+export async function place(pattern: string | undefined, flags: RuleFlags, environment: Environment): Promise<void> {
+  const { stdout } = environment
   const { copies, region: regions, nodes, lazy, confined, json } = flags
   const settings = defined({ copies, regions, nodes, lazy, confined })
   if (regions?.length === 0 || nodes?.length === 0) {
     throw new UsageError('--region and --nodes cannot be empty', 'Omit the option to allow all regions or nodes.')
   }
-  if (pattern !== undefined) await placementAt(flags).change({ kind: 'place', rule: { pattern, ...settings } })
+  if (pattern !== undefined) await change({ kind: 'place', rule: { pattern, ...settings } }, flags, environment)
   else if (Object.keys(settings).length > 0) {
     throw new UsageError('a rule requires a pattern', "Specify it in quotes, as in joinery node place 'eu/*'.")
   }
+  if (pattern !== undefined && flags.dryRun) return
   const { placement } = await nodeAt(flags).status()
   const rules = (placement?.rules ?? []).filter((rule) => pattern === undefined || rule.pattern === pattern)
   if (json) printLine(stdout, rules)

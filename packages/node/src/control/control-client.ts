@@ -2,7 +2,7 @@
 import { askControl, type ControlCall, readText } from '@joinery/control'
 import type { JsonValue } from '@joinery/core'
 import type { Operation } from '@joinery/sync'
-import type { Listing, PlacementChange } from '@joinery/sync/placement'
+import type { Listing, PlacementChange, PlacementPlan } from '@joinery/sync/placement'
 import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodePlacementStatus } from '../placement/types.ts'
 import type { NodeStatus } from '../types.ts'
@@ -56,8 +56,10 @@ export function nodeControlClient(path: string): NodeControlClient {
 
 /** Requests that concern the whole cluster. They fail like those of `NodeControlClient`. */
 export interface PlacementControlClient {
-  /** Changes a rule, or retires or declares a node. */
-  change(change: PlacementChange): Promise<void>
+  /** Changes a rule, or retires or declares a node. Returns the plan, unless the node is too old to make one. */
+  change(change: PlacementChange): Promise<PlacementPlan | undefined>
+  /** Returns what a change would do. It has its own route, so that an older node does not make the change. */
+  plan(change: PlacementChange): Promise<PlacementPlan>
   /** Returns the nodes that should store a document: all members if no rule applies. */
   owners(document: string): Promise<readonly string[]>
   /** Lists the documents of all nodes. */
@@ -67,7 +69,11 @@ export interface PlacementControlClient {
 /** Creates a placement client for the socket at `path`. */
 export function placementControlClient(path: string): PlacementControlClient {
   return {
-    change: async (change) => void (await send(path, 'POST', '/placement', change)),
+    async change(change) {
+      const plan = JSON.parse(await send(path, 'POST', '/placement', change))
+      return 'moves' in plan ? plan : undefined
+    },
+    plan: async (change) => JSON.parse(await send(path, 'POST', '/plan', change)),
     owners: async (document) => JSON.parse(await send(path, 'GET', `/owners/${encodeURIComponent(document)}`)),
     async list() {
       const listing: Listing | string[] = JSON.parse(await send(path, 'GET', '/docs?scope=cluster'))

@@ -2,7 +2,7 @@
  * The operator API that a running node serves on its control socket.
  *
  *     GET /status · GET /metrics · GET /docs · GET, POST, DELETE /docs/NAME · POST /join · POST /leave
- *     POST /placement · GET /owners/NAME · GET, POST /tokens/NAME
+ *     POST /placement · POST /plan · GET /owners/NAME · GET, POST /tokens/NAME
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type ControlSocket, listenForControl, readText } from '@joinery/control'
@@ -12,11 +12,11 @@ import { InexactNumberError, type JsonPath, parseExactJson } from '@joinery/sync
 import type { Logger } from 'pino'
 import { NodeError } from '../errors.ts'
 import type { NodeMetrics } from '../metrics/metrics.ts'
-import { placementOf, placements } from '../placement/registry.ts'
+import { placementOf, placements, planPlacement } from '../placement/registry.ts'
 import { nodeTokens } from '../tokens/node-tokens.ts'
 import type { JoineryNode } from '../types.ts'
 import { controlLimits } from './limits.ts'
-import { changePlacement } from './placement-requests.ts'
+import { changeIn, changePlacement } from './placement-requests.ts'
 
 /** The dependencies of a node's control socket. */
 export interface NodeControlOptions {
@@ -80,8 +80,9 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
       onLeave()
       return json({})
     case 'POST /placement':
-      await changePlacement(placementOf(node), await bodyOf(request))
-      return json({})
+      return json(await changePlacement(node, changeIn(await bodyOf(request))))
+    case 'POST /plan':
+      return json(planPlacement(node, changeIn(await bodyOf(request))))
     case 'GET /owners/':
       return json(placementOf(node).owners(nameIn(rest)) ?? membersOf(node))
     case 'GET /docs':

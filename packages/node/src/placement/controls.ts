@@ -4,6 +4,7 @@ import {
   type PlacedEngine,
   type PlacementChange,
   PlacementError,
+  type PlacementPlan,
   type PlacementRule,
 } from '@joinery/sync/placement'
 import { checkDocumentName } from '../current-incarnations.ts'
@@ -24,6 +25,16 @@ export class Controls implements NodePlacement {
   }
 
   async place(rule: PlacementRule): Promise<void> {
+    this.#requireSupport()
+    await this.#change({ kind: 'place', rule })
+  }
+
+  plan(change: PlacementChange): PlacementPlan {
+    if (change.kind === 'place') this.#requireSupport()
+    return this.#placed.plan(change)
+  }
+
+  #requireSupport(): void {
     const unable = this.#node.transports.peersWithoutPlacement()
     if (unable.length > 0) {
       throw new PlacementError(
@@ -31,7 +42,6 @@ export class Controls implements NodePlacement {
         `these nodes cannot follow placement rules, because they run an older version or belong to a cluster or catalog: ${unable.join(', ')}`,
       )
     }
-    await this.#change({ kind: 'place', rule })
   }
 
   unplace(pattern: string): Promise<void> {

@@ -101,6 +101,7 @@ export class PlacementHost {
       this.#beginWork()
     } else {
       this.#node.transports.setPlacement(this.placed.hasRules)
+      for (const warning of output.warnings) this.#node.options.observer?.placementWarning?.(warning)
       this.#onLoaded()
       this.#check()
     }

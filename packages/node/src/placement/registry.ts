@@ -1,12 +1,22 @@
 /** Looks up the placement of a node. Kept out of `JoineryNode` to avoid breaking custom implementations. */
-import { PlacementError } from '@joinery/sync/placement'
+import { type PlacementChange, PlacementError, type PlacementPlan } from '@joinery/sync/placement'
 import type { JoineryNode } from '../types.ts'
+import type { Controls } from './controls.ts'
 import type { NodePlacement } from './types.ts'
 
-export const placements: WeakMap<JoineryNode, NodePlacement> = new WeakMap()
+export const placements: WeakMap<JoineryNode, Controls> = new WeakMap()
 
 /** Returns the placement controls of a node. Throws `PLACEMENT_INVALID` if it was started with `placement: false`. */
 export function placementOf(node: JoineryNode): NodePlacement {
+  return controlsOf(node)
+}
+
+/** Returns what a change of the placement would do, without making it. Throws `PLACEMENT_INVALID` if it is invalid. */
+export function planPlacement(node: JoineryNode, change: PlacementChange): PlacementPlan {
+  return controlsOf(node).plan(change)
+}
+
+function controlsOf(node: JoineryNode): Controls {
   const placement = placements.get(node)
   if (placement !== undefined) return placement
   throw new PlacementError('PLACEMENT_INVALID', 'this node stores all documents and does not follow placement rules')

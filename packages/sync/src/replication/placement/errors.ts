@@ -1,3 +1,5 @@
+import { ReplicationError } from '../errors.ts'
+
 /** Stable error codes for clusters with placement rules. */
 export type PlacementErrorCode =
   /** A rule is malformed, names an unknown node or region, or would be left without nodes. Nothing was changed. */
@@ -22,4 +24,9 @@ export class PlacementError extends Error {
     super(message)
     this.code = code
   }
+}
+
+export function unreadablePlacement(): ReplicationError {
+  const message = 'the stored placement rules are unreadable, and no peer has sent a copy'
+  return new ReplicationError('REPLICATION_DAMAGED', message)
 }

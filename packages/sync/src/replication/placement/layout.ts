@@ -73,7 +73,13 @@ export class Layout {
     const pattern = this.#current.find(document)
     if (pattern === undefined) return this.common
     const shards = this.shardsOf(pattern)
-    return shards[hashName(document).low % shards.length] as Shard
+    return shards[bucketOf(document) % shards.length] as Shard
+  }
+
+  /** Returns the shard of those documents of a pattern that are in one bucket. The pattern need not have a rule. */
+  shardAt(pattern: string, bucket: number): Shard {
+    const shards = this.shardsOf(this.#current.find(pattern) ?? '')
+    return shards[bucket % shards.length] ?? this.common
   }
 
   /** Whether a current or a removed rule matches a document. */
@@ -102,6 +108,17 @@ class Patterns {
     }
     return undefined
   }
+}
+
+/** A document's bucket is the number of its shard under any rule with several shards. */
+export function bucketOf(document: string): number {
+  return hashName(document).low % SHARDS_PER_RULE
+}
+
+const ALL_BUCKETS = Array.from({ length: SHARDS_PER_RULE }, (_, bucket) => bucket)
+
+export function bucketsOf(pattern: string): readonly number[] {
+  return pattern.endsWith('*') ? ALL_BUCKETS : [bucketOf(pattern)]
 }
 
 function shardName(rule: PlacementRule, number: number): string {

@@ -9,6 +9,7 @@ import { NodeEngine } from '../node-engine.ts'
 import type { ActorChoice } from '../ports.ts'
 import { Borrowed } from './borrowed.ts'
 import { Borrower } from './borrower.ts'
+import { unreadablePlacement } from './errors.ts'
 import { Finder } from './finder.ts'
 import { HandOver } from './hand-over.ts'
 import { Layout } from './layout.ts'
@@ -22,7 +23,8 @@ import {
   placementKey,
   readPlacement,
 } from './placement-document.ts'
-import type { PlacedInput, PlacedOptions, PlacedOutput, PlacementChange, PlacementStatus } from './ports.ts'
+import { planOf, warningsOf } from './plan.ts'
+import type { PlacedInput, PlacedOptions, PlacedOutput, PlacementChange, PlacementPlan, PlacementStatus } from './ports.ts'
 import { whenStored } from './replicas.ts'
 import { Reports } from './reports.ts'
 import { Router } from './router.ts'
@@ -87,6 +89,16 @@ export class PlacedEngine {
   /** Returns undefined if the cluster has never had a rule. */
   status(): PlacementStatus | undefined {
     return this.#site.layout.version === '' ? undefined : statusOf(this.#site, this.#reports, this.#handOver)
+  }
+
+  /** Returns what a change would do now. Throws `PLACEMENT_INVALID` or `REPLICATION_DAMAGED`. */
+  plan(change: PlacementChange): PlacementPlan {
+    const { layout, options, parts, isBlind } = this.#site
+    if (isBlind) throw unreadablePlacement()
+    const stored = parts.documents.index.peek(placementKey)?.document
+    const draft = openPlacement(stored === undefined ? [] : [stored.snapshot()], options.newActor())
+    changePlacement(draft, change, parts.membership.members)
+    return planOf(layout, new Layout(readPlacement(draft), ''))
   }
 
   /** Returns a state for the host to store. Without it, a restarted node needs its peers to rule out a document. */
@@ -220,7 +232,7 @@ export class PlacedEngine {
     this.#reports.reset(before)
     this.#handOver.reset()
     this.#reports.announceIfDone()
-    site.outputs.push({ type: 'placement' })
+    site.outputs.push({ type: 'placement', warnings: warningsOf(before, layout) })
     this.#introduce()
   }
 

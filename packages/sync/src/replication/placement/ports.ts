@@ -30,6 +30,32 @@ export type PlacementChange =
   /** Reverses `retire`. New nodes declare themselves. */
   | { readonly kind: 'declare'; readonly node: NodeId }
 
+/** What a change of the placement does to the documents of one pattern, except those with a more specific one. */
+export interface PlannedMove {
+  /** The pattern of a rule before or after the change. */
+  readonly pattern: string
+  /** The number of shards into which the documents are divided. */
+  readonly shards: number
+  /** The number of shards whose owners change. */
+  readonly shardsMoved: number
+  /** The number of nodes that store each document before the change. */
+  readonly copiesBefore: number
+  /** The number of nodes that store each document after the change. */
+  readonly copiesAfter: number
+  /** The regions that store none of the documents before the change, and some after it. */
+  readonly regionsGained: readonly string[]
+  /** The regions that store some of the documents before the change, and none after it. */
+  readonly regionsLost: readonly string[]
+}
+
+/** The effects of a change of the placement. */
+export interface PlacementPlan {
+  /** The patterns whose documents move, sorted. */
+  readonly moves: readonly PlannedMove[]
+  /** One sentence for each pattern whose documents may leave the regions or nodes that they were restricted to. */
+  readonly warnings: readonly string[]
+}
+
 /** What to do with the current incarnation of a document. */
 export type Access =
   | { readonly kind: 'read'; readonly look: (document: SchemaDoc) => void }
@@ -62,8 +88,8 @@ export type PlacedOutput =
    */
   | { readonly type: 'drop'; readonly lives: readonly IncarnationKey[]; readonly records: readonly DropRecord[] }
   | ({ readonly type: 'listed'; readonly ticket: number } & Listing)
-  /** The rules or the declared nodes have changed, or were loaded at the start. */
-  | { readonly type: 'placement' }
+  /** The rules or the declared nodes have changed, or were loaded at the start. `warnings` are those of the plan. */
+  | { readonly type: 'placement'; readonly warnings: readonly string[] }
 
 /** Tells from which shards a node has dropped documents. It replaces an earlier record with the same name. */
 export interface DropRecord {

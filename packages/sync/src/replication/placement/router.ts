@@ -2,7 +2,7 @@
 import type { SchemaDoc } from '@joinery/core'
 import { ReplicationError } from '../errors.ts'
 import { type Borrower, type Job, mustWait, needsDocument } from './borrower.ts'
-import { PlacementError } from './errors.ts'
+import { PlacementError, unreadablePlacement } from './errors.ts'
 import { absenceError, type Finder, type Found } from './finder.ts'
 import { remoteAccessesMax } from './limits.ts'
 import type { Site } from './site.ts'
@@ -20,10 +20,8 @@ export class Router {
 
   route(job: Job): void {
     const { ticket, document } = job
-    if (this.#site.isBlind) {
-      const message = 'the stored placement rules are unreadable, and no peer has sent a copy'
-      this.#site.refuse(ticket, new ReplicationError('REPLICATION_DAMAGED', message))
-    } else if (this.#finder.searches >= remoteAccessesMax) this.#site.refuse(ticket, busy())
+    if (this.#site.isBlind) this.#site.refuse(ticket, unreadablePlacement())
+    else if (this.#finder.searches >= remoteAccessesMax) this.#site.refuse(ticket, busy())
     // Keep the order of writes, even if this node has just become an owner.
     else if (this.#borrower.isBusyWith(document)) this.#borrow(job)
     else
