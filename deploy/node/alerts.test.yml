@@ -101,6 +101,10 @@ tests:
         values: '50x30'
       - series: 'joinery_node_handover_remaining_documents{instance="b"}'
         values: '50-1x30'
+      - series: 'joinery_node_handover_remaining_documents{instance="c"}'
+        values: '50x30'
+      - series: 'joinery_node_handover_copied_documents{instance="c"}'
+        values: '0+1x30'
     alert_rule_test:
       - eval_time: 20m
         alertname: JoineryNodeHandoverStalled
@@ -109,3 +113,45 @@ tests:
             exp_annotations:
               summary: 'The handover of a makes no progress'
               action: 'joinery node status names the new owners. Check that they are running and have disk space.'
+  - interval: 1m
+    input_series:
+      - series: 'joinery_node_roster_nodes_down{instance="a"}'
+        values: '1x90'
+      - series: 'joinery_node_roster_nodes_down{instance="b"}'
+        values: '0x90'
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: JoineryNodeDown
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: 'a has not reached some nodes of its roster for an hour'
+              action: 'The roster command names them. Start them, or forget those that will not return.'
+  - interval: 1m
+    input_series:
+      - series: 'joinery_node_unsynced{instance="a"}'
+        values: '1x90'
+      - series: 'joinery_node_unsynced{instance="b"}'
+        values: '0x90'
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: JoineryNodeUnsynced
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: 'a has not received the data of its cluster'
+              action: 'Its responses are incomplete. Check that it can reach a node that has synced.'
+  - interval: 1m
+    input_series:
+      - series: 'joinery_node_shards_lost{instance="a"}'
+        values: '1x90'
+      - series: 'joinery_node_shards_lost{instance="b"}'
+        values: '0x90'
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: JoineryNodeShardsLost
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: 'a reports shards whose only copy is lost'
+              action: 'joinery node roster names the node. Restore its store, or run joinery node accept-loss there.'

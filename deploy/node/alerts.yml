@@ -50,9 +50,36 @@ groups:
       - alert: JoineryNodeHandoverStalled
         expr: >-
           joinery_node_handover_remaining_documents > 0 and changes(joinery_node_handover_remaining_documents[5m]) == 0
+          unless changes(joinery_node_handover_copied_documents[5m]) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: 'The handover of {{ $labels.instance }} makes no progress'
           action: 'joinery node status names the new owners. Check that they are running and have disk space.'
+      - alert: JoineryNodeDown
+        expr: >-
+          joinery_node_roster_nodes_down > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has not reached some nodes of its roster for an hour'
+          action: 'The roster command names them. Start them, or forget those that will not return.'
+      - alert: JoineryNodeUnsynced
+        expr: >-
+          joinery_node_unsynced > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has not received the data of its cluster'
+          action: 'Its responses are incomplete. Check that it can reach a node that has synced.'
+      - alert: JoineryNodeShardsLost
+        expr: >-
+          joinery_node_shards_lost > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} reports shards whose only copy is lost'
+          action: 'joinery node roster names the node. Restore its store, or run joinery node accept-loss there.'

@@ -56,6 +56,12 @@ const withTokenErrors = (file) => ({
 })
 
 /** @param {string} file @returns {Amendment} */
+const withRosterRoutes = (file) => ({
+  reason: 'The description also has the routes of the roster, which are new.',
+  edits: [[file, /^ {4}'\/catalog\/status',$/m, "'/catalog/roster', '/catalog/roster/{member}', $&"]],
+})
+
+/** @param {string} file @returns {Amendment} */
 const connectingEachTab = (file) => ({
   reason: 'Each tab has its own connection, so the presence of two tabs can overlap for a moment.',
   edits: [
@@ -77,6 +83,7 @@ const damagingFormat5 = (file) => ({
 /** @type {Record<string, Amendment[]>} */
 const amendments = {
   ab281bc: [
+    withRosterRoutes('packages/catalog/test/http.test.ts'),
     connectingEachTab('packages/client/test/browser/tabs.test.ts'),
     damagingFormat5('packages/client/test/browser/offline.test.ts'),
     rewordedTour('README.md'),
@@ -98,6 +105,7 @@ const amendments = {
     ]),
   ],
   '6d19412f': [
+    withRosterRoutes('packages/catalog/test/http.sockets.test.ts'),
     connectingEachTab('packages/client/test/browser/tabs.browser.test.ts'),
     damagingFormat5('packages/client/test/browser/offline.browser.test.ts'),
     withoutBundlerCondition,
@@ -266,6 +274,7 @@ const amendments = {
     ),
   ],
   e16ee86a: [
+    withRosterRoutes('packages/catalog/test/http.sockets.test.ts'),
     connectingEachTab('packages/client/test/browser/tabs.browser.test.ts'),
     damagingFormat5('packages/client/test/browser/offline.browser.test.ts'),
     {

@@ -20,3 +20,12 @@ it('shows rules, a waiting handover and shards with too few copies', async () =>
   await shows(() => page.getByText('1 done').count()).toBe(1)
   await page.close()
 })
+
+it('says that a node has never synced', async () => {
+  const start = await nodeStarter()
+  await (await start('seed', 'eu')).kill()
+  const page = await openPage((await start('paris', 'eu')).url)
+  await page.getByRole('alert').getByText('This node has never synced').waitFor()
+  await accessible(page)
+  await page.close()
+})

@@ -1,5 +1,12 @@
 /** The errors of the catalog: stable code, HTTP status, and what the caller should do. */
-import { type ErrorEntry, type HttpErrorCode, httpErrors, type RefusalClass, refusalClass } from '@joinery/http'
+import {
+  type ErrorEntry,
+  type HttpErrorCode,
+  httpErrors,
+  type RefusalClass,
+  refusalClass,
+  syncErrors,
+} from '@joinery/http'
 
 /** The errors that the catalog adds to the generic HTTP errors. */
 const ownErrors = {
@@ -60,7 +67,11 @@ const ownErrors = {
 /** The values of `CatalogError.code`. */
 export type CatalogErrorCode = HttpErrorCode | keyof typeof ownErrors
 
-export const catalogErrors: Readonly<Record<CatalogErrorCode, ErrorEntry>> = { ...httpErrors, ...ownErrors }
+export const catalogErrors: Readonly<Record<CatalogErrorCode, ErrorEntry>> = {
+  ...httpErrors,
+  ...syncErrors,
+  ...ownErrors,
+}
 
 /** The error that a catalog throws when it refuses a request. */
 export const CatalogError: RefusalClass<'CatalogError', CatalogErrorCode> = refusalClass('CatalogError', catalogErrors)

@@ -264,6 +264,8 @@ test('returns status, metrics and description', async () => {
   expect(Object.keys(body.paths as object).sort()).toEqual([
     '/catalog/conflicts',
     '/catalog/query',
+    '/catalog/roster',
+    '/catalog/roster/{member}',
     '/catalog/status',
     '/crdt/delta',
     '/crdt/delta/clear',

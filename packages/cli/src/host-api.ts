@@ -1,12 +1,16 @@
 /** A client for the HTTP API of a running host: a sync server, a catalog node or a cluster node. */
 import { followRedirects } from '@joinery/transport/redirects'
 import { UsageError } from './failure.ts'
+import { gapText } from './node/roster.ts'
+import { type Output, printLine } from './output.ts'
 
 export interface HostTarget {
   readonly url: string
   readonly key: string | undefined
   /** Advice to show if the host is unreachable. */
   readonly advice: string
+  /** Receives a warning if the host is a node that lacks the data of its cluster. */
+  readonly warnings?: Output
 }
 
 /** The options of a command that queries a host. */
@@ -59,6 +63,8 @@ interface HostSettings {
   readonly unreachable?: string | undefined
   /** Aborts all requests that have no signal of their own. */
   readonly signal?: AbortSignal
+  /** Fail instead of warning if the host is a node that lacks the data of its cluster. */
+  readonly requireSync?: boolean
   readonly mapRefusal?: (refusal: HostRefusal) => Error
 }
 
@@ -66,9 +72,10 @@ const CREDENTIALS = /^(authorization|x-api-key)$/i
 
 const doubtedOrigins = new Set<string>()
 
-export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings = {}): HostApi {
+export function hostApi({ url, key, advice, warnings }: HostTarget, settings: HostSettings = {}): HostApi {
   if (!URL.canParse(url))
     throw new UsageError(`${JSON.stringify(url)} is not a URL`, 'Use a URL such as http://HOST:PORT.')
+  const checkSync = syncCheck(warnings, settings)
   const request = async (
     method: string,
     target: URL,
@@ -90,6 +97,7 @@ export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings
         'If you trust that address, specify it instead.',
       )
     })
+    checkSync(response, target)
     if (!response.ok) throw await refusalIn(response, advice, settings)
     return response
   }
@@ -118,6 +126,21 @@ export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings
       }
       throw new UsageError(`${new URL(url).origin} stopped responding`, advice)
     },
+  }
+}
+
+/** Returns a function that inspects each response, and warns at most once. */
+function syncCheck(
+  warnings: Output | undefined,
+  { requireSync }: HostSettings,
+): (response: Response, url: URL) => void {
+  let hasWarned = false
+  return ({ headers }, { origin }) => {
+    const gap = gapText(headers.get('x-sync-state'))
+    if (gap === undefined || hasWarned) return
+    if (requireSync) throw new UsageError(`${origin} ${gap}`, 'Use another node, or wait until this one has synced.')
+    hasWarned = true
+    if (warnings !== undefined) printLine(warnings, `Warning: ${origin} ${gap}`)
   }
 }
 

@@ -4,7 +4,15 @@
  * writes are merged deterministically, field by field, and reported as conflicts.
  */
 import type { JsonValue } from '@joinery/core'
-import { type EditOptions, type NodeStatus, type StopOptions, startNode } from '@joinery/node'
+import {
+  type EditOptions,
+  type JoineryNode,
+  type NodeRoster,
+  type NodeStatus,
+  rosterOf,
+  type StopOptions,
+  startNode,
+} from '@joinery/node'
 import type { StoreError } from '@joinery/sync'
 import { replicationLimits } from '@joinery/sync/replication'
 import { type ClusterLimits, clusterLimits } from './limits.ts'
@@ -41,6 +49,14 @@ export function runningOf(cluster: Cluster): RunningCluster {
   return state()
 }
 
+const nodes = new WeakMap<Cluster, () => JoineryNode | undefined>()
+
+/** Returns the roster of a cluster, or undefined while it is not running. */
+export function clusterRoster(cluster: Cluster): NodeRoster | undefined {
+  const node = nodes.get(cluster)?.()
+  return node && rosterOf(node)
+}
+
 /** Creates this machine's member of a cluster. Call `start` before using it. */
 export function createCluster(options: ClusterOptions): Cluster {
   return new Cluster(options)
@@ -62,6 +78,7 @@ export class Cluster {
     this.#options = options
     this.limits = { ...clusterLimits, ...options.limits }
     states.set(this, () => this.#usable)
+    nodes.set(this, () => this.#running?.node)
   }
 
   /** Connects, loads the store and registers the node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED`. */

@@ -1,5 +1,12 @@
 /** The errors of a cluster: stable code, HTTP status, and what the caller should do. */
-import { type ErrorEntry, type HttpErrorCode, httpErrors, type RefusalClass, refusalClass } from '@joinery/http'
+import {
+  type ErrorEntry,
+  type HttpErrorCode,
+  httpErrors,
+  type RefusalClass,
+  refusalClass,
+  syncErrors,
+} from '@joinery/http'
 
 /** The errors that the cluster adds to the generic HTTP errors. */
 const ownErrors = {
@@ -59,7 +66,11 @@ const ownErrors = {
 export type ClusterErrorCode = HttpErrorCode | keyof typeof ownErrors
 
 /** The HTTP status and description of each error code. */
-export const clusterErrors: Readonly<Record<ClusterErrorCode, ErrorEntry>> = { ...httpErrors, ...ownErrors }
+export const clusterErrors: Readonly<Record<ClusterErrorCode, ErrorEntry>> = {
+  ...httpErrors,
+  ...syncErrors,
+  ...ownErrors,
+}
 
 /** The error that a cluster throws when it refuses a request. */
 export const ClusterError: RefusalClass<'ClusterError', ClusterErrorCode> = refusalClass('ClusterError', clusterErrors)

@@ -1,4 +1,4 @@
-export { Cluster, createCluster } from './cluster.ts'
+export { Cluster, clusterRoster, createCluster } from './cluster.ts'
 export { ClusterError, type ClusterErrorCode, clusterErrors } from './errors.ts'
 export { type ServeClusterOptions, serveCluster } from './http/serve.ts'
 export { checkRecord } from './inventory/check.ts'

@@ -5,7 +5,7 @@ import type { HttpEnv, KeyCheck, Load } from './context.ts'
 import { HttpError, Refusal } from './errors.ts'
 import type { RoutedApp } from './guarded-app.ts'
 import { accessOf } from './key-access.ts'
-import { health, problem } from './schemas.ts'
+import { health, nodeHealth, problem } from './schemas.ts'
 
 export interface ApiInfo {
   readonly title: string
@@ -17,16 +17,20 @@ export interface ApiInfo {
   readonly mountPath?: string | undefined
 }
 
-/** Adds `/healthz` and `/readyz`. `/readyz` fails if `storeFailure` returns an error (a `Refusal` is sent as is). */
+/**
+ * Adds `/healthz` and `/readyz`. `/readyz` fails if `storeFailure` returns an error (a `Refusal` is sent as is).
+ * @param gap on a node, returns the reason for which it lacks its cluster's data.
+ */
 export function addHealthRoutes(
   app: RoutedApp,
   load: Pick<Load, 'draining'>,
   storeFailure: () => Error | undefined | Promise<Error | undefined> = () => undefined,
+  gap?: () => string | undefined,
 ): void {
   const plain = (path: string, summary: string): void => {
-    const answer = { description: 'Yes.', content: { 'application/json': { schema: health } } }
+    const answer = { description: 'Yes.', content: { 'application/json': { schema: gap ? nodeHealth : health } } }
     const refusal = {
-      description: '`SHUTTING_DOWN`, `STORE_UNAVAILABLE`',
+      description: `\`SHUTTING_DOWN\`, \`STORE_UNAVAILABLE\`${gap ? ', `NOT_SYNCED`' : ''}`,
       content: { 'application/problem+json': { schema: problem } },
     }
     const responses = path === '/readyz' ? { 200: answer, 503: refusal } : { 200: answer }
@@ -40,7 +44,7 @@ export function addHealthRoutes(
     const cause = await storeFailure()
     if (cause instanceof Refusal) throw cause
     if (cause !== undefined) throw new HttpError('STORE_UNAVAILABLE', explained(cause), { cause })
-    return c.json({ status: 'ready' })
+    return c.json({ status: 'ready', sync: gap?.() })
   })
 }
 

@@ -12,6 +12,7 @@ import { defaultHttpLimits, type HttpLimits } from './limits.ts'
 import type { TlsIdentity } from './listener.ts'
 import { boundedLog } from './log/bounded-log.ts'
 import { type ApiInfo, addDescription, addHealthRoutes, addMetricsRoute } from './meta.ts'
+import { addRoster, gapOf, type ServedRoster, SYNC_HEADER, syncRefusal } from './roster/routes.ts'
 import { readSite, type SiteOptions } from './site.ts'
 import { checkOrigin, chooseAddress, warnOfNullOrigin } from './start.ts'
 
@@ -39,6 +40,8 @@ export interface ServeApiOptions {
   readonly allowOrigins?: readonly string[]
   /** Allows listening on a non-loopback address without API keys. */
   readonly insecure?: boolean
+  /** Makes `/readyz` return 503 until the node has synced with its cluster. Default: false. */
+  readonly requireSync?: boolean | undefined
   /** An application's static files, served at `/`. */
   readonly site?: SiteOptions | undefined
   /** Overrides individual limits. The others keep their defaults. */
@@ -57,11 +60,13 @@ export interface Api<Code extends string> extends Pick<HostAppOptions, 'headers'
   readonly addRoutes: (to: Endpoints<Code>) => void
   /** Returns the error that prevents writes to the store, or undefined if it is writable. */
   readonly storeLost?: () => Error | undefined
+  readonly roster?: ServedRoster
 }
 
 /** Starts an HTTP server for an API. Throws `StartError`. */
 export async function serveApi<Code extends string>(options: ServeApiOptions, api: Api<Code>): Promise<RunningHost> {
   const { keys, logger, now, tls, site, metrics, version, insecure = false } = options
+  const { roster } = api
   const limits = { ...defaultHttpLimits, ...api.limits, ...options.limits }
   const address = chooseAddress({ address: options.address, keysRequired: keys.required(), insecure })
   const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
@@ -70,6 +75,7 @@ export async function serveApi<Code extends string>(options: ServeApiOptions, ap
   const { app, load, seal } = hostApp({
     ...options,
     ...api,
+    ...(roster && { exposed: [...(api.exposed ?? []), SYNC_HEADER] }),
     limits,
     log,
     allowOrigins,
@@ -78,8 +84,11 @@ export async function serveApi<Code extends string>(options: ServeApiOptions, ap
     site: site && readSite(site, limits.siteBytesMax),
     routeOf: (path) => ({ route: api.routeOf(path), isNoted: false }),
   })
-  api.addRoutes({ ...api, app, load, limits, keys, bodies: bodyReader(limits) })
-  addHealthRoutes(app, load, api.storeLost)
+  const endpoints = { ...api, app, load, limits, keys, bodies: bodyReader(limits) }
+  if (roster !== undefined) addRoster(endpoints, roster)
+  api.addRoutes(endpoints)
+  const failure = () => api.storeLost?.() ?? (options.requireSync ? syncRefusal(roster) : undefined)
+  addHealthRoutes(app, load, failure, roster && (() => gapOf(roster)))
   addDescription(app, { ...api.info, version, keyDescription: 'Required once any API key exists.' })
   addMetricsRoute(app, keys, metrics)
   if (site === undefined) addFrontPage(app, { ...api.info, version })

@@ -11,6 +11,7 @@ export {
   type PlannedMove,
   type RuleStatus,
 } from '@joinery/sync/placement'
+export type { SyncState } from '@joinery/sync/replication'
 export { keyAuthentication, secretAuthentication } from '@joinery/transport/nodes'
 export { nodeScheduler } from '@joinery/transport/scheduler'
 export { type TcpTransportOptions, tcpTransport } from '@joinery/transport/tcp'
@@ -23,11 +24,14 @@ export { allowListFile, readIdentityFile, readSecretFile, writeIdentity, writeSe
 export { type NodeLimits, nodeLimits } from './limits.ts'
 export { type NodeMetrics, nodeMetrics } from './metrics/metrics.ts'
 export { placementMetrics } from './metrics/placement-metrics.ts'
+export { rosterMetrics } from './metrics/roster-metrics.ts'
 export { startNode } from './node.ts'
 export { type NodeLogOptions, nodeLog, observers } from './node-log.ts'
 export type { NodeObserver } from './observer.ts'
 export { placementOf, planPlacement } from './placement/registry.ts'
 export type { NodePlacement, NodePlacementStatus, PlacementEvent } from './placement/types.ts'
+export { rosterOf } from './roster/roster-host.ts'
+export type { NodeRoster, RosterNode, RosterStatus } from './roster/types.ts'
 export { type NodeSigning, signingWith } from './signing.ts'
 export { TokenError, type TokenErrorCode } from './tokens/errors.ts'
 export { tokenLimits } from './tokens/limits.ts'

@@ -5,6 +5,7 @@ import type { Logger } from 'pino'
 import { type NodeLimits, nodeLimits } from './limits.ts'
 import type { NodeObserver } from './observer.ts'
 import { logLineOf } from './placement/log-lines.ts'
+import { rosterLineOf } from './roster/log-lines.ts'
 
 /** Options of the observer that logs a node's activity. */
 export interface NodeLogOptions {
@@ -56,6 +57,11 @@ function sayOutput(output: Output, say: (level: Level, members: object, message:
     case 'member':
       say('info', { peer: output.node, state: output.state, address: output.address }, 'member updated')
       break
+    case 'roster': {
+      const line = rosterLineOf(output)
+      if (line !== undefined) say(...line)
+      break
+    }
     case 'forked':
       say(
         'warn',

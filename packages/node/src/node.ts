@@ -32,6 +32,8 @@ import { internalsOf, type NodeParts } from './node-parts.ts'
 import { type OnAdmitted, Outcomes } from './outcomes.ts'
 import { PlacementHost, preparePlacement } from './placement/placement-host.ts'
 import { placements } from './placement/registry.ts'
+import { RosterHost, rosters } from './roster/roster-host.ts'
+import { StoredRoster } from './roster/stored-roster.ts'
 import { requireSigning } from './signing.ts'
 import { Transports } from './transports.ts'
 import type {
@@ -74,6 +76,7 @@ class RunningNode implements JoineryNode {
   isIsolated = false
   storeLost: StoreError | undefined
   #placement: PlacementHost | undefined
+  #roster: RosterHost | undefined
   /** Whether peer addresses may have changed since the transports were last updated. */
   #hasNewAddresses = false
   #stopEvicting: (() => void) | undefined
@@ -108,6 +111,7 @@ class RunningNode implements JoineryNode {
     for (const incarnation of incarnations) this.#documents.incarnations.add(incarnation, incarnation.ended)
     const parts = this.#parts(actor)
     const stored = placement ? await preparePlacement(parts, incarnations) : undefined
+    const roster = await StoredRoster.open(store, (error) => observer.storeFailed?.(error))
     // Queue peers that connect before the engine exists. Their early messages are dropped; the protocol allows that.
     const early: TransportPeer[] = []
     this.#address = await this.#transports.open({
@@ -124,10 +128,12 @@ class RunningNode implements JoineryNode {
       disconnected: (peer) => observer.disconnected?.(peer),
       refused: (code, who) => observer.refused?.(code, who),
     })
-    const settings = engineOptions(parts, this.#address, this.#unknownSigners)
+    const settings = engineOptions(parts, { address: this.#address, entries: roster.loaded }, this.#unknownSigners)
     this.#placement = stored && new PlacementHost(parts, settings, stored)
     if (this.#placement) placements.set(this, this.#placement.controls)
     const engine = this.#placement?.placed.engine ?? new NodeEngine(settings)
+    this.#roster = new RosterHost(parts, engine, roster)
+    rosters.set(this, this.#roster)
     const loop = new EngineLoop({
       engine: this.#placement?.placed ?? engine,
       actor,
@@ -150,6 +156,8 @@ class RunningNode implements JoineryNode {
     void store.lost?.then((reason) => this.#lose(reason))
     // A damaged placement is only restored later, from peers.
     await Promise.race([this.#placement?.loaded, loop.idle()])
+    // Documents in a store without a roster count as synced, so the roster must be stored first.
+    await this.#roster.saver.idle()
   }
 
   #parts(actor: NodeActor): NodeParts {
@@ -310,7 +318,7 @@ class RunningNode implements JoineryNode {
     this.#running = undefined
     this.#departure.stop()
     await this.#transports.close()
-    await this.#inTime(Promise.all([loop.stop(), this.#placement?.stop()]))
+    await this.#inTime(Promise.all([loop.stop(), this.#placement?.stop(), this.#roster?.saver.stop()]))
     this.#outcomes.stop()
     this.#stopEvicting?.()
     this.#documents.clear()
@@ -345,6 +353,7 @@ class RunningNode implements JoineryNode {
     this.storeLost = reason
     void this.#running?.loop.stop()
     void this.#placement?.stop()
+    void this.#roster?.saver.stop()
     this.#outcomes.refuseAll(refusalOf(reason))
   }
 
@@ -382,6 +391,11 @@ class RunningNode implements JoineryNode {
         for (const listener of this.#presenceListeners) listener(output.node, output.state)
         break
       case 'member':
+        this.#hasNewAddresses = true
+        break
+      case 'roster':
+        this.#roster?.changed(output.entry)
+        // The addresses of the membership take precedence.
         this.#hasNewAddresses = true
         break
       default:

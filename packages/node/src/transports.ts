@@ -11,8 +11,17 @@ import {
 /** The separator in a node's list of addresses. */
 const BETWEEN = ' '
 
+interface Join {
+  readonly transport: NodeTransport
+  readonly address: string
+  isReached: boolean
+}
+
 export class Transports {
   readonly #transports: readonly NodeTransport[]
+  /** One for each `join` that is in effect. */
+  readonly #joins = new Set<Join>()
+  #address = ''
 
   constructor(transports: readonly NodeTransport[]) {
     this.#transports = transports
@@ -22,7 +31,8 @@ export class Transports {
   async open(events: NodeTransportEvents): Promise<string> {
     try {
       const addresses = await Promise.all(this.#transports.map((transport) => transport.open(events)))
-      return addresses.filter((address) => address !== '').reduce(withAddress, '')
+      this.#address = addresses.filter((address) => address !== '').reduce(withAddress, '')
+      return this.#address
     } catch (error) {
       await this.close()
       throw error
@@ -35,7 +45,25 @@ export class Transports {
     if (transport === undefined) {
       throw new TransportError('TRANSPORT_ADDRESS', `no configured transport supports ${JSON.stringify(address)}`)
     }
-    return transport.join(address)
+    const release = transport.join(address)
+    const join = { transport, address, isReached: false }
+    this.#joins.add(join)
+    return () => {
+      this.#joins.delete(join)
+      release()
+    }
+  }
+
+  /** Tells whether there are addresses to join, and whether each has responded at some time. */
+  joins(): 'none' | 'pending' | 'reached' {
+    if (this.#joins.size === 0) return 'none'
+    for (const join of this.#joins) {
+      const { transport, address } = join
+      join.isReached ||=
+        address === this.#address ||
+        (transport.hasReached?.(address) ?? transport.peers().some((peer) => peer.address === address))
+    }
+    return [...this.#joins].every(({ isReached }) => isReached) ? 'reached' : 'pending'
   }
 
   locate(node: NodeId, addresses: string): void {

@@ -3,13 +3,19 @@ import { readFileSync } from 'node:fs'
 import { pino } from 'pino'
 import { expect, it } from 'vitest'
 import { metricsSection, registered } from '../../server/test/registered-metrics.ts'
-import { type NodeStatus, nodeLog, nodeMetrics, observers, placementMetrics } from '../src/index.ts'
+import { type NodeStatus, nodeLog, nodeMetrics, observers, placementMetrics, rosterMetrics } from '../src/index.ts'
 import { converged, increment, scheduler, set, testNetwork } from './nodes.ts'
 
 const all = registered(() => nodeMetrics().watch(() => ({}) as NodeStatus))
+const ofRoster = registered(() => rosterMetrics({ status: () => ({ state: 'synced', nodes: [] }) }))
 
 it('docs/reference/metrics.md has all of them (JOINERY_UPDATE_DOCS=1 writes it)', () => {
   const { found, expected } = metricsSection('packages/node/src/metrics/metrics.ts', all)
+  expect(found).toBe(expected)
+})
+
+it('docs/reference/metrics.md has the metrics of the roster (JOINERY_UPDATE_DOCS=1 writes it)', () => {
+  const { found, expected } = metricsSection('packages/node/src/metrics/roster-metrics.ts', ofRoster)
   expect(found).toBe(expected)
 })
 
@@ -24,7 +30,7 @@ it.each(['alerts.yml', 'dashboard.json'])('deploy/node/%s uses existing metrics'
   const used = (text.match(/joinery_\w+/g) ?? []).map((name) => name.replace(/_(bucket|sum|count)$/, ''))
   expect(used).not.toEqual([])
   const ofPlacement = registered(() => placementMetrics({ status: () => undefined }))
-  expect([...all, ...ofPlacement].map(({ name }) => name)).toEqual(expect.arrayContaining(used))
+  expect([...all, ...ofPlacement, ...ofRoster].map(({ name }) => name)).toEqual(expect.arrayContaining(used))
 })
 
 it('two connected nodes count their messages, and keep to the limit of their logs', async () => {

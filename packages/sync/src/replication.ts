@@ -2,7 +2,10 @@ export type { AntiEntropyFigures } from './replication/anti-entropy/figures.ts'
 export { documentParts } from './replication/documents/chained-snapshot.ts'
 export type { Fork } from './replication/documents/fork-policy.ts'
 export { isSignedSummary } from './replication/documents/summary.ts'
+export { type DurableRoster, isBehind, type SyncState } from './replication/durable-roster/durable-roster.ts'
+export { decodeRosterEntry, encodeRosterEntry } from './replication/durable-roster/entries.ts'
 export { durableState, evictDocuments } from './replication/durable-state.ts'
+export { durableRosterOf } from './replication/engine-parts.ts'
 export { ReplicationError, type ReplicationErrorCode } from './replication/errors.ts'
 export { changeDigest, changeRefusal, sealOf } from './replication/forks/quarantine/claim.ts'
 export {
@@ -33,6 +36,7 @@ export {
   type MemberState,
   type Message,
   type NodeId,
+  type RosterEntry,
 } from './replication/messages/messages.ts'
 export { NodeEngine } from './replication/node-engine.ts'
 export type { NodeStatus } from './replication/node-status.ts'
@@ -44,6 +48,7 @@ export type {
   Input,
   NodeOptions,
   Output,
+  RosterOptions,
   StoredIncarnation,
   /** @deprecated Use StoredIncarnation. */
   StoredIncarnation as StoredLife,

@@ -1,6 +1,7 @@
 /** The page of a catalog, with views for its entries, its conflicts and its node. */
 import type { ReactElement } from 'react'
 import { Frame, useView } from '../ui/frame.tsx'
+import { MissingData } from '../ui/missing-data.tsx'
 import { useAnswer } from '../use-answer.ts'
 import { useLive } from '../use-live.ts'
 import { Conflicts } from './conflicts.tsx'
@@ -34,6 +35,7 @@ export function App(): ReactElement {
   }
   return (
     <Frame title={status?.node ?? 'Joinery catalog'} region={status?.region} views={views} view={view} live={live}>
+      <MissingData path="/catalog/roster" version={version} />
       {view === 'entries' && <Entries places={places} status={status} version={version} />}
       {view === 'conflicts' && conflicts && <Conflicts page={conflicts} onOpen={(entry) => go({ entry })} />}
       {view === 'node' && status && <Node status={status} />}

@@ -1,6 +1,7 @@
 /** The page of a cluster, with four views. */
 import type { ReactElement } from 'react'
 import { Frame, useView } from '../ui/frame.tsx'
+import { MissingData } from '../ui/missing-data.tsx'
 import { Conflicts } from './conflicts.tsx'
 import { Machines } from './machines.tsx'
 import { Nodes } from './nodes.tsx'
@@ -30,6 +31,7 @@ export function App(): ReactElement {
       view={view}
       live={live}
     >
+      <MissingData path="/v1/roster" version={live.version} />
       <View view={view} cluster={cluster} />
     </Frame>
   )

@@ -2,6 +2,7 @@
 import type { NodePlacementStatus } from '@joinery/node'
 import type { ReactElement } from 'react'
 import { Frame } from '../ui/frame.tsx'
+import { MissingData } from '../ui/missing-data.tsx'
 import { useAnswer } from '../use-answer.ts'
 import { useLive } from '../use-live.ts'
 import { Placement } from './placement.tsx'
@@ -19,6 +20,7 @@ export function App(): ReactElement {
   const { value } = useAnswer<Overview>(live.version > 0 ? '/v1/placement' : undefined, live.version)
   return (
     <Frame title={value?.node ?? 'Joinery node'} region={value?.region} views={views} view="placement" live={live}>
+      <MissingData path="/v1/roster" version={live.version} />
       {value && (value.placement?.rules.length ? <Placement status={value.placement} /> : <NoRules />)}
     </Frame>
   )

@@ -1,6 +1,6 @@
 /** The HTTP server of a catalog node: API, metrics and the console. */
 import { asRefusal, type RunningHost, type ServeApiOptions, serveApi, tokenHeaders, tokenWrapper } from '@joinery/http'
-import { tokenLimits } from '@joinery/node'
+import { rosterOf, tokenLimits } from '@joinery/node'
 import type { Catalog } from '../catalog.ts'
 import { catalogErrors } from '../errors.ts'
 import { catalogHttpLimits } from '../limits.ts'
@@ -35,6 +35,7 @@ export async function serveCatalog(options: ServeCatalogOptions): Promise<Runnin
     routeOf,
     asRefusal,
     storeLost: () => catalog.node.storeLost ?? catalog.node.storeFull,
+    roster: { path: '/catalog/roster', get: () => rosterOf(catalog.node) },
     addRoutes(to) {
       const wrapper = tokenWrapper({
         tokens: () => catalogTokens(catalog),

@@ -5,6 +5,7 @@ import { UsageError } from '../failure.ts'
 import type { QueryOptions } from '../host-api.ts'
 import { httpFlags } from '../http-flags.ts'
 import { linkFlags, requireName } from '../node/peering-flags.ts'
+import { addRoster, rosterOverHttp } from '../node/roster-commands.ts'
 import { collect, collectAll, STDOUT } from '../options.ts'
 import type { Query } from './ask.ts'
 import type { ExportOptions } from './export.ts'
@@ -84,7 +85,9 @@ function addQueries(catalog: Command, environment: Environment, done: (status: n
     key: apiKey,
     advice: 'Start a node with joinery catalog serve, or point to a running one with --peer.',
     json,
+    warnings: environment.stderr,
   })
+  addRoster(command, (flags: QueryFlags) => rosterOverHttp(query(flags), '/catalog/roster'), environment)
   const ask = () => import('./ask.ts')
   command('ls', 'list entries')
     .argument('[type]', 'snapshots or images (default: both)')

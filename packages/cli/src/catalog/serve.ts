@@ -1,6 +1,6 @@
 /** `joinery catalog serve`: runs a catalog node and its HTTP API. */
 import { catalogMetrics, serveCatalog, startCatalog } from '@joinery/catalog'
-import { clusterKeys } from '@joinery/node'
+import { clusterKeys, rosterOf } from '@joinery/node'
 import { openStore, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import type { Store } from '@joinery/sync'
 import { consoleSite } from '../console.ts'
@@ -54,6 +54,7 @@ async function start(
   return {
     join: (address) => catalog.node.join(address),
     status: () => catalog.node.status(),
+    roster: rosterOf(catalog.node),
     metrics: catalogMetrics(() => catalog.status()),
     serve: (api) => serveCatalog({ ...api, catalog, site: consoleSite('catalog') }),
     async stop() {

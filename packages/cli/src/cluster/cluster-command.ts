@@ -5,6 +5,7 @@ import { UsageError } from '../failure.ts'
 import type { QueryOptions } from '../host-api.ts'
 import { httpFlags } from '../http-flags.ts'
 import { peeringFlags, requireName } from '../node/peering-flags.ts'
+import { addRoster, rosterOverHttp } from '../node/roster-commands.ts'
 import { collect, set, wholeNumber } from '../options.ts'
 import { milliseconds } from '../timeouts.ts'
 import type { VmsFilter } from './ask.ts'
@@ -22,6 +23,7 @@ export function addCluster(program: Command, environment: Environment, done: (st
   addStart(cluster, environment, done)
   const queries = queriesOf(cluster, environment)
   addQueries(queries, environment)
+  addRoster(queries.command, (flags: QueryFlags) => rosterOverHttp(queries.query(flags), '/v1/roster'), environment)
   addInventory(queries, environment, done)
   cluster
     .command('demo')
@@ -71,6 +73,7 @@ function queriesOf(cluster: Command, environment: Environment): Queries {
     key: set(environment.variables.API_KEY),
     advice: 'Start a node with joinery cluster start, or point to a running one with --url.',
     json,
+    warnings: environment.stderr,
   })
   return { command, query }
 }

@@ -1,7 +1,8 @@
 /** `joinery cluster start`: runs a cluster node and its HTTP API. */
 import { statfs } from 'node:fs/promises'
 import { cpus, freemem, loadavg, totalmem } from 'node:os'
-import { clusterMetrics, createCluster, type NodeUsage, serveCluster } from '@joinery/cluster'
+import { clusterMetrics, clusterRoster, createCluster, type NodeUsage, serveCluster } from '@joinery/cluster'
+import type { NodeRoster } from '@joinery/node'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'
 import { consoleSite } from '../console.ts'
 import type { Environment } from '../environment.ts'
@@ -37,6 +38,7 @@ async function start({ name, region, heartbeat }: ClusterStartOptions, parts: Ho
   return {
     join: (address) => cluster.join(address),
     status: () => cluster.status(),
+    roster: clusterRoster(cluster) as NodeRoster,
     metrics: clusterMetrics(() => cluster.stats()),
     serve: (api) => serveCluster({ ...api, cluster, site: consoleSite('cluster') }),
     stop: () => cluster.stop(),

@@ -2,7 +2,13 @@
 
 import { existsSync } from 'node:fs'
 import type { NodeStatus } from '@joinery/node'
-import { type NodeControlClient, nodeControlClient, tokenControlClient } from '@joinery/node/control'
+import {
+  type NodeControlClient,
+  nodeControlClient,
+  type RosterControlClient,
+  rosterControlClient,
+  tokenControlClient,
+} from '@joinery/node/control'
 import { controlSocketPath } from '@joinery/server/control-path'
 import { parseStoreUrl, storePath } from '@joinery/storage/url'
 import type { Operation } from '@joinery/sync'
@@ -13,6 +19,7 @@ import { objectArgument } from '../json-argument.ts'
 import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 import { placementLines } from './placement-text.ts'
+import { printWarnings } from './roster.ts'
 
 /** How to find a running node. */
 export interface NodeTarget {
@@ -33,6 +40,20 @@ export function controlPathOf({ store, control }: NodeTarget): string {
 
 export function nodeAt(target: NodeTarget): NodeControlClient {
   return nodeControlClient(socketOf(target))
+}
+
+export function rosterAt(target: NodeTarget): RosterControlClient {
+  return rosterControlClient(socketOf(target))
+}
+
+/** Warns if the node's answers may lack data. */
+export async function warnOfGaps(target: NodeTarget, { stderr }: Environment): Promise<void> {
+  try {
+    printWarnings(stderr, await rosterAt(target).status())
+  } catch (error) {
+    // The command reports this itself, after it has checked its arguments.
+    if ((error as { readonly code?: unknown }).code !== 'NODE_NOT_RUNNING') throw error
+  }
 }
 
 /** Finds the control socket of a running node. */

@@ -6,6 +6,7 @@ import { tlsFlags } from '../http-flags.ts'
 import type { RequestFlags, SetOptions } from './ask.ts'
 import { peeringFlags, requireName } from './peering-flags.ts'
 import { addPlacement } from './placement-commands.ts'
+import { addRoster } from './roster-commands.ts'
 import type { StartOptions } from './start.ts'
 
 const DEFAULT_STORE = 'sqlite:joinery-node.sqlite'
@@ -60,8 +61,11 @@ function addRequests(node: Command, environment: Environment): void {
       .option('--control <path>', 'control socket of the node, if it is not next to the store (env CONTROL)')
       .option('--json', 'print JSON', false)
   const ask = () => import('./ask.ts')
+  /** Adds a command whose result depends on the data that the node has. */
+  const warning = (name: string, description: string): Command =>
+    command(name, description).hook('preAction', async (self) => (await ask()).warnOfGaps(self.opts(), environment))
   const running = async (flags: RequestFlags) => (await ask()).nodeAt(flags)
-  command('status', 'show the state of the node and of the cluster').action(async (flags: RequestFlags) =>
+  warning('status', 'show the state of the node and of the cluster').action(async (flags: RequestFlags) =>
     (await ask()).printStatus(flags, environment),
   )
   command('metrics', 'print metrics in the Prometheus text format').action(async (flags: RequestFlags) =>
@@ -73,16 +77,16 @@ function addRequests(node: Command, environment: Environment): void {
   command('leave', 'hand over all data, leave the cluster permanently, and stop the node')
     .option('--force', 'leave even if no other node has all the data', false)
     .action(async (flags: RequestFlags & { readonly force: boolean }) => (await running(flags)).leave(flags))
-  command('ls', 'list the documents of the cluster')
+  warning('ls', 'list the documents of the cluster')
     .option('--local', 'list only the documents that this node stores', false)
     .action(async (flags: RequestFlags & { readonly local: boolean }) =>
       (await import('./placement.ts')).listDocuments(flags, environment),
     )
-  command('get', 'print a document')
+  warning('get', 'print a document')
     .option('--after <token>', 'first wait for the writes that a consistency token covers')
     .argument('<document>')
     .action(async (document: string, flags: RequestFlags) => (await ask()).getDocument(document, flags, environment))
-  command('set', 'change or create a document; all operations are applied as a single change')
+  warning('set', 'change or create a document; all operations are applied as a single change')
     .argument('<document>')
     .argument(
       '<operation...>',
@@ -94,8 +98,13 @@ function addRequests(node: Command, environment: Environment): void {
     .action(async (document: string, operations: string[], flags: Omit<SetOptions, 'document' | 'operations'>) =>
       (await ask()).setDocument({ ...flags, document, operations }, environment),
     )
-  command('rm', 'delete a document on all nodes; it is kept if another node changes it concurrently')
+  warning('rm', 'delete a document on all nodes; it is kept if another node changes it concurrently')
     .argument('<document>')
     .action(async (document: string, flags: RequestFlags) => (await running(flags)).delete(document))
-  addPlacement(command, environment)
+  addPlacement(warning, environment)
+  const roster = async (flags: RequestFlags) => (await ask()).rosterAt(flags)
+  addRoster(command, roster, environment)
+  command('accept-loss', 'stop reporting the shards that were lost with the former store of this node').action(
+    async (flags: RequestFlags) => (await roster(flags)).acceptLoss(),
+  )
 }

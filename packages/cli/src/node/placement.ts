@@ -26,7 +26,11 @@ function placementAt(target: NodeTarget): PlacementControlClient {
 }
 
 /** Changes the placement, unless this is a dry run, and prints the plan. */
-export async function change(change: PlacementChange, flags: ChangeFlags, { stdout, stderr }: Environment): Promise<void> {
+export async function change(
+  change: PlacementChange,
+  flags: ChangeFlags,
+  { stdout, stderr }: Environment,
+): Promise<void> {
   const { dryRun, json } = flags
   const plan = await placementAt(flags)[dryRun ? 'plan' : 'change'](change)
   const warnings = plan?.warnings ?? ['the node is too old to show what the change moves']

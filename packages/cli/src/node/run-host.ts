@@ -1,6 +1,14 @@
 /** Runs a host (a cluster or catalog node with an HTTP API) until it is stopped. */
 import { type RunningHost, type ServeApiOptions, tryAddress } from '@joinery/http'
-import { type NodeObserver, type NodeStatus, nodeLog, nodeMetrics, observers } from '@joinery/node'
+import {
+  type NodeObserver,
+  type NodeRoster,
+  type NodeStatus,
+  nodeLog,
+  nodeMetrics,
+  observers,
+  rosterMetrics,
+} from '@joinery/node'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, parseStoreUrl } from '@joinery/storage/url'
 import type { Scheduler, Store } from '@joinery/sync'
@@ -37,6 +45,7 @@ export interface StartedHost {
   join(address: string): void
   /** Returns the status of the underlying replication node. */
   status(): NodeStatus
+  readonly roster: NodeRoster
   /** Metrics specific to the cluster or catalog, served along with the replication metrics. */
   readonly metrics: { text(): Promise<string> }
   serve(options: ServeApiOptions): Promise<RunningHost>
@@ -76,11 +85,12 @@ export async function runHost(options: HostOptions, environment: Environment, ki
     try {
       for (const address of options.join) started.join(address)
       node.watch(() => started.status())
+      const ofRoster = rosterMetrics(started.roster)
       const host = await started.serve({
         address: options.addr,
         keys: await openHostKeys({ store, random: randomBytes, now: wallMs }),
         logger,
-        metrics: { text: async () => (await node.text()) + (await started.metrics.text()) },
+        metrics: { text: async () => (await node.text()) + (await ofRoster.text()) + (await started.metrics.text()) },
         random: randomBytes,
         now: () => scheduler.nowMs(),
         scheduler,
@@ -88,6 +98,7 @@ export async function runHost(options: HostOptions, environment: Environment, ki
         tls,
         allowOrigins: options.allowOrigin,
         insecure: options.insecure,
+        requireSync: options.requireSync,
         limits: defined({ keepAliveTimeoutMs: options.keepAlive }),
       })
       announce(host.url, options, { ...kind, ...peering, ...started.status() }, environment)

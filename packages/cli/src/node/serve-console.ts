@@ -8,7 +8,7 @@ import {
   type ServeApiOptions,
   serveApi,
 } from '@joinery/http'
-import { type JoineryNode, placementOf } from '@joinery/node'
+import { type JoineryNode, placementOf, rosterOf } from '@joinery/node'
 import type { Scheduler, Store } from '@joinery/sync'
 import { z } from 'zod'
 import { consoleSite } from '../console.ts'
@@ -26,7 +26,7 @@ export interface ConsoleOptions extends TlsOptions {
   readonly insecure: boolean
 }
 
-interface ConsoleParts extends Pick<ServeApiOptions, 'logger' | 'metrics' | 'scheduler'> {
+interface ConsoleParts extends Pick<ServeApiOptions, 'logger' | 'metrics' | 'scheduler' | 'requireSync'> {
   readonly node: JoineryNode
   readonly store: Store
 }
@@ -59,6 +59,7 @@ export async function serveConsole(
     routeOf: (path) => (path === STATUS || path === WATCH ? path : 'other'),
     asRefusal,
     storeLost: () => node.storeLost ?? node.storeFull,
+    roster: { path: '/v1/roster', get: () => rosterOf(node) },
     addRoutes(to) {
       addJsonEndpoint(to, `GET ${STATUS}`, {
         operationId: 'getPlacement',

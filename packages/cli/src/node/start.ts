@@ -8,6 +8,8 @@ import {
   observers,
   placementMetrics,
   placementOf,
+  rosterMetrics,
+  rosterOf,
   serveNodeControl,
   startNode,
 } from '@joinery/node'
@@ -64,8 +66,9 @@ export async function startCommand(options: StartOptions, environment: Environme
       observer: observers([metrics, nodeLog({ logger, scheduler })]),
     })
     metrics.watch(() => node.status())
-    const ofPlacement = placementMetrics(placementOf(node))
-    const served = { node, logger, metrics: { text: async () => (await metrics.text()) + (await ofPlacement.text()) } }
+    const all = [metrics, placementMetrics(placementOf(node)), rosterMetrics(rosterOf(node))]
+    const text = async (): Promise<string> => (await Promise.all(all.map((each) => each.text()))).join('')
+    const served = { node, logger, metrics: { text }, requireSync: options.requireSync === true }
     let socket: NodeControl
     let host: RunningHost | undefined
     try {

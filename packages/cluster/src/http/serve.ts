@@ -1,7 +1,7 @@
 /** The HTTP server of a cluster node: API, metrics and the console. */
 import { type RunningHost, type ServeApiOptions, serveApi, tokenHeaders, tokenWrapper } from '@joinery/http'
 import { tokenLimits } from '@joinery/node'
-import type { Cluster } from '../cluster.ts'
+import { type Cluster, clusterRoster } from '../cluster.ts'
 import { clusterErrors } from '../errors.ts'
 import { clusterHttpLimits } from '../limits.ts'
 import { clusterTokens } from '../tokens.ts'
@@ -46,6 +46,7 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
     routeOf,
     asRefusal: asClusterRefusal,
     storeLost: () => cluster.storeLost,
+    roster: { path: '/v1/roster', get: () => clusterRoster(cluster) },
     addRoutes(to) {
       const wrapper = tokenWrapper({
         tokens: () => clusterTokens(cluster),
@@ -62,7 +63,7 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
   })
 }
 
-const kinds = /^(vms|nodes|counters|credits|reclaim|resources|conflicts|stats|watch|join|drill|inventory)$/
+const kinds = /^(vms|nodes|counters|credits|reclaim|resources|conflicts|stats|watch|join|drill|inventory|roster)$/
 
 /** Replaces names in a path with placeholders, so that metrics and logs do not get one label per virtual machine. */
 function routeOf(path: string): string {

@@ -5,6 +5,7 @@ import type { Operation } from '@joinery/sync'
 import type { Listing, PlacementChange, PlacementPlan } from '@joinery/sync/placement'
 import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodePlacementStatus } from '../placement/types.ts'
+import type { RosterStatus } from '../roster/types.ts'
 import type { NodeStatus } from '../types.ts'
 import { controlLimits } from './limits.ts'
 
@@ -80,6 +81,32 @@ export function placementControlClient(path: string): PlacementControlClient {
       // A node without placement has all documents, and responds with their names.
       return Array.isArray(listing) ? { documents: listing, unanswered: [] } : listing
     },
+  }
+}
+
+/** Requests that concern the roster. They fail like those of `NodeControlClient`. */
+export interface RosterControlClient {
+  /** Returns the roster, or undefined if the node is too old to keep one. */
+  status(): Promise<RosterStatus | undefined>
+  /** Removes a node that will not return. */
+  forget(node: string): Promise<void>
+  /** Stops reporting the shards that were lost with the node's former store. */
+  acceptLoss(): Promise<void>
+}
+
+/** Creates a roster client for the socket at `path`. */
+export function rosterControlClient(path: string): RosterControlClient {
+  return {
+    async status() {
+      try {
+        return JSON.parse(await send(path, 'GET', '/roster'))
+      } catch (error) {
+        if (error instanceof NodeRefusal && error.code === 'NODE_REQUEST_INVALID') return undefined
+        throw error
+      }
+    },
+    forget: async (node) => void (await send(path, 'DELETE', `/roster/${encodeURIComponent(node)}`)),
+    acceptLoss: async () => void (await send(path, 'POST', '/accept-loss')),
   }
 }
 

@@ -3,16 +3,19 @@
  *
  *     GET /status · GET /metrics · GET /docs · GET, POST, DELETE /docs/NAME · POST /join · POST /leave
  *     POST /placement · POST /plan · GET /owners/NAME · GET, POST /tokens/NAME
+ *     GET /roster · DELETE /roster/NAME · POST /accept-loss
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type ControlSocket, listenForControl, readText } from '@joinery/control'
 import { limits as coreLimits, type Doc } from '@joinery/core'
 import { applyToDocument, documentValue, type Operation } from '@joinery/sync'
 import { InexactNumberError, type JsonPath, parseExactJson } from '@joinery/sync/exact-json'
+import { isBehind } from '@joinery/sync/replication'
 import type { Logger } from 'pino'
 import { NodeError } from '../errors.ts'
 import type { NodeMetrics } from '../metrics/metrics.ts'
 import { placementOf, placements, planPlacement } from '../placement/registry.ts'
+import { rosterOf } from '../roster/roster-host.ts'
 import { nodeTokens } from '../tokens/node-tokens.ts'
 import type { JoineryNode } from '../types.ts'
 import { controlLimits } from './limits.ts'
@@ -30,6 +33,8 @@ export interface NodeControlOptions {
   readonly wallMs: () => number
   /** Called on a request to leave the cluster, after the handover has finished or was skipped with `force`. */
   readonly onLeave: () => void
+  /** Refuse to read and write documents until the node has synced with its cluster. Default: false. */
+  readonly requireSync?: boolean
 }
 
 /** A listening socket through which commands control the running process. */
@@ -67,6 +72,7 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
   const [, place = '', ...rest] = pathname.split('/')
   const acknowledge = searchParams.get('ack') === 'replicated' ? 'replicated' : 'stored'
   const after = searchParams.get('after') ?? undefined
+  if (options.requireSync && (place === 'docs' || place === 'tokens')) requireSynced(node)
   switch (`${method} /${place}${rest.length > 0 ? '/' : ''}`) {
     case 'GET /status':
       return json({ ...node.status(), documents: node.documents().length, placement: placements.get(node)?.status() })
@@ -83,6 +89,14 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
       return json(await changePlacement(node, changeIn(await bodyOf(request))))
     case 'POST /plan':
       return json(planPlacement(node, changeIn(await bodyOf(request))))
+    case 'GET /roster':
+      return json(rosterOf(node).status())
+    case 'DELETE /roster/':
+      await rosterOf(node).forget(nameIn(rest))
+      return json({})
+    case 'POST /accept-loss':
+      await rosterOf(node).acceptLoss()
+      return json({})
     case 'GET /owners/':
       return json(placementOf(node).owners(nameIn(rest)) ?? membersOf(node))
     case 'GET /docs':
@@ -101,6 +115,11 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
     default:
       return json({ code: 'NODE_REQUEST_INVALID', message: 'unknown control socket endpoint' }, 404)
   }
+}
+
+function requireSynced(node: JoineryNode): void {
+  if (isBehind(rosterOf(node).state))
+    throw new NodeError('NODE_NOT_SYNCED', 'the node has not synced with its cluster yet')
 }
 
 function membersOf(node: JoineryNode): string[] {

@@ -4,6 +4,7 @@ import type { Repair } from './anti-entropy/repair.ts'
 import type { Context } from './context.ts'
 import type { Documents } from './documents/documents.ts'
 import type { LocalWrites } from './documents/local-writes.ts'
+import type { DurableRoster } from './durable-roster/durable-roster.ts'
 import type { Receiver } from './gossip/receiver.ts'
 import type { Membership } from './membership/membership.ts'
 import type { PeerChoice } from './membership/peer-choice.ts'
@@ -19,6 +20,7 @@ export interface EngineParts {
   readonly documents: Documents
   readonly writes: LocalWrites
   readonly membership: Membership
+  readonly roster: DurableRoster | undefined
   readonly choice: PeerChoice
   readonly receiver: Receiver
   readonly repair: Repair
@@ -30,3 +32,8 @@ export interface EngineParts {
 }
 
 export const engineParts: WeakMap<object, EngineParts> = new WeakMap()
+
+/** Returns an engine's roster, for queries only. Undefined unless `NodeOptions.durableRoster` is set. */
+export function durableRosterOf(engine: object): DurableRoster | undefined {
+  return engineParts.get(engine)?.roster
+}

@@ -88,7 +88,7 @@ export interface ReplicationLimits {
   readonly presenceMs: number
   /** Presence expires if it is not renewed within this time. Several times the heartbeat interval. */
   readonly presenceMsMax: number
-  /** Maximum number of known members. */
+  /** Maximum number of known members, and of entries in the roster. */
   readonly membersMax: number
 }
 
@@ -141,6 +141,8 @@ export const replicationLimits: ReplicationLimits = {
 export const nodeIdBytesMax = 128
 /** Maximum length of a member's address list: two 128-byte addresses separated by a space. */
 export const memberAddressBytesMax = 257
+/** Maximum length of a store id in the roster. */
+export const storeIdBytesMax = 256
 /** Maximum length of a document id in messages between nodes. */
 export const documentIdBytesMax = 512
 /** Maximum size of one node's presence state, which every node keeps in memory. */

@@ -11,6 +11,8 @@ import type { Fork, ForkPolicy } from './documents/fork-policy.ts'
 import { LocalWrites } from './documents/local-writes.ts'
 import type { StagedPart } from './documents/parts.ts'
 import type { DocumentReplica } from './documents/replica.ts'
+import { DurableRoster } from './durable-roster/durable-roster.ts'
+import { ANNOUNCEMENT } from './durable-roster/exchange.ts'
 import { engineParts, type Timed } from './engine-parts.ts'
 import { ReplicationError } from './errors.ts'
 import { QuarantinePolicy, type QuarantinePolicyParts } from './forks/quarantine/quarantine-policy.ts'
@@ -31,6 +33,7 @@ import type { Input, NodeOptions, Output, StoredIncarnation } from './ports.ts'
 import { Presence } from './presence/presence.ts'
 
 export class NodeEngine {
+  readonly #roster: DurableRoster | undefined
   readonly #context: Context
   readonly #documents: Documents
   readonly #writes: LocalWrites
@@ -64,7 +67,12 @@ export class NodeEngine {
     peer: (peer) => this.#peer(peer),
     doorbell: ({ node }) => this.#membership.knows(node) && this.#rounds.notified(node),
     presence: ({ state }) => this.#presence.set(state),
-    leave: () => this.#membership.leave(),
+    leave: () => {
+      this.#membership.leave()
+      this.#roster?.leave()
+    },
+    forget: ({ node }) => this.#roster?.forget(node),
+    'accept-loss': () => this.#roster?.acceptLoss(),
   }
 
   readonly #messages: {
@@ -77,8 +85,14 @@ export class NodeEngine {
     'short-changes': (from, message) => this.#early.add(from, message),
     'want-whole': (from, { pushes }) => this.#pusher.wanted(from, pushes),
     ack: (from, { pushes }) => this.#pusher.confirmed(from, pushes),
-    digest: (from, message) => this.#rounds.receive(from, message),
-    equal: (_, message) => this.#rounds.equal(message),
+    digest: (from, message) => {
+      this.#rounds.receive(from, message)
+      this.#roster?.compared(from, message.root, message.count)
+    },
+    equal: (from, message) => {
+      this.#rounds.equal(message)
+      this.#roster?.compared(from, message.root)
+    },
     more: (from, message) => this.#rounds.more(from, message),
     frontiers: (from, message) => this.#repair.receive(from, message),
     want: (from, message) => this.#repair.want(from, message),
@@ -91,13 +105,20 @@ export class NodeEngine {
     chain: (from, message) => this.#documents.policy.receive(from, message),
     ping: (from, message) => this.#membership.receive(from, message),
     links: (from, { costs }) => this.#membership.links?.reported(from, costs),
-    pong: (from, message) => this.#membership.receive(from, message),
+    pong: (from, message) =>
+      message.sequence === ANNOUNCEMENT
+        ? this.#roster?.announced(from, message.target)
+        : this.#membership.receive(from, message),
+    roster: (from, message) => this.#roster?.receive(from, message),
   }
 
   constructor(options: NodeOptions) {
     const context = new Context(options)
     this.#context = context
-    this.#membership = options.roster === undefined ? new Swim(context) : fixedMembership(options.roster)
+    this.#membership =
+      options.roster === undefined
+        ? new Swim(context, (news) => this.#roster?.memberChanged(news))
+        : fixedMembership(options.roster)
     const choice = new PeerChoice(context, () => this.#membership.roster, this.#membership.links)
     const budget = new RepairBudget(context)
     this.#documents = new Documents(context, {
@@ -123,7 +144,10 @@ export class NodeEngine {
         this.#pusher.add(news)
         this.#rounds.news()
       },
-      repaired: () => this.#rounds.interval.reset(),
+      repaired: (from) => {
+        this.#rounds.interval.reset()
+        this.#roster?.repaired(from)
+      },
       more: (from, replicas) => this.#repair.sendFrontiers(from, replicas),
       partner: (key) => choice.partnerFor(key),
       isForeign: (node) => choice.isForeign(node),
@@ -140,7 +164,18 @@ export class NodeEngine {
       this.#membership,
       this.#presence,
     ]
+    this.#roster = this.#keepRoster()
     this.#register(choice)
+  }
+
+  #keepRoster(): DurableRoster | undefined {
+    const { durableRoster: options } = this.#context.options
+    if (options === undefined) return undefined
+    const compare = (peer: NodeId): void => this.#rounds.begin(peer)
+    const parts = { index: this.#documents.index, membership: this.#membership, compare }
+    const roster = new DurableRoster(this.#context, options, parts)
+    this.#timed.push(roster)
+    return roster
   }
 
   #register(choice: PeerChoice): void {
@@ -150,6 +185,7 @@ export class NodeEngine {
       documents: this.#documents,
       writes: this.#writes,
       membership: this.#membership,
+      roster: this.#roster,
       receiver: this.#receiver,
       repair: this.#repair,
       figures: this.#rounds.figures,
@@ -248,6 +284,7 @@ export class NodeEngine {
     this.#rounds.interval.start()
     this.#scrub.start()
     this.#membership.start()
+    this.#roster?.start(stored.length > 0)
   }
 
   #damaged(key: IncarnationKey): void {
@@ -256,6 +293,7 @@ export class NodeEngine {
   }
 
   #peer(peer: Extract<Input, { type: 'peer' }>): void {
+    this.#roster?.connected(peer)
     this.#membership.meet(peer)
     this.#rounds.reached(peer.node)
   }

@@ -13,7 +13,7 @@
 import type { ActorId, ChangeHeader, SchemaDoc } from '@joinery/core'
 import type { Compression } from '../session/wire/compression.ts'
 import type { ReplicationLimits } from './limits.ts'
-import type { Cause, IncarnationKey, MemberState, NodeId } from './messages/messages.ts'
+import type { Cause, IncarnationKey, MemberState, NodeId, RosterEntry } from './messages/messages.ts'
 import type { Roster } from './roster.ts'
 import type { Signing } from './signing.ts'
 
@@ -82,6 +82,10 @@ export type Input =
   | { readonly type: 'presence'; readonly state: Uint8Array }
   /** Announce that this node is leaving permanently, so that other nodes stop probing it. */
   | { readonly type: 'leave' }
+  /** Record in the roster that another node will not return. */
+  | { readonly type: 'forget'; readonly node: NodeId }
+  /** Stop reporting the shards that were lost with this node's former store. */
+  | { readonly type: 'accept-loss' }
 
 /** An action that the replication engine asks its host to perform, or an outcome that it reports. */
 export type Output =
@@ -134,6 +138,8 @@ export type Output =
   | { readonly type: 'presence'; readonly node: NodeId; readonly state: Uint8Array | undefined }
   /** The state or address of a member changed. */
   | { readonly type: 'member'; readonly node: NodeId; readonly state: MemberState; readonly address: string }
+  /** An entry of the roster has changed. Store it, and pass it back in `RosterOptions.entries`. */
+  | { readonly type: 'roster'; readonly entry: RosterEntry; readonly before: RosterEntry | undefined }
 
 /**
  * Selects the actor that this node uses to write to a document.
@@ -143,6 +149,16 @@ export type Output =
  *   copied. It becomes the node's actor, at least for this document.
  */
 export type ActorChoice = 'own' | 'new'
+
+/** What a node needs to keep a durable roster. */
+export interface RosterOptions {
+  /** The stored entries. */
+  readonly entries: readonly RosterEntry[]
+  /** Identifies the node's store. */
+  readonly storeId: string
+  /** Tells whether the node was told to join addresses, and whether it has reached all of them. */
+  readonly joins: () => 'none' | 'pending' | 'reached'
+}
 
 export interface NodeOptions {
   readonly node: NodeId
@@ -167,5 +183,7 @@ export interface NodeOptions {
   readonly measureLinks?: boolean
   /** A fixed set of members, for simulations of many nodes. */
   readonly roster?: Roster
+  /** Makes the node remember its peers, and whether it has synced with them. */
+  readonly durableRoster?: RosterOptions
   readonly limits?: Partial<ReplicationLimits>
 }

@@ -102,6 +102,25 @@ const messages: readonly EngineMessage[] = [
   { kind: 'want-whole', pushes: [300] },
   { kind: 'ack', pushes: [TAKES_SHORT, 300] },
   { kind: 'links', costs: [{ region: 'eu', lowMs: 80, highMs: 300 }] },
+  { kind: 'pong', sequence: 0, target: '0000000200000001', news: [] },
+  {
+    kind: 'roster',
+    digest: { low: 1, high: 2 },
+    wantsReply: true,
+    entries: [
+      {
+        node: 'a',
+        region: 'eu',
+        address: 'tcp://a:1',
+        storeId: 's',
+        generation: 1,
+        revision: 300,
+        state: 'synced',
+        hasLeft: false,
+        lostShards: 7,
+      },
+    ],
+  },
 ]
 
 describe('golden messages', () => {

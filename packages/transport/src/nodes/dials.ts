@@ -55,6 +55,10 @@ export class Dials {
     return dial.connection !== undefined
   }
 
+  hasReached(address: string): boolean {
+    return this.#byAddress.get(address)?.node !== undefined
+  }
+
   /** Records that an outgoing connection was established. */
   reached(connection: NodeConnection, node: string): void {
     const dial = this.#dialOf(connection)

@@ -66,6 +66,8 @@ export interface NodeTransport {
    * function stops redialling; an open connection remains while it is in use. Throws `TRANSPORT_ADDRESS`.
    */
   join(address: string): () => void
+  /** Whether a node, possibly this one, has responded at a joined address. Default: whether a peer advertises it. */
+  hasReached?(address: string): boolean
   /** Records a node's address, to be dialled when there is a message for it. Invalid addresses are ignored. */
   locate(node: NodeId, address: string): void
   /**

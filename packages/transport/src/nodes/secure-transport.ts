@@ -107,6 +107,10 @@ class SecureTransport implements NodeTransport, ConnectionContext {
     return this.#state === 'open' ? this.#dials.keep(address) : () => {}
   }
 
+  hasReached(address: string): boolean {
+    return this.#dials.hasReached(address)
+  }
+
   locate(node: NodeId, address: string): void {
     if (node === this.#options.node || !this.schemes.some((scheme) => address.startsWith(scheme))) return
     this.#addresses.delete(node)

@@ -12,7 +12,8 @@ import { BATCH, kindOf, recordPages, writeBatch } from './requests.ts'
 import { DUPLICATES, differenceLine, labelOf, listOf, pluralOf } from './text.ts'
 
 export async function exportInventory(target: HostTarget, { stdout, stderr }: Environment): Promise<void> {
-  const api = hostApi(target)
+  // Whoever loads the export removes what it does not list.
+  const api = hostApi(target, { requireSync: true })
   for (const kind of ['node', 'resource', 'counter', 'vm'] as const) {
     for await (const page of recordPages(api, kind)) {
       for (const record of page) printLine(stdout, record)

@@ -24,7 +24,7 @@ export interface ReceiverParts {
   /** Forwards a change, snapshot or tombstone to other peers. */
   readonly push: (news: News) => void
   /** Called when a repair delivered new data, which other peers may also be missing. */
-  readonly repaired: () => void
+  readonly repaired: (from: NodeId) => void
   /** Requests a peer's remaining changes by sending it the frontiers of these replicas. */
   readonly more: (from: NodeId, replicas: readonly DocumentReplica[]) => void
   /** Picks another peer to ask for missing changes, in case the previous peer does not send them. */
@@ -172,7 +172,8 @@ export class Receiver {
       if (part.headers.some(({ actor }) => replicaOf(actor) === node)) continue
       if (part.via?.cause === 'live' || this.#wasMissed(replica, part)) this.#parts.push({ replica, part })
     }
-    if (news.some(({ via }) => via?.cause === 'repair')) this.#parts.repaired()
+    const repair = news.find(({ via }) => via?.cause === 'repair')?.via
+    if (repair !== undefined) this.#parts.repaired(repair.from)
   }
 
   /**

@@ -42,6 +42,7 @@ const SUSPICION_PROBES = 24
 export class Swim implements Membership {
   readonly links: Links
   readonly #context: Context
+  readonly #onChanged: ((news: MemberNews) => void) | undefined
   readonly #members = new Map<NodeId, Member>()
   readonly #timers = new Timers<() => void>()
   readonly #news = new NewsQueue<MemberNews>({ perMessage: 6, times: 4 })
@@ -56,7 +57,8 @@ export class Swim implements Membership {
   /** When membership last changed. The member list is gossiped more often for a while afterwards. */
   #changedMs = 0
 
-  constructor(context: Context) {
+  constructor(context: Context, onChanged?: (news: MemberNews) => void) {
+    this.#onChanged = onChanged
     this.#context = context
     this.links = new Links(context.limits.pushRetryMs)
     const { node, region, address = '' } = context.options
@@ -281,7 +283,10 @@ export class Swim implements Membership {
     const { node, state, region, address } = news
     const isSame = before?.news.state === state && before.news.region === region
     if (isSame && before.news.address === address) return
-    if (node !== this.#self.node) this.#context.emit({ type: 'member', node, state, address })
+    if (node !== this.#self.node) {
+      this.#context.emit({ type: 'member', node, state, address })
+      this.#onChanged?.(news)
+    }
     if (isSame) return
     this.#roster = undefined
     this.#changedMs = nowMs

@@ -10,10 +10,25 @@ import {
   renamedActorsMax,
   replicationLimits,
   reportedRegionsMax,
+  storeIdBytesMax,
   toldMax,
 } from '../limits.ts'
 import { readBoundaries, writeBoundaries } from './boundaries.ts'
-import { actor, bytes, type Codec, counter, flag, hash, key, list, nodeId, record, text, varint } from './codecs.ts'
+import {
+  actor,
+  bytes,
+  type Codec,
+  counter,
+  flag,
+  hash,
+  key,
+  list,
+  nodeId,
+  oneOf,
+  record,
+  text,
+  varint,
+} from './codecs.ts'
 import { actorBytesMax, readActor } from './fields.ts'
 import { readProof, writeProof } from './fork-proof.ts'
 import type {
@@ -25,6 +40,7 @@ import type {
   ItemRange,
   MemberNews,
   MemberState,
+  RosterEntry,
 } from './messages.ts'
 
 type Kind = EngineMessage['kind']
@@ -69,6 +85,19 @@ export const entry: Codec<FrontierEntry> = {
   },
   read: (reader) => ({ actor: readActor(reader), counter: counter.read(reader), check: readUint32(reader) }),
 }
+
+export const rosterEntry: Codec<RosterEntry> = record<RosterEntry>({
+  node: nodeId,
+  region: nodeId,
+  address: text(memberAddressBytesMax),
+  storeId: text(storeIdBytesMax),
+  generation: varint(),
+  revision: varint(),
+  state: oneOf('unknown', 'joining', 'new', 'synced'),
+  hasLeft: flag,
+  lostShards: varint(),
+})
+const ROSTER_ENTRY_BYTES = 9
 
 /** Minimum encoded size: an actor with a one-byte name, a counter and a check. */
 export const ENTRY_BYTES = 24
@@ -260,6 +289,11 @@ export const bodies: { readonly [K in Kind]: Codec<Body<K>> } = {
   pong: probe,
   links: record({
     costs: list(record({ region: nodeId, lowMs: varint(), highMs: varint() }), COST_BYTES, reportedRegionsMax),
+  }),
+  roster: record({
+    digest: hash,
+    wantsReply: flag,
+    entries: list(rosterEntry, ROSTER_ENTRY_BYTES, membersPerMessageMax),
   }),
   presence: record({
     news: list(

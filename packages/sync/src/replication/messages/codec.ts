@@ -57,10 +57,15 @@ export class MessageCodec {
   /** Decodes a message without copying payloads. Refuses engine-only message kinds. Throws `REPLICATION_*`. */
   decode(bytes: Uint8Array): Message {
     const message = decodeMessage(bytes, this.#compression)
-    if (message.kind === 'short-changes' || message.kind === 'want-whole' || message.kind === 'links')
+    if (!isPublic(message))
       throw new ReplicationError('REPLICATION_MALFORMED', `unexpected message of kind ${message.kind}`)
     return message
   }
+}
+
+export function isPublic(message: EngineMessage): message is Message {
+  const { kind } = message
+  return kind !== 'short-changes' && kind !== 'want-whole' && kind !== 'links' && kind !== 'roster'
 }
 
 /** Like `MessageCodec.decode`, but also accepts engine-only message kinds. */

@@ -104,3 +104,10 @@ export function record<T extends object>(properties: { readonly [K in keyof T]: 
     },
   }
 }
+
+export function oneOf<const T>(...values: readonly T[]): Codec<T> {
+  return {
+    write: (writer, value) => writer.varint(values.indexOf(value)),
+    read: (reader) => values[reader.varint(values.length - 1)] as T,
+  }
+}

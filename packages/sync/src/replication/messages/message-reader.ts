@@ -1,7 +1,7 @@
 /** Decodes messages between nodes for external tools, such as checkers and traffic captures. */
 import type { Compression } from '../../session/wire/compression.ts'
 import { hashKey } from '../hash64.ts'
-import { decodeMessage } from './codec.ts'
+import { decodeMessage, isPublic } from './codec.ts'
 import type { Message } from './messages.ts'
 import { ShortChanges } from './short-changes.ts'
 
@@ -21,8 +21,6 @@ export class MessageReader {
    */
   read(bytes: Uint8Array): Message | undefined {
     const message = this.#short.received(decodeMessage(bytes, this.#compression))
-    return message.kind === 'want-whole' || message.kind === 'links' || message.kind === 'short-changes'
-      ? undefined
-      : message
+    return isPublic(message) ? message : undefined
   }
 }

@@ -271,6 +271,38 @@ export interface LinksMessage {
   readonly costs: readonly RegionCost[]
 }
 
+/** What a node stores about a member of its cluster, running or not. */
+export interface RosterEntry {
+  /** The node's name, unique within its cluster. */
+  readonly node: NodeId
+  /** The region in which the node last ran. */
+  readonly region: string
+  /** The node's last known addresses, separated by spaces. */
+  readonly address: string
+  /** Empty until the node has described itself, which older versions never do. */
+  readonly storeId: string
+  /** The number of times that the node has returned with another store. */
+  readonly generation: number
+  /** Orders the entries of one generation. */
+  readonly revision: number
+  /** `joining` has yet to reach an address that it was told to join. `new` has not synced either. */
+  readonly state: 'unknown' | 'joining' | 'new' | 'synced'
+  /** Whether the node has left, or an operator has said that it will not return. */
+  readonly hasLeft: boolean
+  /** The number of shards of which the node's former store had the only complete copy. */
+  readonly lostShards: number
+}
+
+/** A page of the sender's roster. Sent only to nodes that have shown that they keep one. */
+export interface RosterMessage {
+  readonly kind: 'roster'
+  /** The digest of the whole roster. */
+  readonly digest: Hash64
+  /** Whether the receiver should send its own roster, if that still has another digest. */
+  readonly wantsReply: boolean
+  readonly entries: readonly RosterEntry[]
+}
+
 /** The presence state of a node. The highest sequence number wins. */
 export interface PresenceNews {
   readonly node: string
@@ -302,7 +334,7 @@ export type Message =
   | ChainMessage
 
 /** `Message` plus the engine-only kinds. A separate type, as existing external tools do not expect those kinds. */
-export type EngineMessage = Message | ShortChangesMessage | WantWholeMessage | LinksMessage
+export type EngineMessage = Message | ShortChangesMessage | WantWholeMessage | LinksMessage | RosterMessage
 
 /** The code of each message kind, stored in the second byte of a message. */
 export const kinds: Readonly<Record<EngineMessage['kind'], number>> = {
@@ -325,6 +357,7 @@ export const kinds: Readonly<Record<EngineMessage['kind'], number>> = {
   'short-changes': 17,
   'want-whole': 18,
   links: 22,
+  roster: 24,
 }
 
 /** The protocol version, stored in the first byte of a message. Version 1 has all messages in this file. */

@@ -1,0 +1,30 @@
+/** Says that the node lacks data, so that an empty page is not taken for an empty cluster. */
+import type { RosterStatus } from '@joinery/node'
+import type { ReactElement } from 'react'
+import { useAnswer } from '../use-answer.ts'
+
+const gaps: Readonly<Partial<Record<RosterStatus['state'], string>>> = {
+  'never-synced': 'This node has never synced with its cluster. It may lack any data.',
+  'copies-lost': 'This node has lost its store and has not synced since. It may lack any data.',
+}
+
+export function MissingData({
+  path,
+  version,
+}: {
+  readonly path: string
+  readonly version: number
+}): ReactElement | null {
+  const { value } = useAnswer<RosterStatus>(version > 0 ? path : undefined, version)
+  const losses = (value?.nodes ?? []).filter(({ lostShards }) => lostShards > 0)
+  const texts = [
+    ...[(value && gaps[value.state]) ?? []].flat(),
+    ...losses.map(({ node, lostShards }) => `Shards were lost with the former store of ${node} (${lostShards}).`),
+  ]
+  if (texts.length === 0) return null
+  return (
+    <p className="card refused" role="alert">
+      {texts.join(' ')}
+    </p>
+  )
+}

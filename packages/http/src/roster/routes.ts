@@ -1,0 +1,82 @@
+/** What the APIs of nodes, clusters and catalogs say about their roster, and about data that has not arrived. */
+import { isBehind, type SyncState } from '@joinery/sync/replication'
+import * as z from 'zod'
+import type { Endpoints } from '../endpoint.ts'
+import { HttpError } from '../errors.ts'
+import { addJsonEndpoint } from '../json-endpoint.ts'
+import { SyncError } from './errors.ts'
+
+/** Set on every response of a node that lacks its cluster's data, to `never-synced` or `copies-lost`. */
+export const SYNC_HEADER = 'X-Sync-State'
+
+/** The roster of the node behind an API. */
+export interface ServedRoster {
+  /** The path of its routes. */
+  readonly path: string
+  /** Returns undefined while the node is not running. */
+  readonly get: () => Roster | undefined
+}
+
+interface Roster {
+  readonly state: SyncState
+  status(): object
+  forget(node: string): Promise<void>
+}
+
+const NODE_BYTES_MAX = 128
+
+const rosterSchema = z.object({
+  state: z.enum(['synced', 'standalone', 'never-synced', 'copies-lost']),
+  nodes: z.array(z.looseObject({ node: z.string(), region: z.string(), address: z.string(), isUp: z.boolean() })),
+})
+
+/** Returns the state of a node that lacks its cluster's data, and otherwise undefined. */
+export function gapOf(roster: ServedRoster | undefined): SyncState | undefined {
+  const state = roster?.get()?.state
+  return state !== undefined && isBehind(state) ? state : undefined
+}
+
+export function syncRefusal(roster: ServedRoster | undefined): Error | undefined {
+  const state = gapOf(roster)
+  return state && new SyncError('NOT_SYNCED', `the state of the node is ${state}`)
+}
+
+/** Call this before adding the routes whose responses get the header. */
+export function addRoster<Code extends string>(to: Endpoints<Code>, served: ServedRoster): void {
+  to.app.use(async (c, next) => {
+    const state = gapOf(served)
+    if (state !== undefined) c.header(SYNC_HEADER, state)
+    await next()
+  })
+  const running = (): Roster => {
+    const roster = served.get()
+    if (roster === undefined) throw new HttpError('SHUTTING_DOWN', 'the node is not running')
+    return roster
+  }
+  addJsonEndpoint(to, `GET ${served.path}`, {
+    operationId: 'getRoster',
+    summary: 'List the nodes of the cluster, running or not',
+    description: `While \`state\` is \`never-synced\` or \`copies-lost\`, all responses have it in ${SYNC_HEADER}.`,
+    returns: rosterSchema,
+    handle: () => running().status(),
+  })
+  const member = { name: 'the name of the node', bytesMax: NODE_BYTES_MAX, about: 'Name of a node, percent-encoded.' }
+  addJsonEndpoint({ ...to, parameters: { member } }, `DELETE ${served.path}/{member}`, {
+    operationId: 'forgetNode',
+    summary: 'Forget a node that will not return',
+    description: 'No node dials it any more. It is added again if it connects.',
+    returns: rosterSchema,
+    async handle({ params }) {
+      await running()
+        .forget(params.member)
+        .catch((cause: Error & { readonly code?: string }) => {
+          throw cause.code === 'NODE_REQUEST_INVALID'
+            ? new HttpError('ID_INVALID', cause.message, { cause, words: UNSUITABLE })
+            : cause
+        })
+      return running().status()
+    },
+  })
+}
+
+const UNSUITABLE = { title: 'The node cannot be forgotten', advice: 'Name a node of the roster that is not running.' }

@@ -1,0 +1,19 @@
+import type { Output } from '@joinery/sync/replication'
+
+/** Returns the log level, fields and message for a change of the roster, if an operator should know of it. */
+export function rosterLineOf({
+  entry,
+  before,
+}: Extract<Output, { type: 'roster' }>): ['info' | 'warn' | 'error', object, string] | undefined {
+  const { node, storeId, lostShards } = entry
+  if (before === undefined) return undefined
+  if (lostShards > before.lostShards) {
+    return ['error', { node, lostShards }, 'shards are lost: their only complete copy was in a store that was replaced']
+  }
+  if (entry.generation > before.generation) {
+    return ['warn', { node, storeId }, 'a node has returned with another store: its copies are lost']
+  }
+  return entry.state === 'synced' && (before.state === 'joining' || before.state === 'new')
+    ? ['info', { node }, 'a node has synced with the cluster']
+    : undefined
+}

@@ -1,0 +1,86 @@
+/** Stores a node's roster, passes its addresses to the transports, and implements `NodeRoster`. */
+import {
+  type DurableRoster,
+  durableRosterOf,
+  type NodeEngine,
+  type RosterEntry,
+  type SyncState,
+} from '@joinery/sync/replication'
+import { NodeError } from '../errors.ts'
+import type { NodeParts } from '../node-parts.ts'
+import { Saver } from '../saver.ts'
+import type { JoineryNode } from '../types.ts'
+import type { StoredRoster } from './stored-roster.ts'
+import type { NodeRoster, RosterStatus } from './types.ts'
+
+export const rosters: WeakMap<JoineryNode, NodeRoster> = new WeakMap()
+
+/** Returns the roster of a node from `startNode`. */
+export function rosterOf(node: JoineryNode): NodeRoster {
+  const roster = rosters.get(node)
+  if (roster === undefined) throw new TypeError('expected a node from startNode()')
+  return roster
+}
+
+export class RosterHost implements NodeRoster {
+  readonly saver: Saver
+  readonly #node: NodeParts
+  readonly #engine: NodeEngine
+  readonly #roster: DurableRoster
+
+  constructor(node: NodeParts, engine: NodeEngine, stored: StoredRoster) {
+    this.#node = node
+    this.#engine = engine
+    this.#roster = durableRosterOf(engine) as DurableRoster
+    this.saver = new Saver(node.options, () => stored.save(this.#roster.entries))
+    for (const entry of stored.loaded) this.#locate(entry)
+  }
+
+  changed(entry: RosterEntry): void {
+    this.#locate(entry)
+    void this.saver.save()
+  }
+
+  #locate({ node, address }: RosterEntry): void {
+    if (address !== '') this.#node.transports.locate(node, address)
+  }
+
+  get state(): SyncState {
+    return this.#roster.state
+  }
+
+  status(): RosterStatus {
+    const up = new Set(
+      this.#engine.members().flatMap(({ node, state }) => (state === 'alive' || state === 'suspect' ? node : [])),
+    )
+    const nodes = this.#roster.entries
+      .filter(({ hasLeft }) => !hasLeft)
+      .map(({ node, region, address, storeId, state, generation, lostShards }) => ({
+        node,
+        region,
+        address,
+        ...(state !== 'unknown' && { storeId, hasSynced: state === 'synced' }),
+        storesReplaced: generation,
+        lostShards,
+        isUp: up.has(node),
+      }))
+    return { state: this.state, nodes: nodes.sort((a, b) => (a.node < b.node ? -1 : 1)) }
+  }
+
+  async forget(node: string): Promise<void> {
+    const { options, transports } = this.#node
+    if (!this.#roster.entries.some((entry) => entry.node === node)) {
+      throw new NodeError('NODE_REQUEST_INVALID', `the roster has no node ${JSON.stringify(node)}`)
+    }
+    if (node === options.node || transports.peers().some((peer) => peer.node === node)) {
+      throw new NodeError('NODE_REQUEST_INVALID', `${JSON.stringify(node)} is running: stop it first`)
+    }
+    this.#node.take({ type: 'forget', node })
+    await this.saver.save()
+  }
+
+  async acceptLoss(): Promise<void> {
+    this.#node.take({ type: 'accept-loss' })
+    await this.saver.save()
+  }
+}
