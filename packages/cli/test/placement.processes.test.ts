@@ -99,3 +99,25 @@ test('a released node takes part until there are rules', async () => {
   await Promise.all([again.says(/TRANSPORT_VERSION/), paris.says(/TRANSPORT_VERSION.*placement rules/)])
   expect((await paris.status()).peers).toEqual([])
 }, 600_000)
+
+test('shards move to and from a node with version 1 of placement', async () => {
+  const program = join(await releasedCheckout('e16ee86a'), 'packages/cli/bin/joinery.js')
+  const start = await nodeStarter()
+  const old = await start('old', 'eu', { program })
+  for (const name of names) await old.set(name, writing(name))
+  const paris = await start('paris', 'eu')
+  await paris.says(/a node has synced/)
+  for (const [owner, name] of [
+    [old, 'old'],
+    [paris, 'paris'],
+    [old, 'old'],
+  ] as const) {
+    await paris.run('place', 'eu/*', '--nodes', name)
+    await expect.poll((owner === old ? paris : old).documents).toEqual([])
+    await expect.poll(async () => (await owner.status()).placement?.receiving).toBe(0)
+    expect(await owner.documents()).toEqual(names)
+  }
+  expect(await old.metrics()).not.toContain('joinery_node_peer_refusals_total{')
+  expect((await old.run('unplace', 'eu/*', '--dry-run')).code).toBe(1)
+  expect((await old.run('unplace', 'eu/*')).stderr).toContain('too old to show')
+}, 600_000)

@@ -1,6 +1,12 @@
 /** Runs an engine: passes it one input at a time, and performs its outputs in order. */
 import type { Scheduler } from '@joinery/sync'
-import { isPlacementKey, type PlacedEngine, type PlacedInput, type PlacedOutput } from '@joinery/sync/placement'
+import {
+  isPlacementKey,
+  isPlacementOutput,
+  type PlacedEngine,
+  type PlacedInput,
+  type PlacedOutput,
+} from '@joinery/sync/placement'
 import type { IncarnationKey, IncarnationWrite, Output } from '@joinery/sync/replication'
 import { type IncarnationStore, isUnreadable } from './incarnation-store.ts'
 import type { NodeActor } from './node-actor.ts'
@@ -66,9 +72,8 @@ export class EngineLoop {
   }
 
   #dispatch(output: PlacedOutput): void {
-    if (output.type === 'drop' || output.type === 'listed' || output.type === 'placement') {
-      this.#options.onPlacement(output)
-    } else if (output.type !== 'changed' || !isPlacementKey(output.life)) this.#perform(output)
+    if (isPlacementOutput(output)) this.#options.onPlacement(output)
+    else if (output.type !== 'changed' || !isPlacementKey(output.life)) this.#perform(output)
   }
 
   #perform(output: Output): void {

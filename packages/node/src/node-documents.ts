@@ -9,11 +9,11 @@ import { type DocumentListener, WatchedDocuments } from './watched-documents.ts'
 
 export class NodeDocuments {
   readonly incarnations: CurrentIncarnations = new CurrentIncarnations()
+  readonly watched: WatchedDocuments = new WatchedDocuments()
   /** Returns the actor to write to a document with. Placement replaces the node's own in shards that it has dropped. */
   actorFor: (document: string, own: Actor) => Actor = (_, own) => own
   readonly #engine: () => NodeEngine | undefined
   readonly #listeners = new Set<(news: DocumentNews) => void>()
-  readonly #watched = new WatchedDocuments()
 
   constructor(engine: () => NodeEngine | undefined) {
     this.#engine = engine
@@ -52,7 +52,7 @@ export class NodeDocuments {
     const doc = parts.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(parts, { actor })
     // Listeners only see the current incarnation, not deleted ones or later ones that arrive out of order.
     const isCurrent = this.incarnations.toWrite(document).incarnation === incarnation
-    if (isCurrent) this.#watched.opened(document, doc, parts.length === 0 && choice === 'own')
+    if (isCurrent) this.watched.opened(document, doc, parts.length === 0 && choice === 'own')
     return doc
   }
 
@@ -64,14 +64,14 @@ export class NodeDocuments {
     // A peer may already have created the next incarnation.
     const incarnation = this.incarnations.current(document)
     const next = incarnation && this.#engine()?.document(incarnation)
-    if (next === undefined) this.#watched.reset(document)
-    else this.#watched.opened(document, next, false)
+    if (next === undefined) this.watched.reset(document)
+    else this.watched.opened(document, next, false)
   }
 
   /** Called when a document has moved to other nodes. */
   forget(document: string): void {
     this.incarnations.forget(document)
-    this.#watched.reset(document)
+    this.watched.reset(document)
   }
 
   /** @param open returns a document if it is in memory. */
@@ -82,7 +82,7 @@ export class NodeDocuments {
   ): () => void {
     checkDocumentName(document)
     const incarnation = this.incarnations.current(document)
-    return this.#watched.watch(document, listener, incarnation && open(incarnation))
+    return this.watched.watch(document, listener, incarnation && open(incarnation))
   }
 
   subscribe(listener: (news: DocumentNews) => void): () => void {
@@ -96,7 +96,7 @@ export class NodeDocuments {
 
   clear(): void {
     this.#listeners.clear()
-    this.#watched.clear()
+    this.watched.clear()
   }
 }
 

@@ -139,7 +139,8 @@ export interface JoineryNode {
   changesSince(document: string, version: VersionVector): readonly Uint8Array[] | undefined
   /**
    * Calls a listener for each change of a document as it is applied (before it is durable), and when the document must
-   * be read again. The document need not exist yet. Returns an unsubscribe function.
+   * be read again. The document need not exist yet. While placement rules keep it on other nodes, all events are
+   * `reset`. Returns an unsubscribe function.
    */
   watch(document: string, listener: DocumentListener): () => void
   /**

@@ -31,12 +31,12 @@ export function Placement({ status }: Props): ReactElement {
 }
 
 function HandOver({ status: { handOver, isErasing, residue } }: Props): ReactElement | null {
-  const { done, remaining, to } = handOver
+  const { done, remaining, copied = 0, to } = handOver
   if (remaining === 0 && !isErasing && residue === undefined) return null
   return (
     <section className="card">
       <h2>Handover</h2>
-      <Meter label="Documents handed over" value={remaining === 0 ? 1 : done / (done + remaining)} />
+      <Meter label="Documents handed over" value={remaining === 0 ? 1 : (done + copied) / (done + remaining)} />
       {remaining > 0 && <p>Waiting for {to.join(', ')}.</p>}
       {remaining === 0 && isErasing && <p>Erasing the documents from the store.</p>}
       {residue !== undefined && <p>{sentence(residue)}</p>}

@@ -3,13 +3,13 @@ import type { NodePlacementStatus, PlacedNode, PlannedMove, RuleStatus } from '@
 
 export function placementLines(status: NodePlacementStatus): string[] {
   const { version, rules, nodes, handOver, receiving, isErasing, residue } = status
-  const { done, remaining, to } = handOver
+  const { done, remaining, copied = 0, to } = handOver
   return present(
     `  placement  version ${version}`,
     ...rules.map((rule) => `  rule       ${ruleText(rule)}`),
     ...nodes.map((node) => `  owner      ${nodeText(node)}`),
     remaining > 0 &&
-      `  handover   ${done} of ${counted(done + remaining, 'document')} done, waiting for ${to.join(', ') || 'a node that the rule allows'}`,
+      `  handover   ${done + copied} of ${counted(done + remaining, 'document')} done, waiting for ${to.join(', ') || 'a node that the rule allows'}`,
     remaining === 0 && isErasing && '  handover   erasing the documents from the store',
     receiving > 0 && `  receiving  ${counted(receiving, 'shard')}`,
     residue !== undefined && `  residue    ${residue}`,

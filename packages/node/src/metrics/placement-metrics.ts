@@ -26,6 +26,11 @@ const nodeGauges: readonly [name: string, help: string, read: (status: NodePlace
     ({ handOver }) => handOver.remaining,
   ],
   [
+    'joinery_node_handover_copied_documents',
+    'Remaining documents that their owners have. They are dropped once their whole shard is copied.',
+    ({ handOver }) => handOver.copied ?? 0,
+  ],
+  [
     'joinery_node_handover_done_documents',
     'Documents handed over since the placement changed or the node started.',
     ({ handOver }) => handOver.done,

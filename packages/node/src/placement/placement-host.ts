@@ -1,10 +1,11 @@
 /** Performs the I/O that placement adds to a node: dropping documents, erasing them, and reporting progress. */
 import { Doc } from '@joinery/core'
+import { boundValue, ownValuePrefix, setBoundValue } from '@joinery/sync'
 import { type DropRecord, isPlacementKey, PlacedEngine, type PlacedOutput } from '@joinery/sync/placement'
 import type { NodeOptions as EngineOptions, IncarnationKey, Output } from '@joinery/sync/replication'
 import { successorOf } from '../current-incarnations.ts'
 import type { NodeParts } from '../node-parts.ts'
-import { Checkpoint } from './checkpoint.ts'
+import { Saver } from '../saver.ts'
 import { Controls } from './controls.ts'
 import { loadDropRecords, saveDropRecords } from './drop-records.ts'
 import { Dropper } from './dropper.ts'
@@ -18,6 +19,9 @@ const CHECK_MS = 1_000
 /** The same while nothing is leaving this node. A check takes time in proportion to the number of shards. */
 const IDLE_CHECK_MS = 5_000
 
+/** The record of the slices of which the node has a whole copy. A copied or restored store has none. */
+const CHECKPOINT = `${ownValuePrefix}node/complete-shards`
+
 type Drop = Extract<PlacedOutput, { type: 'drop' }>
 
 interface StoredState {
@@ -25,7 +29,7 @@ interface StoredState {
   readonly hasPlacement: boolean
   readonly unerased: Marker
   readonly leaving: Marker
-  readonly checkpoint: Checkpoint
+  readonly checkpoint: string | undefined
 }
 
 /** Reads what the last run left behind, and prepares the transports, which must not be open yet. */
@@ -39,7 +43,7 @@ export async function preparePlacement(
   return {
     hasPlacement,
     drops: await loadDropRecords(store),
-    checkpoint: await Checkpoint.open(store),
+    checkpoint: await boundValue(store, CHECKPOINT),
     unerased: await Marker.open(store, 'unerased'),
     leaving: await Marker.open(store, 'leaving'),
   }
@@ -55,8 +59,8 @@ export class PlacementHost {
   readonly #routed: RoutedDocuments
   readonly #dropper: Dropper
   readonly #reporter: Reporter
-  readonly #checkpoint: Checkpoint
-  #saving: Promise<void> | undefined
+  readonly #saver: Saver
+  #checkpoint = ''
   #toDrop: Drop | undefined
   #work: Promise<void> | undefined
   #isStopped = false
@@ -69,10 +73,13 @@ export class PlacementHost {
       else resolve()
     })
     this.#node = node
-    this.#checkpoint = stored.checkpoint
+    this.#saver = new Saver(node.options, async () => {
+      await setBoundValue(node.options.store, CHECKPOINT, this.#checkpoint)
+      node.take({ type: 'recorded' })
+    })
     this.placed = new PlacedEngine({
       ...engine,
-      checkpoint: stored.checkpoint.value,
+      checkpoint: stored.checkpoint,
       drops: stored.drops,
       firstIncarnation: '1',
       successor: successorOf,
@@ -82,6 +89,7 @@ export class PlacementHost {
     })
     this.#routed = new RoutedDocuments(node, this.placed)
     node.documents.actorFor = (document, own) => this.placed.actorFor(document, own)
+    node.documents.watched.onWatched = (document, isWatched) => node.take({ type: 'watch', document, isWatched })
     this.#dropper = new Dropper(node.options.store, node.store, stored.unerased)
     this.#reporter = new Reporter((event) => node.options.observer?.placement?.(event))
     this.controls = new Controls(node, this.placed, this.#dropper)
@@ -95,7 +103,11 @@ export class PlacementHost {
 
   perform(output: Exclude<PlacedOutput, Output>): void {
     if (output.type === 'listed') this.controls.listed(output)
-    else if (output.type === 'drop') {
+    else if (output.type === 'outdated') this.#node.documents.watched.reset(output.document)
+    else if (output.type === 'checkpoint') {
+      this.#checkpoint = output.value
+      void this.#saver.save()
+    } else if (output.type === 'drop') {
       for (const { document } of output.lives) this.#node.documents.forget(document)
       this.#toDrop = output
       this.#beginWork()
@@ -111,19 +123,7 @@ export class PlacementHost {
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#cancelCheck()
-    await Promise.all([this.#work, this.#saving])
-    await this.#saveCheckpoint()
-  }
-
-  /** Reports a failure; the next check retries. */
-  async #saveCheckpoint(): Promise<void> {
-    const value = this.placed.status() && this.placed.checkpoint()
-    if (value === undefined || value === this.#checkpoint.value || this.#saving !== undefined) return
-    this.#saving = this.#checkpoint
-      .save(value)
-      .catch((error: unknown) => this.#node.options.observer?.storeFailed?.(error))
-    await this.#saving
-    this.#saving = undefined
+    await Promise.all([this.#work, this.#saver.stop()])
   }
 
   #check(): void {
@@ -134,7 +134,6 @@ export class PlacementHost {
     const isIdle = status.handOver.remaining === 0 && !this.#dropper.isErasing
     this.#cancelCheck = scheduler.after(isIdle ? IDLE_CHECK_MS : CHECK_MS, () => this.#check())
     this.#reporter.report(status, scheduler.nowMs())
-    void this.#saveCheckpoint()
     void this.retirement.undoIfStaying()
     if (this.#toDrop !== undefined || (this.#dropper.isErasing && status.handOver.remaining === 0)) this.#beginWork()
   }

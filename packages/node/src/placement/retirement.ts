@@ -83,14 +83,16 @@ export class Retirement {
   /** Waits for as long as the handover makes progress, because its duration depends on the amount of data. */
   async #drain(signal: AbortSignal): Promise<void> {
     const { scheduler } = this.#node.options
-    let lastDone = -1
+    let lastProgress = -1
     let deadlineMs = 0
     while (!this.isComplete) {
       signal.throwIfAborted()
-      const { remaining = 0, done = 0, to = [] } = this.#placement.status()?.handOver ?? {}
-      const isProgressing = done !== lastDone || this.#dropper.isFirstErasureRunning
+      const { remaining = 0, done = 0, copied = 0, to = [] } = this.#placement.status()?.handOver ?? {}
+      // A document is first copied, and then dropped.
+      const progress = copied + 2 * done
+      const isProgressing = progress !== lastProgress || this.#dropper.isFirstErasureRunning
       if (isProgressing) deadlineMs = scheduler.nowMs() + this.#node.limits.handOverMsMax
-      lastDone = done
+      lastProgress = progress
       if (scheduler.nowMs() > deadlineMs) throw stalled(remaining, to)
       await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve))
     }

@@ -1,5 +1,5 @@
 /** The public interface of placement. */
-import type { Listing, PlacementRule, PlacementStatus } from '@joinery/sync/placement'
+import type { HandOverStatus, Listing, PlacementRule, PlacementStatus } from '@joinery/sync/placement'
 
 /** The placement as one node sees it, and the state of the data that the node has handed over. */
 export interface NodePlacementStatus extends PlacementStatus {
@@ -35,7 +35,7 @@ export type PlacementEvent =
   /** The rules or the declared nodes have changed, or were loaded. */
   | { readonly type: 'changed'; readonly version: string; readonly rules: number; readonly shards: number }
   /** Reported periodically while the node stores documents that it does not own. */
-  | { readonly type: 'handing-over'; readonly remaining: number; readonly done: number; readonly to: readonly string[] }
+  | ({ readonly type: 'handing-over' } & HandOverStatus)
   /** The node has handed over its documents and erased them, except for `residue`. */
   | { readonly type: 'handed-over'; readonly residue?: string }
   /** The number of shards with too few running owners, or with none, has changed. */

@@ -68,6 +68,21 @@ it('keeps the credits of the documents that stay, also after a restart', async (
   expect(replacement).not.toBe(again.status().actor)
 })
 
+it('moves credits and watches with their document', async () => {
+  const { paris, tokyo, all } = await threeNodes()
+  const stock = (doc: Doc) => doc.field('stock', boundedCounter())
+  await tokyo.edit('eu/a', (doc) => stock(doc).increment(5))
+  const listener = vi.fn()
+  tokyo.watch('eu/a', listener)
+  await placementOf(tokyo).place({ pattern: 'eu/*', nodes: ['paris'] })
+  await settled(all)
+  listener.mockClear()
+  await paris.edit('eu/a', (doc) => stock(doc).decrement(5))
+  await until(() => listener.mock.calls.length > 0)
+  expect(listener).toHaveBeenLastCalledWith({ type: 'reset' })
+  expect(await read(tokyo, 'eu/a')).toEqual({ stock: 0 })
+})
+
 it('retries a failed drop, and erases after a restart if it could not before', async () => {
   const failure = new StoreError('STORE_IO', 'the disk failed')
   const scrub = vi.fn().mockRejectedValue(failure)

@@ -14,9 +14,9 @@ test.each(handOverBugs)(
   'the simulator finds the bug $name',
   async (bug) => {
     const broken = await simulatorWith(bug)
-    const history = histories.find((each) =>
-      broken(each).failures.some((failure) => failure.includes(`${bug.symptom}:`)),
-    )
+    const history = histories
+      .map((each) => ({ ...each, scenario: bug.scenario ?? each.scenario }))
+      .find((each) => broken(each).failures.some((failure) => failure.includes(`${bug.symptom}:`)))
     expect(history && simulate(history).failures).toEqual([])
   },
   300_000,

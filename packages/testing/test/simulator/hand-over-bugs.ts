@@ -4,6 +4,8 @@ import type { HistoricalBug } from './historical-bugs.ts'
 interface HandOverBug extends Omit<HistoricalBug, 'system' | 'history'> {
   /** The word with which a checker reports the bug. */
   readonly symptom: string
+  /** Default: `hand-over`. */
+  readonly scenario?: string
 }
 
 const placement = 'packages/sync/src/replication/placement'
@@ -41,5 +43,22 @@ export const handOverBugs: readonly HandOverBug[] = [
     find: 'this.#handOver.reset()',
     replace: "if (before.version !== '') this.#handOver.reset()",
     symptom: 'misplaced',
+  },
+  {
+    name: 'credits left behind',
+    what: 'A node drops a document in which it holds credits of a bounded counter.',
+    file: `${placement}/hand-over.ts`,
+    find: 'holdsCredits(replica.document)',
+    replace: 'false',
+    symptom: 'stranded',
+    scenario: 'moves',
+  },
+  {
+    name: 'watch left behind',
+    what: 'A watch does not follow its document to other nodes.',
+    file: `${placement}/placed-engine.ts`,
+    find: 'this.#watches.reset()',
+    replace: '',
+    symptom: 'unnoticed',
   },
 ]

@@ -9,7 +9,7 @@ import { ReplicationError } from '../errors.ts'
 import type { NodeId } from '../messages/messages.ts'
 import { applyTo, type Borrowed, type Copy, isClean } from './borrowed.ts'
 import { PlacementError } from './errors.ts'
-import { absenceError, type Found } from './finder.ts'
+import { absenceError, type Doubt } from './finder.ts'
 import { tryOwners } from './owner-calls.ts'
 import type { Access } from './ports.ts'
 import type { Site } from './site.ts'
@@ -20,8 +20,6 @@ export interface Job {
   readonly document: string
   readonly access: Access
 }
-
-type Doubt = Pick<Found, 'silent' | 'isStranded'>
 
 interface Made extends Content {
   readonly headers: readonly ChangeHeader[]

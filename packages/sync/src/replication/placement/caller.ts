@@ -19,7 +19,7 @@ interface Call {
   readonly procedure: number
   readonly argument: Uint8Array
   readonly result: Writer
-  readonly finish: (result?: Uint8Array) => void
+  readonly finish: (result?: Uint8Array, isDeclined?: boolean) => void
   /** The number of bytes of the argument that the callee has confirmed. */
   sent: number
   turn: number
@@ -44,10 +44,15 @@ export class Caller {
   }
 
   /**
-   * Calls `then` once: with the result, or with undefined if the callee declined or did not respond. Returns a function
-   * that gives up early.
+   * Calls `then` once: with the result, or with undefined if the callee declined or did not respond. A node of an older
+   * version declines procedures that it does not know. Returns a function that gives up early.
    */
-  call<A, R>(to: NodeId, procedure: Procedure<A, R>, argument: A, then: (result: R | undefined) => void): () => void {
+  call<A, R>(
+    to: NodeId,
+    procedure: Procedure<A, R>,
+    argument: A,
+    then: (result: R | undefined, isDeclined: boolean) => void,
+  ): () => void {
     const { nowMs, options } = this.#context
     // Start at random, so that a late response from before a restart matches no call.
     const id = (this.#lastId ?? 2 ** 14 * options.random(2 ** 28)) + 1
@@ -63,12 +68,12 @@ export class Caller {
       unanswered: 0,
       heardMs: nowMs,
       progressMs: nowMs,
-      finish: (bytes) => {
+      finish: (bytes, isDeclined = false) => {
         // Decode first. If that throws, the call stays open and times out.
         const result = bytes && decode(procedure.result, bytes)
         call.cancelRetry?.()
         this.#calls.delete(id)
-        then(result)
+        then(result, isDeclined)
       },
     }
     this.#calls.set(id, call)
@@ -87,7 +92,7 @@ export class Caller {
     if (call?.to !== from) return
     call.heardMs = this.#context.nowMs
     call.unanswered = 0
-    if (state === 'declined') call.finish()
+    if (state === 'declined') call.finish(undefined, true)
     else if (state === 'lost') {
       if (turn === call.turn) this.#send(call)
     } else if (state === 'pending') {

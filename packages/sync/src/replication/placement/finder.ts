@@ -3,13 +3,12 @@ import type { DocumentReplica } from '../documents/replica.ts'
 import { type IncarnationKey, type NodeId, repairMessage } from '../messages/messages.ts'
 import type { Respond } from './callee.ts'
 import { PlacementError } from './errors.ts'
-import { isStranded } from './former-owners.ts'
 import { silenceMsMax } from './limits.ts'
 import { type Current, currentOf, firstOf, incarnationsFrom, whenStored } from './replicas.ts'
 import type { Reports } from './reports.ts'
 import type { Site } from './site.ts'
 import { gather } from './tasks.ts'
-import { type Content, copy } from './wire.ts'
+import { type Content, copy, lacks } from './wire.ts'
 
 /** How often to check whether the store has finished dropping a document that has returned. */
 const DROP_POLL_MS = 50
@@ -17,9 +16,13 @@ const DROP_POLL_MS = 50
 export interface Found extends Current {
   /** The nodes that may have an absent document, but could not be asked. */
   readonly silent: readonly NodeId[]
-  /** Whether they may have its only copies. */
+  /** Whether they may have its only copies, because no reachable node has all of its slice. */
   readonly isStranded: boolean
 }
+
+export type Doubt = Pick<Found, 'silent' | 'isStranded'>
+
+const NO_DOUBT: Doubt = { silent: [], isStranded: false }
 
 /** Receives a document that is in memory or absent, or undefined if this node does not own it. */
 type OnFound = (found: Found | undefined) => void
@@ -43,6 +46,9 @@ export class Finder {
     this.#site = site
     this.#reports = reports
     site.callee.serve(copy, (from, document, respond) => this.#copy(from, document, respond))
+    site.callee.serve(lacks, (_, document, respond) =>
+      respond(!site.isBlind && site.coverage.hasSliceOf(document) && !currentOf(site, document).exists),
+    )
   }
 
   /** The number of documents that are being fetched. */
@@ -50,26 +56,25 @@ export class Finder {
     return this.#searches.size
   }
 
-  /** @param silent the result of a search under the current layout. */
-  find(document: string, then: OnFound, silent?: readonly NodeId[]): void {
+  /** @param doubt the result of a search under the current layout. */
+  find(document: string, then: OnFound, doubt?: Doubt): void {
     const site = this.#site
     const waiting = this.#searches.get(document)
     if (waiting !== undefined) waiting.push(then)
     else if (!site.owns(site.layout.shardOf(document))) then(undefined)
     else if (site.dropping.has(document)) site.delays.after(DROP_POLL_MS, () => this.find(document, then))
-    else this.#findOwned(document, then, silent)
+    else this.#findOwned(document, then, doubt)
   }
 
-  #findOwned(document: string, then: OnFound, silent: readonly NodeId[] | undefined): void {
+  #findOwned(document: string, then: OnFound, doubt: Doubt | undefined): void {
     const { index, residents } = this.#site.parts.documents
     const current = currentOf(this.#site, document)
     const replica = index.peek(current.key)
     if (replica !== undefined && !residents.isReady(replica))
       residents.whenLoaded(replica, () => this.find(document, then))
-    else if (!current.exists && silent === undefined && this.#site.layout.wasPlaced(document))
+    else if (!current.exists && doubt === undefined && this.#site.layout.wasPlaced(document))
       this.#search(document, then)
-    else if (current.exists || silent === undefined) then({ ...current, silent: [], isStranded: false })
-    else then({ ...current, silent, isStranded: isStranded(this.#site, document, silent) })
+    else then({ ...current, ...((!current.exists && doubt) || NO_DOUBT) })
   }
 
   #search(document: string, then: OnFound): void {
@@ -77,12 +82,33 @@ export class Finder {
     const sources = this.#reports.sourcesOf(layout.shardOf(document))
     const waiting = [then]
     this.#searches.set(document, waiting)
-    const finish = (answered: readonly boolean[]): void => {
+    const finish = (doubt: Doubt): void => {
       this.#searches.delete(document)
-      const silent = layout === this.#site.layout ? sources.filter((_, i) => !answered[i]) : undefined
-      for (const each of waiting) this.find(document, each, silent)
+      for (const each of waiting) this.find(document, each, layout === this.#site.layout ? doubt : undefined)
     }
-    this.#fetchAll(sources, document, (answered) => delays.after(0, () => finish(answered)))
+    this.#fetchAll(sources, document, (answered) => {
+      const silent = sources.filter((_, i) => !answered[i])
+      this.#weigh(document, silent, (doubt) => delays.after(0, () => finish(doubt)))
+    })
+  }
+
+  /** Silent nodes do not matter if this node, or one that responds, has all of the document's slice. */
+  #weigh(document: string, silent: readonly NodeId[], then: (doubt: Doubt) => void): void {
+    const site = this.#site
+    const isCertain = (): boolean => site.coverage.hasSliceOf(document) || currentOf(site, document).exists
+    if (silent.length === 0 || isCertain()) {
+      then(NO_DOUBT)
+      return
+    }
+    const others = site.others().filter((node) => site.isResponsive(node) && !silent.includes(node))
+    gather<NodeId, boolean | 'older'>(
+      others,
+      (node, done) =>
+        site.caller.call(node, lacks, document, (answer, isDeclined) => done(isDeclined ? 'older' : answer === true)),
+      // An older version cannot vouch, and must not keep documents from being created.
+      (answers) =>
+        then(answers.includes(true) || isCertain() ? NO_DOUBT : { silent, isStranded: !answers.includes('older') }),
+    )
   }
 
   /** Once one node has delivered the document, the others get little more time, or the slowest link would decide. */

@@ -88,7 +88,7 @@ export class Layout {
   }
 }
 
-class Patterns {
+export class Patterns {
   readonly #all: ReadonlySet<string>
   /** The lengths of the prefixes, longest first. */
   readonly #lengths: readonly number[]
@@ -123,15 +123,6 @@ export function bucketsOf(pattern: string): readonly number[] {
 
 function shardName(rule: PlacementRule, number: number): string {
   return `${rule.pattern}#${shardCount(rule) === 1 ? 'all' : number}`
-}
-
-/** Returns the owners of one document without computing a whole layout. Empty if no rule matches. */
-export function ownersUnder({ rules, nodes }: Placement, document: string): NodeId[] {
-  const found = new Patterns(rules.map(({ pattern }) => pattern)).find(document)
-  const rule = rules.find(({ pattern }) => pattern === found)
-  if (rule === undefined) return []
-  const ownersOf = ownerChoice(eligible(rule, nodes), copiesOf(rule))
-  return ownersOf(shardName(rule, hashName(document).low % shardCount(rule)))
 }
 
 export function matches(pattern: string, name: string): boolean {

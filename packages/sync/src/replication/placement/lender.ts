@@ -20,9 +20,11 @@ export function serveBorrowers(site: Site, finder: Finder): void {
 
   site.callee.serve(store, (from, { key, ended, parts }, respond) => {
     const shard = site.shardOf(key)
-    if (!site.owns(shard) || !site.admits(from, shard)) return respond()
+    const isAwaited = site.awaitedCredits.has(key.document, from)
+    if (!isAwaited && (!site.owns(shard) || !site.admits(from, shard))) return respond()
     const message = { ...repairMessage([{ ...key, ended, parts }], false), cause: 'live' } as const
     site.parts.receiver.receive(from, message, (isStored) => {
+      if (isStored && isAwaited) site.awaitedCredits.delete(key.document, from)
       if (isStored) respond('stored')
       else respond(!ended && isDeleted(site, key) ? 'deleted' : undefined)
     })

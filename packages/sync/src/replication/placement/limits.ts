@@ -20,5 +20,7 @@ export const borrowedDocumentsMax = 256
 export const borrowedBytesMax = 4_194_304
 /** Maximum number of other nodes' documents whose actor is remembered. Writing to another one adds an actor to it. */
 export const borrowedActorsMax = 50_000
-/** Number of earlier placements that are checked for unreachable owners before an absent document is created. */
-export const formerPlacementsMax = 64
+/** Maximum number of watches by other nodes that an owner notifies at once. Further ones lag by a few seconds. */
+export const remoteWatchesMax = 100_000
+/** How long a new owner waits for the credits that a former one has announced, before it hands the document on. */
+export const creditsMsMax = 30_000

@@ -8,6 +8,8 @@ import { match, type Offered, offer } from './wire.ts'
 
 export interface State extends Offered {
   readonly item: Hash64
+  /** Whether this node has credits of a bounded counter in it. */
+  readonly hasCredits: boolean
 }
 
 type OnConfirmed = (confirmed: readonly State[]) => void

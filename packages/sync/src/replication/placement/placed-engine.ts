@@ -9,6 +9,8 @@ import { NodeEngine } from '../node-engine.ts'
 import type { ActorChoice } from '../ports.ts'
 import { Borrowed } from './borrowed.ts'
 import { Borrower } from './borrower.ts'
+import { serveClosings } from './closing.ts'
+import { CREDITS_TICKET, serveHeirs } from './credits.ts'
 import { unreadablePlacement } from './errors.ts'
 import { Finder } from './finder.ts'
 import { HandOver } from './hand-over.ts'
@@ -24,7 +26,14 @@ import {
   readPlacement,
 } from './placement-document.ts'
 import { planOf, warningsOf } from './plan.ts'
-import type { PlacedInput, PlacedOptions, PlacedOutput, PlacementChange, PlacementPlan, PlacementStatus } from './ports.ts'
+import type {
+  PlacedInput,
+  PlacedOptions,
+  PlacedOutput,
+  PlacementChange,
+  PlacementPlan,
+  PlacementStatus,
+} from './ports.ts'
 import { whenStored } from './replicas.ts'
 import { Reports } from './reports.ts'
 import { Router } from './router.ts'
@@ -32,6 +41,8 @@ import { ShardDigests } from './shard-digests.ts'
 import { Site } from './site.ts'
 import { statusOf } from './status.ts'
 import { serveMatches, serveOffers } from './take-over.ts'
+import { Watchers } from './watchers.ts'
+import { Watches } from './watches.ts'
 import { decode, HANDED_OVER, REQUEST, RESPONSE, request, response, SHARD, shardMessage } from './wire.ts'
 
 /** The ticket of the write by which a node declares itself. Its outcome is not passed to the host. */
@@ -47,6 +58,8 @@ export class PlacedEngine {
   readonly #reports: Reports
   readonly #router: Router
   readonly #lister: Lister
+  readonly #watches: Watches
+  readonly #watchers: Watchers
 
   constructor(options: PlacedOptions) {
     this.engine = new NodeEngine({ ...options, open: (key, parts, choice) => this.#open(key, parts, choice) })
@@ -59,6 +72,10 @@ export class PlacedEngine {
     const finder = new Finder(site, this.#reports)
     this.#router = new Router(site, finder, new Borrower(site, this.#borrowed))
     this.#lister = new Lister(site, this.#reports)
+    this.#watches = new Watches(site)
+    this.#watchers = new Watchers(site)
+    serveClosings(site, () => this.#reports.review())
+    serveHeirs(site)
     serveMatches(site, this.#digests)
     serveOffers(site, this.#digests)
     serveBorrowers(site, finder)
@@ -101,11 +118,6 @@ export class PlacedEngine {
     return planOf(layout, new Layout(readPlacement(draft), ''))
   }
 
-  /** Returns a state for the host to store. Without it, a restarted node needs its peers to rule out a document. */
-  checkpoint(): string {
-    return this.#reports.checkpoint()
-  }
-
   /** Like `NodeEngine.handle`. */
   handle(input: PlacedInput, nowMs: number): readonly PlacedOutput[] {
     const outputs: PlacedOutput[] = []
@@ -121,12 +133,16 @@ export class PlacedEngine {
   /** Reacts to an output, and returns whether to hide it from the host. */
   #intercept(output: PlacedOutput, run: (task: () => void) => void): boolean {
     const { options, delays, parts } = this.#site
-    if (output.type === 'member' && output.state === 'alive') run(() => this.#reports.reached(output.node))
+    if (output.type === 'member')
+      run(() => (output.state === 'alive' ? this.#reports.reached(output.node) : this.#reports.review()))
+    if (output.type === 'write' && this.#watchers.has(output.write.document))
+      run(() => this.#watchers.writing(output.write))
     if (output.type === 'send' && output.to === options.node && isOwnKind(output.bytes)) {
       run(() => this.#receive(output.to, output.bytes))
       return true
     }
-    if (!('ticket' in output) || output.ticket !== OWN_TICKET) return false
+    if (!('ticket' in output)) return false
+    if (output.ticket !== OWN_TICKET) return output.ticket === CREDITS_TICKET
     if (output.type === 'refused') run(() => delays.after(parts.context.limits.writeAgainMs, () => this.#introduce()))
     return true
   }
@@ -144,13 +160,18 @@ export class PlacedEngine {
           this.#handOver.dropped()
           this.#reports.announceIfDone()
         })
+      case 'recorded':
+        return this.#run(nowMs, () => this.#site.coverage.recorded())
+      case 'watch':
+        return this.#run(nowMs, () => this.#watches.set(input.document, input.isWatched))
       case 'message':
         this.#site.caller.heard(input.from, input.bytes.length)
         if (this.#site.caller.silent.delete(input.from)) this.#reports.reached(input.from)
         if (isOwnKind(input.bytes)) return this.#run(nowMs, () => this.#receive(input.from, input.bytes))
         break
       case 'start':
-        this.#site.isBlind = input.lives.some(isPlacementKey)
+        this.#site.hasStoredPlacement = input.lives.some(isPlacementKey)
+        this.#site.isBlind = this.#site.hasStoredPlacement
         break
       case 'peer':
         this.#reports.reached(input.node)
@@ -226,11 +247,19 @@ export class PlacedEngine {
   #adopt(layout: Layout): void {
     const site = this.#site
     const before = site.layout
+    const { coverage, options, parts } = site
+    const isRestart = site.hasStoredPlacement && before.version === ''
+    // Until a rule is removed, a node that has synced has all documents without a rule.
+    const hasCommon = !isRestart && before.placement.removed.length === 0 && parts.roster?.state === 'synced'
+    if (hasCommon) coverage.add(coverage.slicing.of(before.common))
     site.layout = layout
     site.isBlind = false
+    if (isRestart) coverage.restore(options.checkpoint)
+    else coverage.follow()
     this.#digests.reset(before)
     this.#reports.reset(before)
     this.#handOver.reset()
+    this.#watches.reset()
     this.#reports.announceIfDone()
     site.outputs.push({ type: 'placement', warnings: warningsOf(before, layout) })
     this.#introduce()

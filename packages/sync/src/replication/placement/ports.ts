@@ -77,6 +77,10 @@ export type PlacedInput =
   | { readonly type: 'list'; readonly ticket: number }
   /** A `drop` is durable. */
   | { readonly type: 'dropped' }
+  /** A `checkpoint` is durable. */
+  | { readonly type: 'recorded' }
+  /** Begins or ends the `outdated` outputs for a document. */
+  | { readonly type: 'watch'; readonly document: string; readonly isWatched: boolean }
 
 export type PlacedOutput =
   | Output
@@ -87,6 +91,10 @@ export type PlacedOutput =
    * First store `records` durably: if a document returns, its old dots must not be used again.
    */
   | { readonly type: 'drop'; readonly lives: readonly IncarnationKey[]; readonly records: readonly DropRecord[] }
+  /** Store this for `PlacedOptions.checkpoint`, retry until that succeeds, and respond with `recorded`. */
+  | { readonly type: 'checkpoint'; readonly value: string }
+  /** A watched document that other nodes own may have changed. */
+  | { readonly type: 'outdated'; readonly document: string }
   | ({ readonly type: 'listed'; readonly ticket: number } & Listing)
   /** The rules or the declared nodes have changed, or were loaded at the start. `warnings` are those of the plan. */
   | { readonly type: 'placement'; readonly warnings: readonly string[] }
@@ -109,7 +117,7 @@ export interface PlacedOptions extends NodeOptions {
   /** The name of every document's first incarnation. */
   readonly firstIncarnation: string
   readonly successor: (key: IncarnationKey) => IncarnationKey | undefined
-  /** The last stored result of `PlacedEngine.checkpoint`. */
+  /** The value of the last `checkpoint` output that was stored, unless the store was restored or copied since. */
   readonly checkpoint?: string | undefined
   /** The stored records of all drops. `open` must pass its actor through `PlacedEngine.actorFor`. */
   readonly drops: readonly DropRecord[]
@@ -151,6 +159,8 @@ export interface HandOverStatus {
   readonly remaining: number
   /** The number of documents that it has dropped since the placement changed or the node started. */
   readonly done: number
+  /** The number of remaining documents that all owners have confirmed. They are dropped once their whole shard is. */
+  readonly copied?: number
   /** The owners of the remaining documents. */
   readonly to: readonly string[]
 }

@@ -1,24 +1,24 @@
 /**
  * Asks the other nodes what they have of this node's shards. That starts anti-entropy for the shards that differ, and
- * tells when a shard is complete: until then, a document that is absent here may merely not have arrived.
+ * tells when a shard is complete: until then, a document that is absent here may merely not have arrived. A node that
+ * shares no shard with this one is asked only until it has nothing left to hand over.
  */
 import { pushTo } from '@joinery/core/internal'
 import { addHash, type Hash64, readHash, sameHash, ZERO } from '../hash64.ts'
 import { hash } from '../messages/codecs.ts'
 import type { NodeId } from '../messages/messages.ts'
+import { Completion } from './completion.ts'
 import type { HandOver } from './hand-over.ts'
 import { isOwner, type Layout, type Shard } from './layout.ts'
 import { placementKey } from './placement-document.ts'
 import type { ShardDigests } from './shard-digests.ts'
 import type { Site } from './site.ts'
-import { encode, HANDED_OVER, type Report, type ReportRequest, report, type ShardReport } from './wire.ts'
+import { complete, encode, HANDED_OVER, type Report, type ReportRequest, report, type ShardReport } from './wire.ts'
 
 /** After a change of the placement, the first requests are spread over this time per node. */
 const SPREAD_MS = 20
 /** The time per node for which a bystander waits for the end of a hand-over, before it asks for the progress. */
 const PATIENCE_MS = 200
-/** Nodes that share no shard are asked this many times less often. */
-const STRANGER_FACTOR = 10
 /** The number of nodes with unfinished work that are asked again per shortest anti-entropy interval. */
 const BUSY_REQUESTS = 2
 
@@ -40,8 +40,7 @@ export class Reports {
   readonly #digests: ShardDigests
   readonly #handOver: HandOver
   readonly #reporters = new Map<NodeId, Reporter>()
-  /** The names of the shards that are known to be complete. */
-  #complete = new Set<string>()
+  readonly #completion: Completion
   /** The last reserved turn. Turns keep the rate of requests independent of the size of the cluster. */
   #turnMs = 0
   /** The version under which each node last announced the end of its hand-over. It may be ahead of this node's. */
@@ -52,13 +51,14 @@ export class Reports {
     this.#site = site
     this.#digests = digests
     this.#handOver = handOver
+    this.#completion = new Completion(site, (shard) => this.#awaited(shard))
     site.callee.serve(report, (from, request, respond) => respond(this.#report(from, request)))
   }
 
   reset(before: Layout): void {
     const { layout, options } = this.#site
     const owned = layout.shards.filter((shard) => this.#site.owns(shard))
-    this.#complete = this.#stillComplete(before, owned)
+    this.#completion.reset(before, owned)
     const shared = new Map<NodeId, Shard[]>()
     for (const shard of owned) for (const node of shard.owners) pushTo(shared, node, shard)
     const unaffected = this.#unaffected(before, owned)
@@ -86,7 +86,8 @@ export class Reports {
     const { length } = layout.placement.nodes
     if (!reporter.isCalm) return options.random(SPREAD_MS * length)
     const calmMs = Math.ceil(this.#calmMs(reporter))
-    return reporter.last === undefined ? Math.min(PATIENCE_MS * length, calmMs) : options.random(calmMs)
+    if (reporter.last === undefined) return Math.min(PATIENCE_MS * length, calmMs)
+    return calmMs === Infinity ? calmMs : options.random(calmMs)
   }
 
   /** Tells all nodes once that this one has handed over the shards that it lost. A node that misses this asks. */
@@ -111,6 +112,7 @@ export class Reports {
     if (this.#announced.get(reporter.node) !== this.#site.layout.version) return
     const wasAwaited = reporter.isCalm && reporter.last === undefined && reporter.cancel !== undefined
     reporter.last = { handingOver: 0, leaving: new Set() }
+    this.review()
     if (wasAwaited) this.#schedule(reporter, this.#firstMs(reporter))
   }
 
@@ -121,27 +123,13 @@ export class Reports {
   #unaffected(before: Layout, owned: readonly Shard[]): ReadonlyMap<NodeId, Reporter> {
     const hasSameShards = this.#site.layout.hasShardsOf(before)
     const awaited = this.#reported(owned.filter(({ rule }) => rule !== undefined))
-    if (!hasSameShards || awaited.some(({ name }) => !this.#complete.has(name))) return new Map()
+    if (!hasSameShards || awaited.some((shard) => !this.#completion.has(shard))) return new Map()
     return new Map([...this.#reporters].filter(([, { isCalm }]) => isCalm))
   }
 
-  #stillComplete(before: Layout, owned: readonly Shard[]): Set<string> {
-    const { layout, options } = this.#site
-    const [version, ...stored] = options.checkpoint?.split(' ') ?? []
-    const indexes = new Set(version === layout.version && before.version === '' ? stored.map(Number) : [])
-    // The documents of a removed rule move to the next less specific one.
-    const removed = before.placement.rules.filter(({ pattern }) => layout.shardsOf(pattern).length === 0)
-    const growing = new Set(removed.map(({ pattern }) => layout.shardOf(pattern).rule))
-    const complete = owned.filter(
-      ({ index, name, rule }) => indexes.has(index) || (this.#complete.has(name) && !growing.has(rule)),
-    )
-    return new Set(complete.map(({ name }) => name))
-  }
-
-  /** Returns the version of the placement and the indexes of the complete shards, separated by spaces. */
-  checkpoint(): string {
-    const { version, shards } = this.#site.layout
-    return [version, ...shards.filter((shard) => this.isComplete(shard)).map(({ index }) => index)].join(' ')
+  /** Call this when shards may have become complete. */
+  review(): void {
+    this.#completion.reviewSoon()
   }
 
   /** Asks a node that has become reachable. */
@@ -154,15 +142,16 @@ export class Reports {
     return this.#reporters.get(node)?.last?.handingOver
   }
 
-  /** Returns the nodes that may have documents of an owned shard that have never been here. */
   sourcesOf(shard: Shard): NodeId[] {
-    if (this.#complete.has(shard.name)) return []
-    const sources = this.#site.others().filter((node) => {
+    return this.#completion.sourcesOf(shard)
+  }
+
+  /** Returns the nodes that have yet to report that they have nothing more of a shard. */
+  #awaited(shard: Shard): NodeId[] {
+    return this.#site.others().filter((node) => {
       const { last, matched } = this.#reporters.get(node) as Reporter
       return isOwner(node, shard) ? !matched.has(shard) : (last?.leaving.has(shard.index) ?? true)
     })
-    if (sources.length === 0) this.#complete.add(shard.name)
-    return sources
   }
 
   isComplete(shard: Shard): boolean {
@@ -171,7 +160,10 @@ export class Reports {
 
   #schedule(reporter: Reporter, ms: number): void {
     reporter.cancel?.()
-    reporter.cancel = this.#site.delays.after(this.#site.parts.context.jitter(ms), () => this.#ask(reporter))
+    reporter.cancel =
+      ms === Infinity
+        ? () => {}
+        : this.#site.delays.after(this.#site.parts.context.jitter(ms), () => this.#ask(reporter))
   }
 
   #ask(reporter: Reporter): void {
@@ -190,12 +182,13 @@ export class Reports {
       if (this.#site.layout !== layout) return
       if (result === undefined) this.#comparePlacement(node)
       reporter.isCalm = result !== undefined && this.#take(reporter, result)
+      this.review()
       this.#schedule(reporter, reporter.isCalm ? this.#calmMs(reporter) : this.#nextTurn())
     })
   }
 
   #calmMs({ shared }: Reporter): number {
-    return this.#site.parts.context.limits.antiEntropyMaxMs * (shared.length === 0 ? STRANGER_FACTOR : 1)
+    return shared.length === 0 ? Infinity : this.#site.parts.context.limits.antiEntropyMaxMs
   }
 
   /** Reserves the next turn to ask a node with unfinished work, and returns the time until then. */
@@ -217,11 +210,27 @@ export class Reports {
   #take(reporter: Reporter, { handingOver, leaving, shared }: Report): boolean {
     reporter.last = { handingOver, leaving: new Set(leaving) }
     const differing = shared.filter((each) => !this.#takeShard(reporter, each))
+    this.#passCoverage(
+      reporter.node,
+      shared.filter(({ isComplete }) => !isComplete),
+    )
     const { figures, context } = this.#site.parts
     if (differing.some(({ shard }) => shard !== this.#site.layout.common.index))
       figures.differs(context.nowMs, reporter.node)
     else figures.equal(context.nowMs, reporter.node)
     return differing.length === 0 && handingOver === 0
+  }
+
+  /** Tells another owner that it has the slices that this node has, in the shards whose digests are equal. */
+  #passCoverage(node: NodeId, reports: readonly ShardReport[]): void {
+    const { layout, coverage, caller } = this.#site
+    const held = reports.flatMap(({ shard: index, root }) => {
+      const shard = layout.shards[index]
+      const isShared = shard !== undefined && this.#site.owns(shard) && isOwner(node, shard)
+      return isShared && sameHash(root, this.#digests.of(shard).root) ? coverage.within(shard) : []
+    })
+    const slices = coverage.slicing.encode(held)
+    if (slices.length > 0) caller.call(node, complete, { version: layout.version, slices }, () => {})
   }
 
   #takeShard({ node, matched }: Reporter, theirs: ShardReport): boolean {
@@ -230,7 +239,7 @@ export class Reports {
     const isEqual = sameHash(theirs.root, this.#digests.of(shard).root)
     if (isEqual || theirs.count === 0) {
       matched.add(shard)
-      if (theirs.isComplete) this.#complete.add(shard.name)
+      if (theirs.isComplete) this.#completion.add(shard)
     }
     // The engine repairs the common shard by itself.
     if (shard.rule === undefined) return isEqual || this.isComplete(shard)
@@ -248,8 +257,9 @@ export class Reports {
       const { root, count } = this.#digests.of(shard)
       return { shard: shard.index, root, count, isComplete: this.isComplete(shard) }
     })
-    const leaving = this.#handOver.shards.filter((shard) => isOwner(from, shard)).map(({ index }) => index)
-    return { handingOver: this.#handOver.remaining, leaving, shared }
+    const leaving = this.#handOver.shardsFor(from).map(({ index }) => index)
+    // The caller must ask again even if only empty shards remain.
+    return { handingOver: this.#handOver.remaining || Math.min(1, leaving.length), leaving, shared }
   }
 
   /** Adds the common shard if documents may be returning to it. */

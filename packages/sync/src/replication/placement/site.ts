@@ -2,8 +2,10 @@
 import type { Distribution } from '../distribution.ts'
 import type { EngineParts } from '../engine-parts.ts'
 import type { IncarnationKey, NodeId } from '../messages/messages.ts'
+import { AwaitedCredits } from './awaited-credits.ts'
 import { Callee } from './callee.ts'
 import { Caller } from './caller.ts'
+import { Coverage } from './coverage.ts'
 import { DropHistory } from './drop-history.ts'
 import { allows, isOwner, Layout, type Shard } from './layout.ts'
 import { isPlacementKey } from './placement-document.ts'
@@ -16,12 +18,18 @@ export class Site implements Distribution {
   readonly delays: Delays
   readonly caller: Caller
   readonly callee: Callee
+  readonly coverage: Coverage
+  readonly awaitedCredits: AwaitedCredits
   /** Replaced whenever the placement changes. Work that began under another layout must check its premises again. */
   layout: Layout = new Layout({ rules: [], removed: [], nodes: [] }, '')
   /** Whether the stored placement is loading or damaged. No other document is exchanged meanwhile. */
   isBlind = false
+  /** Whether the store had a placement when the node started. */
+  hasStoredPlacement = false
   /** The documents that are being removed from the store. */
   readonly dropping: Set<string> = new Set()
+  /** Whether the layout has changed during a drop, which may yet retire the actors of owned documents. */
+  hasOutdatedActors = false
   readonly drops: DropHistory = new DropHistory()
   /** The tickets of writes under a lazy rule whose callers wait for a second copy. */
   readonly urgent: Set<number> = new Set()
@@ -35,6 +43,8 @@ export class Site implements Distribution {
     this.delays = new Delays(parts.context)
     this.caller = new Caller(parts.context, this.delays)
     this.callee = new Callee(parts.context, this.delays)
+    this.coverage = new Coverage(this)
+    this.awaitedCredits = new AwaitedCredits(this.delays)
   }
 
   shardOf(key: IncarnationKey): Shard {
@@ -85,6 +95,7 @@ export class Site implements Distribution {
   accepts(key: IncarnationKey, isTombstone: boolean): boolean {
     if (isPlacementKey(key)) return !isTombstone
     if (this.isBlind || this.dropping.has(key.document)) return false
+    if (this.awaitedCredits.has(key.document)) return true
     // A former owner needs the tombstone to carry over its changes that the deleting node had not seen.
     return this.owns(this.shardOf(key)) || (isTombstone && this.parts.documents.index.peek(key) !== undefined)
   }

@@ -1,9 +1,22 @@
 /** The messages and procedures of docs/protocol/placement.md. Properties are listed in wire order. */
-import { limits, Reader, Writer } from '@joinery/core'
+import { type ActorId, limits, Reader, Writer } from '@joinery/core'
 import type { Hash64 } from '../hash64.ts'
 import { documentIdBytesMax, replicationLimits } from '../limits.ts'
 import { ENTRY_BYTES, entry } from '../messages/bodies.ts'
-import { bytes, type Codec, flag, hash, key, list, nodeId, record, text, varint } from '../messages/codecs.ts'
+import {
+  actor,
+  bytes,
+  type Codec,
+  flag,
+  hash,
+  key,
+  list,
+  nodeId,
+  oneOf,
+  record,
+  text,
+  varint,
+} from '../messages/codecs.ts'
 import { type FrontierEntry, type IncarnationKey, MESSAGE_VERSION } from '../messages/messages.ts'
 
 export const REQUEST = 19
@@ -22,13 +35,6 @@ const version = text(16)
 const many = <T>(item: Codec<T>, bytesEach: number): Codec<readonly T[]> => list(item, bytesEach, 2 ** 24)
 const entries = many(entry, ENTRY_BYTES)
 const parts = many(bytes(lifeBytesMax), 1)
-
-function oneOf<const T>(...values: readonly T[]): Codec<T> {
-  return {
-    write: (writer, value) => writer.varint(values.indexOf(value)),
-    read: (reader) => values[reader.varint(values.length - 1)] as T,
-  }
-}
 
 export function encode<T>(codec: Codec<T>, value: T, kind?: number): Uint8Array {
   const writer = new Writer(256)
@@ -177,7 +183,7 @@ export interface BorrowRequest {
 }
 
 export interface Loan {
-  /** With `absent`, `key` is the incarnation to create. `stranded` is absent, with all former owners unreachable. */
+  /** With `absent`, `key` is the incarnation to create. `stranded` is absent, with no whole copy reachable. */
   readonly state: 'absent' | 'whole' | 'changes' | 'stranded'
   readonly key: IncarnationKey
   readonly parts: readonly Uint8Array[]
@@ -208,4 +214,42 @@ export const names: Procedure<string, Names> = {
   code: 6,
   argument: version,
   result: record({ documents: many(name, 1), complete: many(varint(), 1) }),
+}
+
+/** Returns whether the callee holds all documents of this one's slice, and this one is not among them. */
+export const lacks: Procedure<string, boolean> = { code: 8, argument: name, result: flag }
+
+/** Some buckets of one pattern. */
+export interface WireSlices {
+  /** The position among the sorted patterns of current and removed rules, and `*`. */
+  readonly pattern: number
+  readonly buckets: readonly number[]
+}
+
+/** States that the callee has all documents of these slices. Returns whether it has recorded that durably. */
+export const complete: Procedure<{ readonly version: string; readonly slices: readonly WireSlices[] }, boolean> = {
+  code: 9,
+  argument: record({ version, slices: many(record({ pattern: varint(), buckets: list(varint(255), 1, 256) }), 2) }),
+  result: flag,
+}
+
+/** Announces credits. Returns the callee's actor in the document, or no actor if it cannot take them now. */
+export const heir: Procedure<{ readonly version: string; readonly key: IncarnationKey }, readonly ActorId[]> = {
+  code: 10,
+  argument: record({ version, key }),
+  result: list(actor, 1, 1),
+}
+
+/** Subscribes to documents for a while. Returns the digest item of each, or zero if the callee has none to show. */
+export const watch: Procedure<readonly string[], readonly Hash64[]> = {
+  code: 11,
+  argument: many(name, 1),
+  result: many(hash, 8),
+}
+
+/** Tells a subscriber the new digest items of documents. */
+export const changed: Procedure<readonly { readonly document: string; readonly item: Hash64 }[], boolean> = {
+  code: 12,
+  argument: many(record({ document: name, item: hash }), 9),
+  result: flag,
 }

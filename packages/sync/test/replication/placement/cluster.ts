@@ -1,5 +1,5 @@
 /** Placed engines under virtual time. A node's region is the first two letters of its name. */
-import { type Actor, Doc, type SchemaDoc } from '@joinery/core'
+import { type Actor, boundedCounter, Doc, type SchemaDoc, struct } from '@joinery/core'
 import {
   type Access,
   type DropRecord,
@@ -12,7 +12,12 @@ import {
   type PlacementChange,
   type PlacementRule,
 } from '@joinery/sync/placement'
-import type { IncarnationKey, IncarnationWrite } from '@joinery/sync/replication'
+import {
+  durableRosterOf,
+  type IncarnationKey,
+  type IncarnationWrite,
+  type RosterEntry,
+} from '@joinery/sync/replication'
 import { Network, Schedule, seededRandom } from '@joinery/testing'
 import { newActor, schema } from '../nodes.ts'
 
@@ -28,11 +33,20 @@ export function adding(tag: string): Extract<Access, { kind: 'edit' }> {
   return { kind: 'edit', write: (doc) => (doc as TestDoc).change(({ tags }) => void tags.add(tag)) }
 }
 
+export const stockOf = (doc: TestDoc) => doc.field('shop', struct({ stock: boundedCounter() })).stock
+export const minting: Access = { kind: 'edit', write: (doc) => doc.change(() => stockOf(doc as TestDoc).increment(5)) }
+
 export class Cluster {
   readonly schedule = new Schedule()
   readonly network: Network
   readonly engines = new Map<string, PlacedEngine>()
   readonly disks = new Map<string, Map<string, IncarnationWrite>>()
+  readonly rosters = new Map<string, Map<string, RosterEntry>>()
+  readonly checkpoints = new Map<string, string>()
+  /** What each node reports of the addresses that it was told to join. By default, it has reached all. */
+  readonly joins = new Map<string, 'none' | 'pending'>()
+  /** Messages for which this returns true are lost. */
+  loses: (from: string, to: string, bytes: Uint8Array) => boolean = () => false
   readonly outputs: PlacedOutput[] = []
   /** The bandwidth of each link. Messages queue behind each other. */
   bytesPerMs = Number.POSITIVE_INFINITY
@@ -40,6 +54,7 @@ export class Cluster {
   readonly #outcomes = new Map<number, PlacedOutput>()
   readonly #actors = new Map<string, Actor>()
   readonly #drops = new Map<string, readonly DropRecord[]>()
+  readonly #storeIds = new Map<string, string>()
   readonly #wakes = new Map<string, PlacedOutput>()
   readonly #random = seededRandom(2)
   readonly #options: (node: string) => Partial<PlacedOptions>
@@ -55,7 +70,11 @@ export class Cluster {
     this.run(1_000)
   }
 
-  start(node: string): void {
+  start(node: string, peers: Iterable<string> = this.engines.keys()): void {
+    if (!this.rosters.has(node)) {
+      this.rosters.set(node, new Map())
+      this.#storeIds.set(node, `${node} ${this.schedule.nowMs}`)
+    }
     const disk = this.disks.get(node) ?? new Map<string, IncarnationWrite>()
     this.disks.set(node, disk)
     this.#actors.set(node, this.#actors.get(node) ?? newActor(node))
@@ -64,6 +83,13 @@ export class Cluster {
       region: node.slice(0, 2),
       digestKey: new Uint8Array(16),
       drops: this.#drops.get(node) ?? [],
+      address: node,
+      durableRoster: {
+        entries: [...this.rosters.get(node)!.values()],
+        storeId: this.#storeIds.get(node)!,
+        joins: () => this.joins.get(node) ?? 'reached',
+      },
+      checkpoint: this.checkpoints.get(node),
       firstIncarnation: '1',
       random: (bound) => this.#random.below(bound),
       successor: ({ document, incarnation }) => ({ document, incarnation: String(Number(incarnation) + 1) }),
@@ -78,7 +104,7 @@ export class Cluster {
       type: 'start',
       lives: [...disk.values()].map((each) => ({ ...each, ended: each.kind === 'end' })),
     })
-    for (const other of this.engines.keys()) {
+    for (const other of peers) {
       if (other === node) continue
       this.handle(node, { type: 'peer', node: other, region: other.slice(0, 2), address: other })
       this.handle(other, { type: 'peer', node, region: node.slice(0, 2), address: node })
@@ -87,6 +113,15 @@ export class Cluster {
 
   stop(...nodes: readonly string[]): void {
     for (const node of nodes) this.engines.delete(node)
+  }
+
+  loseDisk(node: string): void {
+    this.stop(node)
+    for (const each of [this.disks, this.rosters, this.checkpoints, this.#drops, this.#actors]) each.delete(node)
+  }
+
+  stateOf(node: string): string | undefined {
+    return durableRosterOf(this.engines.get(node)!.engine)?.state
   }
 
   run(ms = 20_000): void {
@@ -161,6 +196,7 @@ export class Cluster {
   }
 
   #send(from: string, to: string, bytes: Uint8Array): void {
+    if (this.loses(from, to, bytes)) return
     const { nowMs } = this.schedule
     const link = `${from} ${to}`
     const sentMs = Math.max(nowMs, this.#busyUntil.get(link) ?? 0) + Math.floor(bytes.length / this.bytesPerMs)
@@ -178,6 +214,11 @@ export class Cluster {
       for (const key of output.lives) disk.delete(nameOf(key))
       return { type: 'dropped' }
     }
+    if (output.type === 'checkpoint') {
+      this.checkpoints.set(node, output.value)
+      return { type: 'recorded' }
+    }
+    if (output.type === 'roster') this.rosters.get(node)!.set(output.entry.node, output.entry)
     if (output.type !== 'write') return false
     const { write } = output
     const before = write.kind === 'append' ? (disk.get(nameOf(write))?.parts ?? []) : []

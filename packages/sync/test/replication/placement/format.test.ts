@@ -5,7 +5,19 @@ import type { Codec } from '../../../src/replication/messages/codecs.ts'
 import { Layout } from '../../../src/replication/placement/layout.ts'
 import { hashName, ownerChoice } from '../../../src/replication/placement/owners.ts'
 import type { PlacementRule } from '../../../src/replication/placement/ports.ts'
-import { borrow, decode, encode, match, offer, report, request } from '../../../src/replication/placement/wire.ts'
+import {
+  borrow,
+  changed,
+  complete,
+  decode,
+  encode,
+  heir,
+  match,
+  offer,
+  report,
+  request,
+  watch,
+} from '../../../src/replication/placement/wire.ts'
 
 function layoutOf(count: number, rules: readonly PlacementRule[] = [{ pattern: '*' }]): Layout {
   const nodes = Array.from({ length: count }, (_, i) => ({ node: `n${i}`, region: `r${i % 3}`, isRetired: false }))
@@ -90,4 +102,9 @@ it('encodes calls as the protocol specifies', () => {
   expectBytes(match.argument, { version: 'a', shard: 2, items: [{ low: 4, high: 5 }] }, '0161 02 01 0400000005000000')
   expectBytes(match.result, { equal: [true, false], wantsContent: true }, '020100 01')
   expectBytes(borrow.result, { state: 'changes', key, parts: [bytes], silent: ['n'] }, '02 01640131 010109 01016e')
+  expectBytes(complete.argument, { version: 'a', slices: [{ pattern: 2, buckets: [0, 255] }] }, '0161 01 02 02 00 ff01')
+  expectBytes(heir.argument, { version: 'a', key }, '0161 01640131')
+  expectBytes(heir.result, [], '00')
+  expectBytes(watch.argument, ['d'], '01 0164')
+  expectBytes(changed.argument, [{ document: 'd', item: { low: 4, high: 5 } }], '01 0164 0400000005000000')
 })

@@ -4,7 +4,7 @@ import type { PlacementRule } from '@joinery/sync/placement'
 import { seededRandom } from '@joinery/testing'
 import { describe, expect, it } from 'vitest'
 import { Signers } from '../signers.ts'
-import { adding, Cluster, type TestDoc } from './cluster.ts'
+import { adding, Cluster, minting, type TestDoc } from './cluster.ts'
 
 const NODES = ['eu1', 'eu2', 'eu3', 'us1', 'us2']
 const NAMES = Array.from({ length: 30 }, (_, i) => `d/${i}`).sort()
@@ -110,15 +110,14 @@ describe('a hand-over', () => {
   })
 
   it('lets an owner create documents while unrelated nodes are down, and after a restart without peers', () => {
-    let checkpoint: string | undefined
-    const cluster = placed({ nodes: ['us1'] }, new Cluster(NODES, { options: () => ({ checkpoint }) }))
+    const cluster = placed({ nodes: ['us1'] })
     cluster.place('eu1', { pattern: 'd/*', nodes: ['eu1', 'us1'] })
     cluster.run()
     cluster.stop(...NODES.slice(1))
     cluster.place('eu1', { pattern: 'other/*', nodes: ['eu1'] })
     expect(cluster.access('eu1', 'other/new', adding('a'))).toBe('admitted')
     cluster.change('eu1', { kind: 'unplace', pattern: 'other/*' })
-    checkpoint = cluster.engines.get('eu1')?.checkpoint()
+    cluster.run(100)
     cluster.start('eu1')
     expect(cluster.read('eu1', 'd/new')).toBe('PLACEMENT_MISSING')
     expect(cluster.access('eu1', 'd/new', adding('a'))).toBe('admitted')
@@ -245,6 +244,11 @@ describe('rules', () => {
 
 it('survives corrupted placement messages', () => {
   const cluster = placed({ nodes: ['eu2'] })
+  cluster.access('eu2', 'd/stock', minting)
+  cluster.handle('eu2', { type: 'watch', document: 'd/x', isWatched: true })
+  cluster.place('eu1', { pattern: 'd/*', nodes: ['us1'] })
+  cluster.run(3_000)
+  cluster.access('eu2', 'd/x', adding('first'))
   cluster.place('eu1', { pattern: 'd/*', nodes: ['eu2', 'us1'] })
   cluster.run()
   const random = seededRandom(3)

@@ -8,7 +8,7 @@ const placing = (rule: PlacementRule): PlacementChange => ({ kind: 'place', rule
 function withRule(rule: PlacementRule) {
   const cluster = new Cluster(['eu1', 'eu2', 'us1'])
   cluster.place('eu1', rule)
-  return { cluster, engine: cluster.engines.get('eu1')!, }
+  return { cluster, engine: cluster.engines.get('eu1')! }
 }
 
 it.each<[PlacementChange, string | undefined]>([

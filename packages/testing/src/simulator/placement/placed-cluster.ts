@@ -53,6 +53,11 @@ export class PlacedCluster {
     return [...this.#byName.values()].filter(({ stage }) => stage !== 'gone')
   }
 
+  /** Whether a node stored a document when it was discarded. */
+  wasAbandoned(document: string): boolean {
+    return [...this.#byName.values()].some((node) => node.stage === 'gone' && node.holds(document))
+  }
+
   /** The nodes that take requests. */
   get serving(): PlacedSimNode[] {
     return this.nodes.filter(({ isUp, stage }) => isUp && stage === 'member')
@@ -92,6 +97,7 @@ export class PlacedCluster {
     const name = `n${index}`
     const node = new PlacedSimNode({
       name,
+      isFounder: index === 0,
       region: `r${index % regions}`,
       schedule: this.schedule,
       network: this.network,

@@ -2,22 +2,30 @@
 import { type Actor, KIND_CHANGE } from '@joinery/core'
 import {
   type DropRecord,
+  isPlacementOutput,
   PlacedEngine,
   type PlacedInput,
   type PlacedOutput,
   type PlacementRule,
+  placementKey,
 } from '@joinery/sync/placement'
-import type { IncarnationWrite, NodeEngine, NodeOptions } from '@joinery/sync/replication'
+import type { IncarnationWrite, NodeEngine, NodeOptions, Output, RosterEntry } from '@joinery/sync/replication'
 import { nextIncarnation, openDocument, SimNode, type SimNodeOptions } from '../sim-node.ts'
 
 export const FIRST_INCARNATION = 'life-1'
+/** The end of the names of documents with a bounded counter. */
+export const STOCK = '-stock'
 
-/** The longest time that each step of a drop takes. It is long, because hosts retry drops that fail. */
+/** The longest time that each step of a drop or a checkpoint takes. It is long, because hosts retry after failures. */
 const DROP_MS = 400
+/** The time to store an entry of the roster. It is constant, so that entries are stored in order. */
+const ROSTER_MS = 10
 /** A write succeeds within this time, even if it fails several times. */
 const RETRIES_MS = 5_000
 
 interface PlacedNodeOptions extends Omit<SimNodeOptions, 'observe'> {
+  /** Whether the node was started without an address to join. */
+  readonly isFounder: boolean
   readonly observe: (node: PlacedSimNode, output: PlacedOutput) => void
 }
 
@@ -25,12 +33,22 @@ export class PlacedSimNode extends SimNode {
   placed: PlacedEngine | undefined
   /** Users and operators avoid a node that is `leaving`. One that is `gone` has no disk and never starts again. */
   stage: 'member' | 'leaving' | 'gone' = 'member'
+  /** The number of times that the node got an empty disk. */
+  replacements = 0
+  /** Whether all peers had stored rules when the node started with an empty disk. */
+  joinsRules = false
+  /** The stored roster. */
+  readonly roster: Map<string, RosterEntry> = new Map()
+  /** The documents that a program on this node watches, and the number of their events. */
+  readonly watched: Map<string, number> = new Map()
   /** The rules that the node last announced. A crash is no excuse for forgetting them. */
   #rules: readonly PlacementRule[] = []
   #announcedMs = 0
   /** The documents that the node has begun to write, and not dropped since. */
   readonly #held = new Set<string>()
   readonly #drops = new Map<string, DropRecord>()
+  #checkpoint: string | undefined
+  #seeds: readonly SimNode[] = []
   readonly #options: PlacedNodeOptions
 
   constructor(options: PlacedNodeOptions) {
@@ -55,20 +73,57 @@ export class PlacedSimNode extends SimNode {
 
   /**
    * A node can have documents from before a rule. Until it drops them, it may finish the writes that it had accepted,
-   * and rewrite what it has, but it must not add changes.
+   * rewrite what it has and pass on credits, but it must not add other changes.
    */
   mayWrite({ document, parts }: IncarnationWrite): boolean {
     if (this.mayStore(document)) return true
     const isFinishing = this.#options.schedule.nowMs < this.#announcedMs + RETRIES_MS
-    return this.#held.has(document) && (isFinishing || parts.every(([kind]) => kind !== KIND_CHANGE))
+    return (
+      this.#held.has(document) &&
+      (isFinishing || document.endsWith(STOCK) || parts.every(([kind]) => kind !== KIND_CHANGE))
+    )
+  }
+
+  holds(document: string): boolean {
+    return this.#held.has(document)
   }
 
   mayRead(document: string): boolean {
     return !this.ruleOf(document)?.confined || this.mayStore(document)
   }
 
-  override start(knows?: readonly SimNode[]): void {
-    if (this.stage !== 'gone') super.start(knows)
+  get storeId(): string {
+    return `${this.name}/${this.replacements}`
+  }
+
+  /** A node that has stored a roster is told of no peers, as if its seeds had left. */
+  override start(seeds: readonly SimNode[] = this.#seeds): void {
+    if (this.stage === 'gone') return
+    this.#seeds = seeds
+    if (this.roster.size === 0)
+      this.joinsRules = seeds.length > 0 && seeds.every(({ disk }) => disk.parts(placementKey).length > 0)
+    super.start(this.roster.size > 1 ? [] : seeds)
+    for (const document of this.watched.keys()) this.watch(document)
+  }
+
+  watch(document: string): void {
+    this.watched.set(document, this.watched.get(document) ?? 0)
+    this.handle({ type: 'watch', document, isWatched: true })
+  }
+
+  /** Starts the node again under its name, with an empty disk. */
+  replaceDisk(seeds: readonly SimNode[]): void {
+    this.replacements += 1
+    this.#seeds = seeds
+    this.#rules = []
+    this.#checkpoint = undefined
+    for (const each of [this.roster, this.#held, this.#drops]) each.clear()
+    this.restore(new Map())
+  }
+
+  /** The actor with which this node writes to a document that it stores. */
+  actorIn(document: string): Actor {
+    return this.actorFor(document, { ...this.newActor(), id: this.actorId })
   }
 
   override crash(): void {
@@ -85,12 +140,27 @@ export class PlacedSimNode extends SimNode {
 
   override handle(input: PlacedInput): void {
     for (const output of this.placed?.handle(input, this.#options.schedule.nowMs) ?? []) {
-      if (output.type === 'placement') this.#learnRules()
-      else if (output.type === 'drop') this.#drop(output)
-      else if (output.type === 'listed') this.#options.observe(this, output)
+      if (isPlacementOutput(output)) this.#performPlacement(output)
       else this.perform(output)
       if (output.type === 'write') this.#held.add(output.write.document)
+      if (output.type === 'roster') this.later(ROSTER_MS, () => this.roster.set(output.entry.node, output.entry))
     }
+  }
+
+  #performPlacement(output: Exclude<PlacedOutput, Output>): void {
+    if (output.type === 'placement') this.#learnRules()
+    else if (output.type === 'drop') this.#drop(output)
+    else if (output.type === 'checkpoint') this.#record(output.value)
+    else if (output.type === 'listed') this.#options.observe(this, output)
+    else this.watched.set(output.document, (this.watched.get(output.document) ?? 0) + 1)
+  }
+
+  #record(checkpoint: string): void {
+    const { random } = this.#options
+    this.later(random.below(DROP_MS), () => {
+      this.#checkpoint = checkpoint
+      this.later(random.below(DROP_MS), () => this.handle({ type: 'recorded' }))
+    })
   }
 
   #learnRules(): void {
@@ -105,6 +175,13 @@ export class PlacedSimNode extends SimNode {
   protected override createEngine(options: NodeOptions): NodeEngine {
     this.placed = new PlacedEngine({
       ...options,
+      address: this.name,
+      durableRoster: {
+        entries: [...this.roster.values()],
+        storeId: this.storeId,
+        joins: () => (this.#options.isFounder ? 'none' : 'reached'),
+      },
+      checkpoint: this.#checkpoint,
       drops: [...this.#drops.values()],
       firstIncarnation: FIRST_INCARNATION,
       successor: nextIncarnation,

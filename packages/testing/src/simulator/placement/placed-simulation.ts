@@ -12,7 +12,10 @@ import { PlacedCluster } from './placed-cluster.ts'
 import type { PlacedSimNode } from './placed-node.ts'
 import { checkOutput, checkPromises, checkReads, checkSettled, holdersOf } from './placement-checks.ts'
 import { placementScenarios } from './placement-scenarios.ts'
+import { checkLosses } from './roster-checks.ts'
+import { checkStock, planStock } from './stock.ts'
 import { Users } from './users.ts'
+import { checkWatches, planWatches } from './watch-checks.ts'
 
 const defaults = { mode: 'safety', nodes: 5, regions: 2, loss: 0, documents: 15, operations: 150, seconds: 60 } as const
 
@@ -68,6 +71,10 @@ export class PlacedSimulation {
     cluster.network.heal()
     for (const node of cluster.nodes) if (!node.isUp) node.start()
     const convergedMs = this.#settle()
+    const mayStrand = this.#faults.length > 0 || this.#options.loss > 0
+    for (const problem of [...checkStock(cluster, mayStrand), ...checkWatches(cluster, this.#users)])
+      this.#fail(problem)
+    this.#settle()
     this.#checkEnd()
     if (this.#checkers.failures.length === 0) this.#loseDisk()
     return this.#report(convergedMs)
@@ -76,7 +83,8 @@ export class PlacedSimulation {
   #checkEnd(): void {
     const cluster = this.#cluster
     const { schedule, network, nodes } = cluster
-    for (const problem of [...checkPromises(cluster, this.#users), ...checkSettled(cluster)]) this.#fail(problem)
+    for (const problem of [...checkPromises(cluster, this.#users), ...checkSettled(cluster), ...checkLosses(cluster)])
+      this.#fail(problem)
     if (this.#signers !== undefined) this.#checkers.signed(nodes, this.#signers.of('nobody'))
     checkReads(cluster, pick(this.#random, cluster.serving), this.#fail)
     const before = network.counted.messages
@@ -85,13 +93,14 @@ export class PlacedSimulation {
     this.#checkers.traffic(network.counted.messages - before, nodes.length, DRAIN_MS, MESSAGES_PER_SECOND_MAX.settled)
   }
 
-  /** Destroys a node without a hand-over, unless it has the only copy of a document. Others must replace its copies. */
+  /** Destroys a disk, unless it has the only copy of a document. Its node is retired, or returns with an empty one. */
   #loseDisk(): void {
     const cluster = this.#cluster
     const node = pick(this.#random, cluster.serving)
     const isOnlyHere = (document: string): boolean => holdersOf(cluster, document).every((holder) => holder === node)
     if (cluster.serving.length < 3 || cluster.documents.some(isOnlyHere)) return
-    node.discard()
+    if (this.#random.below(2) === 0) node.discard()
+    else node.replaceDisk(cluster.serving.filter((other) => other !== node))
     this.#operator.tidy()
     this.#settle()
     this.#checkEnd()
@@ -113,6 +122,8 @@ export class PlacedSimulation {
     for (const fault of [...this.#faults, losses(this.#options.loss)]) fault(world)
     this.#operator.plan(endMs)
     this.#users.plan(this.#options.operations, endMs)
+    planStock(this.#cluster, seededRandom(this.#options.seed ^ 0x0c0c), endMs)
+    planWatches(this.#cluster, this.#users)
     while (schedule.nowMs < endMs) {
       schedule.runUntil(schedule.nowMs + STEP_MS)
       for (const node of this.#cluster.nodes) {

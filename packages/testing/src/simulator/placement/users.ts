@@ -5,7 +5,7 @@ import type { SeededRandom } from '../../random.ts'
 import { pick } from '../faults.ts'
 import { applyOperation, kinds, type OperationKind, type SimDoc, type SimOperation } from '../workload.ts'
 import type { Outcome, PlacedCluster } from './placed-cluster.ts'
-import { FIRST_INCARNATION } from './placed-node.ts'
+import { FIRST_INCARNATION, type PlacedSimNode } from './placed-node.ts'
 
 const folders = ['eu', 'data', 'shop', 'data', 'misc']
 
@@ -71,8 +71,10 @@ export class Users {
 
   #perform(kind: OperationKind, key: IncarnationKey): void {
     const { serving } = this.#cluster
-    if (serving.length === 0) return
-    const node = pick(this.#random, serving)
+    if (serving.length > 0) this.perform(kind, key, pick(this.#random, serving))
+  }
+
+  perform(kind: OperationKind, key: IncarnationKey, node: PlacedSimNode): void {
     const ticket = this.operations.length + 1
     const votes = kind === 'vote' ? 1 : 0
     const operation: PlacedOperation = {
