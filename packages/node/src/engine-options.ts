@@ -1,4 +1,4 @@
-import type { NodeOptions as EngineOptions, RosterEntry } from '@joinery/sync/replication'
+import type { NodeOptions as EngineOptions, RosterOptions } from '@joinery/sync/replication'
 import { nodeCompression } from '@joinery/transport/deflate'
 import { successorOf } from './current-incarnations.ts'
 import type { NodeParts } from './node-parts.ts'
@@ -8,7 +8,7 @@ import type { UnknownSigners } from './unknown-signers.ts'
 /** Derives the options of a node's replication engine. */
 export function engineOptions(
   { options, documents, actor, transports }: NodeParts,
-  { address, entries }: { readonly address: string; readonly entries: readonly RosterEntry[] },
+  { address, ...roster }: { readonly address: string } & Pick<RosterOptions, 'entries' | 'onChange'>,
   unknownSigners: UnknownSigners,
 ): EngineOptions {
   const { node, region, digestKey, randomBytes, replication, signing } = options
@@ -22,7 +22,7 @@ export function engineOptions(
     random: (bound) => Buffer.from(randomBytes(6)).readUIntBE(0, 6) % bound,
     open: (incarnation, parts, choice) => documents.open(incarnation, parts, choice, actor),
     successor: successorOf,
-    durableRoster: { entries, storeId: options.store.identity.storeId, joins: () => transports.joins() },
+    durableRoster: { ...roster, storeId: options.store.identity.storeId, joins: () => transports.joins() },
     ...(replication !== undefined && { limits: replication }),
     ...(signing !== undefined && { signing: unknownSigners.watch(signingWith(signing), options) }),
   }

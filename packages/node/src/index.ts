@@ -11,7 +11,7 @@ export {
   type PlannedMove,
   type RuleStatus,
 } from '@joinery/sync/placement'
-export type { SyncState } from '@joinery/sync/replication'
+export type { RosterEntry, SyncState } from '@joinery/sync/replication'
 export { keyAuthentication, secretAuthentication } from '@joinery/transport/nodes'
 export { nodeScheduler } from '@joinery/transport/scheduler'
 export { type TcpTransportOptions, tcpTransport } from '@joinery/transport/tcp'

@@ -39,6 +39,10 @@ export function nodeLog({ logger, scheduler, limits }: NodeLogOptions): NodeObse
     storeFailed: (error, document) => say('error', { document, ...described(error) }, 'the store failed'),
     output: (output) => sayOutput(output, say),
     placement: (event) => say(...logLineOf(event)),
+    roster(entry, before) {
+      const line = rosterLineOf(entry, before)
+      if (line !== undefined) say(...line)
+    },
     placementWarning: (detail) => logger.warn({ detail }, 'a placement rule was relaxed'),
     // Not rate-limited: it is reported only once, amid the refusals that use up the limit.
     unknownSigner: (signer) =>
@@ -57,11 +61,6 @@ function sayOutput(output: Output, say: (level: Level, members: object, message:
     case 'member':
       say('info', { peer: output.node, state: output.state, address: output.address }, 'member updated')
       break
-    case 'roster': {
-      const line = rosterLineOf(output)
-      if (line !== undefined) say(...line)
-      break
-    }
     case 'forked':
       say(
         'warn',
@@ -109,6 +108,7 @@ export function observers(all: readonly NodeObserver[]): NodeObserver {
     refused: (code, who) => each((one) => one.refused?.(code, who)),
     output: (output) => each((one) => one.output?.(output)),
     placement: (event) => each((one) => one.placement?.(event)),
+    roster: (entry, before) => each((one) => one.roster?.(entry, before)),
     placementWarning: (warning) => each((one) => one.placementWarning?.(warning)),
     unknownSigner: (node) => each((one) => one.unknownSigner?.(node)),
     stored: (seconds) => each((one) => one.stored?.(seconds)),

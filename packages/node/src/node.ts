@@ -16,6 +16,7 @@ import {
   type Output,
   presenceBytesMax,
   ReplicationError,
+  type RosterEntry,
 } from '@joinery/sync/replication'
 import type { TransportPeer } from '@joinery/transport/nodes'
 import { checkDocumentName } from './current-incarnations.ts'
@@ -128,7 +129,12 @@ class RunningNode implements JoineryNode {
       disconnected: (peer) => observer.disconnected?.(peer),
       refused: (code, who) => observer.refused?.(code, who),
     })
-    const settings = engineOptions(parts, { address: this.#address, entries: roster.loaded }, this.#unknownSigners)
+    const onChange = this.#rosterChanged.bind(this)
+    const settings = engineOptions(
+      parts,
+      { address: this.#address, entries: roster.loaded, onChange },
+      this.#unknownSigners,
+    )
     this.#placement = stored && new PlacementHost(parts, settings, stored)
     if (this.#placement) placements.set(this, this.#placement.controls)
     const engine = this.#placement?.placed.engine ?? new NodeEngine(settings)
@@ -370,6 +376,13 @@ class RunningNode implements JoineryNode {
     if (!this.isIsolated && this.#departure.handOver?.maySend(bytes) !== false) this.#transports.send(to, bytes)
   }
 
+  #rosterChanged(entry: RosterEntry, before: RosterEntry | undefined): void {
+    this.#roster?.changed(entry)
+    // The addresses of the membership take precedence.
+    this.#hasNewAddresses = true
+    this.#options.observer?.roster?.(entry, before)
+  }
+
   #onOutput(output: Output): void {
     switch (output.type) {
       case 'write':
@@ -391,11 +404,6 @@ class RunningNode implements JoineryNode {
         for (const listener of this.#presenceListeners) listener(output.node, output.state)
         break
       case 'member':
-        this.#hasNewAddresses = true
-        break
-      case 'roster':
-        this.#roster?.changed(output.entry)
-        // The addresses of the membership take precedence.
         this.#hasNewAddresses = true
         break
       default:

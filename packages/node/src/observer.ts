@@ -1,5 +1,5 @@
 /** Observes what a node does, for metrics and logs. */
-import type { Output } from '@joinery/sync/replication'
+import type { Output, RosterEntry } from '@joinery/sync/replication'
 import type { RefusedEnd, TransportPeer, TransportRefusal } from '@joinery/transport/nodes'
 import type { PlacementEvent } from './placement/types.ts'
 
@@ -17,6 +17,8 @@ export interface NodeObserver {
   placement?(event: PlacementEvent): void
   /** A changed rule lets documents leave the regions or nodes that they were restricted to. */
   placementWarning?(warning: string): void
+  /** An entry of the roster was added or has changed. */
+  roster?(entry: RosterEntry, before: RosterEntry | undefined): void
   /** A change was rejected because its author is not among the signers. Called once for each author. */
   unknownSigner?(node: string): void
   /** A write became durable. `seconds` is its duration. */

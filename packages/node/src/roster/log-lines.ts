@@ -1,10 +1,10 @@
-import type { Output } from '@joinery/sync/replication'
+import type { RosterEntry } from '@joinery/sync/replication'
 
 /** Returns the log level, fields and message for a change of the roster, if an operator should know of it. */
-export function rosterLineOf({
-  entry,
-  before,
-}: Extract<Output, { type: 'roster' }>): ['info' | 'warn' | 'error', object, string] | undefined {
+export function rosterLineOf(
+  entry: RosterEntry,
+  before: RosterEntry | undefined,
+): ['info' | 'warn' | 'error', object, string] | undefined {
   const { node, storeId, lostShards } = entry
   if (before === undefined) return undefined
   if (lostShards > before.lostShards) {

@@ -138,8 +138,6 @@ export type Output =
   | { readonly type: 'presence'; readonly node: NodeId; readonly state: Uint8Array | undefined }
   /** The state or address of a member changed. */
   | { readonly type: 'member'; readonly node: NodeId; readonly state: MemberState; readonly address: string }
-  /** An entry of the roster has changed. Store it, and pass it back in `RosterOptions.entries`. */
-  | { readonly type: 'roster'; readonly entry: RosterEntry; readonly before: RosterEntry | undefined }
 
 /**
  * Selects the actor that this node uses to write to a document.
@@ -158,6 +156,8 @@ export interface RosterOptions {
   readonly storeId: string
   /** Tells whether the node was told to join addresses, and whether it has reached all of them. */
   readonly joins: () => 'none' | 'pending' | 'reached'
+  /** Called inside `handle` with each entry to store. It is no `Output`, because hosts may expect a closed set. */
+  readonly onChange: (entry: RosterEntry, before: RosterEntry | undefined) => void
 }
 
 export interface NodeOptions {

@@ -237,7 +237,7 @@ export class DurableRoster {
   #set(entry: RosterEntry): void {
     const before = this.#entries.get(entry.node)
     if (!this.#entries.set(entry)) return
-    this.#context.emit({ type: 'roster', entry, before })
+    this.#options.onChange(entry, before)
     this.#exchange.changed()
   }
 

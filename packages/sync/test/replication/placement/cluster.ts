@@ -88,6 +88,7 @@ export class Cluster {
         entries: [...this.rosters.get(node)!.values()],
         storeId: this.#storeIds.get(node)!,
         joins: () => this.joins.get(node) ?? 'reached',
+        onChange: (entry) => void this.rosters.get(node)!.set(entry.node, entry),
       },
       checkpoint: this.checkpoints.get(node),
       firstIncarnation: '1',
@@ -218,7 +219,6 @@ export class Cluster {
       this.checkpoints.set(node, output.value)
       return { type: 'recorded' }
     }
-    if (output.type === 'roster') this.rosters.get(node)!.set(output.entry.node, output.entry)
     if (output.type !== 'write') return false
     const { write } = output
     const before = write.kind === 'append' ? (disk.get(nameOf(write))?.parts ?? []) : []

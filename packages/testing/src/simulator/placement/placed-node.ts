@@ -35,8 +35,8 @@ export class PlacedSimNode extends SimNode {
   stage: 'member' | 'leaving' | 'gone' = 'member'
   /** The number of times that the node got an empty disk. */
   replacements = 0
-  /** Whether all peers had stored rules when the node started with an empty disk. */
-  joinsRules = false
+  /** Whether the node has counted as synced before it had the rules. */
+  wasPremature = false
   /** The stored roster. */
   readonly roster: Map<string, RosterEntry> = new Map()
   /** The documents that a program on this node watches, and the number of their events. */
@@ -48,6 +48,8 @@ export class PlacedSimNode extends SimNode {
   readonly #held = new Set<string>()
   readonly #drops = new Map<string, DropRecord>()
   #checkpoint: string | undefined
+  /** Whether all peers had stored rules when the node started with an empty disk. */
+  #joinsRules = false
   #seeds: readonly SimNode[] = []
   readonly #options: PlacedNodeOptions
 
@@ -101,7 +103,7 @@ export class PlacedSimNode extends SimNode {
     if (this.stage === 'gone') return
     this.#seeds = seeds
     if (this.roster.size === 0)
-      this.joinsRules = seeds.length > 0 && seeds.every(({ disk }) => disk.parts(placementKey).length > 0)
+      this.#joinsRules = seeds.length > 0 && seeds.every(({ disk }) => disk.parts(placementKey).length > 0)
     super.start(this.roster.size > 1 ? [] : seeds)
     for (const document of this.watched.keys()) this.watch(document)
   }
@@ -143,7 +145,6 @@ export class PlacedSimNode extends SimNode {
       if (isPlacementOutput(output)) this.#performPlacement(output)
       else this.perform(output)
       if (output.type === 'write') this.#held.add(output.write.document)
-      if (output.type === 'roster') this.later(ROSTER_MS, () => this.roster.set(output.entry.node, output.entry))
     }
   }
 
@@ -153,6 +154,12 @@ export class PlacedSimNode extends SimNode {
     else if (output.type === 'checkpoint') this.#record(output.value)
     else if (output.type === 'listed') this.#options.observe(this, output)
     else this.watched.set(output.document, (this.watched.get(output.document) ?? 0) + 1)
+  }
+
+  #storeEntry(entry: RosterEntry): void {
+    const hasSynced = entry.node === this.name && entry.state === 'synced'
+    this.wasPremature ||= hasSynced && this.#joinsRules && this.disk.parts(placementKey).length === 0
+    this.later(ROSTER_MS, () => this.roster.set(entry.node, entry))
   }
 
   #record(checkpoint: string): void {
@@ -180,6 +187,7 @@ export class PlacedSimNode extends SimNode {
         entries: [...this.roster.values()],
         storeId: this.storeId,
         joins: () => (this.#options.isFounder ? 'none' : 'reached'),
+        onChange: (entry) => this.#storeEntry(entry),
       },
       checkpoint: this.#checkpoint,
       drops: [...this.#drops.values()],

@@ -1,5 +1,5 @@
 /** The guarantees of placement. Each check returns the violations that it finds. */
-import { hadSeen, isPlacementKey, type PlacedOutput, placementKey } from '@joinery/sync/placement'
+import { hadSeen, isPlacementKey, type PlacedOutput } from '@joinery/sync/placement'
 import type { IncarnationKey } from '@joinery/sync/replication'
 import { sameBytes } from '../checkers.ts'
 import { nextIncarnation } from '../sim-node.ts'
@@ -12,10 +12,6 @@ import type { PlacedOperation, Users } from './users.ts'
 export function* checkOutput(node: PlacedSimNode, output: PlacedOutput): Iterable<string> {
   if (output.type === 'forked' || output.type === 'diverged' || output.type === 'renewed') {
     yield `fork: ${node.name} reported ${output.life.document} as ${output.type}`
-  }
-  const hasSynced = output.type === 'roster' && output.entry.node === node.name && output.entry.state === 'synced'
-  if (hasSynced && node.joinsRules && node.disk.parts(placementKey).length === 0) {
-    yield `premature: ${node.name} counts as synced, but lacks the rules`
   }
   if (output.type === 'write' && !isPlacementKey(output.write) && !node.mayWrite(output.write)) {
     yield `misplaced: ${node.name} in ${node.region} wrote ${output.write.document} against a rule that it knows`

@@ -6,6 +6,7 @@ import type { PlacedSimNode } from './placed-node.ts'
 /** In a settled cluster, each node has stored an accurate entry for every node. */
 export function* checkRosters({ nodes }: PlacedCluster): Iterable<string> {
   for (const node of nodes) {
+    if (node.wasPremature) yield `premature: ${node.name} counted as synced before it had the rules`
     for (const { name, storeId, replacements } of nodes) {
       const entry = node.roster.get(name)
       const isAccurate = entry?.storeId === storeId && entry.generation === replacements && entry.state === 'synced'
