@@ -60,7 +60,7 @@ test('with --require-sync, a node is not ready and stores no document until it h
   await stop()
   const b = await start('b', { seed, variables: { REQUIRE_SYNC: 'true' } })
   expect(await b.ready()).toMatchObject({ status: 503, code: 'NOT_SYNCED' })
-  expect((await b.run('set', 'd', INCREMENT)).stderr).toContain('NODE_NOT_SYNCED')
+  expect((await b.run('set', 'd', INCREMENT)).stderr).toContain('NOT_SYNCED')
   await start('a', { listen: seed })
   await expect.poll(b.ready).toEqual({ status: 'ready' })
   expect(await b.run('ls')).toEqual({ code: 0, stdout: '', stderr: '' })

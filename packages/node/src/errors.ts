@@ -14,8 +14,6 @@ export type NodeErrorCode =
   | 'NODE_NOT_REPLICATED'
   /** No peer received all of this node's data in time. The node stays in the cluster to avoid data loss. */
   | 'NODE_NOT_HANDED_OVER'
-  /** The node was started with `--require-sync`, and has not received the data of its cluster yet. Try again later. */
-  | 'NODE_NOT_SYNCED'
   /** The presence state is too large. The previous state remains in effect. */
   | 'NODE_PRESENCE_TOO_LARGE'
   /** No node responds on the control socket. */

@@ -12,7 +12,7 @@ import { applyToDocument, documentValue, type Operation } from '@joinery/sync'
 import { InexactNumberError, type JsonPath, parseExactJson } from '@joinery/sync/exact-json'
 import { isBehind } from '@joinery/sync/replication'
 import type { Logger } from 'pino'
-import { NodeError } from '../errors.ts'
+import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodeMetrics } from '../metrics/metrics.ts'
 import { placementOf, placements, planPlacement } from '../placement/registry.ts'
 import { rosterOf } from '../roster/roster-host.ts'
@@ -119,7 +119,7 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
 
 function requireSynced(node: JoineryNode): void {
   if (isBehind(rosterOf(node).state))
-    throw new NodeError('NODE_NOT_SYNCED', 'the node has not synced with its cluster yet')
+    throw new NodeRefusal('NOT_SYNCED', 'the node has not synced with its cluster yet')
 }
 
 function membersOf(node: JoineryNode): string[] {
