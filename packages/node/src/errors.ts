@@ -18,7 +18,7 @@ export type NodeErrorCode =
   | 'NODE_PRESENCE_TOO_LARGE'
   /** No node responds on the control socket. */
   | 'NODE_NOT_RUNNING'
-  /** A request on the control socket has an unknown endpoint or an invalid body. Nothing was done. */
+  /** A request has an unknown endpoint, an invalid body or an unsuitable argument. Nothing was done. */
   | 'NODE_REQUEST_INVALID'
   /** A key, secret or allow-list file is unreadable or invalid, or a key or secret is accessible to other users. */
   | 'NODE_KEY_FILE'

@@ -1,15 +1,15 @@
 /** Formats the placement for `joinery node status` and `joinery node place`. */
-import type { NodePlacementStatus, PlacedNode, RuleStatus } from '@joinery/node'
+import type { NodePlacementStatus, PlacedNode, PlannedMove, RuleStatus } from '@joinery/node'
 
 export function placementLines(status: NodePlacementStatus): string[] {
   const { version, rules, nodes, handOver, receiving, isErasing, residue } = status
-  const { done, remaining, to } = handOver
+  const { done, remaining, copied = 0, to } = handOver
   return present(
     `  placement  version ${version}`,
     ...rules.map((rule) => `  rule       ${ruleText(rule)}`),
     ...nodes.map((node) => `  owner      ${nodeText(node)}`),
     remaining > 0 &&
-      `  handover   ${done} of ${counted(done + remaining, 'document')} done, waiting for ${to.join(', ') || 'a node that the rule allows'}`,
+      `  handover   ${done + copied} of ${counted(done + remaining, 'document')} done, waiting for ${to.join(', ') || 'a node that the rule allows'}`,
     remaining === 0 && isErasing && '  handover   erasing the documents from the store',
     receiving > 0 && `  receiving  ${counted(receiving, 'shard')}`,
     residue !== undefined && `  residue    ${residue}`,
@@ -31,6 +31,17 @@ export function ruleText(rule: RuleStatus): string {
     unavailable > 0 && `${unavailable} unavailable`,
   )
   return `${pattern}  ${settings.join(' ')}  ${state.join(', ')}`
+}
+
+export function moveText(move: PlannedMove): string {
+  const { pattern, shards, shardsMoved, copiesBefore, copiesAfter, regionsGained, regionsLost } = move
+  const effects = present(
+    `moves ${shardsMoved} of ${counted(shards, 'shard')}`,
+    copiesAfter !== copiesBefore && `from ${copiesBefore} to ${counted(copiesAfter, 'copy', 'copies')}`,
+    regionsGained.length > 0 && `enters ${regionsGained.join(',')}`,
+    regionsLost.length > 0 && `leaves ${regionsLost.join(',')}`,
+  )
+  return `plan  ${pattern}  ${effects.join(', ')}`
 }
 
 /** Counts shards by pattern, as in `eu/* (17 shards), us/*`. A pattern that is not divided has no count. */

@@ -2,9 +2,10 @@
 import { askControl, type ControlCall, readText } from '@joinery/control'
 import type { JsonValue } from '@joinery/core'
 import type { Operation } from '@joinery/sync'
-import type { Listing, PlacementChange } from '@joinery/sync/placement'
+import type { Listing, PlacementChange, PlacementPlan } from '@joinery/sync/placement'
 import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodePlacementStatus } from '../placement/types.ts'
+import type { RosterStatus } from '../roster/types.ts'
 import type { NodeStatus } from '../types.ts'
 import { controlLimits } from './limits.ts'
 
@@ -56,8 +57,10 @@ export function nodeControlClient(path: string): NodeControlClient {
 
 /** Requests that concern the whole cluster. They fail like those of `NodeControlClient`. */
 export interface PlacementControlClient {
-  /** Changes a rule, or retires or declares a node. */
-  change(change: PlacementChange): Promise<void>
+  /** Changes a rule, or retires or declares a node. Returns the plan, unless the node is too old to make one. */
+  change(change: PlacementChange): Promise<PlacementPlan | undefined>
+  /** Returns what a change would do. It has its own route, so that an older node does not make the change. */
+  plan(change: PlacementChange): Promise<PlacementPlan>
   /** Returns the nodes that should store a document: all members if no rule applies. */
   owners(document: string): Promise<readonly string[]>
   /** Lists the documents of all nodes. */
@@ -67,13 +70,43 @@ export interface PlacementControlClient {
 /** Creates a placement client for the socket at `path`. */
 export function placementControlClient(path: string): PlacementControlClient {
   return {
-    change: async (change) => void (await send(path, 'POST', '/placement', change)),
+    async change(change) {
+      const plan = JSON.parse(await send(path, 'POST', '/placement', change))
+      return 'moves' in plan ? plan : undefined
+    },
+    plan: async (change) => JSON.parse(await send(path, 'POST', '/plan', change)),
     owners: async (document) => JSON.parse(await send(path, 'GET', `/owners/${encodeURIComponent(document)}`)),
     async list() {
       const listing: Listing | string[] = JSON.parse(await send(path, 'GET', '/docs?scope=cluster'))
       // A node without placement has all documents, and responds with their names.
       return Array.isArray(listing) ? { documents: listing, unanswered: [] } : listing
     },
+  }
+}
+
+/** Requests that concern the roster. They fail like those of `NodeControlClient`. */
+export interface RosterControlClient {
+  /** Returns the roster, or undefined if the node is too old to keep one. */
+  status(): Promise<RosterStatus | undefined>
+  /** Removes a node that will not return. */
+  forget(node: string): Promise<void>
+  /** Stops reporting the shards that were lost with the node's former store. */
+  acceptLoss(): Promise<void>
+}
+
+/** Creates a roster client for the socket at `path`. */
+export function rosterControlClient(path: string): RosterControlClient {
+  return {
+    async status() {
+      try {
+        return JSON.parse(await send(path, 'GET', '/roster'))
+      } catch (error) {
+        if (error instanceof NodeRefusal && error.code === 'NODE_REQUEST_INVALID') return undefined
+        throw error
+      }
+    },
+    forget: async (node) => void (await send(path, 'DELETE', `/roster/${encodeURIComponent(node)}`)),
+    acceptLoss: async () => void (await send(path, 'POST', '/accept-loss')),
   }
 }
 

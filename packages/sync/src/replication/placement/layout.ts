@@ -73,7 +73,13 @@ export class Layout {
     const pattern = this.#current.find(document)
     if (pattern === undefined) return this.common
     const shards = this.shardsOf(pattern)
-    return shards[hashName(document).low % shards.length] as Shard
+    return shards[bucketOf(document) % shards.length] as Shard
+  }
+
+  /** Returns the shard of those documents of a pattern that are in one bucket. The pattern need not have a rule. */
+  shardAt(pattern: string, bucket: number): Shard {
+    const shards = this.shardsOf(this.#current.find(pattern) ?? '')
+    return shards[bucket % shards.length] ?? this.common
   }
 
   /** Whether a current or a removed rule matches a document. */
@@ -82,7 +88,7 @@ export class Layout {
   }
 }
 
-class Patterns {
+export class Patterns {
   readonly #all: ReadonlySet<string>
   /** The lengths of the prefixes, longest first. */
   readonly #lengths: readonly number[]
@@ -104,17 +110,19 @@ class Patterns {
   }
 }
 
-function shardName(rule: PlacementRule, number: number): string {
-  return `${rule.pattern}#${shardCount(rule) === 1 ? 'all' : number}`
+/** A document's bucket is the number of its shard under any rule with several shards. */
+export function bucketOf(document: string): number {
+  return hashName(document).low % SHARDS_PER_RULE
 }
 
-/** Returns the owners of one document without computing a whole layout. Empty if no rule matches. */
-export function ownersUnder({ rules, nodes }: Placement, document: string): NodeId[] {
-  const found = new Patterns(rules.map(({ pattern }) => pattern)).find(document)
-  const rule = rules.find(({ pattern }) => pattern === found)
-  if (rule === undefined) return []
-  const ownersOf = ownerChoice(eligible(rule, nodes), copiesOf(rule))
-  return ownersOf(shardName(rule, hashName(document).low % shardCount(rule)))
+const ALL_BUCKETS = Array.from({ length: SHARDS_PER_RULE }, (_, bucket) => bucket)
+
+export function bucketsOf(pattern: string): readonly number[] {
+  return pattern.endsWith('*') ? ALL_BUCKETS : [bucketOf(pattern)]
+}
+
+function shardName(rule: PlacementRule, number: number): string {
+  return `${rule.pattern}#${shardCount(rule) === 1 ? 'all' : number}`
 }
 
 export function matches(pattern: string, name: string): boolean {

@@ -30,6 +30,32 @@ export type PlacementChange =
   /** Reverses `retire`. New nodes declare themselves. */
   | { readonly kind: 'declare'; readonly node: NodeId }
 
+/** What a change of the placement does to the documents of one pattern, except those with a more specific one. */
+export interface PlannedMove {
+  /** The pattern of a rule before or after the change. */
+  readonly pattern: string
+  /** The number of shards into which the documents are divided. */
+  readonly shards: number
+  /** The number of shards whose owners change. */
+  readonly shardsMoved: number
+  /** The number of nodes that store each document before the change. */
+  readonly copiesBefore: number
+  /** The number of nodes that store each document after the change. */
+  readonly copiesAfter: number
+  /** The regions that store none of the documents before the change, and some after it. */
+  readonly regionsGained: readonly string[]
+  /** The regions that store some of the documents before the change, and none after it. */
+  readonly regionsLost: readonly string[]
+}
+
+/** The effects of a change of the placement. */
+export interface PlacementPlan {
+  /** The patterns whose documents move, sorted. */
+  readonly moves: readonly PlannedMove[]
+  /** One sentence for each pattern whose documents may leave the regions or nodes that they were restricted to. */
+  readonly warnings: readonly string[]
+}
+
 /** What to do with the current incarnation of a document. */
 export type Access =
   | { readonly kind: 'read'; readonly look: (document: SchemaDoc) => void }
@@ -51,6 +77,10 @@ export type PlacedInput =
   | { readonly type: 'list'; readonly ticket: number }
   /** A `drop` is durable. */
   | { readonly type: 'dropped' }
+  /** A `checkpoint` is durable. */
+  | { readonly type: 'recorded' }
+  /** Begins or ends the `outdated` outputs for a document. */
+  | { readonly type: 'watch'; readonly document: string; readonly isWatched: boolean }
 
 export type PlacedOutput =
   | Output
@@ -61,9 +91,13 @@ export type PlacedOutput =
    * First store `records` durably: if a document returns, its old dots must not be used again.
    */
   | { readonly type: 'drop'; readonly lives: readonly IncarnationKey[]; readonly records: readonly DropRecord[] }
+  /** Store this for `PlacedOptions.checkpoint`, retry until that succeeds, and respond with `recorded`. */
+  | { readonly type: 'checkpoint'; readonly value: string }
+  /** A watched document that other nodes own may have changed. */
+  | { readonly type: 'outdated'; readonly document: string }
   | ({ readonly type: 'listed'; readonly ticket: number } & Listing)
-  /** The rules or the declared nodes have changed, or were loaded at the start. */
-  | { readonly type: 'placement' }
+  /** The rules or the declared nodes have changed, or were loaded at the start. `warnings` are those of the plan. */
+  | { readonly type: 'placement'; readonly warnings: readonly string[] }
 
 /** Tells from which shards a node has dropped documents. It replaces an earlier record with the same name. */
 export interface DropRecord {
@@ -83,7 +117,7 @@ export interface PlacedOptions extends NodeOptions {
   /** The name of every document's first incarnation. */
   readonly firstIncarnation: string
   readonly successor: (key: IncarnationKey) => IncarnationKey | undefined
-  /** The last stored result of `PlacedEngine.checkpoint`. */
+  /** The value of the last `checkpoint` output that was stored, unless the store was restored or copied since. */
   readonly checkpoint?: string | undefined
   /** The stored records of all drops. `open` must pass its actor through `PlacedEngine.actorFor`. */
   readonly drops: readonly DropRecord[]
@@ -125,6 +159,8 @@ export interface HandOverStatus {
   readonly remaining: number
   /** The number of documents that it has dropped since the placement changed or the node started. */
   readonly done: number
+  /** The number of remaining documents that all owners have confirmed. They are dropped once their whole shard is. */
+  readonly copied?: number
   /** The owners of the remaining documents. */
   readonly to: readonly string[]
 }

@@ -6,6 +6,7 @@ import { nextIncarnation } from '../sim-node.ts'
 import { brokenPromises, type SimDoc } from '../workload.ts'
 import type { PlacedCluster } from './placed-cluster.ts'
 import { FIRST_INCARNATION, type PlacedSimNode } from './placed-node.ts'
+import { checkRosters } from './roster-checks.ts'
 import type { PlacedOperation, Users } from './users.ts'
 
 export function* checkOutput(node: PlacedSimNode, output: PlacedOutput): Iterable<string> {
@@ -31,6 +32,7 @@ export function* checkSettled(cluster: PlacedCluster): Iterable<string> {
     if (cluster.isBusy(node)) yield `${node.name} has not completed a request`
     if (node.engine?.status().unstoredBytes !== 0) yield `${node.name} has unstored changes`
   }
+  yield* checkRosters(cluster)
   for (const document of cluster.documents) yield* checkCopies(cluster, document)
 }
 
