@@ -91,5 +91,6 @@ export class Completion {
     if (parts.roster?.wasReplaced) parts.roster.addLostShards(unvouched.length)
     for (const shard of done) this.add(shard)
     this.#incomplete = this.#incomplete.filter((shard) => !this.has(shard))
+    if (this.#incomplete.length === 0) coverage.endUpgrade()
   }
 }

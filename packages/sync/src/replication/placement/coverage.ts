@@ -7,6 +7,8 @@ import type { Delays } from './tasks.ts'
 
 /** Version 1 is the version of a placement and the indexes of its complete shards, separated by spaces. */
 const VERSION_2 = '2 '
+/** Ends a checkpoint of version 2 while `isUpgrading` holds. */
+const UPGRADING = ' upgrading'
 
 interface CoverageSite {
   readonly layout: Layout
@@ -19,6 +21,7 @@ export class Coverage {
   readonly #site: CoverageSite
   #masks = new Map<string, bigint>([['*', 0n]])
   #patterns = new Patterns(['*'])
+  #isUpgrading = false
   /** The tasks that wait for changes that the host does not have yet. Undefined if there are no such changes. */
   #unsaved: (() => void)[] | undefined
   /** The same for the checkpoint that the host is storing. */
@@ -27,6 +30,18 @@ export class Coverage {
   constructor(site: CoverageSite) {
     this.#site = site
     this.slicing = new Slicing(site.layout)
+  }
+
+  /** Whether a handover that began under version 1 may be unfinished. No node has a record of its slices. */
+  get isUpgrading(): boolean {
+    return this.#isUpgrading
+  }
+
+  /** Call this when all shards of this node are complete. */
+  endUpgrade(): void {
+    if (!this.#isUpgrading) return
+    this.#isUpgrading = false
+    this.#saveSoon()
   }
 
   /** Adopts the site's new layout. A new pattern begins with the buckets of the one that it is split from. */
@@ -39,8 +54,11 @@ export class Coverage {
   /** Like `follow`, for the first layout after a start. */
   restore(checkpoint = ''): void {
     const [version, ...indexes] = checkpoint.split(' ')
-    if (checkpoint.startsWith(VERSION_2)) {
-      const stored = JSON.parse(checkpoint.slice(VERSION_2.length)) as [string, string][]
+    const isCurrent = checkpoint.startsWith(VERSION_2)
+    this.#isUpgrading = isCurrent ? checkpoint.endsWith(UPGRADING) : checkpoint !== ''
+    if (isCurrent) {
+      const json = checkpoint.slice(VERSION_2.length, this.#isUpgrading ? -UPGRADING.length : undefined)
+      const stored = JSON.parse(json) as [string, string][]
       this.#use(stored.map(([pattern, hex]) => [pattern, BigInt(`0x${hex}`)]))
     }
     this.follow()
@@ -85,6 +103,10 @@ export class Coverage {
   #set(pattern: string, mask: bigint): void {
     if (mask === this.#masks.get(pattern)) return
     this.#masks.set(pattern, mask)
+    this.#saveSoon()
+  }
+
+  #saveSoon(): void {
     if (this.#unsaved !== undefined) return
     this.#unsaved = []
     this.#site.delays.after(0, () => this.#save())
@@ -107,7 +129,8 @@ export class Coverage {
     this.#saving = this.#unsaved
     this.#unsaved = undefined
     const masks = [...this.#masks].map(([pattern, mask]) => [pattern, mask.toString(16)])
-    this.#site.outputs.push({ type: 'checkpoint', value: VERSION_2 + JSON.stringify(masks) })
+    const value = VERSION_2 + JSON.stringify(masks) + (this.#isUpgrading ? UPGRADING : '')
+    this.#site.outputs.push({ type: 'checkpoint', value })
   }
 
   recorded(): void {

@@ -46,9 +46,7 @@ export class Finder {
     this.#site = site
     this.#reports = reports
     site.callee.serve(copy, (from, document, respond) => this.#copy(from, document, respond))
-    site.callee.serve(lacks, (_, document, respond) =>
-      respond(!site.isBlind && site.coverage.hasSliceOf(document) && !currentOf(site, document).exists),
-    )
+    site.callee.serve(lacks, (_, document, respond) => respond(this.#lacks(document)))
   }
 
   /** The number of documents that are being fetched. */
@@ -92,6 +90,13 @@ export class Finder {
     })
   }
 
+  /** Returns whether a document certainly does not exist. Declines like version 1 while a record may be missing. */
+  #lacks(document: string): boolean | undefined {
+    const { isBlind, coverage } = this.#site
+    if (!isBlind && coverage.hasSliceOf(document)) return !currentOf(this.#site, document).exists
+    return coverage.isUpgrading ? undefined : false
+  }
+
   /** Silent nodes do not matter if this node, or one that responds, has all of the document's slice. */
   #weigh(document: string, silent: readonly NodeId[], then: (doubt: Doubt) => void): void {
     const site = this.#site
@@ -105,9 +110,11 @@ export class Finder {
       others,
       (node, done) =>
         site.caller.call(node, lacks, document, (answer, isDeclined) => done(isDeclined ? 'older' : answer === true)),
-      // An older version cannot vouch, and must not keep documents from being created.
-      (answers) =>
-        then(answers.includes(true) || isCertain() ? NO_DOUBT : { silent, isStranded: !answers.includes('older') }),
+      (answers) => {
+        // Version 1 keeps no record, and that must not keep documents from being created.
+        const isStranded = !answers.includes('older') && !site.coverage.isUpgrading
+        then(answers.includes(true) || isCertain() ? NO_DOUBT : { silent, isStranded })
+      },
     )
   }
 

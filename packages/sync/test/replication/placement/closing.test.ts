@@ -92,7 +92,25 @@ it('reads a checkpoint of version 1', () => {
   cluster.start('eu1')
   expect(cluster.read('eu1', 'd/new')).toBe('PLACEMENT_MISSING')
   cluster.run(100)
-  expect(cluster.checkpoints.get('eu1')).toBe(`2 [["*","0"],["d/*","${'f'.repeat(64)}"]]`)
+  expect(cluster.checkpoints.get('eu1')).toBe(`2 [["*","0"],["d/*","${'f'.repeat(64)}"]] upgrading`)
+})
+
+it('creates documents after an upgrade, while a handover of version 1 waits for a bystander', () => {
+  const cluster = filled()
+  const version = cluster.engines.get('eu1')?.status()?.version
+  cluster.stop('eu1', 'eu2', 'us1')
+  for (const node of ['eu1', 'eu2']) cluster.checkpoints.set(node, `${version} 0`)
+  for (const name of ['d/upgraded', 'd/restarted']) {
+    for (const node of ['eu1', 'eu2']) cluster.start(node)
+    cluster.run()
+    expect(cluster.access('eu1', name, adding('a'))).toBe('admitted')
+  }
+  cluster.start('eu3')
+  cluster.run()
+  for (const name of NAMES) expect(cluster.access('eu3', `${name}/new`, adding('a'))).toBe('admitted')
+  cluster.start('us1')
+  cluster.run(60_000)
+  for (const checkpoint of cluster.checkpoints.values()) expect(checkpoint).toMatch(/^2 \[.*\]$/)
 })
 
 it('passes credits on, even if the new owner loses the shard before they arrive', () => {
