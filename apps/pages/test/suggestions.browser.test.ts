@@ -72,7 +72,10 @@ test('one person suggests, and another accepts and rejects', async () => {
   await ben.getByRole('button', { name: 'Suggest', exact: true }).click()
   await paper(ben).click()
   await goBehind(ben, ['Control+End', 'ArrowLeft'], ann, 'The boat leaves at noon')
-  for (const _ of 'noon') await ben.keyboard.press('Backspace')
+  for (const deleted of ['n', 'on', 'oon', 'noon']) {
+    await ben.keyboard.press('Backspace')
+    await expect.poll(() => ben.locator('.ProseMirror del').allInnerTexts()).toEqual([deleted])
+  }
   await ben.keyboard.type('dusk')
   await expect.poll(() => ann.locator('.ProseMirror del').allInnerTexts()).toEqual(['noon'])
   await expect.poll(() => ann.locator('.ProseMirror ins').allInnerTexts()).toEqual(['dusk'])
