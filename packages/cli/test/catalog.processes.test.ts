@@ -26,6 +26,11 @@ async function catalog(...args: string[]): Promise<string> {
   return stdout
 }
 
+/** Waits until commands no longer warn that the node has never synced. */
+async function synced({ url }: { readonly url: string }): Promise<void> {
+  await expect.poll(async () => (await fetch(`${url}/readyz`)).json()).not.toHaveProperty('sync')
+}
+
 test('queries a node, transfers deltas between two nodes, and compares them', async () => {
   const directory = temporaryDirectory()
   const [a, b] = [await node('a', directory), await node('b', directory)]
@@ -145,6 +150,7 @@ test(
     ]
     const a = await node('a', directory, ...link(portA, portB))
     const b = await node('b', directory, ...link(portB, portA))
+    await synced(a)
     for (let i = 0; i < 20; i += 1) await catalog('add', `images/i${i}`, `{"x":${i}}`, '--peer', a.url)
     await equal(a, b)
     await b.stop()
@@ -159,6 +165,7 @@ test(
     expect([alone.code, alone.stderr]).toEqual([2, expect.stringContaining('--peers')])
     const again = await node('b', directory, ...link(portB, portA), '--rebuild')
     await equal(a, again)
+    await synced(again)
     expect(await catalog('ls', 'images', '--peer', again.url)).toContain('images/i19  {"x":19}')
     expect(readdirSync(directory).some((name) => name.startsWith('b.damaged-'))).toBe(true)
     await Promise.all([a.stop(), again.stop()])
