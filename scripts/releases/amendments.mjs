@@ -56,9 +56,12 @@ const withTokenErrors = (file) => ({
 })
 
 /** @param {string} file @returns {Amendment} */
-const withRosterRoutes = (file) => ({
-  reason: 'The description also has the routes of the roster, which are new.',
-  edits: [[file, /^ {4}'\/catalog\/status',$/m, "'/catalog/roster', '/catalog/roster/{member}', $&"]],
+const withNewCatalogRoutes = (file) => ({
+  reason: 'The description also has the routes of the placement and the roster, which are new.',
+  edits: [
+    [file, /^ {4}'\/catalog\/conflicts',$/m, "$& '/catalog/placement',"],
+    [file, /^ {4}'\/catalog\/status',$/m, "'/catalog/roster', '/catalog/roster/{member}', $&"],
+  ],
 })
 
 /** @param {string} file @returns {Amendment} */
@@ -83,7 +86,7 @@ const damagingFormat5 = (file) => ({
 /** @type {Record<string, Amendment[]>} */
 const amendments = {
   ab281bc: [
-    withRosterRoutes('packages/catalog/test/http.test.ts'),
+    withNewCatalogRoutes('packages/catalog/test/http.test.ts'),
     connectingEachTab('packages/client/test/browser/tabs.test.ts'),
     damagingFormat5('packages/client/test/browser/offline.test.ts'),
     rewordedTour('README.md'),
@@ -105,7 +108,7 @@ const amendments = {
     ]),
   ],
   '6d19412f': [
-    withRosterRoutes('packages/catalog/test/http.sockets.test.ts'),
+    withNewCatalogRoutes('packages/catalog/test/http.sockets.test.ts'),
     connectingEachTab('packages/client/test/browser/tabs.browser.test.ts'),
     damagingFormat5('packages/client/test/browser/offline.browser.test.ts'),
     withoutBundlerCondition,
@@ -274,7 +277,7 @@ const amendments = {
     ),
   ],
   e16ee86a: [
-    withRosterRoutes('packages/catalog/test/http.sockets.test.ts'),
+    withNewCatalogRoutes('packages/catalog/test/http.sockets.test.ts'),
     connectingEachTab('packages/client/test/browser/tabs.browser.test.ts'),
     damagingFormat5('packages/client/test/browser/offline.browser.test.ts'),
     {

@@ -1,6 +1,6 @@
 /** Writes to a document of the catalog. */
 import type { ChangeHeader, Doc } from '@joinery/core'
-import type { JoineryNode } from '@joinery/node'
+import type { EditOptions, JoineryNode } from '@joinery/node'
 import { ReplicationError } from '@joinery/sync/replication'
 import { mapErrors } from './map-errors.ts'
 
@@ -9,8 +9,9 @@ export async function editDocument(
   node: JoineryNode,
   document: string,
   write: (doc: Doc) => void,
+  options?: EditOptions,
 ): Promise<readonly ChangeHeader[]> {
-  const edit = (): Promise<readonly ChangeHeader[]> => node.edit(document, write)
+  const edit = (): Promise<readonly ChangeHeader[]> => node.edit(document, write, options)
   return await mapErrors(
     edit().catch(async (error: unknown) => {
       if (!(error instanceof ReplicationError) || error.code !== 'REPLICATION_DAMAGED') throw error

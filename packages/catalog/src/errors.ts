@@ -5,6 +5,8 @@ import {
   httpErrors,
   type RefusalClass,
   refusalClass,
+  type ShardingErrorCode,
+  shardingErrors,
   syncErrors,
 } from '@joinery/http'
 
@@ -65,11 +67,12 @@ const ownErrors = {
 }
 
 /** The values of `CatalogError.code`. */
-export type CatalogErrorCode = HttpErrorCode | keyof typeof ownErrors
+export type CatalogErrorCode = HttpErrorCode | ShardingErrorCode | keyof typeof ownErrors
 
 export const catalogErrors: Readonly<Record<CatalogErrorCode, ErrorEntry>> = {
   ...httpErrors,
   ...syncErrors,
+  ...shardingErrors,
   ...ownErrors,
 }
 

@@ -1,19 +1,13 @@
-export {
-  type Catalog,
-  type CatalogNews,
-  type CatalogOptions,
-  type CatalogStatus,
-  catalogLoaded,
-  indexedByDefault,
-  startCatalog,
-  type Written,
-} from './catalog.ts'
+export { indexedByDefault, startCatalog } from './catalog.ts'
 export type { Applied } from './deltas/apply.ts'
 export type { Clearing } from './deltas/consumers.ts'
 export type { Delta, LwwDelta, OrSetDelta, StateDelta } from './deltas/delta.ts'
 export type { DeltaPage } from './deltas/feed.ts'
 export { CatalogError, type CatalogErrorCode } from './errors.ts'
+export { catalogSharding, gatherCatalog } from './gathering/gather-catalog.ts'
+export type { CatalogTotals, EntryEvent, ExplainedItem, GatheredCatalog, GatheredPage } from './gathering/types.ts'
 export { type ServeCatalogOptions, serveCatalog } from './http/serve.ts'
+export { catalogLoaded } from './internals.ts'
 export { type CatalogLimits, catalogLimits } from './limits.ts'
 export { type CatalogMetrics, catalogMetrics } from './metrics/metrics.ts'
 export { checkId, checkMetadata } from './model/checks.ts'
@@ -22,3 +16,4 @@ export type { ExplainedField, Explanation, LastWrite, OverriddenWrite } from './
 export { type EntryKey, isKind, type Kind, kinds } from './model/kinds.ts'
 export type { QueryItem, QueryPage, QueryRequest } from './query/query.ts'
 export { catalogTokens } from './tokens.ts'
+export type { Catalog, CatalogNews, CatalogOptions, CatalogStatus, Written } from './types.ts'

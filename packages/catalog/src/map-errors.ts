@@ -1,20 +1,38 @@
 import { CoreError } from '@joinery/core'
+import { asRefusal, type Refusal } from '@joinery/http'
 import { NodeError } from '@joinery/node'
+import type { Failure } from '@joinery/node/internal'
 import { StoreError } from '@joinery/sync'
+import { PlacementError } from '@joinery/sync/placement'
 import { ReplicationError } from '@joinery/sync/replication'
-import { CatalogError, type CatalogErrorCode } from './errors.ts'
+import { CatalogError, type CatalogErrorCode, catalogErrors } from './errors.ts'
 
 /** Awaits `work` and rethrows known node, replication and store errors as a `CatalogError`. */
 export async function mapErrors<T>(work: Promise<T>): Promise<T> {
   try {
     return await work
   } catch (cause) {
-    const code = codeFor(cause)
-    throw code === undefined ? cause : new CatalogError(code, (cause as Error).message, { cause })
+    throw mapped(cause)
   }
 }
 
+export function asCatalogRefusal(error: unknown): Refusal {
+  return asRefusal(mapped(error))
+}
+
+function mapped(cause: unknown): unknown {
+  const code = codeFor(cause)
+  return code === undefined ? cause : new CatalogError(code, (cause as Error).message, { cause })
+}
+
+/** Returns the error that another node has reported, if it has a code of the catalog. */
+export function catalogErrorOf({ code = '', message, extra = {} }: Failure): CatalogError | undefined {
+  return Object.hasOwn(catalogErrors, code) ? new CatalogError(code as CatalogErrorCode, message, { extra }) : undefined
+}
+
 function codeFor(cause: unknown): CatalogErrorCode | undefined {
+  if (cause instanceof PlacementError && Object.hasOwn(catalogErrors, cause.code)) return cause.code as CatalogErrorCode
+  if (cause instanceof NodeError && cause.code === 'NODE_NOT_REPLICATED') return 'STORE_UNAVAILABLE'
   if (cause instanceof NodeError) return cause.code === 'NODE_STOPPED' ? 'SHUTTING_DOWN' : undefined
   if (cause instanceof ReplicationError) return cause.code === 'REPLICATION_STORE' ? 'STORE_UNAVAILABLE' : 'OVERLOADED'
   if (cause instanceof StoreError) return 'STORE_UNAVAILABLE'

@@ -4,6 +4,7 @@
  */
 import { isSameJson, type JsonValue, type Patch, type SchemaDoc, type VersionVector } from '@joinery/core'
 import { type DocumentEvent, type JoineryNode, NodeError } from '@joinery/node'
+import type { StoredDocuments } from '@joinery/node/internal'
 import { ReplicationError } from '@joinery/sync/replication'
 import type { ShardDocument } from './deltas/feed.ts'
 import { CatalogError } from './errors.ts'
@@ -12,7 +13,7 @@ import { Indexer, type IndexerOptions } from './index/indexer.ts'
 import { contestedIn } from './model/conflicts.ts'
 import { type EntryKey, isKind, kinds } from './model/kinds.ts'
 import { parseRow, type Row } from './model/rows.ts'
-import { documentOf, type Shard, shards } from './model/shards.ts'
+import { documentOf, type Shard, shardIn, shards } from './model/shards.ts'
 import { entriesOf } from './model/writes.ts'
 import type { RowChange, Table } from './query/table.ts'
 
@@ -25,11 +26,18 @@ interface OpenDocument extends ShardDocument {
   ownDurable: number
 }
 
+interface ShardDocumentsOptions extends Omit<IndexerOptions, 'describe'> {
+  /** Returns false for a shard for which other nodes answer. */
+  readonly isHeld: (shard: Shard) => boolean
+}
+
 /** Maximum number of shards loaded concurrently. */
 const READS_MAX = 8
 
 export class ShardDocuments {
   readonly #node: JoineryNode
+  readonly #stored: StoredDocuments
+  readonly #isHeld: ShardDocumentsOptions['isHeld']
   readonly #table: Table
   readonly #indexer: Indexer
   readonly #onChange: Listener
@@ -44,8 +52,10 @@ export class ShardDocuments {
   readonly #detached = new Set<Shard>()
   #isStarted = false
 
-  constructor(options: Omit<IndexerOptions, 'describe'>, onChange: Listener) {
+  constructor(options: ShardDocumentsOptions, onChange: Listener) {
     this.#node = options.node
+    this.#stored = options.stored
+    this.#isHeld = options.isHeld
     this.#table = options.table
     this.#indexer = new Indexer({ ...options, describe: (shard) => this.#describe(shard) })
     this.#onChange = onChange
@@ -53,10 +63,9 @@ export class ShardDocuments {
 
   /** Fills the table from the stored indexes, falling back to the document if an index is missing or stale. */
   async start(): Promise<void> {
-    for (const shard of shards) this.#node.watch(documentOf(shard), (event) => this.#handle(shard, event))
-    const documents = new Set(this.#node.documents())
+    for (const shard of shards) this.#stored.watch(documentOf(shard), (event) => this.#handle(shard, event))
     const unindexed: Shard[] = []
-    const stored = shards.filter((shard) => documents.has(documentOf(shard)))
+    const stored = shards.filter((shard) => this.#stored.has(documentOf(shard)))
     await severalAtOnce(stored, async (shard) => {
       const indexed = await this.#indexer.open(shard)
       if (indexed === undefined) unindexed.push(shard)
@@ -117,11 +126,16 @@ export class ShardDocuments {
     return document
   }
 
-  /** Returns whether the table may lag behind a shard's document. */
-  isStale(shard: Shard): boolean {
-    return (
-      this.#reading.has(shard) && (this.#documents.has(shard) || this.#node.documents().includes(documentOf(shard)))
-    )
+  /** The number of shards that have a document on this node. */
+  get count(): number {
+    return this.#documents.size + this.#unread.size
+  }
+
+  /** Returns whether the table may lag behind a document. */
+  isStale(document: string): boolean {
+    const shard = this.#reading.size === 0 ? undefined : shardIn(document)
+    if (shard === undefined || !this.#reading.has(shard)) return false
+    return this.#documents.has(shard) || this.#stored.has(document)
   }
 
   /** Loads the documents that contain concurrent writes. */
@@ -187,7 +201,7 @@ export class ShardDocuments {
     let known = 0
     this.#reading.add(shard)
     try {
-      await this.#node.read(document, (doc) => {
+      await this.#stored.read(document, (doc) => {
         known = doc.known(doc.actor.id)
         if (this.#documents.get(shard)?.doc !== doc) this.#open(shard, doc, 'remote')
       })
@@ -201,13 +215,15 @@ export class ShardDocuments {
       return
     }
     // An empty submit waits until all changes known so far are durable.
-    await this.#node.submit(document, [])
+    await this.#stored.submit(document, [])
     this.setDurable(shard, known)
   }
 
   #open(shard: Shard, doc: SchemaDoc, origin: Origin): void {
     const changesSince = (version: VersionVector) => this.#node.changesSince(documentOf(shard), version)
-    const isFirst = !this.#isStarted && !this.#documents.has(shard) && !this.#unread.has(shard)
+    // Nobody listens at the start, or to a shard that is arriving from a former owner.
+    const isFirst =
+      (!this.#isStarted || !this.#isHeld(shard)) && !this.#documents.has(shard) && !this.#unread.has(shard)
     const indexed = this.#unread.get(shard)
     this.#unread.delete(shard)
     this.#reading.delete(shard)
@@ -223,14 +239,19 @@ export class ShardDocuments {
   #close(shard: Shard): void {
     this.#unread.delete(shard)
     this.#documents.delete(shard)
-    this.#take(shard, this.#differences(shard, undefined), 'remote')
+    if (this.#isHeld(shard)) this.#take(shard, this.#differences(shard, undefined), 'remote')
+    else {
+      // The entries have moved, so listeners must not hear that they are gone.
+      this.#table.clear(shard)
+      this.#indexer.forget(shard)
+    }
   }
 
   #take(shard: Shard, rows: readonly RowChange[], origin: Origin): void {
     if (rows.length === 0) return
     const changed = this.#table.apply(rows)
     this.#indexer.changed(shard)
-    if (changed.length > 0) this.#onChange(changed, origin)
+    if (changed.length > 0 && this.#isHeld(shard)) this.#onChange(changed, origin)
   }
 
   /** Returns the row changes that bring the table in sync with a document. */

@@ -1,7 +1,7 @@
 import { catalogLoaded } from '@joinery/catalog'
 import { expect, onTestFinished, test } from 'vitest'
 import { ManualPressure } from '../../sync/test/manual-pressure.ts'
-import { conflictsLoaded } from '../src/catalog.ts'
+import { conflictsLoaded } from '../src/internals.ts'
 import { catalog, codeOf, contentOf, everyDelta, wired } from './catalogs.ts'
 
 const entry = { kind: 'images', id: 'debian' } as const

@@ -263,6 +263,7 @@ test('returns status, metrics and description', async () => {
   const { body } = await ask(url, 'GET', '/openapi.json')
   expect(Object.keys(body.paths as object).sort()).toEqual([
     '/catalog/conflicts',
+    '/catalog/placement',
     '/catalog/query',
     '/catalog/roster',
     '/catalog/roster/{member}',

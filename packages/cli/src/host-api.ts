@@ -1,8 +1,10 @@
 /** A client for the HTTP API of a running host: a sync server, a catalog node or a cluster node. */
+import type { MaybeIncomplete } from '@joinery/node'
 import { followRedirects } from '@joinery/transport/redirects'
 import { UsageError } from './failure.ts'
 import { gapText } from './node/roster.ts'
 import { type Output, printLine } from './output.ts'
+import { printable } from './printable.ts'
 
 export interface HostTarget {
   readonly url: string
@@ -20,7 +22,7 @@ export interface QueryOptions extends HostTarget {
 }
 
 type Headers = Readonly<Record<string, string>>
-type Query = Readonly<Record<string, string | undefined>>
+type Query = Readonly<Record<string, string | boolean | undefined>>
 
 export interface HostApi {
   get<T>(path: string, query?: Query, parts?: RequestParts): Promise<T>
@@ -76,6 +78,7 @@ export function hostApi({ url, key, advice, warnings }: HostTarget, settings: Ho
   if (!URL.canParse(url))
     throw new UsageError(`${JSON.stringify(url)} is not a URL`, 'Use a URL such as http://HOST:PORT.')
   const checkSync = syncCheck(warnings, settings)
+  const checkShards = shardCheck(warnings)
   const request = async (
     method: string,
     target: URL,
@@ -107,10 +110,13 @@ export function hostApi({ url, key, advice, warnings }: HostTarget, settings: Ho
     return new URL(mountPath + path, url)
   }
   return {
-    async get(path, query = {}, parts = {}) {
+    async get<T>(path: string, query: Query = {}, parts: RequestParts = {}) {
       const target = await locate(path)
-      for (const [name, value] of Object.entries(query)) if (value !== undefined) target.searchParams.set(name, value)
-      return jsonIn(await request('GET', target, parts), advice)
+      for (const [name, value] of Object.entries(query))
+        if (value !== undefined) target.searchParams.set(name, `${value}`)
+      const answer = await jsonIn<T & MaybeIncomplete>(await request('GET', target, parts), advice)
+      checkShards(answer)
+      return answer
     },
     async send(method, path, body, headers = {}) {
       const response = await request(method, await locate(path), { headers, ...(body !== undefined && { body }) })
@@ -141,6 +147,20 @@ function syncCheck(
     if (requireSync) throw new UsageError(`${origin} ${gap}`, 'Use another node, or wait until this one has synced.')
     hasWarned = true
     if (warnings !== undefined) printLine(warnings, `Warning: ${origin} ${gap}`)
+  }
+}
+
+/** Returns a function that warns once of a result that lacks shards. */
+function shardCheck(warnings: Output | undefined): (answer: MaybeIncomplete) => void {
+  let hasWarned = false
+  return ({ incomplete }) => {
+    if (warnings === undefined || incomplete?.nodes === undefined || hasWarned) return
+    hasWarned = true
+    const owners = printable(incomplete.nodes.join(', '))
+    printLine(
+      warnings,
+      `Warning: the result lacks shards (${incomplete.shards}), whose owners did not respond: ${owners}`,
+    )
   }
 }
 

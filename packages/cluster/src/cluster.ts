@@ -1,7 +1,7 @@
 /**
  * Cluster metadata that is writable in every region: virtual machines and their assignments, nodes, counters and
- * resources. Each node has a full copy, reads from memory and writes to its own disk without coordination. Concurrent
- * writes are merged deterministically, field by field, and reported as conflicts.
+ * resources. A node reads from memory and writes to its own disk without coordination. Concurrent writes are merged
+ * deterministically, field by field, and reported as conflicts.
  */
 import type { JsonValue } from '@joinery/core'
 import {
@@ -15,8 +15,10 @@ import {
 } from '@joinery/node'
 import type { StoreError } from '@joinery/sync'
 import { replicationLimits } from '@joinery/sync/replication'
+import { defineOperations, type Operations } from './gathering/operations.ts'
 import { type ClusterLimits, clusterLimits } from './limits.ts'
 import { checkId, nodeFields, resourceFields, vmFields } from './model/checks.ts'
+import { vmDocumentOf } from './model/shards.ts'
 import type {
   ClusterNode,
   Conflict,
@@ -40,20 +42,22 @@ import { resourceOf } from './view/resources.ts'
 import { deleteVms, writeVms } from './view/vm-writes.ts'
 import { listVms, vmOf } from './view/vms.ts'
 
-const states = new WeakMap<Cluster, () => RunningCluster>()
-
-/** Returns a cluster's running state. New features use it, because a new method would break custom implementations. */
-export function runningOf(cluster: Cluster): RunningCluster {
-  const state = states.get(cluster)
-  if (state === undefined) throw new TypeError('expected a cluster from createCluster()')
-  return state()
+interface Started extends RunningCluster {
+  readonly operations: Operations
 }
 
-const nodes = new WeakMap<Cluster, () => JoineryNode | undefined>()
+const states = new WeakMap<Cluster, { readonly usable: () => Started; readonly node: () => JoineryNode | undefined }>()
+
+/** Returns a cluster's running state. New features use it, because a new method would break custom implementations. */
+export function runningOf(cluster: Cluster): Started {
+  const state = states.get(cluster)
+  if (state === undefined) throw new TypeError('expected a cluster from createCluster()')
+  return state.usable()
+}
 
 /** Returns the roster of a cluster, or undefined while it is not running. */
 export function clusterRoster(cluster: Cluster): NodeRoster | undefined {
-  const node = nodes.get(cluster)?.()
+  const node = states.get(cluster)?.node()
   return node && rosterOf(node)
 }
 
@@ -70,15 +74,14 @@ export class Cluster {
   /** The limits in effect: the defaults, with any overrides applied. */
   readonly limits: ClusterLimits
   readonly #options: ClusterOptions
-  #running: RunningCluster | undefined
+  #running: Started | undefined
   #starting: Promise<void> | undefined
 
   constructor(options: ClusterOptions) {
     checkId('node', options.nodeId, clusterLimits)
     this.#options = options
     this.limits = { ...clusterLimits, ...options.limits }
-    states.set(this, () => this.#usable)
-    nodes.set(this, () => this.#running?.node)
+    states.set(this, { usable: () => this.#usable, node: () => this.#running?.node })
   }
 
   /** Connects, loads the store and registers the node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED`. */
@@ -96,10 +99,12 @@ export class Cluster {
       ...options,
       node: options.nodeId,
       replication: replicationOf(options),
-      placement: false,
+      placement: options.placement ?? false,
     })
     try {
-      this.#running = await run(node, options, this.limits)
+      const running = await run(node, options, this.limits)
+      this.#running = { ...running, operations: defineOperations(this, running) }
+      running.gatherer.open()
     } catch (error) {
       await node.stop()
       throw error
@@ -113,16 +118,17 @@ export class Cluster {
     const running = this.#running
     if (leave && !force) await running?.node.handOver()
     this.#running = undefined
+    running?.operations.follower.stop()
     running?.end()
     await running?.node.stop({ leave, force: true })
   }
 
-  get #started(): RunningCluster {
+  get #started(): Started {
     return this.#running ?? fail('CLUSTER_NOT_RUNNING', 'the cluster node is not running: call start() first')
   }
 
   /** Throws if the store has failed, because the in-memory state may contain changes that were never persisted. */
-  get #usable(): RunningCluster {
+  get #usable(): Started {
     if (this.#running?.node.storeLost !== undefined) {
       fail('STORE_UNAVAILABLE', 'the store failed: restart the node')
     }
@@ -165,12 +171,15 @@ export class Cluster {
         return [id, vmFields(fields, limits)] as const
       }),
     )
+    running.gatherer.requireHeld([...vms.keys()].map(vmDocumentOf))
     await writeVms(running, checked, this.#options.wallMs(), options)
   }
 
   /** Returns a virtual machine, or undefined if this node knows of none with that id. */
   getVm(id: string): Vm | undefined {
-    return vmOf(this.#usable, id)
+    const running = this.#usable
+    if (running.gatherer.isSharded) running.gatherer.requireHeld([vmDocumentOf(id)])
+    return vmOf(running, id)
   }
 
   /** Returns a VM with the winning and losing writes to each of its fields. Throws `CLUSTER_VM_UNKNOWN`. */
@@ -184,6 +193,7 @@ export class Cluster {
 
   /** Returns one page of the virtual machines that match the filter, sorted by id. */
   listVms(filter: VmFilter = {}): VmPage {
+    this.#usable.gatherer.requireHeld()
     return listVms(this.#usable, filter, this.limits)
   }
 
@@ -328,6 +338,7 @@ export class Cluster {
 
   /** Returns the fields with concurrent writes. All nodes choose the same winner; a new write ends the conflict. */
   conflicts(): Conflict[] {
+    this.#usable.gatherer.requireHeld()
     return conflictsOf(this.#usable)
   }
 

@@ -5,8 +5,11 @@ import {
   httpErrors,
   type RefusalClass,
   refusalClass,
+  type ShardingErrorCode,
+  shardingErrors,
   syncErrors,
 } from '@joinery/http'
+import type { Failure } from '@joinery/node/internal'
 
 /** The errors that the cluster adds to the generic HTTP errors. */
 const ownErrors = {
@@ -63,15 +66,21 @@ const ownErrors = {
 }
 
 /** The values of `ClusterError.code`. */
-export type ClusterErrorCode = HttpErrorCode | keyof typeof ownErrors
+export type ClusterErrorCode = HttpErrorCode | ShardingErrorCode | keyof typeof ownErrors
 
 /** The HTTP status and description of each error code. */
 export const clusterErrors: Readonly<Record<ClusterErrorCode, ErrorEntry>> = {
   ...httpErrors,
   ...syncErrors,
+  ...shardingErrors,
   ...ownErrors,
 }
 
 /** The error that a cluster throws when it refuses a request. */
 export const ClusterError: RefusalClass<'ClusterError', ClusterErrorCode> = refusalClass('ClusterError', clusterErrors)
 export type ClusterError = InstanceType<typeof ClusterError>
+
+/** Returns the error that another node has reported, if it has a code of the cluster. */
+export function clusterErrorOf({ code = '', message, extra = {} }: Failure): ClusterError | undefined {
+  return Object.hasOwn(clusterErrors, code) ? new ClusterError(code as ClusterErrorCode, message, { extra }) : undefined
+}

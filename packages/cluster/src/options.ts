@@ -17,6 +17,11 @@ export interface ClusterOptions extends Omit<NodeOptions, 'node' | 'limits' | 'p
   readonly maxGossipHops?: number
   /** The load of this node, read for each heartbeat. */
   readonly usage?: () => NodeUsage | undefined
+  /**
+   * Whether the node follows a placement rule. The methods of `Cluster` then cover only the node's own machines, and
+   * throw `PLACEMENT_ELSEWHERE` if they need others; `gatherCluster` covers all. Default: false.
+   */
+  readonly placement?: boolean
   /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<ClusterLimits>
 }

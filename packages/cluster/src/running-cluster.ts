@@ -1,8 +1,11 @@
 /** The state of a running cluster node: in-memory records, heartbeats and the node's registration. */
 import type { JoineryNode } from '@joinery/node'
+import { Gatherer, storedDocuments } from '@joinery/node/internal'
+import { clusterErrorOf } from './errors.ts'
 import type { ClusterLimits } from './limits.ts'
 import { checkUsage } from './model/checks.ts'
 import { tagName } from './model/field-keys.ts'
+import { NODES_DOCUMENT, vmDocumentOf, vmDocuments } from './model/shards.ts'
 import type { Conflict } from './model/types.ts'
 import type { ClusterOptions } from './options.ts'
 import { Registration } from './registration.ts'
@@ -19,6 +22,7 @@ import { isVmField, type VmSources, vmOf } from './view/vms.ts'
 
 export interface RunningCluster extends VmSources {
   readonly node: JoineryNode
+  readonly gatherer: Gatherer
   readonly resources: Records
   readonly allRecords: readonly Records[]
   readonly nodes: Nodes
@@ -66,15 +70,23 @@ type Views = Omit<RunningCluster, 'node' | 'counters' | 'credits' | 'wallMs' | '
 function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): Views {
   const startedMs = wallMs()
   const events = new ClusterEvents()
+  const gatherer = new Gatherer(node, {
+    documents: new Set(vmDocuments),
+    isStale: (document) => allRecords.some((each) => each.isStale(document)),
+    errorOf: clusterErrorOf,
+  })
+  // All nodes store the assignments, but only an owner can tell whether their machine exists.
+  const isHeld = (vm: string): boolean => gatherer.holds(vmDocumentOf(vm))
   const onConflict = (conflict: Conflict): void => {
     const { kind, id, field } = conflict
+    if (kind === 'assignment' && !isHeld(id)) return
     events.add(`conflict ${kind} ${field}:${id}`, () => ({ type: 'conflict', conflict }))
   }
-  const records = (options: Omit<RecordsOptions, 'node' | 'scheduler' | 'onConflict'>): Records =>
-    new Records({ node, scheduler, onConflict, ...options })
+  const records = (options: Omit<RecordsOptions, 'node' | 'stored' | 'scheduler' | 'onConflict'>): Records =>
+    new Records({ node, stored: storedDocuments(node), scheduler, onConflict, ...options })
   const onVm: RecordsOptions['onChange'] = (id, origin) => {
     if (id === undefined) events.reset()
-    else events.add(`vm ${id}`, () => ({ type: 'vm', id, vm: vmOf(sources, id), origin }))
+    else if (isHeld(id)) events.add(`vm ${id}`, () => ({ type: 'vm', id, vm: vmOf(sources, id), origin }))
   }
   const vms = records({
     name: 'vms',
@@ -94,7 +106,7 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
     onChange: onVm,
   })
   const nodeRecords = records({
-    name: 'nodes',
+    name: NODES_DOCUMENT,
     kind: 'node',
     isShown: isNodeField,
     onChange(id) {
@@ -113,7 +125,8 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
   })
   const sources = { vms, assignments, nodeRecords }
   const nodes = new Nodes(sources, { startedMs, digest: () => node.status().replication.digest })
-  return { ...sources, resources, allRecords: [vms, assignments, nodeRecords, resources], nodes, events }
+  const allRecords: readonly Records[] = [vms, assignments, nodeRecords, resources]
+  return { ...sources, gatherer, resources, allRecords, nodes, events }
 }
 
 /** Returns all conflicts in a deterministic order. Omits assignment conflicts for VMs that have been removed. */

@@ -1,6 +1,6 @@
 /** Statistics of a cluster, as seen by one of its nodes. */
 import { conflictsOf, type RunningCluster } from './running-cluster.ts'
-import { assignedNodes } from './view/vms.ts'
+import { countByNode } from './view/vms.ts'
 
 /** How many records of each kind a node has. */
 export interface ClusterCounts {
@@ -114,12 +114,13 @@ export async function readStats(running: RunningCluster, fanout: number): Promis
 
 async function countsOf(running: RunningCluster): Promise<ClusterCounts> {
   const { vms, resources, counters, allRecords } = running
-  const nodes = running.nodes.list()
+  const assigned = countByNode(running)
+  const nodes = running.nodes.list(assigned)
   return {
     vms: vms.size,
     nodes: nodes.length,
     nodesAlive: nodes.filter(({ alive }) => alive).length,
-    assignments: [...assignedNodes(running)].length,
+    assignments: [...assigned.values()].reduce((sum, count) => sum + count, 0),
     resources: resources.size,
     counters: (await counters.all()).size,
     conflicts: conflictsOf(running).length,

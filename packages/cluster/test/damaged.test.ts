@@ -1,4 +1,5 @@
 /** Documents that the disk has lost: the node runs without them until it receives them from the others. */
+import { storedDocuments } from '@joinery/node/internal'
 import { memoryStore } from '@joinery/storage/memory'
 import { type Store, StoreError } from '@joinery/sync'
 import { ReplicationError } from '@joinery/sync/replication'
@@ -104,6 +105,7 @@ test('records are read again if the node was too busy when their document was re
   const listeners = { onChange: () => {}, onConflict: () => {} }
   const records = new Records({
     node,
+    stored: storedDocuments(node),
     scheduler,
     name: 'resources',
     kind: 'resource',

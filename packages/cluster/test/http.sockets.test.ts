@@ -1,45 +1,11 @@
-/** The HTTP API of a cluster: responses, errors and its description. */
-import { randomBytes } from 'node:crypto'
 import type { RunningHost } from '@joinery/http'
 import { memoryStore } from '@joinery/storage/memory'
 import { StoreError } from '@joinery/sync'
-import { pino } from 'pino'
-import { afterEach, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { tokenErrors } from '../../http/src/tokens/errors.ts'
-import { type Cluster, clusterErrors, clusterLimits, serveCluster } from '../src/index.ts'
-import { scheduler, storeWith, testNetwork, until } from './clusters.ts'
-
-const hosts: RunningHost[] = []
-afterEach(async () => {
-  await Promise.all(hosts.splice(0).map((host) => host.close()))
-})
-
-async function serve(cluster: Cluster, key?: string): Promise<RunningHost> {
-  const host = await serveCluster({
-    cluster,
-    address: '127.0.0.1:0',
-    keys: { required: () => key !== undefined, isValid: (sent) => sent === key },
-    logger: pino({ level: 'silent' }),
-    metrics: { text: async () => 'up 1\n' },
-    random: randomBytes,
-    now: () => performance.now(),
-    scheduler,
-    version: '0',
-  })
-  hosts.push(host)
-  return host
-}
-
-interface Answer {
-  readonly status: number
-  readonly body: Record<string, unknown>
-}
-
-async function ask(host: RunningHost, method: string, path: string, body?: unknown): Promise<Answer> {
-  const sent = body === undefined ? {} : { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
-  const response = await fetch(host.url + path, { method, ...sent })
-  return { status: response.status, body: (await response.json()) as Record<string, unknown> }
-}
+import { type Cluster, clusterErrors, clusterLimits } from '../src/index.ts'
+import { storeWith, testNetwork, until } from './clusters.ts'
+import { ask, serve } from './hosts.ts'
 
 async function alone(): Promise<{ readonly cluster: Cluster; readonly host: RunningHost }> {
   const cluster = await testNetwork().start({ nodeId: 'a', region: 'eu' })

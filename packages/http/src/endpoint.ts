@@ -22,6 +22,8 @@ export interface EndpointInput<Query, Body> {
   /** Aborted when the client disconnects. */
   readonly gone: AbortSignal
   readonly visit: Visit
+  /** Present if the request has a consistency token. */
+  readonly tokenContext?: object | undefined
 }
 
 export interface EndpointAnswer {
@@ -48,7 +50,7 @@ export interface EndpointWrapper {
   handle(
     path: string,
     input: EndpointInput<unknown, unknown>,
-    next: () => Promise<EndpointAnswer>,
+    next: (tokenContext?: object) => Promise<EndpointAnswer>,
   ): Promise<EndpointAnswer>
 }
 
@@ -105,7 +107,7 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
     const visit = load.enter(EVERYBODY)
     try {
       const input = await inputOf(c, to, endpoint, visit)
-      const next = () => endpoint.handle(input)
+      const next = (tokenContext?: object) => endpoint.handle(tokenContext ? { tokenContext, ...input } : input)
       const answer = await (wrapper === undefined ? next() : wrapper.handle(endpoint.path, input, next))
       return answer.body instanceof ReadableStream
         ? c.body(answer.body, answer.status, answer.headers)

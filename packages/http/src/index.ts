@@ -1,4 +1,5 @@
 export { compareIds, sortIds } from '@joinery/query'
+export { editOptions, writeQuery } from './acknowledge.ts'
 export { formatOrigin, isLoopbackHost, type ListenAddress, parseAddress } from './address.ts'
 export { asRefusal } from './as-refusal.ts'
 export {
@@ -56,6 +57,8 @@ export { requestListener } from './request-listener.ts'
 export { syncErrors } from './roster/errors.ts'
 export { component, flag } from './schemas.ts'
 export { type Api, type ServeApiOptions, serveApi } from './serve-api.ts'
+export { type ShardingErrorCode, shardingErrors } from './sharding/errors.ts'
+export { addShardingRoutes, incompleteField, sendReset } from './sharding/routes.ts'
 export { type OpenSockets, type ShutDownOptions, shutDown, within } from './shut-down.ts'
 export { readSite, type Site, type SiteOptions } from './site.ts'
 export {

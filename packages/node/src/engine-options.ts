@@ -5,10 +5,14 @@ import type { NodeParts } from './node-parts.ts'
 import { signingWith } from './signing.ts'
 import type { UnknownSigners } from './unknown-signers.ts'
 
+export interface RosterSettings extends Pick<RosterOptions, 'entries' | 'onChange'> {
+  readonly address: string
+}
+
 /** Derives the options of a node's replication engine. */
 export function engineOptions(
   { options, documents, actor, transports }: NodeParts,
-  { address, ...roster }: { readonly address: string } & Pick<RosterOptions, 'entries' | 'onChange'>,
+  { address, ...roster }: RosterSettings,
   unknownSigners: UnknownSigners,
 ): EngineOptions {
   const { node, region, digestKey, randomBytes, replication, signing } = options

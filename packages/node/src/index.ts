@@ -20,6 +20,9 @@ export { type NodeControlClient, nodeControlClient } from './control/control-cli
 export { type NodeControl, type NodeControlOptions, serveNodeControl } from './control/control-server.ts'
 export { durableStateOf } from './durable-states.ts'
 export { NodeError, type NodeErrorCode, NodeRefusal } from './errors.ts'
+export type { Watcher } from './gathering/follower.ts'
+export type { GatherOptions, Incomplete, MaybeIncomplete } from './gathering/types.ts'
+export type { Sharding, ShardingChange } from './gathering/view-placement.ts'
 export { allowListFile, readIdentityFile, readSecretFile, writeIdentity, writeSecret } from './key-files.ts'
 export { type NodeLimits, nodeLimits } from './limits.ts'
 export { type NodeMetrics, nodeMetrics } from './metrics/metrics.ts'
@@ -38,6 +41,7 @@ export { tokenLimits } from './tokens/limits.ts'
 export { nodeTokens } from './tokens/node-tokens.ts'
 export type {
   NodeTokens,
+  TokenContext,
   TokenOptions,
   TokenRunOptions,
   TokenWaitOptions,

@@ -1,5 +1,5 @@
 /** Maps document names to their current incarnations, and notifies listeners of changes. */
-import { type Actor, Doc, type SchemaDoc } from '@joinery/core'
+import { type Actor, Doc } from '@joinery/core'
 import type { ActorChoice, IncarnationKey, IncarnationWrite, NodeEngine } from '@joinery/sync/replication'
 import { CurrentIncarnations, checkDocumentName } from './current-incarnations.ts'
 import { NodeError } from './errors.ts'
@@ -74,15 +74,10 @@ export class NodeDocuments {
     this.watched.reset(document)
   }
 
-  /** @param open returns a document if it is in memory. */
-  watch(
-    document: string,
-    listener: DocumentListener,
-    open: (key: IncarnationKey) => SchemaDoc | undefined,
-  ): () => void {
+  watch(document: string, listener: DocumentListener): () => void {
     checkDocumentName(document)
     const incarnation = this.incarnations.current(document)
-    return this.watched.watch(document, listener, incarnation && open(incarnation))
+    return this.watched.watch(document, listener, incarnation && this.#engine()?.document(incarnation))
   }
 
   subscribe(listener: (news: DocumentNews) => void): () => void {

@@ -25,9 +25,20 @@ export interface NodeParts {
     input: (ticket: number) => PlacedInput,
     isWrite?: boolean,
     onAdmitted?: OnAdmitted,
+    isEdit?: boolean,
   ): Promise<readonly ChangeHeader[]>
 }
 
+interface NodeInternals {
+  readonly parts: NodeParts
+  readonly engine: NodeEngine
+}
+
+export const internals: WeakMap<JoineryNode, NodeInternals> = new WeakMap()
+
 /** Gives features that are created on demand access to a started node. */
-export const internalsOf: WeakMap<JoineryNode, { readonly parts: NodeParts; readonly engine: NodeEngine }> =
-  new WeakMap()
+export function internalsOf(node: JoineryNode): NodeInternals {
+  const found = internals.get(node)
+  if (found === undefined) throw new TypeError('expected a node from startNode()')
+  return found
+}

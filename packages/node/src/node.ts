@@ -16,7 +16,6 @@ import {
   type Output,
   presenceBytesMax,
   ReplicationError,
-  type RosterEntry,
 } from '@joinery/sync/replication'
 import type { TransportPeer } from '@joinery/transport/nodes'
 import { checkDocumentName } from './current-incarnations.ts'
@@ -29,13 +28,13 @@ import { IncarnationStore } from './incarnation-store.ts'
 import { type NodeLimits, nodeLimits } from './limits.ts'
 import { NodeActor } from './node-actor.ts'
 import { NodeDocuments, nameOf } from './node-documents.ts'
-import { internalsOf, type NodeParts } from './node-parts.ts'
+import { internals, type NodeParts } from './node-parts.ts'
 import { type OnAdmitted, Outcomes } from './outcomes.ts'
 import { PlacementHost, preparePlacement } from './placement/placement-host.ts'
 import { placements } from './placement/registry.ts'
-import { RosterHost, rosters } from './roster/roster-host.ts'
-import { StoredRoster } from './roster/stored-roster.ts'
+import { RosterHost } from './roster/roster-host.ts'
 import { requireSigning } from './signing.ts'
+import { StoredDocuments } from './stored-documents.ts'
 import { Transports } from './transports.ts'
 import type {
   DocumentNews,
@@ -78,8 +77,7 @@ class RunningNode implements JoineryNode {
   storeLost: StoreError | undefined
   #placement: PlacementHost | undefined
   #roster: RosterHost | undefined
-  /** Whether peer addresses may have changed since the transports were last updated. */
-  #hasNewAddresses = false
+  #stored!: StoredDocuments
   #stopEvicting: (() => void) | undefined
 
   constructor(options: NodeOptions) {
@@ -111,8 +109,10 @@ class RunningNode implements JoineryNode {
     requireSigning(incarnations, signing !== undefined)
     for (const incarnation of incarnations) this.#documents.incarnations.add(incarnation, incarnation.ended)
     const parts = this.#parts(actor)
+    this.#stored = new StoredDocuments(parts)
     const stored = placement ? await preparePlacement(parts, incarnations) : undefined
-    const roster = await StoredRoster.open(store, (error) => observer.storeFailed?.(error))
+    const roster = await RosterHost.open(parts)
+    this.#roster = roster
     // Queue peers that connect before the engine exists. Their early messages are dropped; the protocol allows that.
     const early: TransportPeer[] = []
     this.#address = await this.#transports.open({
@@ -129,24 +129,18 @@ class RunningNode implements JoineryNode {
       disconnected: (peer) => observer.disconnected?.(peer),
       refused: (code, who) => observer.refused?.(code, who),
     })
-    const onChange = this.#rosterChanged.bind(this)
-    const settings = engineOptions(
-      parts,
-      { address: this.#address, entries: roster.loaded, onChange },
-      this.#unknownSigners,
-    )
+    const settings = engineOptions(parts, roster.engineOptions(this.#address), this.#unknownSigners)
     this.#placement = stored && new PlacementHost(parts, settings, stored)
-    if (this.#placement) placements.set(this, this.#placement.controls)
+    if (this.#placement) placements.set(this, this.#placement)
     const engine = this.#placement?.placed.engine ?? new NodeEngine(settings)
-    this.#roster = new RosterHost(parts, engine, roster)
-    rosters.set(this, this.#roster)
+    roster.attach(this, engine)
     const loop = new EngineLoop({
       engine: this.#placement?.placed ?? engine,
       actor,
       scheduler,
       observer,
       store: this.#store,
-      send: (to, bytes) => this.#send(engine, to, bytes),
+      send: (to, bytes) => this.#send(to, bytes),
       onOutput: (output) => this.#onOutput(output),
       onPlacement: (output) => this.#placement?.perform(output),
       // On a full disk the engine retries indefinitely, so reject pending writes rather than keep callers waiting.
@@ -154,7 +148,7 @@ class RunningNode implements JoineryNode {
         if (error instanceof StoreError && error.code === 'STORE_FULL') this.#outcomes.refuseWrites(refusalOf(error))
       },
     })
-    internalsOf.set(this, { parts, engine })
+    internals.set(this, { parts, engine })
     this.#running = { engine, loop, actor }
     loop.take({ type: 'start', lives: incarnations })
     for (const peer of early) loop.take({ type: 'peer', ...peer })
@@ -163,7 +157,7 @@ class RunningNode implements JoineryNode {
     // A damaged placement is only restored later, from peers.
     await Promise.race([this.#placement?.loaded, loop.idle()])
     // Documents in a store without a roster count as synced, so the roster must be stored first.
-    await this.#roster.saver.idle()
+    await roster.saver.idle()
   }
 
   #parts(actor: NodeActor): NodeParts {
@@ -195,38 +189,20 @@ class RunningNode implements JoineryNode {
   ): Promise<readonly ChangeHeader[]> {
     this.#requireWriting(document)
     const change = (doc: SchemaDoc) => doc.change(() => write(doc as Doc))
-    const routed = this.#placement?.route(document)
-    if (routed) return await routed.edit(document, change, acknowledge === 'replicated')
-    const incarnation = this.#documents.toEdit(document)
-    const headers = await this.#ask((ticket) => ({ type: 'edit', life: incarnation, ticket, write: change }))
-    const last = headers.at(-1)
-    if (last === undefined) return headers
-    this.#documents.changed(document, 'local')
-    if (acknowledge === 'replicated') await this.#outcomes.replication(incarnation, last)
-    return headers
+    return await this.#route(document).edit(document, change, acknowledge === 'replicated')
   }
 
   async submit(document: string, parts: readonly Uint8Array[]): Promise<void> {
     this.#requireWriting(document)
-    const routed = this.#placement?.route(document)
-    if (routed) return await routed.submit(document, parts)
-    const incarnation = this.#documents.incarnations.toWrite(document)
-    const input = (ticket: number): PlacedInput => ({ type: 'submit', life: incarnation, ticket, changes: parts })
-    const headers = await this.#ask(input, true, undefined, parts.length > 0)
-    if (headers.length > 0) this.#documents.changed(document, 'local')
+    await this.#route(document).submit(document, parts)
   }
 
   async read<T>(document: string, look: (doc: Doc) => T): Promise<T> {
-    const routed = this.#placement?.route(document)
-    if (routed) return await routed.read(document, look)
-    const incarnation = this.#documents.existing(document)
-    let seen: { readonly value: T } | undefined
-    const write = (doc: SchemaDoc) => {
-      seen = { value: look(doc as Doc) }
-      return undefined
-    }
-    await this.#ask((ticket) => ({ type: 'edit', life: incarnation, ticket, write }), false)
-    return (seen as unknown as { readonly value: T }).value
+    return await this.#route(document).read(document, look)
+  }
+
+  #route(document: string): Pick<StoredDocuments, 'edit' | 'submit' | 'read' | 'delete'> {
+    return this.#placement?.route(document) ?? this.#stored
   }
 
   #requireWriting(document: string): void {
@@ -242,11 +218,7 @@ class RunningNode implements JoineryNode {
 
   async delete(document: string): Promise<void> {
     this.#requireWriting(document)
-    const routed = this.#placement?.route(document)
-    if (routed) return await routed.delete(document)
-    const incarnation = this.#documents.existing(document)
-    await this.#ask((ticket) => ({ type: 'end', life: incarnation, ticket }))
-    this.#documents.changed(document, 'local')
+    await this.#route(document).delete(document)
   }
 
   documents(): string[] {
@@ -268,7 +240,13 @@ class RunningNode implements JoineryNode {
   }
 
   watch(document: string, listener: DocumentListener): () => void {
-    return this.#documents.watch(document, listener, (key) => this.#require().engine.document(key))
+    if (this.#stored.has(document)) this.#require()
+    const unwatch = this.#stored.watch(document, listener)
+    const unfollow = this.#placement?.follow(document)
+    return () => {
+      unwatch()
+      unfollow?.()
+    }
   }
 
   setPresence(state: Uint8Array): void {
@@ -368,19 +346,9 @@ class RunningNode implements JoineryNode {
     return this.#running
   }
 
-  #send(engine: NodeEngine, to: string, bytes: Uint8Array): void {
-    if (this.#hasNewAddresses) {
-      this.#hasNewAddresses = false
-      for (const { node, address } of engine.members()) if (address !== '') this.#transports.locate(node, address)
-    }
+  #send(to: string, bytes: Uint8Array): void {
+    this.#roster?.updateAddresses()
     if (!this.isIsolated && this.#departure.handOver?.maySend(bytes) !== false) this.#transports.send(to, bytes)
-  }
-
-  #rosterChanged(entry: RosterEntry, before: RosterEntry | undefined): void {
-    this.#roster?.changed(entry)
-    // The addresses of the membership take precedence.
-    this.#hasNewAddresses = true
-    this.#options.observer?.roster?.(entry, before)
   }
 
   #onOutput(output: Output): void {
@@ -404,7 +372,7 @@ class RunningNode implements JoineryNode {
         for (const listener of this.#presenceListeners) listener(output.node, output.state)
         break
       case 'member':
-        this.#hasNewAddresses = true
+        this.#roster?.membersChanged()
         break
       default:
     }

@@ -79,6 +79,10 @@ export class Transports {
     return this.#transports.some((transport) => transport.send(to, bytes))
   }
 
+  reaches(node: NodeId): boolean {
+    return this.#transports.some((transport) => transport.reaches(node))
+  }
+
   peers(): readonly TransportPeer[] {
     return this.#transports.flatMap((transport) => transport.peers())
   }

@@ -17,8 +17,6 @@ export type DocumentEvent =
 export type DocumentListener = (event: DocumentEvent) => void
 
 export class WatchedDocuments {
-  /** Called when a document gets its first listener, or loses its last. */
-  onWatched: (document: string, isWatched: boolean) => void = () => {}
   readonly #listeners = new Map<string, Set<DocumentListener>>()
   /** The documents whose changes this class already subscribes to. */
   readonly #heard = new WeakSet<SchemaDoc>()
@@ -28,12 +26,9 @@ export class WatchedDocuments {
     const listeners = this.#listeners.get(document) ?? new Set()
     this.#listeners.set(document, listeners)
     listeners.add(listener)
-    if (listeners.size === 1) this.onWatched(document, true)
     if (open !== undefined) this.#hear(document, open)
     return () => {
-      if (!listeners.delete(listener) || listeners.size > 0) return
-      this.#listeners.delete(document)
-      this.onWatched(document, false)
+      if (listeners.delete(listener) && listeners.size === 0) this.#listeners.delete(document)
     }
   }
 

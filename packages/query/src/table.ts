@@ -8,8 +8,8 @@ import { pack } from './packed/pack.ts'
 import { PackedPart } from './packed/packed-part.ts'
 import { PackedParts } from './packed/packed-parts.ts'
 import { isOutdated, type Packed } from './packed/sections.ts'
-import type { Part } from './part.ts'
-import { firstMatches, type TablePart } from './search.ts'
+import type { Match, Part } from './part.ts'
+import { firstMatches, type SearchOptions, type TablePart } from './search.ts'
 import { expressionOf, type Where } from './where.ts'
 
 export interface TableOptions {
@@ -169,6 +169,12 @@ class IndexedTable implements Table {
     return this.#recent.size > 0 ? [...searched, this.#recent] : searched
   }
 
+  sizeOf(section: string): number {
+    let size = this.#packed.get(section)?.size ?? 0
+    for (const id of this.#changed.get(section) ?? []) if (this.#recent.get(id) !== undefined) size += 1
+    return size
+  }
+
   static packedOf(table: IndexedTable): PackedParts {
     return table.#packed
   }
@@ -185,6 +191,19 @@ class IndexedTable implements Table {
 
 export function packedPartsOf(table: Table): PackedParts {
   return IndexedTable.packedOf(table as IndexedTable)
+}
+
+export function sectionSize(table: Table, section: string): number {
+  return (table as IndexedTable).sizeOf(section)
+}
+
+/** Returns the first matches of several tables. Throws `QUERY_INVALID`. */
+export function matchTables(tables: Readonly<Record<string, Table>>, options: SearchOptions): Match[] {
+  const parts: TablePart[] = []
+  for (const table of Object.keys(tables)) {
+    for (const part of (tables[table] as IndexedTable).parts()) parts.push({ table, part })
+  }
+  return firstMatches(parts, options)
 }
 
 export interface SearchRequest {
@@ -210,12 +229,8 @@ export interface SearchPage {
 export function searchTables(tables: Readonly<Record<string, Table>>, request: SearchRequest): SearchPage {
   const { expression, sort, natural, after, limits, limit = limits.queryLimitDefault } = request
   const size = Math.min(limit, limits.queryLimitMax)
-  const parts: TablePart[] = []
-  for (const table of Object.keys(tables)) {
-    for (const part of (tables[table] as IndexedTable).parts()) parts.push({ table, part })
-  }
   // Fetch one extra match to find out whether there is another page.
-  const matches = firstMatches(parts, { expression, sort, natural, after, limits, count: size + 1 })
+  const matches = matchTables(tables, { expression, sort, natural, after, limits, count: size + 1 })
   const items = matches.slice(0, size).map((match) => {
     const { id, fields } = match.entry()
     return { id, fields, table: match.table }

@@ -1,5 +1,6 @@
 export { hadSeen } from './replication/documents/tombstone.ts'
 export { PlacementError, type PlacementErrorCode } from './replication/placement/errors.ts'
+export type { Holdings } from './replication/placement/holdings.ts'
 export { isPlacementOutput } from './replication/placement/outputs.ts'
 export { PlacedEngine } from './replication/placement/placed-engine.ts'
 export { isPlacementKey, placementKey } from './replication/placement/placement-document.ts'

@@ -1,8 +1,8 @@
 /** Endpoints that let external programs transfer deltas between nodes. */
 import { z } from '@hono/zod-openapi'
 import { addJsonEndpoint, headerText } from '@joinery/http'
-import { catalogLoaded } from '../catalog.ts'
 import type { Clearing } from '../deltas/consumers.ts'
+import { catalogLoaded } from '../internals.ts'
 import type { CatalogEndpoints } from './endpoints.ts'
 import { clock, micros, pageQuery, shownMetadata, tag } from './schemas.ts'
 
@@ -96,7 +96,7 @@ export function addDeltaRoutes(to: CatalogEndpoints): void {
     access: 'write',
     query: pageQuery(deltasPageMax, deltasPageDefault),
     returns: deltaPage,
-    errors: ['CATALOG_CURSOR_INVALID'],
+    errors: ['CATALOG_CURSOR_INVALID', 'PLACEMENT_ELSEWHERE'],
     async handle(input) {
       await catalogLoaded(catalog)
       return catalog.deltas(consumerOf(input), input.query)
@@ -116,6 +116,7 @@ export function addDeltaRoutes(to: CatalogEndpoints): void {
       'CATALOG_DELTA_AHEAD',
       'CATALOG_DELTA_FORKED',
       'CATALOG_DELTA_EARLY',
+      'PLACEMENT_ELSEWHERE',
     ],
     handle: ({ body }) => catalog.apply(body),
   })

@@ -1,11 +1,11 @@
 /** The endpoints for entries: the same for snapshots and images. */
 import { z } from '@hono/zod-openapi'
-import { addEndpoint, addJsonEndpoint, flag } from '@joinery/http'
-import { catalogLoaded, type Written } from '../catalog.ts'
+import { addEndpoint, addJsonEndpoint, editOptions, flag, writeQuery } from '@joinery/http'
 import { requireEntry } from '../model/checks.ts'
 import { type Kind, kinds } from '../model/kinds.ts'
 import type { QueryItem } from '../query/query.ts'
-import type { CatalogEndpoints } from './endpoints.ts'
+import type { Written } from '../types.ts'
+import { type CatalogEndpoints, gathered, readErrors, writeErrors } from './endpoints.ts'
 import { clock, explainedFields, shownMetadata, tag, type } from './schemas.ts'
 
 /** Accepts any value: the catalog validates the metadata and reports more precise errors. */
@@ -35,7 +35,6 @@ export function addEntryRoutes(to: CatalogEndpoints): void {
 }
 
 function addRoutesOf(kind: Kind, to: CatalogEndpoints): void {
-  const { catalog } = to
   const one = singular[kind]
   const operation = (verb: string): string => `${verb}${one[0]?.toUpperCase()}${one.slice(1)}`
   addJsonEndpoint(to, `GET /${kind}/{id}`, {
@@ -44,14 +43,14 @@ function addRoutesOf(kind: Kind, to: CatalogEndpoints): void {
     description: 'With `explain=1`, also returns the winning and losing writes of each field, with the reason.',
     query: z.strictObject({ explain: flag }),
     returns: entry,
-    errors: ['CATALOG_NOT_FOUND'],
-    async handle({ params: { id }, query }) {
-      if (query.explain) await catalogLoaded(catalog, [{ kind, id }])
-      const found = requireEntry({ kind, id }, catalog.get({ kind, id }))
-      return { ...shown(found), ...(query.explain && { explain: catalog.explain(found) }) }
+    errors: ['CATALOG_NOT_FOUND', ...readErrors],
+    async handle(input) {
+      const key = { kind, id: input.params.id }
+      const { explain, ...found } = requireEntry(key, await gathered(to, input).get(key, input.query))
+      return { ...shown(found), ...(explain && { explain }) }
     },
   })
-  const durable = { description: 'The change is durable on this node.', schema: written }
+  const durable = { description: 'The change is durable.', schema: written }
   addEndpoint(to, {
     method: 'post',
     path: `/${kind}/add/{id}`,
@@ -59,12 +58,13 @@ function addRoutesOf(kind: Kind, to: CatalogEndpoints): void {
     operationId: operation('add'),
     summary: `Add one of the ${kind}`,
     description: 'If the entry exists, the given fields are written to it and the others keep their values.',
-    query: z.strictObject({}),
+    query: writeQuery,
     body: metadata,
     answers: { 201: durable, 200: { ...durable, description: 'The entry existed; its metadata was updated.' } },
-    refusals: ['CATALOG_METADATA_INVALID'],
-    async handle({ params, body }) {
-      const done = await catalog.add({ kind, id: params.id as string }, body)
+    refusals: ['CATALOG_METADATA_INVALID', ...writeErrors],
+    async handle(input) {
+      const { params, body, query } = input
+      const done = await gathered(to, input).add({ kind, id: params.id as string }, body, editOptions(query))
       return { status: done.created ? 201 : 200, body: writtenEntry(done) }
     },
   })
@@ -74,16 +74,20 @@ function addRoutesOf(kind: Kind, to: CatalogEndpoints): void {
     description: 'Fields that are not sent keep their values.',
     body: metadata,
     returns: written,
-    errors: ['CATALOG_METADATA_INVALID', 'CATALOG_NOT_FOUND'],
-    handle: async ({ params: { id }, body }) => writtenEntry(await catalog.update({ kind, id }, body)),
+    query: writeQuery,
+    errors: ['CATALOG_METADATA_INVALID', 'CATALOG_NOT_FOUND', ...writeErrors],
+    handle: ({ params: { id }, body, query, ...input }) =>
+      gathered(to, input).update({ kind, id }, body, editOptions(query)).then(writtenEntry),
   })
   addJsonEndpoint(to, `DELETE /${kind}/remove/{id}`, {
     operationId: operation('remove'),
     summary: `Remove one of the ${kind}`,
     description: 'If another node updates the entry concurrently, it survives with only the fields of that update.',
     returns: written,
-    errors: ['CATALOG_NOT_FOUND'],
-    handle: async ({ params: { id } }) => writtenEntry(await catalog.remove({ kind, id })),
+    query: writeQuery,
+    errors: ['CATALOG_NOT_FOUND', ...writeErrors],
+    handle: ({ params: { id }, query, ...input }) =>
+      gathered(to, input).remove({ kind, id }, editOptions(query)).then(writtenEntry),
   })
 }
 

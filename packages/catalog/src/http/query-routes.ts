@@ -1,12 +1,11 @@
 /** The endpoints for the catalog as a whole: queries, conflicts, status and changes. */
 import { z } from '@hono/zod-openapi'
-import { addJsonEndpoint, addWatchEndpoint, flag, pageLimit } from '@joinery/http'
-import { type CatalogStatus, catalogLoaded, conflictsLoaded } from '../catalog.ts'
+import { addJsonEndpoint, addWatchEndpoint, flag, incompleteField, pageLimit, sendReset } from '@joinery/http'
 import type { CatalogLimits } from '../limits.ts'
-import type { EntryKey } from '../model/kinds.ts'
-import type { CatalogEndpoints } from './endpoints.ts'
+import type { CatalogStatus } from '../types.ts'
+import { type CatalogEndpoints, gathered, readErrors } from './endpoints.ts'
 import { shown } from './entry-routes.ts'
-import { explainedFields, pageQuery, shownMetadata, type } from './schemas.ts'
+import { explainedFields, shownMetadata, type } from './schemas.ts'
 
 const queryPage = z
   .strictObject({
@@ -22,6 +21,7 @@ const queryPage = z
       }),
     ),
     cursor: z.string().optional(),
+    ...incompleteField,
   })
   .openapi('QueryPage')
 
@@ -29,6 +29,7 @@ const conflictPage = z
   .strictObject({
     items: z.array(z.strictObject({ type, id: z.string(), fields: explainedFields })),
     cursor: z.string().optional(),
+    ...incompleteField,
   })
   .openapi('ConflictPage')
 
@@ -40,6 +41,7 @@ const status = z
   .looseObject({
     node: z.string(),
     entries: z.strictObject({ snapshots: z.number(), images: z.number() }),
+    ...incompleteField,
     sync: z.strictObject({
       differsSeconds: seconds('How long this node has been out of sync; 0 if it is in sync.'),
       averageSeconds: seconds('Average time taken to get back in sync.'),
@@ -66,6 +68,7 @@ function catalogQuery(limits: CatalogLimits) {
       .optional()
       .openapi({ type: 'string', description: 'Field names, separated by commas.' }),
     changed: flag,
+    partial: flag,
   })
 }
 
@@ -79,14 +82,11 @@ export function addQueryRoutes(to: CatalogEndpoints): void {
       'Searches by full text and by field; see docs/guides/catalog/queries.md for the query language. Omit `q` to list all entries. `changed=1` includes the last write to each entry. `natural=1` sorts in natural order: `snap2` before `snap10`.',
     query: catalogQuery(catalog.limits),
     returns: queryPage,
-    errors: ['CATALOG_QUERY_INVALID', 'CATALOG_CURSOR_INVALID'],
-    async handle({ query: { type, changed, ...rest } }) {
-      const { items, ...page } = catalog.query({ kind: type, ...rest })
-      if (changed) await catalogLoaded(catalog, items)
-      // An entry may have been removed while its document was loading.
-      const lastWrite = (item: EntryKey): object | undefined =>
-        catalog.get(item) && { changed: catalog.lastWrite(item) }
-      return { items: items.map((item) => ({ ...shown(item), ...(changed && lastWrite(item)) })), ...page }
+    errors: ['CATALOG_QUERY_INVALID', 'CATALOG_CURSOR_INVALID', ...readErrors],
+    async handle(input) {
+      const { type, ...rest } = input.query
+      const { items, ...page } = await gathered(to, input).query({ kind: type, ...rest })
+      return { items: items.map(({ kind, ...item }) => ({ type: kind, ...item })), ...page }
     },
   })
   addJsonEndpoint(to, 'GET /catalog/conflicts', {
@@ -94,12 +94,11 @@ export function addQueryRoutes(to: CatalogEndpoints): void {
     summary: 'List entries with concurrent writes',
     description:
       'Returns the winning and losing writes of each conflicting field, with the reason. The next write to the field resolves the conflict.',
-    query: pageQuery(queryLimitMax, queryLimitDefault),
+    query: z.strictObject({ limit: pageLimit(queryLimitMax, queryLimitDefault), cursor: text, partial: flag }),
     returns: conflictPage,
-    errors: ['CATALOG_CURSOR_INVALID'],
-    async handle({ query }) {
-      await conflictsLoaded(catalog)
-      const { items, ...page } = catalog.conflicts(query)
+    errors: ['CATALOG_CURSOR_INVALID', ...readErrors],
+    async handle(input) {
+      const { items, ...page } = await gathered(to, input).conflicts(input.query)
       return { items: items.map(({ kind, id, fields }) => ({ type: kind, id, fields })), ...page }
     },
   })
@@ -109,24 +108,26 @@ export function addQueryRoutes(to: CatalogEndpoints): void {
     description:
       'Reports the data and peers of this node, their sync state, and the version hash of each catalog shard. Shards with equal hashes have the same content.',
     returns: status,
-    handle() {
+    async handle(input) {
+      const totals = await gathered(to, input).totals({ partial: true })
       const { node, ...rest } = catalog.status()
       const { replication, ...about } = node
       const { digest } = replication
-      return { ...about, ...rest, sync: syncOf(replication), digest, versions: catalog.versions() }
+      return { ...about, ...rest, sync: syncOf(replication), digest, ...totals }
     },
   })
   addWatchEndpoint(to, {
     path: '/events',
     operationId: 'follow',
-    events: 'An `entry` event carries the current entry; a `gone` event names a removed one.',
+    events:
+      'An `entry` event carries the current entry; a `gone` event names a removed one. After `incomplete`, some shards are missing until the next `reset`.',
     watch: (send) =>
-      catalog.subscribe(({ entries, origin }) => {
-        for (const key of entries) {
-          const found = catalog.get(key)
-          if (found === undefined) send('gone', { type: key.kind, id: key.id, origin })
-          else send('entry', { ...shown(found), origin })
-        }
+      gathered(to).watch({
+        event({ kind, id, metadata, origin }) {
+          if (metadata === undefined) send('gone', { type: kind, id, origin })
+          else send('entry', { ...shown({ kind, id, metadata }), origin })
+        },
+        reset: (incomplete) => sendReset(send, incomplete),
       }),
   })
 }

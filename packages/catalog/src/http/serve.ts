@@ -1,10 +1,19 @@
 /** The HTTP server of a catalog node: API, metrics and the console. */
-import { asRefusal, type RunningHost, type ServeApiOptions, serveApi, tokenHeaders, tokenWrapper } from '@joinery/http'
+import {
+  addShardingRoutes,
+  type RunningHost,
+  type ServeApiOptions,
+  serveApi,
+  tokenHeaders,
+  tokenWrapper,
+} from '@joinery/http'
 import { rosterOf, tokenLimits } from '@joinery/node'
-import type { Catalog } from '../catalog.ts'
 import { catalogErrors } from '../errors.ts'
+import { catalogSharding } from '../gathering/gather-catalog.ts'
 import { catalogHttpLimits } from '../limits.ts'
+import { asCatalogRefusal } from '../map-errors.ts'
 import { catalogTokens } from '../tokens.ts'
+import type { Catalog } from '../types.ts'
 import { addDeltaRoutes } from './delta-routes.ts'
 import { addEntryRoutes } from './entry-routes.ts'
 import { addQueryRoutes } from './query-routes.ts'
@@ -33,7 +42,7 @@ export async function serveCatalog(options: ServeCatalogOptions): Promise<Runnin
     table: catalogErrors,
     parameters: { id: { name: 'the id', bytesMax, about } },
     routeOf,
-    asRefusal,
+    asRefusal: asCatalogRefusal,
     storeLost: () => catalog.node.storeLost ?? catalog.node.storeFull,
     roster: { path: '/catalog/roster', get: () => rosterOf(catalog.node) },
     addRoutes(to) {
@@ -47,6 +56,7 @@ export async function serveCatalog(options: ServeCatalogOptions): Promise<Runnin
       addQueryRoutes(endpoints)
       addDeltaRoutes(endpoints)
       addEntryRoutes(endpoints)
+      addShardingRoutes(to, '/catalog/placement', () => catalogSharding(catalog))
     },
   })
 }

@@ -9,7 +9,7 @@ import type { Packed } from '@joinery/query'
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import type { CatalogLimits } from '../limits.ts'
 import type { EntryKey, Kind } from '../model/kinds.ts'
-import type { Shard } from '../model/shards.ts'
+import { type Shard, shardIn } from '../model/shards.ts'
 
 /** Values under this prefix are local to the store and excluded from backups. */
 const PREFIX = `${ownValuePrefix}catalog/index/`
@@ -83,6 +83,13 @@ export class IndexValues {
 
   async writeChanges(shard: Shard, changes: IndexChanges): Promise<void> {
     await this.#store.setValue(changesOf(shard), JSON.stringify(this.#sealed(changes)))
+  }
+
+  /** Removes the index of a document, if it is a shard. */
+  async remove(document: string): Promise<void> {
+    const shard = shardIn(document)
+    const names = shard === undefined ? [] : [PREFIX + shard, changesOf(shard)]
+    await Promise.all(names.map((name) => this.#store.setValue(name, undefined)))
   }
 
   #sealed(state: IndexedState): Value {

@@ -3,6 +3,7 @@
  * index out of date, the shard is loaded from its document at the next start.
  */
 import { durableStateOf, type JoineryNode } from '@joinery/node'
+import type { StoredDocuments } from '@joinery/node/internal'
 import type { Scheduler } from '@joinery/sync'
 import { documentOf, type Shard } from '../model/shards.ts'
 import type { Table } from '../query/table.ts'
@@ -25,6 +26,7 @@ export interface IndexerOptions {
   readonly values: IndexValues
   readonly table: Table
   readonly node: JoineryNode
+  readonly stored: StoredDocuments
   readonly scheduler: Scheduler
   /** Describes the shard's document. Returns undefined while the table may be out of sync with it. */
   readonly describe: (shard: Shard) => IndexedDocument | undefined
@@ -70,6 +72,12 @@ export class Indexer {
     if (this.#cancel === undefined && !this.#isStopped) this.#wait(DELAY_MS)
   }
 
+  /** Call this when a shard has left the table. */
+  forget(shard: Shard): void {
+    this.#due.delete(shard)
+    this.#stored.delete(shard)
+  }
+
   /** Flushes pending indexes for at most `STOP_MS`, so that a hung store cannot keep the process running. */
   async stop(): Promise<void> {
     this.#cancel?.()
@@ -84,12 +92,12 @@ export class Indexer {
   }
 
   async #finish(): Promise<void> {
-    const { node, scheduler } = this.#options
+    const { stored, scheduler } = this.#options
     const endMs = scheduler.nowMs() + STOP_MS
     for (const shard of this.#due) {
       if (scheduler.nowMs() > endMs) return
       // An empty submit waits until all earlier changes are durable.
-      await node
+      await stored
         .submit(documentOf(shard), [])
         .then(() => this.#write(shard))
         .catch(() => {
@@ -128,7 +136,8 @@ export class Indexer {
 
   /** Writes a shard's index. Returns false if the shard has non-durable changes or the table may be stale. */
   async #write(shard: Shard): Promise<boolean> {
-    const { values, table, node, describe } = this.#options
+    const { values, table, node, stored, describe } = this.#options
+    if (!stored.has(documentOf(shard))) return true
     const [state, document] = [durableStateOf(node, documentOf(shard)), describe(shard)]
     if (state === undefined || document === undefined) return false
     const about: IndexedState = { ...document, state, unadded: table.unadded(shard) }
@@ -141,7 +150,7 @@ export class Indexer {
     // Incremental changes have no valid base until the new packed entries are stored.
     this.#stored.delete(shard)
     await values.write(shard, about, table.pack(shard))
-    this.#stored.set(shard, state)
+    if (stored.has(documentOf(shard))) this.#stored.set(shard, state)
     return true
   }
 }

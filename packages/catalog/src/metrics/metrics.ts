@@ -1,5 +1,5 @@
 import { metricsText } from '@joinery/http'
-import type { CatalogStatus } from '../catalog.ts'
+import type { CatalogStatus } from '../types.ts'
 import { catalogInstruments } from './instruments.ts'
 
 /** The source of a catalog's `/metrics` endpoint. */

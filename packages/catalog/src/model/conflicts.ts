@@ -50,19 +50,16 @@ export class Conflicts {
   }
 
   /** Returns a page of conflicts. All nodes use the same order: by shard, then id. Throws `CATALOG_CURSOR_INVALID`. */
-  read({ limit, cursor }: ConflictsOptions): ConflictPage {
+  read({ limit, cursor }: ConflictsOptions, among?: ReadonlySet<Shard>): ConflictPage {
     const after = cursor === undefined ? undefined : readCursor(cursor, request)
     const first = after === undefined ? 0 : shards.indexOf(shardOf(after))
     const items: Conflict[] = []
     for (const [i, shard] of shards.slice(first).entries()) {
-      const doc = this.#docOf(shard)
+      const doc = among?.has(shard) === false ? undefined : this.#docOf(shard)
       if (doc === undefined) continue
       for (const { key, fields } of this.#contestedIn(doc)) {
         if (i === 0 && after !== undefined && compareNames(key, after) <= 0) continue
-        const last = items.at(-1)
-        if (items.length === limit && last !== undefined) {
-          return { items, cursor: writeCursor({ key: null, kind: last.kind, id: last.id }, request) }
-        }
+        if (items.length === limit && limit > 0) return pageBefore(items)
         items.push({ ...key, fields: explainFields(doc, key, fields) })
       }
     }
@@ -77,6 +74,21 @@ export class Conflicts {
     this.#found.set(doc, { version, contested })
     return contested
   }
+}
+
+/** Returns a page that another follows. */
+function pageBefore(items: readonly Conflict[]): ConflictPage {
+  const { kind, id } = items.at(-1) as Conflict
+  return { items, cursor: writeCursor({ key: null, kind, id }, request) }
+}
+
+/** Merges the pages of different shards. */
+export function mergeConflicts(pages: readonly ConflictPage[], limit: number): ConflictPage {
+  const all = pages.flatMap(({ items }) => items.map((item) => ({ item, shard: shardOf(item) })))
+  all.sort((a, b) => (a.shard === b.shard ? compareNames(a.item, b.item) : a.shard < b.shard ? -1 : 1))
+  const items = all.map(({ item }) => item)
+  const hasMore = items.length > limit || pages.some(({ cursor }) => cursor !== undefined)
+  return hasMore && limit > 0 ? pageBefore(items.slice(0, limit)) : { items }
 }
 
 /** Returns the entries that have concurrent writes, with the names of the affected fields. */

@@ -22,6 +22,11 @@ export function documentOf(shard: Shard): string {
   return PREFIX + shard
 }
 
+export const documents: readonly string[] = shards.map(documentOf)
+
+/** The pattern of the catalog's placement rule. */
+export const PATTERN: string = `${PREFIX}*`
+
 /** Returns the shard that a document holds, or undefined if the document is not part of the catalog. */
 export function shardIn(document: string): Shard | undefined {
   const shard = document.slice(PREFIX.length)

@@ -1,9 +1,9 @@
 /** Runs a query over snapshots and images, and returns one page of matches. */
 import type { JsonValue } from '@joinery/core'
-import { type EntryPlace, type Expression, type SearchPage, searchTables } from '@joinery/query'
+import { type Entry, type EntryPlace, type Expression, type SearchPage, searchTables } from '@joinery/query'
 import type { CatalogLimits } from '../limits.ts'
 import { type EntryKey, type Kind, kinds } from '../model/kinds.ts'
-import { type Place, readCursor, writeCursor } from './cursor.ts'
+import { readCursor, writeCursor } from './cursor.ts'
 import { parseQuery, refusing } from './parse.ts'
 import type { Table } from './table.ts'
 
@@ -41,29 +41,27 @@ export interface QueryPage {
 
 /** Returns one page of matching entries. Throws `CATALOG_QUERY_INVALID`, `CATALOG_CURSOR_INVALID`. */
 export function runQuery(table: Table, request: QueryRequest, limits: CatalogLimits): QueryPage {
-  const { kind, q = '', sort, natural, limit, cursor, fields } = request
+  const { kind, q = '', sort, natural, limit, fields } = request
   const expression = parseQuery(q, limits)
-  const after = cursor === undefined ? undefined : placeOf(readCursor(cursor, request))
-  const tables = kind === undefined ? table.ofKind : { [kind]: table.ofKind[kind] }
+  const after = placeAfter(request)
   const { items, last } =
-    byId(table, expression, request) ??
-    refusing(() => searchTables(tables, { expression, sort, natural, limit, after, limits }))
-  const shown = items.map((item) => ({
-    kind: item.table as Kind,
-    id: item.id,
-    metadata: fields === undefined ? item.fields : only(fields, item.fields),
-  }))
-  if (last === undefined) return { items: shown }
-  return { items: shown, cursor: writeCursor({ key: last.key, kind: last.table as Kind, id: last.id }, request) }
+    byId(table, onlyId(expression), request) ??
+    refusing(() => searchTables(table.of(kind), { expression, sort, natural, limit, after, limits }))
+  const shown = items.map((item) => itemOf(item.table as Kind, item, fields))
+  return last === undefined ? { items: shown } : { items: shown, cursor: cursorAt(last, request) }
+}
+
+/** Returns the id that a query asks for, if it asks for nothing else. */
+export function onlyId(expression: Expression | undefined): string | undefined {
+  if (expression?.type !== 'id') return undefined
+  const { min, max } = expression.range
+  return min?.inclusive && max?.inclusive && min.key === max.key ? String(min.key) : undefined
 }
 
 /** Answers a query for one id from its shard alone. Returns undefined if the query needs a search. */
-function byId(table: Table, expression: Expression | undefined, request: QueryRequest): SearchPage | undefined {
+function byId(table: Table, id: string | undefined, request: QueryRequest): SearchPage | undefined {
   const { kind, cursor, limit = 1 } = request
-  if (expression?.type !== 'id' || cursor !== undefined || limit < 1) return undefined
-  const { min, max } = expression.range
-  if (!min?.inclusive || !max?.inclusive || min.key !== max.key) return undefined
-  const id = String(min.key)
+  if (id === undefined || cursor !== undefined || limit < 1) return undefined
   const items: SearchPage['items'][number][] = []
   for (const each of kind === undefined ? kinds : [kind]) {
     const fields = table.ofKind[each].get(id)
@@ -72,8 +70,19 @@ function byId(table: Table, expression: Expression | undefined, request: QueryRe
   return items.length > 1 ? undefined : { items }
 }
 
-function placeOf({ key, kind, id }: Place): EntryPlace {
+/** Returns the place of a request's cursor. Throws `CATALOG_CURSOR_INVALID`. */
+export function placeAfter(request: QueryRequest): EntryPlace | undefined {
+  if (request.cursor === undefined) return undefined
+  const { key, kind, id } = readCursor(request.cursor, request)
   return { key, table: kind, id }
+}
+
+export function cursorAt({ key, table, id }: EntryPlace, request: QueryRequest): string {
+  return writeCursor({ key, kind: table as Kind, id }, request)
+}
+
+export function itemOf(kind: Kind, { id, fields }: Entry, wanted: readonly string[] | undefined): QueryItem {
+  return { kind, id, metadata: wanted === undefined ? fields : only(wanted, fields) }
 }
 
 function only(fields: readonly string[], metadata: QueryItem['metadata']): QueryItem['metadata'] {

@@ -1,6 +1,7 @@
 /** One queryable table per entry kind, kept in sync with the rows of the shard documents. */
 import type { JsonValue } from '@joinery/core'
 import { createTable, type Table as EntryTable } from '@joinery/query'
+import { sectionSize } from '@joinery/query/internal'
 import type { IndexedChange, PackedKinds } from '../index/index-values.ts'
 import type { CatalogLimits } from '../limits.ts'
 import type { Metadata } from '../model/checks.ts'
@@ -33,8 +34,21 @@ export class Table {
     this.ofKind = { snapshots: tableOf('snapshots'), images: tableOf('images') }
   }
 
-  count(kind: Kind): number {
-    return this.ofKind[kind].size
+  /** Returns the tables to search. */
+  of(kind: Kind | undefined): Readonly<Record<string, EntryTable>> {
+    return kind === undefined ? this.ofKind : { [kind]: this.ofKind[kind] }
+  }
+
+  /** Counts the entries of some shards, or of all. */
+  count(kind: Kind, shards?: readonly Shard[]): number {
+    const table = this.ofKind[kind]
+    return shards?.reduce((sum, shard) => sum + sectionSize(table, shard), 0) ?? table.size
+  }
+
+  /** Frees a shard. */
+  clear(shard: Shard): void {
+    for (const { kind, id } of this.unadded(shard)) this.#unadded[kind].delete(id)
+    for (const kind of kinds) this.ofKind[kind].fill([], shard)
   }
 
   get({ kind, id }: EntryKey): Entry | undefined {

@@ -20,6 +20,7 @@ export interface Query {
   readonly q?: string | undefined
   readonly sort?: string | undefined
   readonly fields?: string | undefined
+  readonly partial?: boolean | undefined
 }
 
 const PAGE = '1000'

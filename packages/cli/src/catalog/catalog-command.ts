@@ -6,6 +6,7 @@ import type { QueryOptions } from '../host-api.ts'
 import { httpFlags } from '../http-flags.ts'
 import { linkFlags, requireName } from '../node/peering-flags.ts'
 import { addRoster, rosterOverHttp } from '../node/roster-commands.ts'
+import { addSharding, PARTIAL_HELP } from '../node/sharding-commands.ts'
 import { collect, collectAll, STDOUT } from '../options.ts'
 import type { Query } from './ask.ts'
 import type { ExportOptions } from './export.ts'
@@ -19,7 +20,7 @@ const DEFAULT_PEER = 'http://127.0.0.1:8080'
 export function addCatalog(program: Command, environment: Environment, done: (status: number) => void): void {
   const catalog = program.command('catalog').description('manage a snapshot and image catalog, writable on any node')
   addServe(catalog, environment, done)
-  addQueries(catalog, environment, done)
+  addQueries(requestsOf(catalog, environment), environment, done)
   catalog
     .command('example')
     .description('show how two nodes resolve concurrent writes to the same field')
@@ -71,8 +72,13 @@ interface QueryFlags {
   readonly json: boolean
 }
 
-/** The commands that query or change the catalog through a running node. */
-function addQueries(catalog: Command, environment: Environment, done: (status: number) => void): void {
+interface Requests {
+  /** Adds a subcommand that sends a request to a running node. */
+  readonly command: (name: string, description: string) => Command
+  readonly query: (flags: QueryFlags) => QueryOptions
+}
+
+function requestsOf(catalog: Command, environment: Environment): Requests {
   const command = (name: string, description: string): Command =>
     catalog
       .command(name)
@@ -87,20 +93,28 @@ function addQueries(catalog: Command, environment: Environment, done: (status: n
     json,
     warnings: environment.stderr,
   })
+  return { command, query }
+}
+
+/** The commands that query or change the catalog through a running node. */
+function addQueries({ command, query }: Requests, environment: Environment, done: (status: number) => void): void {
   addRoster(command, (flags: QueryFlags) => rosterOverHttp(query(flags), '/catalog/roster'), environment)
+  addSharding({ command, query, path: '/catalog/placement', nouns: ['entry', 'entries'] }, environment)
   const ask = () => import('./ask.ts')
   command('ls', 'list entries')
     .argument('[type]', 'snapshots or images (default: both)')
-    .action(async (type: string | undefined, flags: QueryFlags) =>
-      (await ask()).printEntries({ type }, query(flags), environment),
+    .option('--partial', PARTIAL_HELP)
+    .action(async (type: string | undefined, { partial, ...flags }: QueryFlags & Pick<Query, 'partial'>) =>
+      (await ask()).printEntries({ type, partial }, query(flags), environment),
     )
   command('query', 'find entries; docs/guides/catalog/queries.md describes the query language')
     .argument('<query>')
     .option('--type <type>', 'snapshots or images')
     .option('--sort <field>', 'sort by this field or by id; prefix the name with - to reverse the order')
     .option('--fields <names>', 'metadata fields to print, comma-separated')
-    .action(async (q: string, { type, sort, fields, ...flags }: QueryFlags & Omit<Query, 'q'>) =>
-      (await ask()).printEntries({ q, type, sort, fields }, query(flags), environment),
+    .option('--partial', PARTIAL_HELP)
+    .action(async (q: string, { type, sort, fields, partial, ...flags }: QueryFlags & Omit<Query, 'q'>) =>
+      (await ask()).printEntries({ q, type, sort, fields, partial }, query(flags), environment),
     )
   command('get', 'print an entry')
     .argument('<entry>', 'snapshots/ID or images/ID')

@@ -1,5 +1,5 @@
 /** `joinery catalog serve`: runs a catalog node and its HTTP API. */
-import { catalogMetrics, serveCatalog, startCatalog } from '@joinery/catalog'
+import { catalogMetrics, catalogSharding, serveCatalog, startCatalog } from '@joinery/catalog'
 import { clusterKeys, rosterOf } from '@joinery/node'
 import { openStore, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import type { Store } from '@joinery/sync'
@@ -44,7 +44,14 @@ async function start(
   gossips: readonly Gossip[],
   parts: HostParts,
 ): Promise<StartedHost> {
-  const catalog = await startCatalog({ ...parts, node: name, region, early: true, ...defined({ indexed }) })
+  const catalog = await startCatalog({
+    ...parts,
+    node: name,
+    region,
+    early: true,
+    placement: true,
+    ...defined({ indexed }),
+  })
   const stopGossips = await startGossips(gossips, { ...parts, cluster, node: catalog.node }).catch(
     async (error: unknown) => {
       await catalog.stop()
@@ -55,6 +62,7 @@ async function start(
     join: (address) => catalog.node.join(address),
     status: () => catalog.node.status(),
     roster: rosterOf(catalog.node),
+    sharding: catalogSharding(catalog),
     metrics: catalogMetrics(() => catalog.status()),
     serve: (api) => serveCatalog({ ...api, catalog, site: consoleSite('catalog') }),
     async stop() {

@@ -12,6 +12,7 @@ export interface VmsFilter {
   readonly node?: string
   readonly tag?: readonly string[]
   readonly prefix?: string
+  readonly partial?: boolean
 }
 
 const PAGE = '1000'

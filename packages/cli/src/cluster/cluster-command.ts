@@ -6,6 +6,7 @@ import type { QueryOptions } from '../host-api.ts'
 import { httpFlags } from '../http-flags.ts'
 import { peeringFlags, requireName } from '../node/peering-flags.ts'
 import { addRoster, rosterOverHttp } from '../node/roster-commands.ts'
+import { addSharding, PARTIAL_HELP } from '../node/sharding-commands.ts'
 import { collect, set, wholeNumber } from '../options.ts'
 import { milliseconds } from '../timeouts.ts'
 import type { VmsFilter } from './ask.ts'
@@ -79,6 +80,7 @@ function queriesOf(cluster: Command, environment: Environment): Queries {
 }
 
 function addQueries({ command, query }: Queries, environment: Environment): void {
+  addSharding({ command, query, path: '/v1/placement', nouns: ['machine', 'machines'] }, environment)
   const ask = () => import('./ask.ts')
   command('join', 'connect the node to another one')
     .argument('<address>')
@@ -92,6 +94,7 @@ function addQueries({ command, query }: Queries, environment: Environment): void
     .option('--node <node>', 'only those on this node')
     .option('--tag <tag>', 'only those with this tag; repeat it to require several', collect)
     .option('--prefix <text>', 'only those whose ids start with this text')
+    .option('--partial', PARTIAL_HELP)
     .action(async ({ url, json, ...filter }: QueryFlags & VmsFilter) =>
       (await ask()).printVms(query({ url, json }), filter, environment),
     )

@@ -1,7 +1,14 @@
 /** `joinery cluster start`: runs a cluster node and its HTTP API. */
 import { statfs } from 'node:fs/promises'
 import { cpus, freemem, loadavg, totalmem } from 'node:os'
-import { clusterMetrics, clusterRoster, createCluster, type NodeUsage, serveCluster } from '@joinery/cluster'
+import {
+  clusterMetrics,
+  clusterRoster,
+  clusterSharding,
+  createCluster,
+  type NodeUsage,
+  serveCluster,
+} from '@joinery/cluster'
 import type { NodeRoster } from '@joinery/node'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'
 import { consoleSite } from '../console.ts'
@@ -33,12 +40,13 @@ export async function startClusterCommand(options: ClusterStartOptions, environm
 
 async function start({ name, region, heartbeat }: ClusterStartOptions, parts: HostParts): Promise<StartedHost> {
   const limits = defined({ heartbeatMs: heartbeat })
-  const cluster = createCluster({ ...parts, limits, nodeId: name, region, usage: usageReader() })
+  const cluster = createCluster({ ...parts, limits, nodeId: name, region, placement: true, usage: usageReader() })
   await cluster.start()
   return {
     join: (address) => cluster.join(address),
     status: () => cluster.status(),
     roster: clusterRoster(cluster) as NodeRoster,
+    sharding: clusterSharding(cluster),
     metrics: clusterMetrics(() => cluster.stats()),
     serve: (api) => serveCluster({ ...api, cluster, site: consoleSite('cluster') }),
     stop: () => cluster.stop(),

@@ -1,23 +1,17 @@
 /** The options of `joinery node place` and related commands. */
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
-import { collectAll, wholeNumber } from '../options.ts'
 import type { RequestFlags } from './ask.ts'
 import type { ChangeFlags, RuleFlags } from './placement.ts'
+import { dryRunFlag, nodeChanges, ruleFlags } from './placement-flags.ts'
 
 /** @param command adds a subcommand that sends a request to the running node. */
 export function addPlacement(command: (name: string, description: string) => Command, environment: Environment): void {
   const load = () => import('./placement.ts')
-  const changing = (name: string, description: string): Command =>
-    command(name, description).option('--dry-run', 'show what would move, and change nothing', false)
-  changing('place', 'store matching documents on some nodes only; without a pattern, list the rules')
+  const changing = (name: string, description: string): Command => dryRunFlag(command(name, description))
+  const place = changing('place', 'store matching documents on some nodes only; without a pattern, list the rules')
+  ruleFlags(place, ['document', 'documents'])
     .argument('[pattern]', "a document name, or a prefix followed by *, such as 'eu/*'")
-    .option('--copies <count>', 'nodes that store each document (default: all of --nodes, or else 3)', (text) =>
-      wholeNumber('--copies', text),
-    )
-    .option('--region <regions>', 'store the documents only in these regions; comma-separated', collectAll)
-    .option('--nodes <names>', 'store the documents only on these nodes; comma-separated', collectAll)
-    .option('--lazy', 'leave replication to anti-entropy instead of pushing each change')
     .option('--confined', 'also forbid nodes outside --region and --nodes to read and write the documents')
     .action(async (pattern: string | undefined, flags: RuleFlags) => (await load()).place(pattern, flags, environment))
   changing('unplace', 'remove a rule; its documents follow the next matching rule, or are copied to all nodes')
@@ -28,10 +22,7 @@ export function addPlacement(command: (name: string, description: string) => Com
   command('owners', 'list the nodes that should store a document')
     .argument('<document>')
     .action(async (document: string, flags: RequestFlags) => (await load()).printOwners(document, flags, environment))
-  for (const [kind, description] of [
-    ['retire', 'move all shards of a node, which may be down, to other nodes'],
-    ['declare', 'let a retired node own shards again'],
-  ] as const) {
+  for (const [kind, description] of nodeChanges) {
     changing(kind, description)
       .argument('<node>')
       .action(async (node: string, flags: ChangeFlags) => (await load()).change({ kind, node }, flags, environment))

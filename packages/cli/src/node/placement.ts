@@ -3,51 +3,35 @@ import { type PlacementControlClient, placementControlClient } from '@joinery/no
 import { type PlacementChange, PlacementError } from '@joinery/sync/placement'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
-import { defined } from '../options.ts'
 import { type Output, printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 import { type NodeTarget, nodeAt, type RequestFlags, socketOf } from './ask.ts'
-import { moveText, ruleText, shardsText } from './placement-text.ts'
+import { printPlan, printWarnings, type RuleSettings, settingsOf } from './placement-flags.ts'
+import { ruleText, shardsText } from './placement-text.ts'
 
 export interface ChangeFlags extends RequestFlags {
   readonly dryRun: boolean
 }
 
-export interface RuleFlags extends ChangeFlags {
-  readonly copies?: number
-  readonly region?: readonly string[]
-  readonly nodes?: readonly string[]
-  readonly lazy?: boolean
-  readonly confined?: boolean
-}
+export type RuleFlags = ChangeFlags & RuleSettings
 
 function placementAt(target: NodeTarget): PlacementControlClient {
   return placementControlClient(socketOf(target))
 }
 
 /** Changes the placement, unless this is a dry run, and prints the plan. */
-export async function change(
-  change: PlacementChange,
-  flags: ChangeFlags,
-  { stdout, stderr }: Environment,
-): Promise<void> {
+export async function change(change: PlacementChange, flags: ChangeFlags, environment: Environment): Promise<void> {
   const { dryRun, json } = flags
   const plan = await placementAt(flags)[dryRun ? 'plan' : 'change'](change)
-  const warnings = plan?.warnings ?? ['the node is too old to show what the change moves']
-  for (const warning of warnings) printLine(stderr, printable(`Warning: ${warning}`))
-  if (plan === undefined || (json && !dryRun)) return
-  if (json) printLine(stdout, plan)
-  else printList(stdout, plan.moves.length === 0 ? ['plan  nothing moves'] : plan.moves.map(moveText), false)
+  if (plan === undefined) printWarnings(['the node is too old to show what the change moves'], environment)
+  else if (json && !dryRun) printWarnings(plan.warnings, environment)
+  else printPlan(plan, json, environment)
 }
 
 /** Adds a rule and prints it, or prints all rules if there is no pattern. */
 export async function place(pattern: string | undefined, flags: RuleFlags, environment: Environment): Promise<void> {
   const { stdout } = environment
-  const { copies, region: regions, nodes, lazy, confined, json } = flags
-  const settings = defined({ copies, regions, nodes, lazy, confined })
-  if (regions?.length === 0 || nodes?.length === 0) {
-    throw new UsageError('--region and --nodes cannot be empty', 'Omit the option to allow all regions or nodes.')
-  }
+  const settings = settingsOf(flags)
   if (pattern !== undefined) await change({ kind: 'place', rule: { pattern, ...settings } }, flags, environment)
   else if (Object.keys(settings).length > 0) {
     throw new UsageError('a rule requires a pattern', "Specify it in quotes, as in joinery node place 'eu/*'.")
@@ -55,7 +39,7 @@ export async function place(pattern: string | undefined, flags: RuleFlags, envir
   if (pattern !== undefined && flags.dryRun) return
   const { placement } = await nodeAt(flags).status()
   const rules = (placement?.rules ?? []).filter((rule) => pattern === undefined || rule.pattern === pattern)
-  if (json) printLine(stdout, rules)
+  if (flags.json) printLine(stdout, rules)
   else printList(stdout, rules.map(ruleText), false)
 }
 

@@ -7,7 +7,9 @@ import {
   nodeLog,
   nodeMetrics,
   observers,
+  placementMetrics,
   rosterMetrics,
+  type Sharding,
 } from '@joinery/node'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, parseStoreUrl } from '@joinery/storage/url'
@@ -46,6 +48,7 @@ export interface StartedHost {
   /** Returns the status of the underlying replication node. */
   status(): NodeStatus
   readonly roster: NodeRoster
+  readonly sharding: Sharding
   /** Metrics specific to the cluster or catalog, served along with the replication metrics. */
   readonly metrics: { text(): Promise<string> }
   serve(options: ServeApiOptions): Promise<RunningHost>
@@ -85,12 +88,12 @@ export async function runHost(options: HostOptions, environment: Environment, ki
     try {
       for (const address of options.join) started.join(address)
       node.watch(() => started.status())
-      const ofRoster = rosterMetrics(started.roster)
+      const metrics = [node, rosterMetrics(started.roster), placementMetrics(started.sharding), started.metrics]
       const host = await started.serve({
         address: options.addr,
         keys: await openHostKeys({ store, random: randomBytes, now: wallMs }),
         logger,
-        metrics: { text: async () => (await node.text()) + (await ofRoster.text()) + (await started.metrics.text()) },
+        metrics: { text: async () => (await Promise.all(metrics.map((each) => each.text()))).join('') },
         random: randomBytes,
         now: () => scheduler.nowMs(),
         scheduler,

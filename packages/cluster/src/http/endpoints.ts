@@ -1,9 +1,9 @@
 /** The context shared by all cluster endpoints. */
-import type { Endpoints } from '@joinery/http'
-import type { EditOptions } from '@joinery/node'
+import type { EndpointInput, Endpoints } from '@joinery/http'
 import type { Scheduler } from '@joinery/sync'
 import type { Cluster } from '../cluster.ts'
 import type { ClusterErrorCode } from '../errors.ts'
+import { Gathering } from '../gathering/gather-cluster.ts'
 
 export interface ClusterEndpoints extends Endpoints<ClusterErrorCode> {
   readonly cluster: Cluster
@@ -12,7 +12,13 @@ export interface ClusterEndpoints extends Endpoints<ClusterErrorCode> {
 
 /** Errors common to all endpoints that write fields. */
 export const writeErrors: readonly ClusterErrorCode[] = ['CLUSTER_FIELD_INVALID', 'LIMIT_EXCEEDED', 'STORE_UNAVAILABLE']
+/** Errors common to all endpoints that read or write machines. */
+export const vmReadErrors: readonly ClusterErrorCode[] = ['PLACEMENT_NO_OWNER']
+export const vmWriteErrors: readonly ClusterErrorCode[] = [...writeErrors, ...vmReadErrors, 'PLACEMENT_UNCONFIRMED']
 
-export function editOptions({ ack }: { readonly ack: 'stored' | 'replicated' }): EditOptions {
-  return { acknowledge: ack }
+export function gathered(
+  { cluster }: ClusterEndpoints,
+  { tokenContext }: Pick<EndpointInput<unknown, unknown>, 'tokenContext'> = {},
+): Gathering {
+  return new Gathering(cluster, tokenContext)
 }

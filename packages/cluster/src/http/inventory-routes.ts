@@ -1,11 +1,11 @@
 /** The endpoints that write, compare and remove many records at once. */
 import { z } from '@hono/zod-openapi'
-import { addJsonEndpoint } from '@joinery/http'
+import { addJsonEndpoint, editOptions, writeQuery } from '@joinery/http'
 import { compareRecords } from '../inventory/compare.ts'
 import { type ClusterRecord, type RecordKey, recordKinds } from '../inventory/records.ts'
 import { removeRecords, writeRecords } from '../inventory/write.ts'
-import { type ClusterEndpoints, editOptions, writeErrors } from './endpoints.ts'
-import { done, json, writeQuery, writtenFields } from './schemas.ts'
+import { type ClusterEndpoints, gathered, vmReadErrors, vmWriteErrors, writeErrors } from './endpoints.ts'
+import { done, json, writtenFields } from './schemas.ts'
 
 const text = z.string().optional()
 const key = z.strictObject({ kind: z.enum(recordKinds).optional(), id: z.string() })
@@ -41,14 +41,16 @@ export function addInventoryRoutes(to: ClusterEndpoints): void {
   const { cluster } = to
   const batchOf = <T>(item: z.ZodType) => z.array(item as z.ZodType<T>).max(cluster.limits.batchMax)
   const [vms, records] = [batchOf<ClusterRecord>(machine), batchOf<ClusterRecord>(record)]
-  const write = { query: writeQuery, returns: written, errors: writeErrors }
+  const write = { query: writeQuery, returns: written, errors: vmWriteErrors }
   addJsonEndpoint(to, 'POST /v1/vms', {
     ...write,
     operationId: 'updateVms',
     summary: 'Create or update many virtual machines',
     description: VALIDATED,
     body: z.strictObject({ vms }),
-    handle: async ({ body, query }) => ({ written: await writeRecords(cluster, body.vms, editOptions(query)) }),
+    handle: async ({ body, query, ...input }) => ({
+      written: await writeRecords(gathered(to, input), body.vms, editOptions(query)),
+    }),
   })
   addJsonEndpoint(to, 'POST /v1/inventory', {
     ...write,
@@ -56,7 +58,9 @@ export function addInventoryRoutes(to: ClusterEndpoints): void {
     summary: 'Create or update records of any kind',
     description: VALIDATED,
     body: z.strictObject({ records }),
-    handle: async ({ body, query }) => ({ written: await writeRecords(cluster, body.records, editOptions(query)) }),
+    handle: async ({ body, query, ...input }) => ({
+      written: await writeRecords(gathered(to, input), body.records, editOptions(query)),
+    }),
   })
   addJsonEndpoint(to, 'POST /v1/inventory/remove', {
     ...write,
@@ -65,7 +69,8 @@ export function addInventoryRoutes(to: ClusterEndpoints): void {
     description: 'Records that do not exist are ignored. Also removes those whose id cannot be in a URL, such as `.`.',
     body: z.strictObject({ records: batchOf<RecordKey>(key) }),
     returns: done,
-    handle: ({ body, query }) => removeRecords(cluster, body.records, editOptions(query)).then(() => ({})),
+    handle: ({ body, query, ...input }) =>
+      removeRecords(gathered(to, input), body.records, editOptions(query)).then(() => ({})),
   })
   addJsonEndpoint(to, 'POST /v1/inventory/compare', {
     operationId: 'compareInventory',
@@ -74,7 +79,7 @@ export function addInventoryRoutes(to: ClusterEndpoints): void {
     access: 'read',
     body: z.strictObject({ vms, records: records.optional() }),
     returns: differences,
-    errors: writeErrors,
-    handle: ({ body }) => compareRecords(cluster, [...body.vms, ...(body.records ?? [])]),
+    errors: [...writeErrors, ...vmReadErrors],
+    handle: ({ body, ...input }) => compareRecords(gathered(to, input), [...body.vms, ...(body.records ?? [])]),
   })
 }

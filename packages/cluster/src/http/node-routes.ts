@@ -1,10 +1,19 @@
 /** The endpoints for nodes, and for the state of the cluster as a whole. */
 import { z } from '@hono/zod-openapi'
-import { addJsonEndpoint, addWatchEndpoint, type Tell } from '@joinery/http'
-import type { ClusterEvent } from '../model/types.ts'
+import {
+  addJsonEndpoint,
+  addWatchEndpoint,
+  editOptions,
+  flag,
+  incompleteField,
+  sendReset,
+  type Tell,
+  writeQuery,
+} from '@joinery/http'
+import type { GatheredCluster, RecordEvent } from '../gathering/types.ts'
 import { requireFound } from '../require-found.ts'
-import { type ClusterEndpoints, editOptions } from './endpoints.ts'
-import { conflict, done, node, nodeBody, writeQuery } from './schemas.ts'
+import { type ClusterEndpoints, gathered, vmReadErrors } from './endpoints.ts'
+import { conflict, done, node, nodeBody } from './schemas.ts'
 
 export function addNodeRoutes(to: ClusterEndpoints): void {
   addNodes(to)
@@ -12,19 +21,27 @@ export function addNodeRoutes(to: ClusterEndpoints): void {
   addWatchEndpoint(to, {
     path: '/v1/watch',
     operationId: 'watch',
-    events: '`vm`, `node`, `resource` and `conflict` events carry the current record; `gone` names a removed one.',
-    watch: (send) => to.cluster.watch((event) => sendEvent(event, send)),
+    events:
+      '`vm`, `node`, `resource` and `conflict` events carry the current record; `gone` names a removed one. After `incomplete`, some machines are missing until the next `reset`.',
+    watch: (send) =>
+      gathered(to).watch({ event: (event) => sendEvent(event, send), reset: (gaps) => sendReset(send, gaps) }),
   })
 }
 
-function sendEvent(event: ClusterEvent, send: Tell): void {
-  if (event.type === 'reset') send('reset', {})
-  else if (event.type === 'conflict') send('conflict', event.conflict)
+function sendEvent(event: RecordEvent, send: Tell): void {
+  if (event.type === 'conflict') send('conflict', event.conflict)
   else {
     const record = event.type === 'vm' ? event.vm : event.type === 'node' ? event.node : event.resource
     if (record === undefined) send('gone', { kind: event.type, id: event.id })
     else send(event.type, record)
   }
+}
+
+/** Nodes stay readable while owners are down. Only their number of machines is incomplete then. */
+async function readNode(cluster: GatheredCluster, id: string): Promise<object> {
+  const { nodes, ...gaps } = await cluster.listNodes({ partial: true })
+  const found = nodes.find((each) => each.id === id)
+  return { ...requireFound('node', id, found), ...gaps }
 }
 
 function addNodes(to: ClusterEndpoints): void {
@@ -33,8 +50,8 @@ function addNodes(to: ClusterEndpoints): void {
     operationId: 'listNodes',
     summary: 'List nodes',
     description: 'All nodes that are registered or send heartbeats, each with its last heartbeat.',
-    returns: z.strictObject({ nodes: z.array(node) }).openapi('NodeList'),
-    handle: () => ({ nodes: cluster.listNodes() }),
+    returns: z.strictObject({ nodes: z.array(node), ...incompleteField }).openapi('NodeList'),
+    handle: (input) => gathered(to, input).listNodes({ partial: true }),
   })
   addJsonEndpoint(to, 'GET /v1/nodes/{node}', {
     operationId: 'getNode',
@@ -42,7 +59,7 @@ function addNodes(to: ClusterEndpoints): void {
     description: 'Returns the declared fields and the last heartbeat of the node.',
     returns: node,
     errors: ['CLUSTER_NODE_UNKNOWN'],
-    handle: ({ params }) => requireFound('node', params.node, cluster.getNode(params.node)),
+    handle: (input) => readNode(gathered(to, input), input.params.node),
   })
   addJsonEndpoint(to, 'PUT /v1/nodes/{node}', {
     operationId: 'updateNode',
@@ -52,9 +69,9 @@ function addNodes(to: ClusterEndpoints): void {
     body: nodeBody,
     returns: node,
     errors: ['CLUSTER_FIELD_INVALID', 'STORE_UNAVAILABLE'],
-    async handle({ params, body, query }) {
+    async handle({ params, body, query, ...input }) {
       await cluster.updateNode(params.node, body, editOptions(query))
-      return requireFound('node', params.node, cluster.getNode(params.node))
+      return await readNode(gathered(to, input), params.node)
     },
   })
   addJsonEndpoint(to, 'DELETE /v1/nodes/{node}', {
@@ -77,15 +94,17 @@ function addOperations(to: ClusterEndpoints): void {
     operationId: 'listConflicts',
     summary: 'List fields with concurrent writes',
     description: 'All nodes choose the same winner. A conflict is listed until the field is written again.',
-    returns: z.strictObject({ conflicts: z.array(conflict) }).openapi('ConflictList'),
-    handle: () => ({ conflicts: cluster.conflicts() }),
+    query: z.strictObject({ partial: flag }),
+    returns: z.strictObject({ conflicts: z.array(conflict), ...incompleteField }).openapi('ConflictList'),
+    errors: vmReadErrors,
+    handle: (input) => gathered(to, input).conflicts(input.query),
   })
   addJsonEndpoint(to, 'GET /v1/stats', {
     operationId: 'stats',
     summary: 'Read statistics',
-    description: 'Gossip, anti-entropy, peers and the number of records, as seen by this node.',
-    returns: z.looseObject({}).openapi('Stats'),
-    handle: () => cluster.stats(),
+    description: 'Gossip, anti-entropy and peers as seen by this node, and the number of records.',
+    returns: z.looseObject(incompleteField).openapi('Stats'),
+    handle: (input) => gathered(to, input).stats({ partial: true }),
   })
   addJsonEndpoint(to, 'POST /v1/drill', {
     operationId: 'drill',

@@ -1,9 +1,9 @@
 /** The endpoints for resources, credits and counters. */
 import { z } from '@hono/zod-openapi'
-import { addJsonEndpoint } from '@joinery/http'
+import { addJsonEndpoint, editOptions, writeQuery } from '@joinery/http'
 import { requireFound } from '../require-found.ts'
-import { type ClusterEndpoints, editOptions, writeErrors } from './endpoints.ts'
-import { creditList, credits, done, namedValues, resource, writeQuery } from './schemas.ts'
+import { type ClusterEndpoints, writeErrors } from './endpoints.ts'
+import { creditList, credits, done, namedValues, resource } from './schemas.ts'
 
 export function addResourceRoutes(to: ClusterEndpoints): void {
   addResources(to)

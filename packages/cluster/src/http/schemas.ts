@@ -1,6 +1,7 @@
 /** The schemas that several endpoints share. */
 import { z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
+import { incompleteField } from '@joinery/http'
 import type { NodeFields, TagChanges, VmFields } from '../model/types.ts'
 
 export const json: z.ZodType<JsonValue> = z.unknown() as never
@@ -39,6 +40,7 @@ export const node: z.ZodType<unknown> = z
       .optional()
       .openapi({ description: 'Nodes with equal digests had the same data at their last heartbeats.' }),
     vmCount: z.number().int(),
+    ...incompleteField,
   })
   .openapi('Node')
 
@@ -88,16 +90,3 @@ export const vmBody: z.ZodType<VmFields> = z.strictObject(writtenFields).openapi
 export const tagsBody: z.ZodType<TagChanges> = z.strictObject({ add: tags, remove: tags }).openapi('TagChanges')
 
 export const nodeBody: z.ZodType<NodeFields> = z.strictObject(nodeFields).openapi('NodeFields') as never
-
-export const writeQuery: z.ZodType<{ readonly ack: 'stored' | 'replicated' }> = z.strictObject({
-  ack: z
-    .enum(['stored', 'replicated'])
-    .optional()
-    .transform((ack) => ack ?? 'stored')
-    .openapi({
-      type: 'string',
-      enum: ['stored', 'replicated'],
-      default: 'stored',
-      description: 'Whether to respond once the write is durable on this node, or also on another node.',
-    }),
-})

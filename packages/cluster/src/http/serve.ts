@@ -1,8 +1,16 @@
 /** The HTTP server of a cluster node: API, metrics and the console. */
-import { type RunningHost, type ServeApiOptions, serveApi, tokenHeaders, tokenWrapper } from '@joinery/http'
+import {
+  addShardingRoutes,
+  type RunningHost,
+  type ServeApiOptions,
+  serveApi,
+  tokenHeaders,
+  tokenWrapper,
+} from '@joinery/http'
 import { tokenLimits } from '@joinery/node'
 import { type Cluster, clusterRoster } from '../cluster.ts'
 import { clusterErrors } from '../errors.ts'
+import { clusterSharding } from '../gathering/gather-cluster.ts'
 import { clusterHttpLimits } from '../limits.ts'
 import { clusterTokens } from '../tokens.ts'
 import { addInventoryRoutes } from './inventory-routes.ts'
@@ -59,11 +67,13 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
       addInventoryRoutes(endpoints)
       addNodeRoutes(endpoints)
       addResourceRoutes(endpoints)
+      addShardingRoutes(to, '/v1/placement', () => clusterSharding(cluster))
     },
   })
 }
 
-const kinds = /^(vms|nodes|counters|credits|reclaim|resources|conflicts|stats|watch|join|drill|inventory|roster)$/
+const kinds =
+  /^(vms|nodes|counters|credits|reclaim|resources|conflicts|stats|watch|join|drill|inventory|roster|placement)$/
 
 /** Replaces names in a path with placeholders, so that metrics and logs do not get one label per virtual machine. */
 function routeOf(path: string): string {

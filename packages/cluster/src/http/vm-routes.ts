@@ -1,11 +1,10 @@
 /** The endpoints for virtual machines and their assignments. */
 
 import { z } from '@hono/zod-openapi'
-import { addJsonEndpoint, flag, pageLimit } from '@joinery/http'
+import { addJsonEndpoint, editOptions, flag, incompleteField, pageLimit, writeQuery } from '@joinery/http'
 import { requireFound } from '../require-found.ts'
-import { tagVm } from '../tag-vm.ts'
-import { type ClusterEndpoints, editOptions, writeErrors } from './endpoints.ts'
-import { done, tagsBody, vm, vmBody, write, writeQuery } from './schemas.ts'
+import { type ClusterEndpoints, gathered, vmReadErrors, vmWriteErrors } from './endpoints.ts'
+import { done, tagsBody, vm, vmBody, write } from './schemas.ts'
 
 export function addVmRoutes(to: ClusterEndpoints): void {
   addReads(to)
@@ -17,8 +16,7 @@ export function addVmRoutes(to: ClusterEndpoints): void {
 const text = z.string().optional()
 
 function addReads(to: ClusterEndpoints): void {
-  const { cluster } = to
-  const { pageSizeMax, pageSizeDefault } = cluster.limits
+  const { pageSizeMax, pageSizeDefault } = to.cluster.limits
   addJsonEndpoint(to, 'GET /v1/vms', {
     operationId: 'listVms',
     summary: 'List virtual machines',
@@ -31,18 +29,20 @@ function addReads(to: ClusterEndpoints): void {
       prefix: text,
       natural: flag,
       after: text,
+      partial: flag,
       limit: pageLimit(pageSizeMax, pageSizeDefault),
     }),
-    returns: z.strictObject({ vms: z.array(vm), next: z.string().optional() }).openapi('VmList'),
-    handle: ({ query }) => cluster.listVms(query),
+    returns: z.strictObject({ vms: z.array(vm), next: z.string().optional(), ...incompleteField }).openapi('VmList'),
+    errors: vmReadErrors,
+    handle: (input) => gathered(to, input).listVms(input.query),
   })
   addJsonEndpoint(to, 'GET /v1/vms/{vm}', {
     operationId: 'getVm',
     summary: 'Read a virtual machine',
     description: 'Returns the current fields of the virtual machine and the node that it is assigned to.',
     returns: vm,
-    errors: ['CLUSTER_VM_UNKNOWN'],
-    handle: ({ params }) => requireFound('vm', params.vm, cluster.getVm(params.vm)),
+    errors: ['CLUSTER_VM_UNKNOWN', ...vmReadErrors],
+    handle: async ({ params, ...input }) => requireFound('vm', params.vm, await gathered(to, input).getVm(params.vm)),
   })
   addJsonEndpoint(to, 'GET /v1/vms/{vm}/explain', {
     operationId: 'explainVm',
@@ -50,13 +50,12 @@ function addReads(to: ClusterEndpoints): void {
     description:
       'Includes the time of each write. If several nodes wrote a field concurrently, the winning write comes first.',
     returns: z.strictObject({ vm, writes: z.record(z.string(), z.array(write)) }).openapi('VmExplained'),
-    errors: ['CLUSTER_VM_UNKNOWN'],
-    handle: ({ params }) => cluster.explainVm(params.vm),
+    errors: ['CLUSTER_VM_UNKNOWN', ...vmReadErrors],
+    handle: ({ params, ...input }) => gathered(to, input).explainVm(params.vm),
   })
 }
 
 function addWrites(to: ClusterEndpoints): void {
-  const { cluster } = to
   const query = writeQuery
   addJsonEndpoint(to, 'PUT /v1/vms/{vm}', {
     operationId: 'updateVm',
@@ -65,8 +64,8 @@ function addWrites(to: ClusterEndpoints): void {
     query,
     body: vmBody,
     returns: vm,
-    errors: writeErrors,
-    handle: ({ params, body, query }) => cluster.updateVm(params.vm, body, editOptions(query)),
+    errors: vmWriteErrors,
+    handle: ({ params, body, query, ...input }) => gathered(to, input).updateVm(params.vm, body, editOptions(query)),
   })
   addJsonEndpoint(to, 'DELETE /v1/vms/{vm}', {
     operationId: 'removeVm',
@@ -75,9 +74,9 @@ function addWrites(to: ClusterEndpoints): void {
       'If another node updates the virtual machine concurrently, it survives with only the fields of that update.',
     query,
     returns: done,
-    errors: ['CLUSTER_VM_UNKNOWN'],
-    async handle({ params, query }) {
-      await cluster.removeVm(params.vm, editOptions(query))
+    errors: ['CLUSTER_VM_UNKNOWN', ...vmWriteErrors],
+    async handle({ params, query, ...input }) {
+      await gathered(to, input).removeVm(params.vm, editOptions(query))
       return {}
     },
   })
@@ -91,15 +90,14 @@ function addTags(to: ClusterEndpoints): void {
     query: writeQuery,
     body: tagsBody,
     returns: vm,
-    errors: [...writeErrors, 'CLUSTER_VM_UNKNOWN'],
-    handle: ({ params, body, query }) => tagVm(to.cluster, params.vm, body, editOptions(query)),
+    errors: [...vmWriteErrors, 'CLUSTER_VM_UNKNOWN'],
+    handle: ({ params, body, query, ...input }) => gathered(to, input).tagVm(params.vm, body, editOptions(query)),
   })
 }
 
 function addAssignments(to: ClusterEndpoints): void {
-  const { cluster } = to
   const query = writeQuery
-  const errors = ['CLUSTER_VM_UNKNOWN', 'CLUSTER_NODE_UNKNOWN', 'STORE_UNAVAILABLE'] as const
+  const errors = ['CLUSTER_VM_UNKNOWN', 'CLUSTER_NODE_UNKNOWN', ...vmWriteErrors] as const
   addJsonEndpoint(to, 'PUT /v1/vms/{vm}/assignment', {
     operationId: 'assignVm',
     summary: 'Assign a virtual machine to a node',
@@ -108,7 +106,8 @@ function addAssignments(to: ClusterEndpoints): void {
     body: z.strictObject({ node: z.string() }),
     returns: vm,
     errors,
-    handle: ({ params, body, query }) => cluster.assignVm(params.vm, body.node, editOptions(query)),
+    handle: ({ params, body, query, ...input }) =>
+      gathered(to, input).assignVm(params.vm, body.node, editOptions(query)),
   })
   addJsonEndpoint(to, 'POST /v1/vms/{vm}/migration', {
     operationId: 'migrateVm',
@@ -118,6 +117,7 @@ function addAssignments(to: ClusterEndpoints): void {
     body: z.strictObject({ from: z.string(), to: z.string() }),
     returns: vm,
     errors: [...errors, 'CLUSTER_VM_ELSEWHERE'],
-    handle: ({ params, body, query }) => cluster.migrateVm(params.vm, body.from, body.to, editOptions(query)),
+    handle: ({ params, body, query, ...input }) =>
+      gathered(to, input).migrateVm(params.vm, body.from, body.to, editOptions(query)),
   })
 }

@@ -2,6 +2,7 @@
 import type { JsonValue } from '@joinery/core'
 import { canonicalJson } from '@joinery/core/internal'
 import type { Cluster } from '../cluster.ts'
+import type { Gathering } from '../gathering/gather-cluster.ts'
 import { sortedTags } from '../model/tags.ts'
 import { type ClusterRecord, type InventoryRecord, isVm, type RecordKey } from './records.ts'
 import { type Resolved, resolve, resolveRecords } from './resolve.ts'
@@ -30,7 +31,7 @@ export function compareInventory(cluster: Pick<Cluster, 'getVm'>, records: reado
 }
 
 /** Like `compareInventory`, for records of any kind. */
-export async function compareRecords(cluster: Cluster, records: readonly ClusterRecord[]): Promise<Comparison> {
+export async function compareRecords(cluster: Gathering, records: readonly ClusterRecord[]): Promise<Comparison> {
   return compare(await resolveRecords(cluster, records))
 }
 

@@ -1,7 +1,7 @@
 /** Decides what the records of an inventory ask of a cluster, for both comparing and writing. */
-import type { Cluster } from '../cluster.ts'
+import type { Gathering } from '../gathering/gather-cluster.ts'
 import type { ClusterNode } from '../model/types.ts'
-import { type ClusterRecord, joinRecords, withRemovals } from './records.ts'
+import { type ClusterRecord, isVm, joinRecords, withRemovals } from './records.ts'
 
 export interface Resolved {
   readonly wanted: ClusterRecord
@@ -9,7 +9,9 @@ export interface Resolved {
   readonly current: ClusterRecord | undefined
 }
 
-export async function resolveRecords(cluster: Cluster, records: readonly ClusterRecord[]): Promise<Resolved[]> {
+export async function resolveRecords(from: Gathering, records: readonly ClusterRecord[]): Promise<Resolved[]> {
+  const { cluster } = from
+  const vms = await from.getVms(records.filter(isVm).map(({ id }) => id))
   const kinds = new Set(records.map(({ kind }) => kind))
   const counters = kinds.has('counter') ? await cluster.counters() : new Map<string, number>()
   const nodes = new Map(kinds.has('node') ? cluster.listNodes().map((node) => [node.id, node]) : [])
@@ -27,7 +29,7 @@ export async function resolveRecords(cluster: Cluster, records: readonly Cluster
         return resolve(record, resource && { id, metadata: resource.fields })
       }
       default:
-        return resolve(record, cluster.getVm(id))
+        return resolve(record, vms.get(id))
     }
   })
 }

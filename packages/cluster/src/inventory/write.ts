@@ -1,25 +1,31 @@
 /** Writes and removes the records of an inventory. Either can be repeated after a failure. */
 import type { EditOptions } from '@joinery/node'
 import { type Cluster, runningOf } from '../cluster.ts'
-import { assign } from '../view/assignments.ts'
-import { deleteVms } from '../view/vm-writes.ts'
+import type { Gathering } from '../gathering/gather-cluster.ts'
 import { checkFields } from './check.ts'
-import { type ClusterRecord, isVm, joinRecords, ownFields, type RecordKey } from './records.ts'
+import { type ClusterRecord, isVm, joinRecords, type RecordKey } from './records.ts'
 import { resolveRecords } from './resolve.ts'
 
 /** Validates all records before it writes any. Returns the number of distinct records. */
 export async function writeRecords(
-  cluster: Cluster,
+  to: Gathering,
   records: readonly ClusterRecord[],
   options: EditOptions,
 ): Promise<number> {
-  for (const record of joinRecords(records)) checkFields(record, cluster.limits)
-  const wanted = (await resolveRecords(cluster, records)).map(({ wanted }) => wanted)
-  const vms = wanted.filter(isVm)
-  await cluster.updateVms(new Map(vms.map((vm) => [vm.id, ownFields(vm)])), options)
-  await Promise.all(wanted.filter((record) => !isVm(record)).map((record) => writeOther(cluster, record, options)))
-  await writeAssignments(cluster, vms, options)
-  return wanted.length
+  const { cluster } = to
+  const all: readonly ClusterRecord[] = joinRecords(records)
+  for (const record of all) checkFields(record, cluster.limits)
+  const vms = all.filter(isVm)
+  await to.writeVms(vms, options)
+  const others = await resolveRecords(
+    to,
+    all.filter((record) => !isVm(record)),
+  )
+  await Promise.all(others.map(({ wanted }) => writeOther(cluster, wanted, options)))
+  for (const { nodeId, region } of vms) {
+    if (nodeId && region && !runningOf(cluster).nodes.has(nodeId)) await cluster.updateNode(nodeId, { region }, options)
+  }
+  return all.length
 }
 
 function writeOther(cluster: Cluster, { kind, id, ...fields }: ClusterRecord, options: EditOptions): Promise<unknown> {
@@ -28,22 +34,11 @@ function writeOther(cluster: Cluster, { kind, id, ...fields }: ClusterRecord, op
   return runningOf(cluster).counters.set(id, fields.value as number, options)
 }
 
-/** The nodes need not be known: an export can name one that was removed, and others may not have joined yet. */
-async function writeAssignments(cluster: Cluster, vms: readonly ClusterRecord[], options: EditOptions): Promise<void> {
-  const assigned = vms.filter(({ nodeId }) => nodeId !== undefined)
-  if (assigned.length === 0) return
-  const running = runningOf(cluster)
-  for (const { nodeId, region } of assigned) {
-    if (nodeId && region && !running.nodes.has(nodeId)) await cluster.updateNode(nodeId, { region }, options)
-  }
-  await assign(running, new Map(assigned.map(({ id, nodeId }) => [id, nodeId ?? undefined])), options)
-}
-
 /** Ignores records that do not exist. */
-export async function removeRecords(cluster: Cluster, keys: readonly RecordKey[], options: EditOptions): Promise<void> {
-  const running = runningOf(cluster)
+export async function removeRecords(from: Gathering, keys: readonly RecordKey[], options: EditOptions): Promise<void> {
+  const running = runningOf(from.cluster)
   const idsOf = (wanted: RecordKey['kind']) => keys.filter(({ kind = 'vm' }) => kind === wanted).map(({ id }) => id)
-  await deleteVms(running, idsOf('vm'), options)
+  await from.removeVms(idsOf('vm'), options)
   await running.nodeRecords.remove(idsOf('node'), options)
   await running.resources.remove(idsOf('resource'), options)
   await running.counters.remove(idsOf('counter'), options)

@@ -14,3 +14,13 @@ export function shardOf(id: string): number {
 export function shardName(prefix: string, shard: number): string {
   return `${prefix}/${String(shard).padStart(2, '0')}`
 }
+
+export const NODES_DOCUMENT = 'nodes'
+
+/** The documents of machines. They are the only ones that a placement rule applies to. */
+export const vmDocuments: readonly string[] = Array.from({ length: SHARDS }, (_, shard) => shardName('vms', shard))
+export const VM_PATTERN = 'vms/*'
+
+export function vmDocumentOf(id: string): string {
+  return vmDocuments[shardOf(id)] as string
+}

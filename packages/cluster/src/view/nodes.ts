@@ -2,7 +2,7 @@
 import type { ActorId } from '@joinery/core'
 import type { ClusterNode, NodeFields } from '../model/types.ts'
 import { decodeHeartbeat, type Heartbeat } from './heartbeats.ts'
-import { assignedNodes, type VmSources } from './vms.ts'
+import { countByNode, type VmSources } from './vms.ts'
 
 const declared: ReadonlySet<string> = new Set(['region', 'status', 'endpoint'])
 
@@ -49,7 +49,7 @@ export class Nodes {
   }
 
   get(id: string): ClusterNode | undefined {
-    return this.has(id) ? this.#shown(id, this.#countOf(id)) : undefined
+    return this.has(id) ? this.#shown(id, countByNode(this.#sources).get(id) ?? 0) : undefined
   }
 
   has(id: string): boolean {
@@ -57,20 +57,12 @@ export class Nodes {
   }
 
   /** Returns all nodes that are registered or are sending heartbeats, sorted by id. */
-  list(): ClusterNode[] {
-    const counts = new Map<string, number>()
-    for (const node of assignedNodes(this.#sources)) counts.set(node, (counts.get(node) ?? 0) + 1)
+  list(counts: ReadonlyMap<string, number> = countByNode(this.#sources)): ClusterNode[] {
     return this.#ids().map((id) => this.#shown(id, counts.get(id) ?? 0))
   }
 
   #ids(): string[] {
     return [...new Set([...this.#sources.nodeRecords.ids(), ...this.#heartbeats.keys()])].sort()
-  }
-
-  #countOf(id: string): number {
-    let count = 0
-    for (const node of assignedNodes(this.#sources)) if (node === id) count += 1
-    return count
   }
 
   #shown(id: string, vmCount: number): ClusterNode {

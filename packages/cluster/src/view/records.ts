@@ -16,6 +16,7 @@ import {
 import { pushTo } from '@joinery/core/internal'
 import { sortIds } from '@joinery/http'
 import type { DocumentEvent, EditOptions, JoineryNode } from '@joinery/node'
+import type { StoredDocuments } from '@joinery/node/internal'
 import type { Scheduler } from '@joinery/sync'
 import { type FieldOf, fieldKey, parseFieldKey } from '../model/field-keys.ts'
 import { SHARDS, shardName, shardOf } from '../model/shards.ts'
@@ -29,7 +30,8 @@ export type Row = Readonly<Record<string, JsonValue>>
 export type FieldWrites = ReadonlyMap<string, JsonValue | undefined>
 
 export interface RecordsOptions {
-  readonly node: Pick<JoineryNode, 'edit' | 'read' | 'watch'>
+  readonly node: Pick<JoineryNode, 'edit'>
+  readonly stored: Pick<StoredDocuments, 'read' | 'watch'>
   readonly scheduler: Pick<Scheduler, 'after'>
   /** Name of the document, or the common prefix of the sharded documents. */
   readonly name: string
@@ -73,10 +75,10 @@ export class Records {
 
   /** Reads all documents and subscribes to their changes. */
   async open(): Promise<void> {
-    const { node } = this.#options
+    const { stored } = this.#options
     for (const document of this.documents()) {
       this.#rows.set(document, new Map())
-      this.#unwatch.push(node.watch(document, (event) => this.#handle(document, event)))
+      this.#unwatch.push(stored.watch(document, (event) => this.#handle(document, event)))
     }
     await Promise.all(this.documents().map((document) => this.#readAll(document)))
   }
@@ -96,8 +98,12 @@ export class Records {
   }
 
   get size(): number {
+    return this.sizeOf(this.#rows.keys())
+  }
+
+  sizeOf(documents: Iterable<string>): number {
     let size = 0
-    for (const rows of this.#rows.values()) size += rows.size
+    for (const document of documents) size += this.#rowsOf(document).size
     return size
   }
 
@@ -118,8 +124,8 @@ export class Records {
     return this.#natural.sorted
   }
 
-  *rows(): Iterable<readonly [id: string, row: Row]> {
-    for (const rows of this.#rows.values()) yield* rows
+  *idsIn(documents: readonly string[]): Iterable<string> {
+    for (const document of documents) yield* this.#rowsOf(document).keys()
   }
 
   conflicts(): Iterable<Conflict> {
@@ -129,7 +135,7 @@ export class Records {
   /** Returns, for each field of a record, the winning write followed by any concurrent writes that lost. */
   async writes(id: string): Promise<ReadonlyMap<string, readonly KeyWrite[]>> {
     const fields = Object.keys(this.get(id) ?? {})
-    return await this.#options.node.read(this.#documentOf(id), (doc) => {
+    return await this.#options.stored.read(this.#documentOf(id), (doc) => {
       const map = fieldsOf(doc)
       return new Map(fields.map((field) => [field, map.writes(fieldKey(field, id))]))
     })
@@ -137,7 +143,7 @@ export class Records {
 
   /** Whether the record's document has received the given write, even if it was later overwritten or removed. */
   async hasReceived(id: string, { actor, counter }: Dot): Promise<boolean> {
-    const read = this.#options.node.read(this.#documentOf(id), (doc) => doc.known(actor) >= counter)
+    const read = this.#options.stored.read(this.#documentOf(id), (doc) => doc.known(actor) >= counter)
     return await readOr(read, () => false)
   }
 
@@ -249,7 +255,7 @@ export class Records {
   }
 
   async #readAll(document: string): Promise<void> {
-    const read = this.#options.node.read(document, (doc) => this.#replace(document, fieldsOf(doc)))
+    const read = this.#options.stored.read(document, (doc) => this.#replace(document, fieldsOf(doc)))
     await readOr(read, () => this.#forget(document))
   }
 

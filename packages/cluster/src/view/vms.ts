@@ -4,6 +4,7 @@ import { compareIds } from '@joinery/http'
 import { vmNumbers, vmTexts } from '../inventory/records.ts'
 import type { ClusterLimits } from '../limits.ts'
 import { metadataName, tagField, tagName } from '../model/field-keys.ts'
+import { vmDocuments } from '../model/shards.ts'
 import { tagsOf } from '../model/tags.ts'
 import type { Vm, VmFilter, VmPage } from '../model/types.ts'
 import type { Records, Row } from './records.ts'
@@ -36,22 +37,33 @@ function ownFieldsOf(row: Row): Partial<Vm> {
   return Object.fromEntries(Object.entries(row).filter(([field]) => vmFields.has(field)))
 }
 
-/** Yields the node id of each assigned VM. Skips assignments whose VM is missing (see `assignments.ts`). */
-export function* assignedNodes({ vms, assignments }: Pick<VmSources, 'vms' | 'assignments'>): Iterable<string> {
-  for (const [id, { node }] of assignments.rows()) {
-    if (typeof node === 'string' && vms.get(id) !== undefined) yield node
+/** Counts the VMs that are assigned to each node. Skips assignments whose VM is missing (see `assignments.ts`). */
+export function countByNode(
+  { vms, assignments }: Pick<VmSources, 'vms' | 'assignments'>,
+  documents: readonly string[] = vmDocuments,
+): Map<string, number> {
+  const counts = new Map<string, number>()
+  for (const id of vms.idsIn(documents)) {
+    const node = assignments.get(id)?.node
+    if (typeof node === 'string') counts.set(node, 1 + (counts.get(node) ?? 0))
   }
+  return counts
 }
 
 /** Returns a page of VMs, sorted by id. Filtering is a linear scan. */
-export function listVms(sources: VmSources, filter: VmFilter, limits: ClusterLimits): VmPage {
+export function listVms(
+  sources: VmSources,
+  filter: VmFilter,
+  limits: ClusterLimits,
+  isWanted: (id: string) => boolean = () => true,
+): VmPage {
   const { after, prefix = '', natural = false, limit = limits.pageSizeDefault } = filter
   const ids = natural ? sources.vms.naturalIds() : sources.vms.ids()
   const isBefore = (id: string): boolean => after !== undefined && (natural ? compareIds(id, after) <= 0 : id <= after)
   const found: Vm[] = []
   for (let at = firstWhere(ids.length, (i) => !isBefore(ids[i] as string)); at < ids.length; at += 1) {
     const id = ids[at] as string
-    if (!id.startsWith(prefix) || !matches(sources, id, filter)) continue
+    if (!id.startsWith(prefix) || !isWanted(id) || !matches(sources, id, filter)) continue
     if (found.length === limit) return { vms: found, next: (found[limit - 1] as Vm).id }
     found.push(vmOf(sources, id) as Vm)
   }

@@ -14,12 +14,13 @@ import { isBehind } from '@joinery/sync/replication'
 import type { Logger } from 'pino'
 import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodeMetrics } from '../metrics/metrics.ts'
+import { changePlacement } from '../placement/change.ts'
 import { placementOf, placements, planPlacement } from '../placement/registry.ts'
 import { rosterOf } from '../roster/roster-host.ts'
 import { nodeTokens } from '../tokens/node-tokens.ts'
 import type { JoineryNode } from '../types.ts'
 import { controlLimits } from './limits.ts'
-import { changeIn, changePlacement } from './placement-requests.ts'
+import { changeIn } from './placement-requests.ts'
 
 /** The dependencies of a node's control socket. */
 export interface NodeControlOptions {
@@ -75,7 +76,11 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
   if (options.requireSync && (place === 'docs' || place === 'tokens')) requireSynced(node)
   switch (`${method} /${place}${rest.length > 0 ? '/' : ''}`) {
     case 'GET /status':
-      return json({ ...node.status(), documents: node.documents().length, placement: placements.get(node)?.status() })
+      return json({
+        ...node.status(),
+        documents: node.documents().length,
+        placement: placements.get(node)?.controls.status(),
+      })
     case 'GET /metrics':
       return { status: 200, type: 'text/plain; version=0.0.4', body: await metrics.text() }
     case 'POST /join':
@@ -129,7 +134,7 @@ function membersOf(node: JoineryNode): string[] {
 
 async function documentsOf(node: JoineryNode, scope: string | null): Promise<object> {
   const placement = scope === 'cluster' ? placements.get(node) : undefined
-  return placement === undefined ? node.documents() : await placement.list()
+  return placement === undefined ? node.documents() : await placement.controls.list()
 }
 
 /** Returns a signal that aborts when the client disconnects, so an abandoned request has no later effect. */

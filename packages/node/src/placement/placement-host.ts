@@ -9,6 +9,7 @@ import { Saver } from '../saver.ts'
 import { Controls } from './controls.ts'
 import { loadDropRecords, saveDropRecords } from './drop-records.ts'
 import { Dropper } from './dropper.ts'
+import { Forwarder } from './forwarder.ts'
 import { Marker } from './marker.ts'
 import { Reporter } from './reporter.ts'
 import { Retirement } from './retirement.ts'
@@ -52,14 +53,19 @@ export async function preparePlacement(
 export class PlacementHost {
   readonly placed: PlacedEngine
   readonly controls: Controls
+  readonly forwarder: Forwarder
   readonly retirement: Retirement
   /** Resolves when the stored placement, if any, is in effect. */
   readonly loaded: Promise<void>
+  /** Called before a document is removed from the store, so that a crash leaves nothing of it behind. */
+  eraseDerived: ((document: string) => Promise<void>) | undefined
   readonly #node: NodeParts
   readonly #routed: RoutedDocuments
   readonly #dropper: Dropper
   readonly #reporter: Reporter
   readonly #saver: Saver
+  /** The watches of each document. */
+  readonly #watches = new Map<string, Set<object>>()
   #checkpoint = ''
   #toDrop: Drop | undefined
   #work: Promise<void> | undefined
@@ -89,7 +95,7 @@ export class PlacementHost {
     })
     this.#routed = new RoutedDocuments(node, this.placed)
     node.documents.actorFor = (document, own) => this.placed.actorFor(document, own)
-    node.documents.watched.onWatched = (document, isWatched) => node.take({ type: 'watch', document, isWatched })
+    this.forwarder = new Forwarder(node)
     this.#dropper = new Dropper(node.options.store, node.store, stored.unerased)
     this.#reporter = new Reporter((event) => node.options.observer?.placement?.(event))
     this.controls = new Controls(node, this.placed, this.#dropper)
@@ -101,8 +107,22 @@ export class PlacementHost {
     return this.placed.isRouted(document) ? this.#routed : undefined
   }
 
+  /** Resets the watchers of a document whenever other owners change it. Returns a function that ends this. */
+  follow(document: string): () => void {
+    const watches = this.#watches.get(document) ?? new Set()
+    const watch = {}
+    this.#watches.set(document, watches.add(watch))
+    if (watches.size === 1) this.#node.take({ type: 'watch', document, isWatched: true })
+    return () => {
+      if (!watches.delete(watch) || watches.size > 0) return
+      this.#watches.delete(document)
+      this.#node.take({ type: 'watch', document, isWatched: false })
+    }
+  }
+
   perform(output: Exclude<PlacedOutput, Output>): void {
     if (output.type === 'listed') this.controls.listed(output)
+    else if (output.type === 'forwarded' || output.type === 'serve') this.forwarder.perform(output)
     else if (output.type === 'outdated') this.#node.documents.watched.reset(output.document)
     else if (output.type === 'checkpoint') {
       this.#checkpoint = output.value
@@ -155,6 +175,7 @@ export class PlacementHost {
 
   async #drop({ lives, records }: Drop): Promise<void> {
     await saveDropRecords(this.#node.options.store, records)
+    await Promise.all(lives.map(({ document }) => this.eraseDerived?.(document)))
     await this.#dropper.drop(lives)
     this.#toDrop = undefined
     this.#node.take({ type: 'dropped' })

@@ -2,9 +2,10 @@
 import { type PlacementChange, PlacementError, type PlacementPlan } from '@joinery/sync/placement'
 import type { JoineryNode } from '../types.ts'
 import type { Controls } from './controls.ts'
+import type { PlacementHost } from './placement-host.ts'
 import type { NodePlacement } from './types.ts'
 
-export const placements: WeakMap<JoineryNode, Controls> = new WeakMap()
+export const placements: WeakMap<JoineryNode, PlacementHost> = new WeakMap()
 
 /** Returns the placement controls of a node. Throws `PLACEMENT_INVALID` if it was started with `placement: false`. */
 export function placementOf(node: JoineryNode): NodePlacement {
@@ -18,6 +19,6 @@ export function planPlacement(node: JoineryNode, change: PlacementChange): Place
 
 function controlsOf(node: JoineryNode): Controls {
   const placement = placements.get(node)
-  if (placement !== undefined) return placement
+  if (placement !== undefined) return placement.controls
   throw new PlacementError('PLACEMENT_INVALID', 'this node stores all documents and does not follow placement rules')
 }

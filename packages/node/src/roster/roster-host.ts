@@ -6,14 +6,15 @@ import {
   type RosterEntry,
   type SyncState,
 } from '@joinery/sync/replication'
+import type { RosterSettings } from '../engine-options.ts'
 import { NodeError } from '../errors.ts'
 import type { NodeParts } from '../node-parts.ts'
 import { Saver } from '../saver.ts'
 import type { JoineryNode } from '../types.ts'
-import type { StoredRoster } from './stored-roster.ts'
+import { StoredRoster } from './stored-roster.ts'
 import type { NodeRoster, RosterStatus } from './types.ts'
 
-export const rosters: WeakMap<JoineryNode, NodeRoster> = new WeakMap()
+const rosters: WeakMap<JoineryNode, NodeRoster> = new WeakMap()
 
 /** Returns the roster of a node from `startNode`. */
 export function rosterOf(node: JoineryNode): NodeRoster {
@@ -25,23 +26,57 @@ export function rosterOf(node: JoineryNode): NodeRoster {
 export class RosterHost implements NodeRoster {
   readonly saver: Saver
   readonly #node: NodeParts
-  readonly #engine: NodeEngine
-  readonly #roster: DurableRoster
+  readonly #stored: StoredRoster
+  #engine!: NodeEngine
+  /** Whether the addresses of members may have changed since the transports were last updated. */
+  #hasNewAddresses = false
 
-  constructor(node: NodeParts, engine: NodeEngine, stored: StoredRoster) {
-    this.#node = node
-    this.#engine = engine
-    this.#roster = durableRosterOf(engine) as DurableRoster
-    this.saver = new Saver(node.options, () => stored.save(this.#roster.entries))
-    for (const entry of stored.loaded) this.#locate(entry)
+  static async open(node: NodeParts): Promise<RosterHost> {
+    const { store, observer } = node.options
+    return new RosterHost(node, await StoredRoster.open(store, (error) => observer?.storeFailed?.(error)))
   }
 
-  changed(entry: RosterEntry): void {
+  private constructor(node: NodeParts, stored: StoredRoster) {
+    this.#node = node
+    this.#stored = stored
+    this.saver = new Saver(node.options, () => stored.save(this.#roster.entries))
+  }
+
+  engineOptions(address: string): RosterSettings {
+    return { address, entries: this.#stored.loaded, onChange: (entry, before) => this.#changed(entry, before) }
+  }
+
+  /** Call this before the engine gets its first input. */
+  attach(node: JoineryNode, engine: NodeEngine): void {
+    this.#engine = engine
+    rosters.set(node, this)
+    for (const entry of this.#stored.loaded) this.#locate(entry)
+  }
+
+  get #roster(): DurableRoster {
+    return durableRosterOf(this.#engine) as DurableRoster
+  }
+
+  #changed(entry: RosterEntry, before: RosterEntry | undefined): void {
     this.#locate(entry)
     void this.saver.save()
+    // The addresses of the membership take precedence.
+    this.membersChanged()
+    this.#node.options.observer?.roster?.(entry, before)
   }
 
-  #locate({ node, address }: RosterEntry): void {
+  membersChanged(): void {
+    this.#hasNewAddresses = true
+  }
+
+  /** Call this before each message is sent. */
+  updateAddresses(): void {
+    if (!this.#hasNewAddresses) return
+    this.#hasNewAddresses = false
+    for (const member of this.#engine.members()) this.#locate(member)
+  }
+
+  #locate({ node, address }: Pick<RosterEntry, 'node' | 'address'>): void {
     if (address !== '') this.#node.transports.locate(node, address)
   }
 

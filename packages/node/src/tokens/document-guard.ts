@@ -12,16 +12,19 @@ import { codeOf, type Deadline } from './waiters.ts'
 export class DocumentGuard {
   readonly #host: TokenHost
   readonly #document: string
-  #marks: readonly Mark[]
+  #marks: readonly Mark[] = []
   #tombstones: Deletions['tombstones'] = new Map()
   /** The incarnation that was last checked. */
   #incarnation = 0
   #durable: Promise<void> | undefined
 
-  constructor(host: TokenHost, document: string, marks: readonly Mark[]) {
+  constructor(host: TokenHost, document: string) {
     this.#host = host
     this.#document = document
-    this.#marks = marks
+  }
+
+  add(marks: readonly Mark[]): void {
+    this.#marks = [...this.#marks, ...marks]
   }
 
   /** Returns the marks for the next token, once a crash can no longer lose their changes. */

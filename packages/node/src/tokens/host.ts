@@ -16,9 +16,7 @@ const hosts = new WeakMap<JoineryNode, TokenHost>()
 export function hostOf(node: JoineryNode): TokenHost {
   const known = hosts.get(node)
   if (known !== undefined) return known
-  const internals = internalsOf.get(node)
-  if (internals === undefined) throw new TypeError('expected a node from startNode()')
-  const { parts, engine } = internals
+  const { parts, engine } = internalsOf(node)
   const host = { node, parts, copies: new Copies(engine), waiters: new Waiters(node, parts.options.scheduler) }
   hosts.set(node, host)
   return host

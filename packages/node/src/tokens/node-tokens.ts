@@ -9,7 +9,7 @@ export function nodeTokens(node: JoineryNode): NodeTokens {
   const host = hostOf(node)
   const begin = async (document: string, options: TokenOptions) => {
     const step = new TokenStep(host, options)
-    await step.wait(document)
+    await step.wait((other) => other === document)
     return { step, guard: step.guard(document) }
   }
   return {

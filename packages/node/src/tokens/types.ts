@@ -40,10 +40,16 @@ export interface TokenRunOptions<Scope, T> extends TokenOptions {
   readonly scope?: Scope | ((value: T) => Scope | undefined) | undefined
 }
 
+/** Opaque. Pass it to `gatherCluster` or `gatherCatalog`, so that the owners of shards wait for the token too. */
+export type TokenContext = object
+
 /** Keeps the operations of a cluster or catalog in order across nodes. */
 export interface ViewTokens<Scope> {
   /** Resolves once reads on this node reflect everything that the token covers. Throws `TokenError`. */
   wait(token: string, options?: TokenWaitOptions): Promise<void>
   /** Waits for `after`, calls `operation`, and returns its result with a new token. Throws `TokenError`. */
-  run<T>(operation: () => T | Promise<T>, options?: TokenRunOptions<Scope, T>): Promise<WithToken<T>>
+  run<T>(
+    operation: (context: TokenContext) => T | Promise<T>,
+    options?: TokenRunOptions<Scope, T>,
+  ): Promise<WithToken<T>>
 }

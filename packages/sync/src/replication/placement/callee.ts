@@ -1,8 +1,8 @@
-/** Serves the calls of `Caller`. A repeated request can run a procedure again, so procedures must be idempotent. */
+/** Serves the calls of `Caller`. A repeated request can run a procedure again, unless that has `runsOnce`. */
 import { Writer } from '@joinery/core'
 import type { Context } from '../context.ts'
 import type { NodeId } from '../messages/messages.ts'
-import { ownerMsMax, servedCallsMax, silenceMsMax } from './limits.ts'
+import { keptResultsMax, ownerMsMax, servedCallsMax, silenceMsMax } from './limits.ts'
 import type { Delays } from './tasks.ts'
 import { decode, encode, PIECE_BYTES, type Procedure, RESPONSE, type Request, type Response, response } from './wire.ts'
 
@@ -16,6 +16,7 @@ interface Served {
   readonly call: number
   readonly total: number
   readonly argument: Writer
+  readonly runsOnce: boolean
   /** The latest turn of the caller. */
   turn: number
   result?: Uint8Array
@@ -33,13 +34,17 @@ export class Callee {
   readonly #served = new Map<string, Served>()
   /** The total size of the arguments and results in `#served`. */
   #bytes = 0
+  readonly #runOnce = new Set<number>()
+  /** The number of calls in `#served` that are finished, and are kept only so that they do not run again. */
+  #kept = 0
 
   constructor(context: Context, delays: Delays) {
     this.#context = context
     this.#delays = delays
   }
 
-  serve<A, R>({ code, argument, result }: Procedure<A, R>, handler: Handler<A, R>): void {
+  serve<A, R>({ code, argument, result, runsOnce }: Procedure<A, R>, handler: Handler<A, R>): void {
+    if (runsOnce) this.#runOnce.add(code)
     this.#handlers.set(code, (from, bytes, respond) => {
       handler(from, decode(argument, bytes), (value) =>
         respond(value === undefined ? undefined : encode(result, value)),
@@ -56,7 +61,7 @@ export class Callee {
       return
     }
     const { argument, total, result } = served
-    const isLast = result !== undefined && received + PIECE_BYTES >= result.length
+    const isLast = result !== undefined && !served.runsOnce && received + PIECE_BYTES >= result.length
     served.cancelExpiry?.()
     served.cancelExpiry = this.#delays.after(isLast ? silenceMsMax : ownerMsMax, () => this.#forget(served))
     const isNext =
@@ -77,11 +82,13 @@ export class Callee {
   }
 
   /** Returns the state of a call, creating it for the first piece if there is room. */
-  #find(from: NodeId, { call, total, offset }: Request): Served | undefined {
+  #find(from: NodeId, { call, procedure, total, offset }: Request): Served | undefined {
     const name = `${call} ${from}`
     const known = this.#served.get(name)
-    if (known !== undefined || offset > 0 || this.#served.size >= servedCallsMax || !this.#hasRoom(total)) return known
-    const served = { name, from, call, turn: 0, total, argument: new Writer(64) }
+    const runsOnce = this.#runOnce.has(procedure)
+    const isFull = this.#served.size - this.#kept >= servedCallsMax || (runsOnce && this.#kept >= keptResultsMax)
+    if (known !== undefined || offset > 0 || isFull || !this.#hasRoom(total)) return known
+    const served = { name, from, call, turn: 0, total, runsOnce, argument: new Writer(64) }
     this.#served.set(name, served)
     this.#bytes += total
     return served
@@ -94,7 +101,8 @@ export class Callee {
 
   #complete(served: Served, result: Uint8Array | undefined): void {
     if (this.#served.get(served.name) !== served) return
-    if (result === undefined || !this.#hasRoom(result.length)) {
+    // To the caller of a procedure that runs once, a refusal means that it has not run.
+    if (result === undefined || (!served.runsOnce && !this.#hasRoom(result.length))) {
       this.#forget(served)
       this.#send(served.from, { ...EMPTY, call: served.call, turn: served.turn, state: 'declined' })
       return
@@ -102,8 +110,9 @@ export class Callee {
     served.result = result
     this.#bytes += result.length
     this.#sendResult(served, result, 0)
+    if (served.runsOnce) this.#kept += 1
     // A call of one piece each way simply runs again if its response is lost.
-    if (Math.max(served.total, result.length) <= PIECE_BYTES) this.#forget(served)
+    else if (Math.max(served.total, result.length) <= PIECE_BYTES) this.#forget(served)
   }
 
   #sendResult({ from, call, turn }: Served, result: Uint8Array, offset: number): void {
@@ -111,8 +120,9 @@ export class Callee {
     this.#send(from, { call, turn, state: 'result', total: result.length, offset, bytes })
   }
 
-  #forget({ name, total, result, cancelExpiry }: Served): void {
+  #forget({ name, total, result, runsOnce, cancelExpiry }: Served): void {
     cancelExpiry?.()
+    if (runsOnce && result !== undefined) this.#kept -= 1
     this.#served.delete(name)
     this.#bytes -= total + (result?.length ?? 0)
   }

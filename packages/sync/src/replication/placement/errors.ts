@@ -10,6 +10,8 @@ export type PlacementErrorCode =
   | 'PLACEMENT_UNCONFIRMED'
   /** A rule confines the document to other nodes or regions. Use one of those nodes. */
   | 'PLACEMENT_CONFINED'
+  /** A cluster or catalog was asked for data that only other nodes store. Use `gatherCluster` or `gatherCatalog`. */
+  | 'PLACEMENT_ELSEWHERE'
   /** The document does not exist on its owners, or was deleted. Nodes report this as `NODE_DOCUMENT_MISSING`. */
   | 'PLACEMENT_MISSING'
 

@@ -14,6 +14,8 @@ export const silenceMsMax = 3_000
 export const remoteAccessesMax = 10_000
 /** Maximum number of requests from other nodes that a node serves at once. Further ones are declined and retried. */
 export const servedCallsMax = 4_096
+/** Maximum number of forwarded writes that a node remembers, for 10 s each, so that none runs twice. */
+export const keptResultsMax = 65_536
 /** Maximum number of other nodes' documents kept in memory, so that the next access fetches only new changes. */
 export const borrowedDocumentsMax = 256
 /** Maximum encoded size of those documents in total. */

@@ -8,6 +8,8 @@ const types: Readonly<Record<PlacementOutput['type'], true>> = {
   checkpoint: true,
   outdated: true,
   listed: true,
+  forwarded: true,
+  serve: true,
   placement: true,
 }
 

@@ -13,7 +13,9 @@ import { serveClosings } from './closing.ts'
 import { CREDITS_TICKET, serveHeirs } from './credits.ts'
 import { unreadablePlacement } from './errors.ts'
 import { Finder } from './finder.ts'
+import { Forwarding } from './forwarding.ts'
 import { HandOver } from './hand-over.ts'
+import { Holdings } from './holdings.ts'
 import { Layout } from './layout.ts'
 import { serveBorrowers } from './lender.ts'
 import { Lister } from './lister.ts'
@@ -51,7 +53,9 @@ const OWN_TICKET = -1
 export class PlacedEngine {
   /** For queries only. All inputs must go through `handle` of this class. */
   readonly engine: NodeEngine
+  readonly holdings: Holdings
   readonly #site: Site
+  readonly #forwarding: Forwarding
   readonly #borrowed: Borrowed
   readonly #digests: ShardDigests
   readonly #handOver: HandOver
@@ -72,6 +76,8 @@ export class PlacedEngine {
     const finder = new Finder(site, this.#reports)
     this.#router = new Router(site, finder, new Borrower(site, this.#borrowed))
     this.#lister = new Lister(site, this.#reports)
+    this.holdings = new Holdings(site, this.#reports, finder)
+    this.#forwarding = new Forwarding(site)
     this.#watches = new Watches(site)
     this.#watchers = new Watchers(site)
     serveClosings(site, () => this.#reports.review())
@@ -85,6 +91,11 @@ export class PlacedEngine {
 
   get hasRules(): boolean {
     return this.#site.layout.placement.rules.length > 0
+  }
+
+  /** Whether there is or was a rule, or the stored placement is still unknown. */
+  get hasHadRules(): boolean {
+    return this.#site.isBlind || this.hasRules || this.#site.layout.placement.removed.length > 0
   }
 
   /** Whether a document must be read and written with `access`. */
@@ -164,6 +175,12 @@ export class PlacedEngine {
         return this.#run(nowMs, () => this.#site.coverage.recorded())
       case 'watch':
         return this.#run(nowMs, () => this.#watches.set(input.document, input.isWatched))
+      case 'forward':
+        return this.#run(nowMs, () => this.#forwarding.send(input))
+      case 'served':
+        return this.#run(nowMs, () => this.#forwarding.respond(input.call, input.response))
+      case 'fetch':
+        return this.#run(nowMs, () => this.holdings.fetch(input.ticket, input.documents))
       case 'message':
         this.#site.caller.heard(input.from, input.bytes.length)
         if (this.#site.caller.silent.delete(input.from)) this.#reports.reached(input.from)
@@ -174,6 +191,7 @@ export class PlacedEngine {
         this.#site.isBlind = this.#site.hasStoredPlacement
         break
       case 'peer':
+      case 'doorbell':
         this.#reports.reached(input.node)
         break
       default:
@@ -260,6 +278,7 @@ export class PlacedEngine {
     this.#reports.reset(before)
     this.#handOver.reset()
     this.#watches.reset()
+    this.holdings.reset()
     this.#reports.announceIfDone()
     site.outputs.push({ type: 'placement', warnings: warningsOf(before, layout) })
     this.#introduce()

@@ -81,6 +81,21 @@ export type PlacedInput =
   | { readonly type: 'recorded' }
   /** Begins or ends the `outdated` outputs for a document. */
   | { readonly type: 'watch'; readonly document: string; readonly isWatched: boolean }
+  /** Sends a request to the host of another node. Results in `forwarded`. */
+  | ({ readonly type: 'forward'; readonly ticket: number; readonly to: NodeId } & Forwarded)
+  /** Responds to `serve`. Without a response, declines the request. */
+  | { readonly type: 'served'; readonly call: number; readonly response: Uint8Array | undefined }
+  /** Fetches owned documents that have not arrived yet. Results in `admitted`, whether or not that succeeds. */
+  | { readonly type: 'fetch'; readonly ticket: number; readonly documents: readonly string[] }
+
+/** A request from one host to another. A command runs at most once; a query may be repeated. */
+export interface Forwarded {
+  readonly kind: 'query' | 'command'
+  readonly request: Uint8Array
+}
+
+/** A declined request has not run. After `silent`, it may have. */
+export type ForwardOutcome = Uint8Array | 'declined' | 'silent'
 
 export type PlacedOutput =
   | Output
@@ -96,6 +111,9 @@ export type PlacedOutput =
   /** A watched document that other nodes own may have changed. */
   | { readonly type: 'outdated'; readonly document: string }
   | ({ readonly type: 'listed'; readonly ticket: number } & Listing)
+  | { readonly type: 'forwarded'; readonly ticket: number; readonly outcome: ForwardOutcome }
+  /** Another node has forwarded a request. Respond with `served`. */
+  | ({ readonly type: 'serve'; readonly call: number; readonly from: NodeId } & Forwarded)
   /** The rules or the declared nodes have changed, or were loaded at the start. `warnings` are those of the plan. */
   | { readonly type: 'placement'; readonly warnings: readonly string[] }
 

@@ -132,7 +132,7 @@ export class Reports {
     this.#completion.reviewSoon()
   }
 
-  /** Asks a node that has become reachable. */
+  /** Asks a node that has become reachable, or is known to have news. */
   reached(node: NodeId): void {
     const reporter = this.#reporters.get(node)
     if (reporter?.cancel !== undefined) this.#schedule(reporter, 0)

@@ -92,6 +92,8 @@ export interface Procedure<A, R> {
   readonly code: number
   readonly argument: Codec<A>
   readonly result: Codec<R>
+  /** Whether a repeated request gets the first result, instead of running the procedure again. */
+  readonly runsOnce?: boolean
 }
 
 export interface ShardReport {
@@ -253,3 +255,11 @@ export const changed: Procedure<readonly { readonly document: string; readonly i
   argument: many(record({ document: name, item: hash }), 9),
   result: flag,
 }
+
+const payload = bytes(lifeBytesMax)
+
+/** Passes a request that only reads to the callee's host, and returns the host's response. */
+export const query: Procedure<Uint8Array, Uint8Array> = { code: 13, argument: payload, result: payload }
+
+/** The same for a request that writes. */
+export const command: Procedure<Uint8Array, Uint8Array> = { ...query, code: 14, runsOnce: true }

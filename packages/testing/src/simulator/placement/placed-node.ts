@@ -153,7 +153,7 @@ export class PlacedSimNode extends SimNode {
     else if (output.type === 'drop') this.#drop(output)
     else if (output.type === 'checkpoint') this.#record(output.value)
     else if (output.type === 'listed') this.#options.observe(this, output)
-    else this.watched.set(output.document, (this.watched.get(output.document) ?? 0) + 1)
+    else if (output.type === 'outdated') this.watched.set(output.document, (this.watched.get(output.document) ?? 0) + 1)
   }
 
   #storeEntry(entry: RosterEntry): void {

@@ -1,0 +1,41 @@
+/** The options of `place` and related commands, for clusters and catalogs. */
+import type { Command } from 'commander'
+import type { Environment } from '../environment.ts'
+import type { QueryOptions } from '../host-api.ts'
+import { dryRunFlag, nodeChanges, type RuleSettings, ruleFlags } from './placement-flags.ts'
+
+export const PARTIAL_HELP = 'if no owner of a shard responds, warn instead of failing'
+
+interface ShardedHost<Flags> {
+  /** Adds a subcommand that sends a request to a running node. */
+  readonly command: (name: string, description: string) => Command
+  readonly query: (flags: Flags) => QueryOptions
+  /** The path of the placement's routes. */
+  readonly path: string
+  /** What is sharded, in the singular and plural. */
+  readonly nouns: readonly [string, string]
+}
+
+export function addSharding<Flags>(
+  { command, query, path, nouns }: ShardedHost<Flags>,
+  environment: Environment,
+): void {
+  type ChangeFlags = Flags & { readonly dryRun: boolean }
+  const load = () => import('./sharding.ts')
+  const target = (flags: ChangeFlags) => ({ ...query(flags), path, dryRun: flags.dryRun })
+  const [one, many] = nouns
+  const place = command('place', `store each ${one} on some nodes only; without options, show the placement`)
+  ruleFlags(dryRunFlag(place), nouns).action(async (flags: ChangeFlags & RuleSettings) =>
+    (await load()).place(flags, target(flags), environment),
+  )
+  dryRunFlag(command('unplace', `store all ${many} on every node again`)).action(async (flags: ChangeFlags) =>
+    (await load()).change({ kind: 'unplace' }, target(flags), environment),
+  )
+  for (const [kind, description] of nodeChanges) {
+    dryRunFlag(command(kind, description))
+      .argument('<node>')
+      .action(async (node: string, flags: ChangeFlags) =>
+        (await load()).change({ kind, node }, target(flags), environment),
+      )
+  }
+}

@@ -1,0 +1,164 @@
+/** Sends each read and write of machines to the owners of their shards, and merges the results. */
+import { compareIds } from '@joinery/http'
+import type { EditOptions, GatherOptions, MaybeIncomplete, Sharding, TokenContext } from '@joinery/node'
+import { type Gatherer, type Procedure, viewPlacement } from '@joinery/node/internal'
+import { type Cluster, runningOf } from '../cluster.ts'
+import type { ClusterRecord } from '../inventory/records.ts'
+import { checkId, vmFields } from '../model/checks.ts'
+import { VM_PATTERN, vmDocumentOf, vmDocuments } from '../model/shards.ts'
+import type { Vm } from '../model/types.ts'
+import { conflictsOf } from '../running-cluster.ts'
+import { byName } from '../view/conflicts.ts'
+import { type Operations, vmIn, within } from './operations.ts'
+import type { GatheredCluster } from './types.ts'
+
+/** Returns the controls of a cluster's shards. Throws `PLACEMENT_INVALID` unless it was created with `placement`. */
+export function clusterSharding(cluster: Cluster): Sharding {
+  return viewPlacement(runningOf(cluster).node, VM_PATTERN)
+}
+
+/**
+ * Returns a started cluster that answers for all machines, whichever nodes store them. Within
+ * `clusterTokens(cluster).run`, pass the context that the operation receives.
+ */
+export function gatherCluster(cluster: Cluster, context?: TokenContext): GatheredCluster {
+  return new Gathering(cluster, context)
+}
+
+export class Gathering implements GatheredCluster {
+  readonly cluster: Cluster
+  readonly #context: TokenContext | undefined
+
+  constructor(cluster: Cluster, context: TokenContext | undefined) {
+    this.cluster = cluster
+    this.#context = context
+  }
+
+  get #operations(): Operations {
+    return runningOf(this.cluster).operations
+  }
+
+  get #gatherer(): Gatherer {
+    return runningOf(this.cluster).gatherer
+  }
+
+  getVm: GatheredCluster['getVm'] = async (id) => (await this.getVms([id])).get(id)
+
+  explainVm: GatheredCluster['explainVm'] = async (id) => await this.#ask(this.#operations.explain, id, id)
+
+  updateVm: GatheredCluster['updateVm'] = async (id, fields, options = {}) => {
+    if (this.#gatherer.isSharded) {
+      // The owner could not see what is lost in JSON.
+      checkId('virtual machine', id, this.cluster.limits)
+      vmFields(fields, this.cluster.limits)
+    }
+    return await this.#ask(this.#operations.update, id, { id, fields, options })
+  }
+
+  tagVm: GatheredCluster['tagVm'] = async (id, changes, options = {}) =>
+    await this.#ask(this.#operations.tag, id, { id, changes, options })
+
+  removeVm: GatheredCluster['removeVm'] = async (id, options = {}) =>
+    await this.#ask(this.#operations.remove, id, { id, options })
+
+  assignVm: GatheredCluster['assignVm'] = async (id, node, options = {}) =>
+    await this.#ask(this.#operations.assign, id, { id, node, options })
+
+  migrateVm: GatheredCluster['migrateVm'] = async (id, from, node, options = {}) =>
+    await this.#ask(this.#operations.assign, id, { id, node, from, options })
+
+  listVms: GatheredCluster['listVms'] = async ({ partial, ...filter } = {}) => {
+    if (!this.#gatherer.isSharded) return this.cluster.listVms(filter)
+    const { results: pages, ...gaps } = await this.#fromAll(this.#operations.list, filter, { partial })
+    const { natural, limit = this.cluster.limits.pageSizeDefault } = filter
+    const all = pages.flatMap(({ vms }) => vms)
+    all.sort((a, b) => (natural ? compareIds(a.id, b.id) : a.id < b.id ? -1 : 1))
+    const vms = all.slice(0, limit)
+    const next = all.length > limit || pages.some((page) => page.next !== undefined) ? vms.at(-1)?.id : undefined
+    return { vms, ...(next !== undefined && { next }), ...gaps }
+  }
+
+  listNodes: GatheredCluster['listNodes'] = async (options) => {
+    if (!this.#gatherer.isSharded) return { nodes: this.cluster.listNodes() }
+    const { results, ...gaps } = await this.#fromAll(this.#operations.count, null, options)
+    const counts = new Map<string, number>()
+    for (const [node, count] of results.flatMap(({ assigned }) => assigned)) {
+      counts.set(node, count + (counts.get(node) ?? 0))
+    }
+    return { nodes: runningOf(this.cluster).nodes.list(counts), ...gaps }
+  }
+
+  conflicts: GatheredCluster['conflicts'] = async (options) => {
+    if (!this.#gatherer.isSharded) return { conflicts: this.cluster.conflicts() }
+    const { results, ...gaps } = await this.#fromAll(this.#operations.conflicts, null, options)
+    return { conflicts: [...this.#commonConflicts(), ...results.flat()].sort(byName), ...gaps }
+  }
+
+  stats: GatheredCluster['stats'] = async (options) => {
+    const stats = await this.cluster.stats()
+    if (!this.#gatherer.isSharded) return stats
+    const { results, ...gaps } = await this.#fromAll(this.#operations.count, null, options)
+    const counts = {
+      vms: sum(results.map(({ vms }) => vms)),
+      assignments: sum(results.flatMap(({ assigned }) => assigned.map(([, count]) => count))),
+      conflicts: this.#commonConflicts().length + sum(results.map(({ conflicts }) => conflicts)),
+    }
+    return { ...stats, cluster: { ...stats.cluster, ...counts }, ...gaps }
+  }
+
+  watch: GatheredCluster['watch'] = (watcher) => this.#operations.follower.watch(watcher)
+
+  /** Returns those of the machines that exist. */
+  async getVms(ids: readonly string[]): Promise<ReadonlyMap<string, Vm>> {
+    const found = await this.#askEach(this.#operations.get, ids, (has) => ids.filter(has))
+    return new Map(found.flat().map((vm) => [vm.id, vm]))
+  }
+
+  /** Writes valid records of distinct machines. */
+  async writeVms(all: readonly ClusterRecord[], options: EditOptions): Promise<void> {
+    const ids = all.map(({ id }) => id)
+    await this.#askEach(this.#operations.writeMany, ids, (has) => ({
+      records: all.filter(({ id }) => has(id)),
+      options,
+    }))
+  }
+
+  async removeVms(ids: readonly string[], options: EditOptions): Promise<void> {
+    await this.#askEach(this.#operations.removeMany, ids, (has) => ({ ids: ids.filter(has), options }))
+  }
+
+  #commonConflicts() {
+    return conflictsOf(runningOf(this.cluster)).filter((conflict) => vmIn(conflict) === undefined)
+  }
+
+  #ask<A, R>(procedure: Procedure<A, R>, id: string, argument: A): Promise<R> {
+    return this.#gatherer.ask(procedure, vmDocumentOf(id), argument, this.#context)
+  }
+
+  /** @param argumentFor returns the argument for the owner of the machines that pass a test. */
+  async #askEach<A, R>(
+    procedure: Procedure<A, R>,
+    ids: readonly string[],
+    argumentFor: (has: (id: string) => boolean) => A,
+  ): Promise<R[]> {
+    const gatherer = this.#gatherer
+    const documents = [...new Set(ids.map(vmDocumentOf))]
+    return gatherer.whole(
+      await gatherer.gather(procedure, documents, (some) => argumentFor(within(some)), this.#context),
+    )
+  }
+
+  async #fromAll<A, R>(
+    procedure: Procedure<A, R>,
+    argument: A,
+    { partial = false }: GatherOptions = {},
+  ): Promise<{ readonly results: readonly R[] } & MaybeIncomplete> {
+    const gatherer = this.#gatherer
+    const { answers, unanswered } = await gatherer.gather(procedure, vmDocuments, () => argument, this.#context)
+    return { results: answers.map(({ result }) => result), ...gatherer.incomplete(unanswered, partial) }
+  }
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0)
+}

@@ -1,0 +1,21 @@
+/** The `ack` parameter of writes to a cluster or catalog. */
+import * as z from 'zod'
+
+type Acknowledge = 'stored' | 'replicated'
+
+export const writeQuery: z.ZodType<{ readonly ack: Acknowledge }> = z.strictObject({
+  ack: z
+    .enum(['stored', 'replicated'])
+    .optional()
+    .transform((ack) => ack ?? 'stored')
+    .meta({
+      type: 'string',
+      enum: ['stored', 'replicated'],
+      default: 'stored',
+      description: 'Whether to respond once the write is durable on one node, or on two.',
+    }),
+})
+
+export function editOptions({ ack }: { readonly ack: Acknowledge }): { readonly acknowledge: Acknowledge } {
+  return { acknowledge: ack }
+}

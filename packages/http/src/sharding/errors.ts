@@ -1,0 +1,26 @@
+/** The errors of a cluster or catalog whose data is sharded. */
+export const shardingErrors = {
+  PLACEMENT_INVALID: {
+    status: 409,
+    title: 'The placement cannot be changed in this way',
+    advice: 'Name only known nodes and regions, and upgrade all nodes first.',
+  },
+  PLACEMENT_NO_OWNER: {
+    status: 503,
+    title: 'No owner of a shard has responded',
+    advice: 'Start one of the named nodes. To list the remaining data, add partial=1.',
+  },
+  PLACEMENT_UNCONFIRMED: {
+    status: 503,
+    title: 'The owner of a shard has not confirmed the write',
+    advice: 'The write may have been stored. Send it again, or read the data first.',
+  },
+  PLACEMENT_ELSEWHERE: {
+    status: 409,
+    title: 'This needs data that only other nodes store',
+    advice: 'Use a node that stores all shards. In a program, use gatherCluster or gatherCatalog.',
+  },
+}
+
+/** The codes of the errors that concern shards. */
+export type ShardingErrorCode = keyof typeof shardingErrors

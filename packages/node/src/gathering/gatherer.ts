@@ -1,0 +1,248 @@
+/** The caller's side: runs an operation on one owner of each document, and tells which had none that responded. */
+import { pushTo } from '@joinery/core/internal'
+import { type Holdings, PlacementError, type PlacementErrorCode } from '@joinery/sync/placement'
+import type { Mark } from '@joinery/sync/tokens'
+import type { PlacementHost } from '../placement/placement-host.ts'
+import { placements } from '../placement/registry.ts'
+import { TokenError, type TokenErrorCode } from '../tokens/errors.ts'
+import { hostOf, type TokenHost } from '../tokens/host.ts'
+import { TokenStep } from '../tokens/token-step.ts'
+import type { TokenContext } from '../tokens/types.ts'
+import { codeOf } from '../tokens/waiters.ts'
+import type { JoineryNode } from '../types.ts'
+import { decodeResponse, encode, type Request, type Response } from './messages.ts'
+import { Responder, WAIT_MS_MAX } from './responder.ts'
+import type { Answer, Failure, Gathered, MaybeIncomplete, Operation, View } from './types.ts'
+
+/** How long, and at what interval, owners that lack documents are asked again. They may have another placement. */
+const RETRY_MS_MAX = 3_000
+const RETRY_MS = 250
+
+/** An operation that all nodes have registered under one name. */
+export interface Procedure<Argument, Result> extends Operation<Argument, Result> {
+  readonly name: string
+}
+
+interface Job<Argument, Result> {
+  readonly procedure: Procedure<Argument, Result>
+  readonly argumentFor: (documents: readonly string[]) => Argument
+  readonly step: TokenStep | undefined
+  readonly marks: readonly Mark[]
+  readonly answers: Answer<Result>[]
+  fetch: boolean
+}
+
+export class Gatherer {
+  readonly view: View
+  readonly host: TokenHost
+  readonly #placed: Placed | undefined
+
+  constructor(node: JoineryNode, view: View) {
+    this.view = view
+    this.host = hostOf(node)
+    const placement = placements.get(node)
+    if (placement === undefined) return
+    if (view.erase !== undefined) placement.eraseDerived = view.erase
+    const { holdings } = placement.placed
+    this.#placed = { placement, holdings, responder: new Responder(this.host, view, holdings) }
+  }
+
+  /** Begins to answer other nodes. Call it when all operations are defined and the view is filled. */
+  open(): void {
+    const placed = this.#placed
+    if (placed !== undefined)
+      placed.placement.forwarder.serve = (from, request) => placed.responder.serve(from, request)
+  }
+
+  define<Argument, Result>(name: string, operation: Operation<Argument, Result>): Procedure<Argument, Result> {
+    this.#placed?.responder.operations.set(name, operation)
+    return { name, ...operation }
+  }
+
+  /** Whether a rule applies to the view's documents, or once did. Otherwise operations simply run on this node. */
+  get isSharded(): boolean {
+    return this.#placed?.placement.placed.hasHadRules === true
+  }
+
+  /** Changes with the rule and the declared nodes. */
+  get version(): string | undefined {
+    return this.#placed?.holdings.version
+  }
+
+  /** Returns whether this node's view can answer for a document. */
+  holds(document: string): boolean {
+    if (!this.isSharded || !this.view.documents.has(document)) return true
+    return this.#placed?.holdings.has(document, this.host.parts.options.node) === true
+  }
+
+  /** Throws `PLACEMENT_ELSEWHERE` unless this node holds the documents. */
+  requireHeld(documents: Iterable<string> = this.view.documents): void {
+    if (!this.isSharded || [...documents].every((document) => this.holds(document))) return
+    throw this.#refusal('PLACEMENT_ELSEWHERE', 'the data is sharded, and this node does not store all that is needed')
+  }
+
+  /** Runs an operation for one document. Throws `PLACEMENT_NO_OWNER`, and the errors of `gather`. */
+  async ask<A, R>(procedure: Procedure<A, R>, document: string, argument: A, context?: TokenContext): Promise<R> {
+    const gathered = await this.gather(procedure, [document], () => argument, context)
+    return this.whole(gathered)[0] as R
+  }
+
+  /** Throws the errors of the operation, `TokenError` and, for a command, `PLACEMENT_UNCONFIRMED`. */
+  async gather<A, R>(
+    procedure: Procedure<A, R>,
+    documents: readonly string[],
+    argumentFor: (documents: readonly string[]) => A,
+    context?: TokenContext,
+  ): Promise<Gathered<R>> {
+    const { node, scheduler } = this.host.parts.options
+    if (!this.isSharded) {
+      const result = await procedure.run(argumentFor(documents), documents)
+      return { answers: [{ node, documents, result }], unanswered: [] }
+    }
+    const step = context instanceof TokenStep ? context : undefined
+    const own = procedure.reads ? await new TokenStep(this.host, {}).marksAfter(procedure.reads) : []
+    const job: Job<A, R> = {
+      procedure,
+      argumentFor,
+      step,
+      marks: [...own, ...(step?.given ?? [])],
+      answers: [],
+      fetch: false,
+    }
+    let unanswered = await this.#askOwners(job, documents, this.#candidates())
+    // Fetching is slow, so it waits until no owner has turned out to hold the document.
+    job.fetch = true
+    const untilMs = scheduler.nowMs() + RETRY_MS_MAX
+    for (let pauseMs = 0; this.#hasCandidate(unanswered) && scheduler.nowMs() < untilMs; pauseMs = RETRY_MS) {
+      if (pauseMs > 0) await new Promise<void>((resolve) => scheduler.after(pauseMs, resolve))
+      unanswered = await this.#askOwners(job, unanswered, this.#candidates())
+    }
+    return { answers: job.answers, unanswered }
+  }
+
+  /** Runs a query on one node. Returns undefined unless it holds all documents. */
+  async askNode<A, R>(procedure: Procedure<A, R>, { node, documents }: Source, argument: A): Promise<R | undefined> {
+    const job: Job<A, R> = {
+      procedure,
+      argumentFor: () => argument,
+      step: undefined,
+      marks: [],
+      answers: [],
+      fetch: false,
+    }
+    const lacking = await this.#askOwner(job, documents, node)
+    return lacking.length === 0 ? job.answers[0]?.result : undefined
+  }
+
+  /** Returns the results. Throws `PLACEMENT_NO_OWNER` if a document had no owner that responded. */
+  whole<R>({ answers, unanswered }: Gathered<R>): R[] {
+    this.incomplete(unanswered, false)
+    return answers.map(({ result }) => result)
+  }
+
+  /** Describes unanswered documents, if there are any. Unless that is allowed, throws `PLACEMENT_NO_OWNER`. */
+  incomplete(unanswered: readonly string[], isAllowed: boolean): MaybeIncomplete {
+    const documents = [...new Set(unanswered)]
+    if (documents.length === 0) return {}
+    const nodes = [...new Set(documents.flatMap((document) => this.#placed?.holdings.ownersOf(document) ?? []))].sort()
+    const incomplete = { shards: documents.length, nodes }
+    if (isAllowed) return { incomplete }
+    const shards = documents.length === 1 ? 'a shard' : `${documents.length} shards`
+    const owners =
+      nodes.length === 0 ? 'a node that may have the data is unreachable' : `the owners are ${nodes.join(', ')}`
+    throw this.#refusal('PLACEMENT_NO_OWNER', `no owner of ${shards} has responded; ${owners}`, { incomplete })
+  }
+
+  /** A lost connection reveals a failure long before a call times out. */
+  #candidates(): string[] {
+    const { transports, options } = this.host.parts
+    const rank = (node: string): number => Number(node !== options.node && !transports.reaches(node))
+    return (this.#placed as Placed).holdings.candidates().sort((a, b) => rank(a) - rank(b))
+  }
+
+  #ownerOf(document: string, candidates: readonly string[]): string | undefined {
+    const owners = (this.#placed as Placed).holdings.ownersOf(document)
+    return owners === undefined ? candidates[0] : candidates.find((node) => owners.includes(node))
+  }
+
+  #hasCandidate(documents: readonly string[]): boolean {
+    const candidates = documents.length === 0 ? [] : this.#candidates()
+    return documents.some((document) => this.#ownerOf(document, candidates) !== undefined)
+  }
+
+  /** Asks the first candidate that owns each document, and then the next. Returns the documents that none holds. */
+  async #askOwners<A, R>(
+    job: Job<A, R>,
+    documents: readonly string[],
+    candidates: readonly string[],
+  ): Promise<string[]> {
+    const byOwner = new Map<string | undefined, string[]>()
+    for (const document of documents) pushTo(byOwner, this.#ownerOf(document, candidates), document)
+    // This node comes last, so that the others work while it does.
+    const groups = [...byOwner].sort(([a], [b]) => Number(a === candidates[0]) - Number(b === candidates[0]))
+    const rest = groups.map(async ([owner, some]) => {
+      if (owner === undefined) return some
+      const lacking = await this.#askOwner(job, some, owner)
+      const others = candidates.filter((node) => node !== owner)
+      return lacking.length === 0 ? [] : await this.#askOwners(job, lacking, others)
+    })
+    return (await Promise.all(rest)).flat()
+  }
+
+  /** Returns the documents for which the node has not run the operation. */
+  async #askOwner<A, R>(job: Job<A, R>, documents: readonly string[], node: string): Promise<readonly string[]> {
+    const { procedure, argumentFor, step, fetch } = job
+    const marks = job.marks.filter(({ document }) => documents.includes(document) || !this.view.documents.has(document))
+    const waitMs = step?.remainingMs() ?? WAIT_MS_MAX
+    const argument = argumentFor(documents)
+    const request = { operation: procedure.name, documents, argument, fetch, marks, waitMs }
+    let response: Response | undefined
+    try {
+      response = await this.#send(node, procedure.kind, request)
+    } catch (error) {
+      if (codeOf(error) === 'TOKEN_TIMEOUT' && step === undefined) return documents
+      if (codeOf(error) === 'TOKEN_TIMEOUT' && waitMs > WAIT_MS_MAX) return await this.#askOwner(job, documents, node)
+      throw procedure.kind === 'command' && codeOf(error) === 'PLACEMENT_ELSEWHERE' ? this.#unconfirmed(node) : error
+    }
+    const lacking = new Set(response?.lacking ?? documents)
+    const held = lacking.size === 0 ? documents : documents.filter((document) => !lacking.has(document))
+    if (held.length === 0) return documents
+    job.answers.push({ node, documents: held, result: response?.result as R })
+    if (step !== undefined) for (const document of held) step.answeredBy.set(document, node)
+    return documents.filter((document) => lacking.has(document))
+  }
+
+  async #send(node: string, kind: Operation['kind'], request: Request): Promise<Response | undefined> {
+    const { placement, responder } = this.#placed as Placed
+    if (node === this.host.parts.options.node) return await responder.respond(node, request)
+    const outcome = await placement.forwarder.send(node, { kind, request: encode(request) })
+    if (outcome === 'declined') return undefined
+    const response = outcome === 'silent' ? undefined : decodeResponse(outcome)
+    if (response === undefined && kind === 'command') throw this.#unconfirmed(node)
+    if (response?.failure !== undefined) throw this.#errorOf(response.failure)
+    return response
+  }
+
+  #unconfirmed(node: string): Error {
+    return this.#refusal('PLACEMENT_UNCONFIRMED', `the write was sent to ${node}, which has not confirmed it`)
+  }
+
+  #refusal(code: PlacementErrorCode, message: string, extra?: Failure['extra']): Error {
+    return this.view.errorOf({ code, message, extra }) ?? new PlacementError(code, message)
+  }
+
+  #errorOf(failure: Failure): Error {
+    const { code, message } = failure
+    if (code?.startsWith('TOKEN_')) return new TokenError(code as TokenErrorCode, message)
+    return this.view.errorOf(failure) ?? Object.assign(new Error(message), { code })
+  }
+}
+
+/** A node, and the documents that it answers for. */
+export type Source = Pick<Answer<unknown>, 'node' | 'documents'>
+
+interface Placed {
+  readonly placement: PlacementHost
+  readonly holdings: Holdings
+  readonly responder: Responder
+}

@@ -1,0 +1,84 @@
+/**
+ * Tells a host which documents it may answer for, and whom to ask for the others. A node holds a document if it owns it
+ * and either has it or knows that it does not exist. The cache is for the fixed documents of a cluster or catalog.
+ */
+import type { NodeId } from '../messages/messages.ts'
+import type { Finder } from './finder.ts'
+import type { Shard } from './layout.ts'
+import { firstOf } from './replicas.ts'
+import type { Reports } from './reports.ts'
+import type { Site } from './site.ts'
+import { gather } from './tasks.ts'
+
+export class Holdings {
+  readonly #site: Site
+  readonly #reports: Reports
+  readonly #finder: Finder
+  readonly #shards = new Map<string, Shard>()
+  /** The documents that were fetched ahead of their shard, or that no other node has. */
+  readonly #fetched = new Set<string>()
+
+  constructor(site: Site, reports: Reports, finder: Finder) {
+    this.#site = site
+    this.#reports = reports
+    this.#finder = finder
+  }
+
+  get version(): string {
+    return this.#site.layout.version
+  }
+
+  /** Follows a new layout. */
+  reset(): void {
+    this.#shards.clear()
+    this.#fetched.clear()
+  }
+
+  #shardOf(document: string): Shard {
+    let shard = this.#shards.get(document)
+    if (shard === undefined) {
+      shard = this.#site.layout.shardOf(document)
+      this.#shards.set(document, shard)
+    }
+    return shard
+  }
+
+  /** @param reader the node on whose behalf the document would be used. */
+  has(document: string, reader: NodeId): boolean {
+    const site = this.#site
+    // A node that has yet to receive the placement owns everything, but may have nothing.
+    if (site.layout.version === '') return false
+    const shard = this.#shardOf(document)
+    if (!site.owns(shard) || !site.admits(reader, shard) || site.dropping.has(document)) return false
+    if (site.parts.documents.index.peek(firstOf(site, document))?.damaged) return false
+    return this.#reports.isComplete(shard) || this.#fetched.has(document) || site.coverage.hasSliceOf(document)
+  }
+
+  /** Returns undefined if all nodes own the document. */
+  ownersOf(document: string): readonly NodeId[] | undefined {
+    const { rule, owners } = this.#shardOf(document)
+    return rule && owners
+  }
+
+  /**
+   * Returns this node and the others that respond, nearest first. The order is stable, so that a node reads from the
+   * owner that it has written to. It starts at another name on each node, which spreads the load.
+   */
+  candidates(): NodeId[] {
+    const site = this.#site
+    const { node: self } = site.options
+    const rank = (node: NodeId): number => 2 * Number(site.parts.choice.isForeign(node)) + Number(node < self)
+    const others = site.others().filter((node) => site.isResponsive(node))
+    return [self, ...others.sort((a, b) => rank(a) - rank(b))]
+  }
+
+  fetch(ticket: number, documents: readonly string[]): void {
+    const { layout, parts } = this.#site
+    const fetchOne = (document: string, done: (result: undefined) => void): void =>
+      this.#finder.find(document, (found) => {
+        if (found?.silent.length === 0 && layout === this.#site.layout) this.#fetched.add(document)
+        done(undefined)
+      })
+    gather(documents, fetchOne, () => parts.context.emit({ type: 'admitted', ticket, headers: [] }))
+  }
+}
