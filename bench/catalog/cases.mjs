@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { queries } from './queries.mjs'
+import { measureSharded } from './sharded.mjs'
 import { fillSqlite } from './sqlite.mjs'
 import { connected, entryOf, fill, metadataOf, newDirectory, percentiles, startAt } from './stage.mjs'
 
@@ -141,6 +142,17 @@ async function sqlite(isQuick) {
   )
 }
 
+/** `JOINERY_CATALOG_SHARDED`, a directory, is filled once and kept for further runs. */
+async function sharded(isQuick) {
+  const directory = newDirectory()
+  try {
+    const sample = process.env.JOINERY_CATALOG_SHARDED ?? directory.path
+    return await measureSharded(sample, await prepare(sample, isQuick ? 30_000 : 300_000), isQuick ? 100 : 500)
+  } finally {
+    directory.remove()
+  }
+}
+
 async function visible(isQuick) {
   const count = isQuick ? 100 : 1_000
   const directories = [newDirectory(), newDirectory(), newDirectory()]
@@ -170,5 +182,6 @@ export const cases = [
   { name: 'deltas', title: 'Deltas from one catalog to another', run: deltas },
   { name: 'query', title: 'A new process that opens a large catalog, and its queries', run: query },
   { name: 'sqlite', title: 'Queries beside SQLite, 100,000 entries', run: sqlite },
+  { name: 'sharded', title: 'Six processes with two copies beside a single one, over HTTP', run: sharded },
   { name: 'visible', title: 'Three nodes: from the write to its visibility at the third', run: visible },
 ]

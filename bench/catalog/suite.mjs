@@ -11,8 +11,8 @@ const report = {
   page: 'catalog.md',
   title: 'Benchmarks of the catalog',
   intro: [
-    'Written by `npm run bench -- catalog --save`; do not edit. The catalogs run in one process with LevelDB, without HTTP; queries are answered',
-    'from memory.',
+    'Written by `npm run bench -- catalog --save`; do not edit. The catalogs use LevelDB, and answer queries from memory. Except in the case',
+    '`sharded`, they run in one process without HTTP.',
   ],
 }
 

@@ -1,20 +1,13 @@
 /** What is measured of clusters: real processes on this machine, over TLS, with SQLite. */
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { serfVersion } from '@joinery/test-servers'
+import { residentBytes } from '../lib/hosts.mjs'
 import { median, percentile } from '../lib/statistics.mjs'
 import { cpuMicros } from '../server/load/procfs.mjs'
-import {
-  ask,
-  joinAll,
-  residentBytes,
-  storedBytes,
-  untilEqual,
-  vmOf,
-  withCluster,
-  writeInventory,
-} from './processes.mjs'
+import { ask, joinAll, storedBytes, untilEqual, vmOf, withCluster, writeInventory } from './processes.mjs'
 import { serfEvents } from './serf.mjs'
 
 const REGIONS = 3

@@ -1,12 +1,10 @@
 /** Nodes of a cluster as processes of their own, and what it takes to ask them. */
 import { spawn } from 'node:child_process'
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises'
+import { mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
-
-const MAIN = fileURLToPath(new URL('../../lib/cli/bin/joinery.js', import.meta.url))
+import { MAIN, startHost } from '../lib/hosts.mjs'
 
 /** Starts a node per region, runs something with them, and stops them whatever comes of it. */
 export async function withCluster({ regions, args = [] }, run) {
@@ -28,25 +26,11 @@ function once(emitter, event) {
 
 async function startNode(name, folder, first, args) {
   const store = join(folder, `${name}.sqlite`)
-  const child = spawn(
-    process.execPath,
-    [
-      ...[MAIN, 'cluster', 'start', '--name', name, '--region', name, '--secret', join(folder, 'secret')],
-      ...['--listen', 'tcp://127.0.0.1:0', '--addr', '127.0.0.1:0', '--store', `sqlite:${store}`],
-      ...['--log-level', 'error', ...(first === undefined ? [] : ['--join', first.address]), ...args],
-    ],
-    { stdio: ['ignore', 'pipe', 'inherit'] },
-  )
-  let text = ''
-  await new Promise((resolve, reject) => {
-    child.once('exit', () => reject(new Error(`${name} did not start`)))
-    child.stdout.on('data', (chunk) => {
-      text += chunk
-      if (/store +\S+\n/.test(text)) resolve()
-    })
-  })
-  const url = /answers at (\S+)/.exec(text)[1]
-  return { name, url, address: /nodes +(\S+),/.exec(text)[1], store, child }
+  const node = await startHost(name, [
+    ...['cluster', 'start', '--name', name, '--region', name, '--secret', join(folder, 'secret')],
+    ...['--store', `sqlite:${store}`, ...(first === undefined ? [] : ['--join', first.address]), ...args],
+  ])
+  return { ...node, store }
 }
 
 export async function ask({ url }, method, path, body) {
@@ -66,12 +50,6 @@ export async function untilEqual(nodes, vms, { everyMs = 10 } = {}) {
     if (new Set(all.map(({ digest }) => digest)).size === 1 && all.every(({ cluster }) => cluster.vms === vms)) return
     await delay(everyMs)
   }
-}
-
-/** Resident bytes of a node. */
-export async function residentBytes({ child }) {
-  const status = await readFile(`/proc/${child.pid}/status`, 'utf8')
-  return Number(/VmRSS:\s+(\d+)/.exec(status)[1]) * 1024
 }
 
 export async function storedBytes({ store }) {
