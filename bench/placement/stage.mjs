@@ -100,7 +100,7 @@ export class Stage {
   }
 }
 
-function memory() {
+export function memory() {
   collect()
   collect()
   const { heapUsed, arrayBuffers } = process.memoryUsage()

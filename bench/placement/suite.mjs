@@ -3,6 +3,7 @@ import { Layout } from '../../packages/sync/dist/replication/placement/layout.js
 import { runRows } from '../lib/rows.mjs'
 import { compression } from '../replication/cluster.mjs'
 import { Stage } from './stage.mjs'
+import { tombstones } from './tombstones.mjs'
 
 const COPIES = 3
 const LETTERS = 1_000
@@ -90,6 +91,11 @@ const cases = [
   { name: 'join.empty', run: () => join(48, 0).filter(({ metric }) => metric === 'traffic') },
   { name: 'layout', run: () => layout(1_000, 32) },
   { name: 'index', run: (quick) => index(quick ? 2_000 : 10_000) },
+  {
+    name: 'tombstones',
+    run: async (quick) =>
+      (await tombstones(quick ? 50_000 : 1_000_000)).map(([subject, ...figure]) => row(...figure, { subject })),
+  },
 ]
 
 export function run(options) {

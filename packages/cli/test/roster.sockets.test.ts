@@ -54,6 +54,34 @@ test.each([
   expect((await b.run('roster')).stdout).toBe(`b  default  ${b.address}  up\n`)
 })
 
+test.each(['cluster', 'catalog'] as const)('a %s plans, makes and removes a rule', async (kind) => {
+  const start = await starter(kind)
+  const a = await start('a')
+  const b = await start('b', { seed: a.address })
+  await expect.poll(b.ready).toEqual({ status: 'ready' })
+  const rules = async () => JSON.parse((await b.run('place', '--json')).stdout).placement?.rules ?? []
+  expect(await a.run('place', '--copies', '1', '--dry-run')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('shards'),
+  })
+  expect(await rules()).toEqual([])
+  await a.run('place', '--copies', '1')
+  await expect.poll(rules).toMatchObject([{ copies: 1 }])
+  await a.run('retire', 'b')
+  await expect.poll(rules).toMatchObject([{ owned: 0 }])
+  await a.run('unplace')
+  await expect.poll(rules).toEqual([])
+})
+
+test('a node counts its tombstones, and refuses to rejoin unless it is fenced', async () => {
+  const a = await (await starter('node'))('a', { variables: { KEEP_DELETED: '7d' } })
+  await a.run('set', 'd', INCREMENT)
+  await a.run('rm', 'd')
+  expect((await a.run('status')).stdout).toContain('\n  deleted    tombstones: 1\n')
+  expect((await a.run('metrics')).stdout).toContain('\njoinery_node_tombstones 1\n')
+  expect((await a.run('rejoin')).stderr).toContain('the node is not fenced')
+})
+
 test('with --require-sync, a node is not ready and stores no document until it has synced', async () => {
   const start = await starter('node')
   const { address: seed, stop } = await start('a')

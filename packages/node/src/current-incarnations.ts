@@ -23,33 +23,39 @@ export function checkDocumentName(document: string): void {
 
 interface Last {
   readonly number: number
-  hasEnded: boolean
+  readonly hasEnded: boolean
+}
+
+const NONE: Last = { number: 0, hasEnded: true }
+
+export class CurrentIncarnations {
+  readonly #last = new Map<string, Last>()
   /**
    * Incarnations that arrived before their predecessors, each with a deleted flag. They are held back until the gap is
    * filled. Otherwise a peer could skip ahead and use up all incarnation numbers.
    */
-  readonly later: Map<number, boolean>
-}
-
-export class CurrentIncarnations {
-  readonly #last = new Map<string, Last>()
+  readonly #later = new Map<string, Map<number, boolean>>()
 
   /** Adds an incarnation. Incarnations with non-numeric names are replicated but never visible. */
   add({ document, incarnation }: IncarnationKey, hasEnded: boolean): void {
     if (!ordinal.test(incarnation)) return
     const number = Number(incarnation)
-    let last = this.#last.get(document) ?? { number: 0, hasEnded: true, later: new Map() }
-    if (number === last.number && hasEnded) last.hasEnded = true
-    if (number > last.number) last.later.set(number, hasEnded || last.later.get(number) === true)
-    for (let next = last.later.get(last.number + 1); next !== undefined; next = last.later.get(last.number + 1)) {
-      last = { number: last.number + 1, hasEnded: next, later: last.later }
-      last.later.delete(last.number)
+    let last = this.#last.get(document) ?? NONE
+    const later = this.#later.get(document) ?? new Map<number, boolean>()
+    if (number === last.number && hasEnded) last = { number, hasEnded }
+    if (number > last.number) later.set(number, hasEnded || later.get(number) === true)
+    for (let next = later.get(last.number + 1); next !== undefined; next = later.get(last.number + 1)) {
+      last = { number: last.number + 1, hasEnded: next }
+      later.delete(last.number)
     }
     this.#last.set(document, last)
+    if (later.size > 0) this.#later.set(document, later)
+    else this.#later.delete(document)
   }
 
   forget(document: string): void {
     this.#last.delete(document)
+    this.#later.delete(document)
   }
 
   /** Returns a document's current incarnation, or undefined if the document is deleted or does not exist. */

@@ -4,6 +4,7 @@
  * confirms no digests itself, so that nodes leaving together do not rely on each other.
  */
 import type { Scheduler } from '@joinery/sync'
+import { readStamp } from '@joinery/sync/placement'
 import { hashText, type Message, MessageCodec } from '@joinery/sync/replication'
 import { nodeCompression } from '@joinery/transport/deflate'
 import { NodeError } from './errors.ts'
@@ -67,7 +68,7 @@ export class HandOver {
 
   #decode(bytes: Uint8Array): Message | undefined {
     try {
-      return this.#codec.decode(bytes)
+      return this.#codec.decode(readStamp(bytes).message)
     } catch {
       // Ignore malformed messages: the engine reports them.
       return undefined

@@ -1,4 +1,5 @@
 export {
+  type CollectionStatus,
   type HandOverStatus,
   type Listing,
   type PlacedNode,
@@ -11,11 +12,12 @@ export {
   type PlannedMove,
   type RuleStatus,
 } from '@joinery/sync/placement'
-export type { RosterEntry, SyncState } from '@joinery/sync/replication'
+export type { MemoryUse, RosterEntry, SyncState } from '@joinery/sync/replication'
 export { keyAuthentication, secretAuthentication } from '@joinery/transport/nodes'
 export { nodeScheduler } from '@joinery/transport/scheduler'
 export { type TcpTransportOptions, tcpTransport } from '@joinery/transport/tcp'
 export { type ClusterKeys, clusterKeys } from './cluster-keys.ts'
+export type { CollectionEvent, NodeTombstones } from './collection/types.ts'
 export { type NodeControlClient, nodeControlClient } from './control/control-client.ts'
 export { type NodeControl, type NodeControlOptions, serveNodeControl } from './control/control-server.ts'
 export { durableStateOf } from './durable-states.ts'
@@ -28,10 +30,11 @@ export { type NodeLimits, nodeLimits } from './limits.ts'
 export { type NodeMetrics, nodeMetrics } from './metrics/metrics.ts'
 export { placementMetrics } from './metrics/placement-metrics.ts'
 export { rosterMetrics } from './metrics/roster-metrics.ts'
+export { tombstoneMetrics } from './metrics/tombstone-metrics.ts'
 export { startNode } from './node.ts'
 export { type NodeLogOptions, nodeLog, observers } from './node-log.ts'
 export type { NodeObserver } from './observer.ts'
-export { placementOf, planPlacement } from './placement/registry.ts'
+export { placementOf, planPlacement, tombstonesOf } from './placement/registry.ts'
 export type { NodePlacement, NodePlacementStatus, PlacementEvent } from './placement/types.ts'
 export { rosterOf } from './roster/roster-host.ts'
 export type { NodeRoster, RosterNode, RosterStatus } from './roster/types.ts'

@@ -90,6 +90,11 @@ export class NodeActor {
     return this.ofIncarnation(incarnation)
   }
 
+  /** Forgets an incarnation that was deleted, and so is never opened again. */
+  release(incarnation: string): void {
+    this.#used.delete(incarnation)
+  }
+
   /** Returns a new actor for a single document whose stored content was lost. */
   forRepair(incarnation: string): Actor {
     if (this.#repaired.size >= REPAIRED_MAX) return this.forIncarnation(incarnation, 'new')

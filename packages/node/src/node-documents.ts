@@ -10,8 +10,8 @@ import { type DocumentListener, WatchedDocuments } from './watched-documents.ts'
 export class NodeDocuments {
   readonly incarnations: CurrentIncarnations = new CurrentIncarnations()
   readonly watched: WatchedDocuments = new WatchedDocuments()
-  /** Returns the actor to write to a document with. Placement replaces the node's own in shards that it has dropped. */
-  actorFor: (document: string, own: Actor) => Actor = (_, own) => own
+  /** Returns the actor to write to a document with. It is not the node's own if an earlier copy was removed. */
+  actorFor: (key: IncarnationKey, own: Actor) => Actor = (_, own) => own
   readonly #engine: () => NodeEngine | undefined
   readonly #listeners = new Set<(news: DocumentNews) => void>()
 
@@ -48,7 +48,7 @@ export class NodeDocuments {
     // If there is no stored data, either the document is new or its content was lost.
     const isLost = choice === 'new' && parts.length === 0
     const name = nameOf(key)
-    const actor = this.actorFor(document, isLost ? own.forRepair(name) : own.forIncarnation(name, choice))
+    const actor = this.actorFor(key, isLost ? own.forRepair(name) : own.forIncarnation(name, choice))
     const doc = parts.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(parts, { actor })
     // Listeners only see the current incarnation, not deleted ones or later ones that arrive out of order.
     const isCurrent = this.incarnations.toWrite(document).incarnation === incarnation

@@ -2,6 +2,7 @@
 import { type Scheduler, StoreError, TokenBucket } from '@joinery/sync'
 import type { Output } from '@joinery/sync/replication'
 import type { Logger } from 'pino'
+import { collectionLineOf } from './collection/log-lines.ts'
 import { type NodeLimits, nodeLimits } from './limits.ts'
 import type { NodeObserver } from './observer.ts'
 import { logLineOf } from './placement/log-lines.ts'
@@ -39,6 +40,7 @@ export function nodeLog({ logger, scheduler, limits }: NodeLogOptions): NodeObse
     storeFailed: (error, document) => say('error', { document, ...described(error) }, 'the store failed'),
     output: (output) => sayOutput(output, say),
     placement: (event) => say(...logLineOf(event)),
+    collection: (event) => say(...collectionLineOf(event)),
     roster(entry, before) {
       const line = rosterLineOf(entry, before)
       if (line !== undefined) say(...line)
@@ -108,6 +110,7 @@ export function observers(all: readonly NodeObserver[]): NodeObserver {
     refused: (code, who) => each((one) => one.refused?.(code, who)),
     output: (output) => each((one) => one.output?.(output)),
     placement: (event) => each((one) => one.placement?.(event)),
+    collection: (event) => each((one) => one.collection?.(event)),
     roster: (entry, before) => each((one) => one.roster?.(entry, before)),
     placementWarning: (warning) => each((one) => one.placementWarning?.(warning)),
     unknownSigner: (node) => each((one) => one.unknownSigner?.(node)),

@@ -12,12 +12,14 @@ import type { PlacedInput } from '@joinery/sync/placement'
 import {
   durableState,
   evictDocuments,
+  memoryUse,
   NodeEngine,
   type Output,
   presenceBytesMax,
   ReplicationError,
 } from '@joinery/sync/replication'
 import type { TransportPeer } from '@joinery/transport/nodes'
+import { retentionOf } from './collection/collection-host.ts'
 import { checkDocumentName } from './current-incarnations.ts'
 import { Departure } from './departure.ts'
 import { registerDurableStates } from './durable-states.ts'
@@ -48,8 +50,9 @@ import type {
 import { UnknownSigners } from './unknown-signers.ts'
 import type { DocumentListener } from './watched-documents.ts'
 
-/** Starts a node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED` or `NODE_STORE_SIGNING`. */
+/** Starts a node. Throws `TransportError`, `StoreError`, `NODE_STORE_*` or `NODE_REQUEST_INVALID`. */
 export async function startNode(options: NodeOptions): Promise<JoineryNode> {
+  retentionOf(options)
   const node = new RunningNode(options)
   await node.start()
   return node
@@ -231,8 +234,8 @@ class RunningNode implements JoineryNode {
   }
 
   actorOf(document: string): ActorId {
-    const own = this.#require().actor.ofIncarnation(nameOf(this.#documents.incarnations.toWrite(document)))
-    return this.#documents.actorFor(document, own).id
+    const key = this.#documents.incarnations.toWrite(document)
+    return this.#documents.actorFor(key, this.#require().actor.ofIncarnation(nameOf(key))).id
   }
 
   subscribe(listener: (news: DocumentNews) => void): () => void {
@@ -284,6 +287,7 @@ class RunningNode implements JoineryNode {
       ...this.#unknownSigners.status(),
       forks: engine.forks(),
       transport: this.#transports.figures(),
+      memory: memoryUse(engine),
     }
   }
 
@@ -355,6 +359,7 @@ class RunningNode implements JoineryNode {
     switch (output.type) {
       case 'write':
         this.#documents.written(output.write)
+        if (output.write.kind === 'end') this.#running?.actor.release(nameOf(output.write))
         break
       case 'admitted':
         this.#outcomes.admitted(output.ticket, output.headers)

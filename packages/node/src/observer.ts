@@ -1,6 +1,7 @@
 /** Observes what a node does, for metrics and logs. */
 import type { Output, RosterEntry } from '@joinery/sync/replication'
 import type { RefusedEnd, TransportPeer, TransportRefusal } from '@joinery/transport/nodes'
+import type { CollectionEvent } from './collection/types.ts'
 import type { PlacementEvent } from './placement/types.ts'
 
 /** Callbacks for logging and measuring a node's activity. */
@@ -17,6 +18,8 @@ export interface NodeObserver {
   placement?(event: PlacementEvent): void
   /** A changed rule lets documents leave the regions or nodes that they were restricted to. */
   placementWarning?(warning: string): void
+  /** The node has removed tombstones, or has missed a removal. */
+  collection?(event: CollectionEvent): void
   /** An entry of the roster was added or has changed. */
   roster?(entry: RosterEntry, before: RosterEntry | undefined): void
   /** A change was rejected because its author is not among the signers. Called once for each author. */

@@ -1,7 +1,13 @@
 /** Options and interface of a node. */
 import type { ActorId, ChangeHeader, Doc, VersionVector } from '@joinery/core'
 import type { MemoryPressure, Scheduler, Store, StoreError } from '@joinery/sync'
-import type { NodeStatus as EngineStatus, Fork, MemberNews, ReplicationLimits } from '@joinery/sync/replication'
+import type {
+  NodeStatus as EngineStatus,
+  Fork,
+  MemberNews,
+  MemoryUse,
+  ReplicationLimits,
+} from '@joinery/sync/replication'
 import type { NodeTransport, NodeTransportFigures, TransportPeer } from '@joinery/transport/nodes'
 import type { NodeLimits } from './limits.ts'
 import type { NodeObserver } from './observer.ts'
@@ -35,6 +41,12 @@ export interface NodeOptions {
    * its connections. Default: true.
    */
   readonly placement?: boolean
+  /**
+   * Makes the cluster remove the tombstones of documents that were deleted at least this long ago, once every node of
+   * the roster has them. A node that misses a removal is fenced: see docs/guides/nodes/deletions.md. By default,
+   * tombstones are permanent.
+   */
+  readonly keepDeletedMs?: number
   /** Receives events for logs and metrics. */
   readonly observer?: NodeObserver
   /** Overrides individual limits. The others keep their defaults. */
@@ -90,6 +102,8 @@ export interface NodeStatus {
   readonly forks: readonly Fork[]
   /** Traffic statistics of the node's transports. */
   readonly transport: NodeTransportFigures
+  /** What the node keeps in memory. */
+  readonly memory?: MemoryUse
 }
 
 /** A running peer that stores documents and replicates them with other nodes, without a central server. */

@@ -3,8 +3,16 @@ import { readFileSync } from 'node:fs'
 import { pino } from 'pino'
 import { expect, it } from 'vitest'
 import { metricsSection, registered } from '../../server/test/registered-metrics.ts'
-import { type NodeStatus, nodeLog, nodeMetrics, observers, placementMetrics, rosterMetrics } from '../src/index.ts'
-import { converged, increment, scheduler, set, testNetwork } from './nodes.ts'
+import {
+  type NodeStatus,
+  nodeLog,
+  nodeMetrics,
+  observers,
+  placementMetrics,
+  rosterMetrics,
+  tombstoneMetrics,
+} from '../src/index.ts'
+import { converged, increment, scheduler, set, testNetwork, write } from './nodes.ts'
 
 const all = registered(() => nodeMetrics().watch(() => ({}) as NodeStatus))
 const ofRoster = registered(() => rosterMetrics({ status: () => ({ state: 'synced', nodes: [] }) }))
@@ -17,6 +25,25 @@ it('docs/reference/metrics.md has all of them (JOINERY_UPDATE_DOCS=1 writes it)'
 it('docs/reference/metrics.md has the metrics of the roster (JOINERY_UPDATE_DOCS=1 writes it)', () => {
   const { found, expected } = metricsSection('packages/node/src/metrics/roster-metrics.ts', ofRoster)
   expect(found).toBe(expected)
+})
+
+it('docs/reference/metrics.md has the metrics of tombstones (JOINERY_UPDATE_DOCS=1 writes it)', () => {
+  const status = () => ({ tombstones: 0, epoch: 0, collected: 0, waitingFor: [] })
+  const ofTombstones = registered(() => tombstoneMetrics({ status }))
+  const { found, expected } = metricsSection('packages/node/src/metrics/tombstone-metrics.ts', ofTombstones)
+  expect(found).toBe(expected)
+})
+
+it('reports memory by type', async () => {
+  const node = await testNetwork().start({ node: 'a', replication: { documentsLoadedMax: 1 } })
+  const metrics = nodeMetrics()
+  metrics.watch(() => node.status())
+  await set(node, 'deleted', increment('n'))
+  await node.delete('deleted')
+  await set(node, 'large', write('text', 'x'.repeat(10_000)))
+  const { documents, index, tombstones } = node.status().memory!
+  expect([Math.round(documents / 1_000), index, tombstones]).toEqual([10, 1_400, 300])
+  expect(await metrics.text()).toContain(`\njoinery_node_memory_bytes{type="documents"} ${documents}\n`)
 })
 
 it.each(all.map((each) => [each.name, each] as const))('%s is named by convention', (name, { type, help }) => {

@@ -23,6 +23,7 @@ export {
   type ReplicationLimits,
   replicationLimits,
 } from './replication/limits.ts'
+export { type MemoryUse, memoryUse } from './replication/memory-use.ts'
 export { MessageCodec } from './replication/messages/codec.ts'
 export { decodeProof, type ForkProof, forkedFrom, isProof } from './replication/messages/fork-proof.ts'
 export { MessageReader } from './replication/messages/message-reader.ts'

@@ -1,7 +1,7 @@
 /** `joinery node status|join|get|set|…`: sends requests to the running node over its control socket. */
 
 import { existsSync } from 'node:fs'
-import type { NodeStatus } from '@joinery/node'
+import type { CollectionStatus } from '@joinery/node'
 import {
   type NodeControlClient,
   nodeControlClient,
@@ -87,7 +87,8 @@ function statusText({
   unknownSigners = [],
   // Older nodes report only their incarnations, which include deleted documents.
   documents = replication.lives,
-}: NodeStatus & { readonly documents?: number }): string {
+  collection,
+}: Awaited<ReturnType<NodeControlClient['status']>>): string {
   const connected = new Set(peers.map((peer) => peer.node))
   const others = members
     .filter((member) => member.node !== name)
@@ -100,6 +101,7 @@ function statusText({
     `  actor      ${actor}`,
     ...others,
     `  documents  ${documents}, digest ${replication.digest}`,
+    ...(collection?.tombstones || collection?.epoch ? [`  deleted    ${tombstonesText(collection)}`] : []),
     `  signed     ${isSigned ? 'yes; unsigned changes are rejected' : 'no'}`,
     ...unknownSigners.map(
       (signer) => `  rejected   changes and placement rules by ${signer}: add its key to the --signers file`,
@@ -113,6 +115,15 @@ function statusText({
   ]
     .map(printable)
     .join('\n')
+}
+
+function tombstonesText({ tombstones, epoch, waitingFor, fencedBy }: CollectionStatus): string {
+  return [
+    `tombstones: ${tombstones}`,
+    ...(epoch > 0 ? [`last removal at ${new Date(epoch).toISOString().slice(0, 19)}Z`] : []),
+    ...(waitingFor.length > 0 ? [`the next waits for ${waitingFor.join(' and ')}`] : []),
+    ...(fencedBy === undefined ? [] : [`missed a removal by ${fencedBy}`]),
+  ].join(', ')
 }
 
 export async function getDocument(

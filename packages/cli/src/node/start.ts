@@ -12,6 +12,8 @@ import {
   rosterOf,
   serveNodeControl,
   startNode,
+  tombstoneMetrics,
+  tombstonesOf,
 } from '@joinery/node'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore, parseStoreUrl } from '@joinery/storage/url'
@@ -20,6 +22,7 @@ import { tryListening } from '@joinery/transport/tcp'
 import type { Environment } from '../environment.ts'
 import { createLog } from '../log.ts'
 import { withLog } from '../log-metrics.ts'
+import { defined } from '../options.ts'
 import { stopRequest, storeLoss } from '../stop-request.ts'
 import { controlPathOf } from './ask.ts'
 import { serveBackups } from './backup-socket.ts'
@@ -32,6 +35,8 @@ import { tuningOf } from './tuning.ts'
 export interface StartOptions extends NodeOptions, Omit<ConsoleOptions, 'http'> {
   readonly http?: string
   readonly control?: string
+  /** In milliseconds. */
+  readonly keepDeleted?: number
 }
 
 /** Runs a node until it stops. Resolves to the exit status. */
@@ -60,13 +65,19 @@ export async function startCommand(options: StartOptions, environment: Environme
       store,
       ...peering,
       ...tuningOf(options, logger),
+      ...defined({ keepDeletedMs: options.keepDeleted }),
       wallMs,
       scheduler,
       randomBytes,
       observer: observers([metrics, nodeLog({ logger, scheduler })]),
     })
     metrics.watch(() => node.status())
-    const all = [metrics, placementMetrics(placementOf(node)), rosterMetrics(rosterOf(node))]
+    const all = [
+      metrics,
+      placementMetrics(placementOf(node)),
+      rosterMetrics(rosterOf(node)),
+      tombstoneMetrics(tombstonesOf(node)),
+    ]
     const text = async (): Promise<string> => (await Promise.all(all.map((each) => each.text()))).join('')
     const served = { node, logger, metrics: { text }, requireSync: options.requireSync === true }
     let socket: NodeControl

@@ -6,7 +6,7 @@ import { HttpError } from '../errors.ts'
 import { addJsonEndpoint } from '../json-endpoint.ts'
 import { SyncError } from './errors.ts'
 
-/** Set on every response of a node that lacks its cluster's data, to `never-synced` or `copies-lost`. */
+/** Set on every response of a node that lacks its cluster's data, to `never-synced`, `copies-lost` or `fenced`. */
 export const SYNC_HEADER = 'X-Sync-State'
 
 /** The roster of the node behind an API. */
@@ -26,7 +26,7 @@ interface Roster {
 const NODE_BYTES_MAX = 128
 
 const rosterSchema = z.object({
-  state: z.enum(['synced', 'standalone', 'never-synced', 'copies-lost']),
+  state: z.enum(['synced', 'standalone', 'never-synced', 'copies-lost', 'fenced']),
   nodes: z.array(z.looseObject({ node: z.string(), region: z.string(), address: z.string(), isUp: z.boolean() })),
 })
 
@@ -56,7 +56,7 @@ export function addRoster<Code extends string>(to: Endpoints<Code>, served: Serv
   addJsonEndpoint(to, `GET ${served.path}`, {
     operationId: 'getRoster',
     summary: 'List the nodes of the cluster, running or not',
-    description: `While \`state\` is \`never-synced\` or \`copies-lost\`, all responses have it in ${SYNC_HEADER}.`,
+    description: `Unless \`state\` is \`synced\` or \`standalone\`, all responses have it in ${SYNC_HEADER}.`,
     returns: rosterSchema,
     handle: () => running().status(),
   })

@@ -2,7 +2,7 @@
 import { askControl, type ControlCall, readText } from '@joinery/control'
 import type { JsonValue } from '@joinery/core'
 import type { Operation } from '@joinery/sync'
-import type { Listing, PlacementChange, PlacementPlan } from '@joinery/sync/placement'
+import type { CollectionStatus, Listing, PlacementChange, PlacementPlan } from '@joinery/sync/placement'
 import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodePlacementStatus } from '../placement/types.ts'
 import type { RosterStatus } from '../roster/types.ts'
@@ -12,7 +12,13 @@ import { controlLimits } from './limits.ts'
 /** Methods reject with `NodeRefusal` if the node refuses, or `NODE_NOT_RUNNING` if it does not respond. */
 export interface NodeControlClient {
   /** Returns the node's identity, peers, replication state, placement and number of documents. */
-  status(): Promise<NodeStatus & { readonly placement?: NodePlacementStatus; readonly documents?: number }>
+  status(): Promise<
+    NodeStatus & {
+      readonly placement?: NodePlacementStatus
+      readonly collection?: CollectionStatus
+      readonly documents?: number
+    }
+  >
   /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<string>
   /** Returns the names of the node's documents. */
@@ -92,6 +98,8 @@ export interface RosterControlClient {
   forget(node: string): Promise<void>
   /** Stops reporting the shards that were lost with the node's former store. */
   acceptLoss(): Promise<void>
+  /** Lets a fenced node replicate again with the data that it has. */
+  rejoin(): Promise<void>
 }
 
 /** Creates a roster client for the socket at `path`. */
@@ -107,6 +115,7 @@ export function rosterControlClient(path: string): RosterControlClient {
     },
     forget: async (node) => void (await send(path, 'DELETE', `/roster/${encodeURIComponent(node)}`)),
     acceptLoss: async () => void (await send(path, 'POST', '/accept-loss')),
+    rejoin: async () => void (await send(path, 'POST', '/rejoin')),
   }
 }
 

@@ -3,7 +3,7 @@
  *
  *     GET /status · GET /metrics · GET /docs · GET, POST, DELETE /docs/NAME · POST /join · POST /leave
  *     POST /placement · POST /plan · GET /owners/NAME · GET, POST /tokens/NAME
- *     GET /roster · DELETE /roster/NAME · POST /accept-loss
+ *     GET /roster · DELETE /roster/NAME · POST /accept-loss · POST /rejoin
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type ControlSocket, listenForControl, readText } from '@joinery/control'
@@ -15,7 +15,7 @@ import type { Logger } from 'pino'
 import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodeMetrics } from '../metrics/metrics.ts'
 import { changePlacement } from '../placement/change.ts'
-import { placementOf, placements, planPlacement } from '../placement/registry.ts'
+import { placementOf, placements, planPlacement, tombstonesOf } from '../placement/registry.ts'
 import { rosterOf } from '../roster/roster-host.ts'
 import { nodeTokens } from '../tokens/node-tokens.ts'
 import type { JoineryNode } from '../types.ts'
@@ -80,6 +80,7 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
         ...node.status(),
         documents: node.documents().length,
         placement: placements.get(node)?.controls.status(),
+        collection: placements.get(node)?.collection.status(),
       })
     case 'GET /metrics':
       return { status: 200, type: 'text/plain; version=0.0.4', body: await metrics.text() }
@@ -101,6 +102,9 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
       return json({})
     case 'POST /accept-loss':
       await rosterOf(node).acceptLoss()
+      return json({})
+    case 'POST /rejoin':
+      await tombstonesOf(node).rejoin()
       return json({})
     case 'GET /owners/':
       return json(placementOf(node).owners(nameIn(rest)) ?? membersOf(node))

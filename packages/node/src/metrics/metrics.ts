@@ -50,6 +50,15 @@ export function nodeMetrics(): NodeMetrics {
           },
         })
       }
+      new Gauge({
+        name: 'joinery_node_memory_bytes',
+        help: 'Memory by type: loaded documents (encoded size), index and tombstones (estimates), unstored, early, pushes, transfers.',
+        labelNames: ['type'],
+        registers: [registry],
+        collect() {
+          for (const [type, bytes] of Object.entries(status().memory ?? {})) this.set({ type }, bytes)
+        },
+      })
     },
     text: () => registry.metrics(),
   }

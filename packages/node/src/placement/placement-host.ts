@@ -1,8 +1,17 @@
 /** Performs the I/O that placement adds to a node: dropping documents, erasing them, and reporting progress. */
 import { Doc } from '@joinery/core'
 import { boundValue, ownValuePrefix, setBoundValue } from '@joinery/sync'
-import { type DropRecord, isPlacementKey, PlacedEngine, type PlacedOutput } from '@joinery/sync/placement'
+import {
+  type DropRecord,
+  type EpochRecord,
+  isCollectionOutput,
+  isPlacementKey,
+  PlacedEngine,
+  type PlacedOutput,
+} from '@joinery/sync/placement'
 import type { NodeOptions as EngineOptions, IncarnationKey, Output } from '@joinery/sync/replication'
+import { CollectionHost, retentionOf } from '../collection/collection-host.ts'
+import { loadEpoch } from '../collection/stored-epoch.ts'
 import { successorOf } from '../current-incarnations.ts'
 import type { NodeParts } from '../node-parts.ts'
 import { Saver } from '../saver.ts'
@@ -31,6 +40,7 @@ interface StoredState {
   readonly unerased: Marker
   readonly leaving: Marker
   readonly checkpoint: string | undefined
+  readonly epochRecord: EpochRecord | undefined
 }
 
 /** Reads what the last run left behind, and prepares the transports, which must not be open yet. */
@@ -45,6 +55,7 @@ export async function preparePlacement(
     hasPlacement,
     drops: await loadDropRecords(store),
     checkpoint: await boundValue(store, CHECKPOINT),
+    epochRecord: await loadEpoch(store),
     unerased: await Marker.open(store, 'unerased'),
     leaving: await Marker.open(store, 'leaving'),
   }
@@ -54,6 +65,7 @@ export class PlacementHost {
   readonly placed: PlacedEngine
   readonly controls: Controls
   readonly forwarder: Forwarder
+  readonly collection: CollectionHost
   readonly retirement: Retirement
   /** Resolves when the stored placement, if any, is in effect. */
   readonly loaded: Promise<void>
@@ -87,6 +99,8 @@ export class PlacementHost {
       ...engine,
       checkpoint: stored.checkpoint,
       drops: stored.drops,
+      epochRecord: stored.epochRecord,
+      keepDeleted: retentionOf(node.options),
       firstIncarnation: '1',
       successor: successorOf,
       newActor: () => node.actor.temporary(),
@@ -94,8 +108,9 @@ export class PlacementHost {
         parts.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(parts, { actor }),
     })
     this.#routed = new RoutedDocuments(node, this.placed)
-    node.documents.actorFor = (document, own) => this.placed.actorFor(document, own)
+    node.documents.actorFor = ({ document, incarnation }, own) => this.placed.actorFor(document, own, incarnation)
     this.forwarder = new Forwarder(node)
+    this.collection = new CollectionHost(node, this.placed)
     this.#dropper = new Dropper(node.options.store, node.store, stored.unerased)
     this.#reporter = new Reporter((event) => node.options.observer?.placement?.(event))
     this.controls = new Controls(node, this.placed, this.#dropper)
@@ -121,7 +136,8 @@ export class PlacementHost {
   }
 
   perform(output: Exclude<PlacedOutput, Output>): void {
-    if (output.type === 'listed') this.controls.listed(output)
+    if (isCollectionOutput(output)) this.collection.perform(output)
+    else if (output.type === 'listed') this.controls.listed(output)
     else if (output.type === 'forwarded' || output.type === 'serve') this.forwarder.perform(output)
     else if (output.type === 'outdated') this.#node.documents.watched.reset(output.document)
     else if (output.type === 'checkpoint') {
@@ -143,7 +159,7 @@ export class PlacementHost {
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#cancelCheck()
-    await Promise.all([this.#work, this.#saver.stop()])
+    await Promise.all([this.#work, this.#saver.stop(), this.collection.stop()])
   }
 
   #check(): void {

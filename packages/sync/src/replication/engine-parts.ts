@@ -1,10 +1,13 @@
 /** The components of an engine, for features that build on it. A member would break custom implementations. */
 import type { ComparisonFigures } from './anti-entropy/figures.ts'
 import type { Repair } from './anti-entropy/repair.ts'
+import type { Transfers } from './anti-entropy/transfers.ts'
 import type { Context } from './context.ts'
 import type { Documents } from './documents/documents.ts'
 import type { LocalWrites } from './documents/local-writes.ts'
 import type { DurableRoster } from './durable-roster/durable-roster.ts'
+import type { EarlyPushes } from './gossip/early-pushes.ts'
+import type { Pusher } from './gossip/pusher.ts'
 import type { Receiver } from './gossip/receiver.ts'
 import type { Membership } from './membership/membership.ts'
 import type { PeerChoice } from './membership/peer-choice.ts'
@@ -22,7 +25,10 @@ export interface EngineParts {
   readonly membership: Membership
   readonly roster: DurableRoster | undefined
   readonly choice: PeerChoice
+  readonly pusher: Pusher
   readonly receiver: Receiver
+  readonly early: EarlyPushes
+  readonly transfers: Transfers
   readonly repair: Repair
   readonly figures: ComparisonFigures
   /** The components that are woken after each input. A feature may add its own. */

@@ -81,7 +81,7 @@ export class SimNode {
     this.start()
   }
 
-  protected actorFor(_document: string, own: Actor): Actor {
+  protected actorFor(_key: IncarnationKey, own: Actor): Actor {
     return own
   }
 
@@ -153,11 +153,15 @@ export class SimNode {
   #open(incarnation: IncarnationKey, parts: readonly Uint8Array[], isNew: boolean): Doc<SimFields> {
     const name = `${incarnation.incarnation}\n${incarnation.document}`
     if (isNew) this.#actors.set(name, this.#options.newActorId())
-    return openDocument(incarnation, parts, this.actorFor(incarnation.document, this.#actor(this.#actors.get(name))))
+    return openDocument(incarnation, parts, this.actorFor(incarnation, this.#actor(this.#actors.get(name))))
   }
 
   #actor(id: ActorId = this.actorId): Actor {
-    return { id, clock: new HybridClock(() => EPOCH_MS + this.#options.schedule.nowMs + this.skewMs) }
+    return { id, clock: new HybridClock(() => this.wallMs()) }
+  }
+
+  protected wallMs(): number {
+    return EPOCH_MS + this.#options.schedule.nowMs + this.skewMs
   }
 
   handle(input: Input): void {

@@ -10,12 +10,18 @@ const histories = Array.from({ length: 30 }, (_, i): SimulationOptions => {
   return { seed: i + 1, scenario: 'hand-over', nodes: 3, copies: 1, seconds: 20, operations: 60 }
 })
 
+const collecting = { nodes: 3, copies: 3, seconds: 60, operations: 10, documents: 2 }
+
 test.each(handOverBugs)(
   'the simulator finds the bug $name',
   async (bug) => {
     const broken = await simulatorWith(bug)
     const history = histories
-      .map((each) => ({ ...each, scenario: bug.scenario ?? each.scenario }))
+      .map((each) => ({
+        ...each,
+        ...(bug.scenario === 'collection' && collecting),
+        scenario: bug.scenario ?? each.scenario,
+      }))
       .find((each) => broken(each).failures.some((failure) => failure.includes(`${bug.symptom}:`)))
     expect(history && simulate(history).failures).toEqual([])
   },

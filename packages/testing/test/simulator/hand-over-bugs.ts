@@ -1,4 +1,4 @@
-/** Bugs that are added to the hand-over on purpose, one at a time. */
+/** Bugs that are added to the hand-over and the collection of tombstones on purpose, one at a time. */
 import type { HistoricalBug } from './historical-bugs.ts'
 
 interface HandOverBug extends Omit<HistoricalBug, 'system' | 'history'> {
@@ -9,6 +9,7 @@ interface HandOverBug extends Omit<HistoricalBug, 'system' | 'history'> {
 }
 
 const placement = 'packages/sync/src/replication/placement'
+const collection = 'packages/sync/src/replication/collection'
 
 export const handOverBugs: readonly HandOverBug[] = [
   {
@@ -60,5 +61,32 @@ export const handOverBugs: readonly HandOverBug[] = [
     find: 'this.#watches.reset()',
     replace: '',
     symptom: 'unnoticed',
+  },
+  {
+    name: 'no fence',
+    what: 'A node that has missed the removal of tombstones replicates again (compare `gc_grace_seconds` of Cassandra).',
+    file: `${collection}/collection.ts`,
+    find: 'isNew || epoch === this.#epochs.promised',
+    replace: 'true',
+    symptom: 'resurrected',
+    scenario: 'collection',
+  },
+  {
+    name: 'repeated dots',
+    what: 'A document is created again with its former actor, and a leftover tombstone deletes it.',
+    file: `${collection}/actors.ts`,
+    find: 'epoch === 0 ?',
+    replace: 'true ?',
+    symptom: 'lost',
+    scenario: 'collection',
+  },
+  {
+    name: 'hasty write',
+    what: 'A document is written again while its tombstone is being removed from the store.',
+    file: `${collection}/collection.ts`,
+    find: "output.type !== 'write' ||",
+    replace: 'true ||',
+    symptom: 'lost',
+    scenario: 'collection',
   },
 ]

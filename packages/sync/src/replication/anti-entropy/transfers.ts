@@ -7,7 +7,7 @@
  */
 import { backoffMs } from '../../backoff.ts'
 import type { Context } from '../context.ts'
-import { nameOfKey } from '../documents/replica.ts'
+import { keyOfName, nameOfKey } from '../documents/replica.ts'
 import { PART_BYTES_MAX } from '../gossip/packets.ts'
 import { type Hash64, hash64, hashText, sameHash } from '../hash64.ts'
 import type { IncarnationKey, NodeId, PartMessage, WantPartMessage } from '../messages/messages.ts'
@@ -62,6 +62,15 @@ export class Transfers {
     let due = this.#again.dueMs
     for (const { askedMs } of this.#leaving.values()) due = Math.min(due, askedMs + IDLE_MS + 1)
     return due
+  }
+
+  get bytes(): number {
+    return this.#leavingBytes + this.#arrivingBytes
+  }
+
+  /** Returns the documents of the payloads that peers may still request. */
+  documents(): string[] {
+    return Array.from(this.#leaving.values(), ({ key }) => keyOfName(key).document)
   }
 
   /** Whether another payload of about this size may be sent to a peer. If not, the peer will request it again. */

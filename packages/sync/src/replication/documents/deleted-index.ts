@@ -1,6 +1,6 @@
 /**
- * The index of deleted documents. Deletions are remembered forever, because a peer that still has the document may
- * return at any time. Only the name and digest item stay in memory; the tombstone is read from the store on demand.
+ * The index of deleted documents. A deletion is remembered as long as a peer that still has the document may return.
+ * Only the name and digest item stay in memory; the tombstone is read from the store on demand.
  */
 import { type Hash64, hashText, readHash } from '../hash64.ts'
 
@@ -30,6 +30,11 @@ export class DeletedIndex {
     this.#itemOf.delete(name)
     this.#nameOf.delete(text)
     return readHash(text)
+  }
+
+  itemOf(name: string): Hash64 | undefined {
+    const text = this.#itemOf.get(name)
+    return text === undefined ? undefined : readHash(text)
   }
 
   nameOf(item: Hash64): string | undefined {

@@ -21,6 +21,8 @@ export class DocumentIndex {
   readonly #deleted = new DeletedIndex()
   /** The digest of the documents that all nodes store. */
   common: Digest = new Digest(() => this.#items())
+  /** The epoch of new replicas. It changes whenever the cluster removes tombstones. */
+  epoch = 0
   #digestOf = (_key: IncarnationKey): Digest => this.common
 
   constructor(hashKey: HashKey, earlyBytesMax: number) {
@@ -44,6 +46,10 @@ export class DocumentIndex {
   /** Capacity in use, measured in replicas. Includes replicas with no durable content yet. */
   get held(): number {
     return this.#byName.size + Math.ceil(this.#deleted.size / DELETED_PER_REPLICA)
+  }
+
+  get sizes(): { readonly replicas: number; readonly evicted: number; readonly earlyBytes: number } {
+    return { replicas: this.#byName.size, evicted: this.#deleted.size, earlyBytes: this.#early.sum }
   }
 
   *#items(): Iterable<Hash64> {
@@ -72,6 +78,21 @@ export class DocumentIndex {
     for (const name of this.#deleted.names()) yield keyOfName(name)
   }
 
+  /** The number of deleted incarnations with durable content. */
+  get deletedCount(): number {
+    return this.#deleted.size + this.#deletedReplicas().length
+  }
+
+  deletedNames(): string[] {
+    return [...this.#deleted.names(), ...this.#deletedReplicas()]
+  }
+
+  #deletedReplicas(): string[] {
+    const names: string[] = []
+    for (const { name, tombstone, wasEvicted } of this.#byItem.values()) if (tombstone || wasEvicted) names.push(name)
+    return names
+  }
+
   all(): IterableIterator<DocumentReplica> {
     return this.#byName.values()
   }
@@ -89,6 +110,12 @@ export class DocumentIndex {
 
   isEvicted(key: IncarnationKey): boolean {
     return this.#deleted.has(nameOfKey(key))
+  }
+
+  /** Returns an incarnation's digest item without restoring it. */
+  itemOf(key: IncarnationKey): Hash64 | undefined {
+    const name = nameOfKey(key)
+    return this.#byName.get(name)?.digestItem ?? this.#deleted.itemOf(name)
   }
 
   ofItem(item: Hash64): DocumentReplica | undefined {
@@ -127,6 +154,7 @@ export class DocumentIndex {
       this.#hashKey,
       this.#early,
     )
+    replica.epoch = this.epoch
     this.#byName.set(replica.name, replica)
     return replica
   }

@@ -8,7 +8,7 @@ import { Intake, IntakeResult } from './intake.ts'
 import type { Via } from './parts.ts'
 import type { DocumentReplica } from './replica.ts'
 import { Residents } from './residents.ts'
-import { isForkedSummary, readDeleted, readSummary } from './summary.ts'
+import { isForkedSummary, readDeleted, readEpoch, readSummary } from './summary.ts'
 import { joinTombstones } from './tombstone.ts'
 import { type OnDurable, WriteQueue } from './write-queue.ts'
 
@@ -59,6 +59,7 @@ export class Documents {
         replica.restore(sum)
         this.index.update(replica)
       }
+      if (summary) replica.epoch = readEpoch(summary)
       replica.wasEvicted = ended
       if (sum === undefined || isForkedSummary(summary)) this.residents.loadLater(replica)
     }

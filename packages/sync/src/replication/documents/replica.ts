@@ -12,6 +12,8 @@ import type { PendingWrite, StagedPart } from './parts.ts'
 export class DocumentReplica {
   readonly key: IncarnationKey
   readonly name: string
+  /** The epoch in which this node began to store the incarnation. */
+  epoch = 0
   /** Undefined if the document is not loaded or was deleted. */
   document: SchemaDoc | undefined
   /** The histories of the document's actors. Set only while the document is loaded. */

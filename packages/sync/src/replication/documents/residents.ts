@@ -55,6 +55,13 @@ export class Residents {
     }
   }
 
+  /** The stored size of the loaded replicas. */
+  get bytes(): number {
+    let bytes = 0
+    for (const { logBytes } of this.#resident) bytes += logBytes
+    return bytes
+  }
+
   has(replica: DocumentReplica): boolean {
     return this.#resident.has(replica)
   }
@@ -250,10 +257,13 @@ export class Residents {
     const sizeMax = (1 - fraction) * this.#resident.size
     for (const old of this.#resident) {
       if (this.#resident.size <= sizeMax) return
-      if (isNeeded(old)) continue
-      this.#resident.delete(old)
-      this.#unload(old)
+      this.release(old)
     }
+  }
+
+  /** Evicts a loaded replica, unless it is needed. */
+  release(replica: DocumentReplica): void {
+    if (!isNeeded(replica) && this.#resident.delete(replica)) this.#unload(replica)
   }
 
   #unload(replica: DocumentReplica): void {

@@ -15,6 +15,7 @@ export function summaryOf(key: HashKey, replica: DocumentReplica, parts: readonl
   if (replica.tombstone !== undefined) return `${keyName(key)}.${hashText(replica.item())}.${DELETED}`
   const sum = `${keyName(key)}.${hashText(replica.sumWith(parts.flatMap(({ knows }) => knows)))}`
   const flags = replica.histories?.flags ?? ''
+  if (replica.epoch > 0) return `${sum}.${flags}.${replica.epoch}`
   return flags === '' ? sum : `${sum}.${flags}`
 }
 
@@ -26,6 +27,11 @@ export function isSignedSummary(summary: string | undefined): boolean {
 /** Returns whether the summary says that the stored parts include fork proofs. */
 export function isForkedSummary(summary: string | undefined): boolean {
   return summary?.split('.')[2]?.includes(FORKED) ?? false
+}
+
+/** Returns the epoch in which the node began to store the document. */
+export function readEpoch(summary: string): number {
+  return Number(summary.split('.')[3] ?? 0)
 }
 
 /** Returns the hash in a summary, or undefined if it is missing or was computed with another key. */

@@ -19,10 +19,12 @@ export type SyncState =
   | 'never-synced'
   /** Like `never-synced`, and the cluster knew this node with another store. */
   | 'copies-lost'
+  /** The cluster has removed tombstones without this node, and so no longer replicates with it. */
+  | 'fenced'
 
 /** Whether a node in this state may lack any of its cluster's data. */
 export function isBehind(state: SyncState): boolean {
-  return state === 'never-synced' || state === 'copies-lost'
+  return state === 'never-synced' || state === 'copies-lost' || state === 'fenced'
 }
 
 /** A peer that leaves announcements unanswered for this many probe intervals runs an older version. */
@@ -57,6 +59,7 @@ export class DurableRoster {
   readonly #undescribed = new Map<NodeId, number>()
   /** Whether this node has been fetching the data of a former store since it started. */
   wasReplaced = false
+  #fencedBy: NodeId | undefined
 
   constructor(context: Context, options: RosterOptions, parts: RosterParts) {
     this.#context = context
@@ -83,7 +86,27 @@ export class DurableRoster {
     return this.#entries.all()
   }
 
+  entryOf(node: NodeId): RosterEntry | undefined {
+    return this.#entries.get(node)
+  }
+
+  /** Records that a node has removed tombstones without this one. */
+  setFencedBy(node: NodeId | undefined): void {
+    this.#fencedBy = node
+  }
+
+  /** A stranger that has removed tombstones by itself must not make a whole cluster unready. */
+  get #isFenced(): boolean {
+    if (this.#fencedBy === undefined) return false
+    const isMember = this.#others().some(({ node, state }) => node === this.#fencedBy && state !== 'unknown')
+    return (
+      isMember ||
+      !this.#others().some(({ node, state }) => state !== 'unknown' && this.#parts.membership.roster.has(node))
+    )
+  }
+
   get state(): SyncState {
+    if (this.#isFenced) return 'fenced'
     if (this.#own.state === 'synced') return 'synced'
     const joins = this.#options.joins()
     const others = this.#others()

@@ -61,6 +61,11 @@ export class EarlyPushes {
     }
   }
 
+  /** Drops the buffered pushes. Their senders repeat them. */
+  discard(): void {
+    this.#waiting = []
+  }
+
   wake(): void {
     const { nowMs } = this.#context
     while (this.dueMs <= nowMs) {

@@ -69,6 +69,16 @@ export class Pusher {
     return this.#pushes.size
   }
 
+  get bytes(): number {
+    return this.#pushesBytes
+  }
+
+  /** Yields the documents of the changes that may yet be sent. */
+  *documents(): Iterable<string> {
+    for (const { replica } of this.#news) yield replica.key.document
+    for (const { message } of this.#pushes.values()) for (const { document } of message.lives) yield document
+  }
+
   add(news: News): void {
     if ((news.part.via?.hops ?? 0) >= this.#context.limits.hopsMax + this.#choice.diameter()) return
     if (this.#context.distribution.isLazy(news.replica.key, news.part.ticket)) return

@@ -42,6 +42,10 @@ export class Borrower {
     return this.#queues.has(document)
   }
 
+  documents(): Iterable<string> {
+    return this.#queues.keys()
+  }
+
   add(job: Job): void {
     const queue = this.#queues.get(job.document) ?? []
     this.#queues.set(job.document, queue)

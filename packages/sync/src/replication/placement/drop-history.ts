@@ -45,10 +45,7 @@ export class DropHistory {
 
   actorFor(document: string, own: Actor): Actor {
     const count = this.#countOf(document)
-    if (count === 0) return own
-    const epoch = new Writer(16)
-    for (const half of [0, 1]) hash.write(epoch, hashName(`${own.id} ${count} ${half}`))
-    return { ...own, id: actorId(replicaOf(own.id), epoch.finish().subarray(0, EPOCH_BYTES)) }
+    return count === 0 ? own : derivedActor(own, String(count))
   }
 
   #countOf(document: string): number {
@@ -59,4 +56,11 @@ export class DropHistory {
     }
     return count
   }
+}
+
+/** Returns another actor of the same node, which is the same for the same `label`. */
+export function derivedActor(own: Actor, label: string): Actor {
+  const epoch = new Writer(16)
+  for (const half of [0, 1]) hash.write(epoch, hashName(`${own.id} ${label} ${half}`))
+  return { ...own, id: actorId(replicaOf(own.id), epoch.finish().subarray(0, EPOCH_BYTES)) }
 }

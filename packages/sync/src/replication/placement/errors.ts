@@ -32,3 +32,7 @@ export function unreadablePlacement(): ReplicationError {
   const message = 'the stored placement rules are unreadable, and no peer has sent a copy'
   return new ReplicationError('REPLICATION_DAMAGED', message)
 }
+
+export function orphaned(): ReplicationError {
+  return new ReplicationError('REPLICATION_ENDED', 'the document was deleted, and its tombstone was just removed')
+}

@@ -54,6 +54,10 @@ export class Finder {
     return this.#searches.size
   }
 
+  documents(): Iterable<string> {
+    return this.#searches.keys()
+  }
+
   /** @param doubt the result of a search under the current layout. */
   find(document: string, then: OnFound, doubt?: Doubt): void {
     const site = this.#site

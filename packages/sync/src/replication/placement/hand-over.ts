@@ -13,7 +13,7 @@ import { holdsCredits, passCredits } from './credits.ts'
 import type { Shard } from './layout.ts'
 import { Offers, type State } from './offers.ts'
 import type { DropRecord, HandOverStatus } from './ports.ts'
-import { incarnationsFrom, whenStored } from './replicas.ts'
+import { incarnationsFrom, isIdle, whenStored } from './replicas.ts'
 import type { ShardDigests } from './shard-digests.ts'
 import type { Site } from './site.ts'
 import { gather } from './tasks.ts'
@@ -287,8 +287,4 @@ function stateOf(replica: DocumentReplica): State {
     entries: tombstone ? [] : replica.entries(),
     tombstone: tombstone ?? new Uint8Array(0),
   }
-}
-
-function isIdle({ staged, writing, loading, onceLoaded, pins }: DocumentReplica): boolean {
-  return staged.length === 0 && writing === undefined && !loading && onceLoaded.length === 0 && pins === 0
 }

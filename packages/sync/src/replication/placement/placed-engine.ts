@@ -1,5 +1,8 @@
 /** A `NodeEngine` that follows placement rules. Until a cluster has its first rule, it behaves like the plain one. */
 import { type Actor, CoreError, type SchemaDoc } from '@joinery/core'
+import { actorInEpoch } from '../collection/actors.ts'
+import { Collection } from '../collection/collection.ts'
+import type { CollectionStatus } from '../collection/ports.ts'
 import { type EngineParts, engineParts } from '../engine-parts.ts'
 import { ReplicationError } from '../errors.ts'
 import { hashText } from '../hash64.ts'
@@ -11,7 +14,7 @@ import { Borrowed } from './borrowed.ts'
 import { Borrower } from './borrower.ts'
 import { serveClosings } from './closing.ts'
 import { CREDITS_TICKET, serveHeirs } from './credits.ts'
-import { unreadablePlacement } from './errors.ts'
+import { orphaned, unreadablePlacement } from './errors.ts'
 import { Finder } from './finder.ts'
 import { Forwarding } from './forwarding.ts'
 import { HandOver } from './hand-over.ts'
@@ -36,7 +39,7 @@ import type {
   PlacementPlan,
   PlacementStatus,
 } from './ports.ts'
-import { whenStored } from './replicas.ts'
+import { currentOf, isOrphan, whenStored } from './replicas.ts'
 import { Reports } from './reports.ts'
 import { Router } from './router.ts'
 import { ShardDigests } from './shard-digests.ts'
@@ -54,6 +57,7 @@ export class PlacedEngine {
   /** For queries only. All inputs must go through `handle` of this class. */
   readonly engine: NodeEngine
   readonly holdings: Holdings
+  readonly #collection: Collection
   readonly #site: Site
   readonly #forwarding: Forwarding
   readonly #borrowed: Borrowed
@@ -74,7 +78,12 @@ export class PlacedEngine {
     this.#handOver = new HandOver(site, this.#digests)
     this.#reports = new Reports(site, this.#digests, this.#handOver)
     const finder = new Finder(site, this.#reports)
-    this.#router = new Router(site, finder, new Borrower(site, this.#borrowed))
+    const borrower = new Borrower(site, this.#borrowed)
+    this.#router = new Router(site, finder, borrower)
+    this.#collection = new Collection(site, {
+      accessed: () => [...finder.documents(), ...borrower.documents()],
+      isHandingOver: () => this.#handOver.remaining > 0,
+    })
     this.#lister = new Lister(site, this.#reports)
     this.holdings = new Holdings(site, this.#reports, finder)
     this.#forwarding = new Forwarding(site)
@@ -109,9 +118,15 @@ export class PlacedEngine {
     return rule && owners
   }
 
-  /** Returns the actor for a stored document: the node's own, unless it has dropped documents of the same shard. */
-  actorFor(document: string, own: Actor): Actor {
-    return this.#site.drops.actorFor(document, own)
+  /** Returns the actor for a stored document: the node's own, unless it may have removed an earlier copy. */
+  actorFor(document: string, own: Actor, incarnation?: string): Actor {
+    const site = this.#site
+    const key = incarnation === undefined ? currentOf(site, document).key : { document, incarnation }
+    return actorInEpoch(site, key, site.drops.actorFor(document, own))
+  }
+
+  collection(): CollectionStatus {
+    return this.#collection.status()
   }
 
   /** Returns undefined if the cluster has never had a rule. */
@@ -132,13 +147,14 @@ export class PlacedEngine {
   /** Like `NodeEngine.handle`. */
   handle(input: PlacedInput, nowMs: number): readonly PlacedOutput[] {
     const outputs: PlacedOutput[] = []
-    const batches = [this.#dispatch(input, nowMs)]
+    const batches = this.#collection.admit(input).map((each) => this.#dispatch(each, nowMs))
     for (const batch of batches) {
       for (const output of batch) {
         if (!this.#intercept(output, (task) => batches.push(this.#run(nowMs, task)))) outputs.push(output)
       }
     }
-    return this.#site.outputs.length === 0 ? outputs : [...outputs, ...this.#site.outputs.splice(0)]
+    for (const output of this.#site.outputs.splice(0)) outputs.push(output)
+    return this.#collection.release(outputs)
   }
 
   /** Reacts to an output, and returns whether to hide it from the host. */
@@ -181,6 +197,14 @@ export class PlacedEngine {
         return this.#run(nowMs, () => this.#forwarding.respond(input.call, input.response))
       case 'fetch':
         return this.#run(nowMs, () => this.holdings.fetch(input.ticket, input.documents))
+      case 'epoch-stored':
+      case 'collected':
+      case 'rejoin':
+        return this.#run(nowMs, () => this.#collection.handle(input))
+      case 'edit':
+      case 'submit':
+        if (!isOrphan(this.#site, input.life)) break
+        return this.#run(nowMs, () => this.#site.refuse(input.ticket, orphaned()))
       case 'message':
         this.#site.caller.heard(input.from, input.bytes.length)
         if (this.#site.caller.silent.delete(input.from)) this.#reports.reached(input.from)
@@ -189,7 +213,7 @@ export class PlacedEngine {
       case 'start':
         this.#site.hasStoredPlacement = input.lives.some(isPlacementKey)
         this.#site.isBlind = this.#site.hasStoredPlacement
-        break
+        return [...this.engine.handle(input, nowMs), ...this.#run(nowMs, () => this.#collection.start())]
       case 'peer':
       case 'doorbell':
         this.#reports.reached(input.node)

@@ -1,5 +1,6 @@
 /** Inputs, outputs and state of `PlacedEngine`, in addition to those of `../ports.ts`. */
 import type { Actor, SchemaDoc } from '@joinery/core'
+import type { CollectionInput, CollectionOptions, CollectionOutput } from '../collection/ports.ts'
 import type { IncarnationKey, NodeId } from '../messages/messages.ts'
 import type { Input, NodeOptions, Output, WriteChange } from '../ports.ts'
 import type { Peer } from '../roster.ts'
@@ -66,6 +67,7 @@ export type Access =
 
 export type PlacedInput =
   | Input
+  | CollectionInput
   /**
    * Reads or writes a document wherever it is stored, and results in `admitted` or `refused`. Works for all documents,
    * and must replace `edit`, `submit` and `end` for those for which `isRouted` returns true.
@@ -99,6 +101,7 @@ export type ForwardOutcome = Uint8Array | 'declined' | 'silent'
 
 export type PlacedOutput =
   | Output
+  | CollectionOutput
   /**
    * Remove these incarnations from the store atomically and without tombstones, retry until that succeeds, and respond
    * with `dropped`. They are all incarnations of their documents. Only one drop is pending at a time.
@@ -131,7 +134,7 @@ export interface Listing {
   readonly unanswered: readonly string[]
 }
 
-export interface PlacedOptions extends NodeOptions {
+export interface PlacedOptions extends NodeOptions, CollectionOptions {
   /** The name of every document's first incarnation. */
   readonly firstIncarnation: string
   readonly successor: (key: IncarnationKey) => IncarnationKey | undefined

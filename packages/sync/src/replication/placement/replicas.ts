@@ -1,7 +1,15 @@
 /** Queries about the replicas on this node. */
+
 import type { DocumentReplica } from '../documents/replica.ts'
+import type { EngineParts } from '../engine-parts.ts'
 import type { FrontierEntry, IncarnationKey } from '../messages/messages.ts'
-import type { Site } from './site.ts'
+import type { PlacedOptions } from './ports.ts'
+
+/** The part of `Site` that these queries need. */
+interface Site {
+  readonly parts: EngineParts
+  readonly options: PlacedOptions
+}
 
 /** A document's current incarnation or, if it does not exist, the one to create. */
 export interface Current {
@@ -21,6 +29,19 @@ export function isDeleted({ parts }: Site, key: IncarnationKey): boolean {
   const { index } = parts.documents
   const replica = index.peek(key)
   return replica === undefined ? index.isEvicted(key) : replica.tombstone !== undefined || replica.wasEvicted
+}
+
+export function isIdle({ staged, writing, loading, onceLoaded, pins }: DocumentReplica): boolean {
+  return staged.length === 0 && writing === undefined && !loading && onceLoaded.length === 0 && pins === 0
+}
+
+/** Whether an incarnation would be invisible here, because the tombstone of an earlier one may have been removed. */
+export function isOrphan(site: Site, key: IncarnationKey): boolean {
+  if (site.parts.documents.index.epoch === 0 || hasContent(site, key)) return false
+  const first = firstOf(site, key.document)
+  const last = incarnationsFrom(site, first).at(-1)
+  const next = last === undefined ? first : site.options.successor(last)
+  return key.incarnation !== next?.incarnation && site.options.successor(key) !== undefined
 }
 
 /** Returns `from` and its successors, up to the first that this node lacks. */

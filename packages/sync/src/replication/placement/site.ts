@@ -10,6 +10,7 @@ import { DropHistory } from './drop-history.ts'
 import { allows, isOwner, Layout, type Shard } from './layout.ts'
 import { isPlacementKey } from './placement-document.ts'
 import type { PlacedOptions, PlacedOutput } from './ports.ts'
+import { isOrphan } from './replicas.ts'
 import { Delays } from './tasks.ts'
 
 export class Site implements Distribution {
@@ -95,6 +96,7 @@ export class Site implements Distribution {
   accepts(key: IncarnationKey, isTombstone: boolean): boolean {
     if (isPlacementKey(key)) return !isTombstone
     if (this.isBlind || this.dropping.has(key.document)) return false
+    if (!isTombstone && isOrphan(this, key)) return false
     if (this.awaitedCredits.has(key.document)) return true
     // A former owner needs the tombstone to carry over its changes that the deleting node had not seen.
     return this.owns(this.shardOf(key)) || (isTombstone && this.parts.documents.index.peek(key) !== undefined)

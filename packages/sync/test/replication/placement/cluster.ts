@@ -3,6 +3,7 @@ import { type Actor, boundedCounter, Doc, type SchemaDoc, struct } from '@joiner
 import {
   type Access,
   type DropRecord,
+  type EpochRecord,
   isPlacementKey,
   type Listing,
   PlacedEngine,
@@ -54,6 +55,7 @@ export class Cluster {
   readonly #outcomes = new Map<number, PlacedOutput>()
   readonly #actors = new Map<string, Actor>()
   readonly #drops = new Map<string, readonly DropRecord[]>()
+  readonly #epochs = new Map<string, EpochRecord>()
   readonly #storeIds = new Map<string, string>()
   readonly #wakes = new Map<string, PlacedOutput>()
   readonly #random = seededRandom(2)
@@ -91,11 +93,16 @@ export class Cluster {
         onChange: (entry) => void this.rosters.get(node)!.set(entry.node, entry),
       },
       checkpoint: this.checkpoints.get(node),
+      epochRecord: this.#epochs.get(node),
       firstIncarnation: '1',
       random: (bound) => this.#random.below(bound),
       successor: ({ document, incarnation }) => ({ document, incarnation: String(Number(incarnation) + 1) }),
       open: (key, parts, choice) =>
-        open(key, parts, choice === 'own' ? engine.actorFor(key.document, this.#actors.get(node)!) : newActor(node)),
+        open(
+          key,
+          parts,
+          choice === 'own' ? engine.actorFor(key.document, this.#actors.get(node)!, key.incarnation) : newActor(node),
+        ),
       openBorrowed: open,
       newActor: () => newActor(node),
       ...this.#options(node),
@@ -118,7 +125,8 @@ export class Cluster {
 
   loseDisk(node: string): void {
     this.stop(node)
-    for (const each of [this.disks, this.rosters, this.checkpoints, this.#drops, this.#actors]) each.delete(node)
+    for (const each of [this.disks, this.rosters, this.checkpoints, this.#drops, this.#epochs, this.#actors])
+      each.delete(node)
   }
 
   stateOf(node: string): string | undefined {
@@ -214,6 +222,14 @@ export class Cluster {
       this.#drops.set(node, [...(this.#drops.get(node) ?? []), ...output.records])
       for (const key of output.lives) disk.delete(nameOf(key))
       return { type: 'dropped' }
+    }
+    if (output.type === 'collect') {
+      for (const key of output.lives) disk.delete(nameOf(key))
+      return { type: 'collected' }
+    }
+    if (output.type === 'store-epoch') {
+      this.#epochs.set(node, output.record)
+      return { type: 'epoch-stored' }
     }
     if (output.type === 'checkpoint') {
       this.checkpoints.set(node, output.value)

@@ -120,6 +120,25 @@ export class Operator {
     )
   }
 
+  /** Gives up a node without telling it. */
+  castOut(node: PlacedSimNode): void {
+    node.crash()
+    node.stage = 'outcast'
+    this.tidy()
+    this.unblockCollection()
+  }
+
+  /** Forgets the nodes that are gone, and admits those that joined while the outcome of a round was in doubt. */
+  unblockCollection(): void {
+    const { nodes, serving } = this.#cluster
+    for (const node of serving) {
+      node.handle({ type: 'rejoin' })
+      for (const name of node.roster.keys()) {
+        if (!nodes.some((each) => each.name === name)) node.handle({ type: 'forget', node: name })
+      }
+    }
+  }
+
   /** Repairs what concurrent changes can leave behind: a declared node that is gone, or a rule without nodes. */
   tidy(): void {
     const { nodes, serving } = this.#cluster

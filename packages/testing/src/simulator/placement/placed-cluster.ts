@@ -15,6 +15,7 @@ interface ClusterOptions extends Pick<RunOptions, 'seed' | 'nodes' | 'regions' |
   readonly signers: SimSigners | undefined
   /** The probability that a write to a disk fails. */
   readonly writeFailures: number
+  readonly keepDeletedMs: number | undefined
   readonly observe: (node: PlacedSimNode, output: PlacedOutput) => void
 }
 
@@ -48,9 +49,9 @@ export class PlacedCluster {
     for (const node of nodes) node.start(nodes.filter((other) => other !== node))
   }
 
-  /** The nodes that have a disk, running or not. */
+  /** The nodes that belong to the cluster, running or not. */
   get nodes(): PlacedSimNode[] {
-    return [...this.#byName.values()].filter(({ stage }) => stage !== 'gone')
+    return [...this.#byName.values()].filter(({ stage }) => stage === 'member' || stage === 'leaving')
   }
 
   /** Whether a node stored a document when it was discarded. */
@@ -92,12 +93,13 @@ export class PlacedCluster {
   }
 
   #newNode(): PlacedSimNode {
-    const { seed, regions, compression, limits, signers, writeFailures } = this.#options
+    const { seed, regions, compression, limits, signers, writeFailures, keepDeletedMs } = this.#options
     const index = this.#byName.size
     const name = `n${index}`
     const node = new PlacedSimNode({
       name,
       isFounder: index === 0,
+      keepDeletedMs,
       region: `r${index % regions}`,
       schedule: this.schedule,
       network: this.network,

@@ -2,6 +2,7 @@
 import { type Actor, KIND_CHANGE } from '@joinery/core'
 import {
   type DropRecord,
+  type EpochRecord,
   isPlacementOutput,
   PlacedEngine,
   type PlacedInput,
@@ -9,14 +10,21 @@ import {
   type PlacementRule,
   placementKey,
 } from '@joinery/sync/placement'
-import type { IncarnationWrite, NodeEngine, NodeOptions, Output, RosterEntry } from '@joinery/sync/replication'
+import type {
+  IncarnationKey,
+  IncarnationWrite,
+  NodeEngine,
+  NodeOptions,
+  Output,
+  RosterEntry,
+} from '@joinery/sync/replication'
 import { nextIncarnation, openDocument, SimNode, type SimNodeOptions } from '../sim-node.ts'
 
 export const FIRST_INCARNATION = 'life-1'
 /** The end of the names of documents with a bounded counter. */
 export const STOCK = '-stock'
 
-/** The longest time that each step of a drop or a checkpoint takes. It is long, because hosts retry after failures. */
+/** The longest time that each step of `#storeThen` takes. It is long, because hosts retry after failures. */
 const DROP_MS = 400
 /** The time to store an entry of the roster. It is constant, so that entries are stored in order. */
 const ROSTER_MS = 10
@@ -26,13 +34,15 @@ const RETRIES_MS = 5_000
 interface PlacedNodeOptions extends Omit<SimNodeOptions, 'observe'> {
   /** Whether the node was started without an address to join. */
   readonly isFounder: boolean
+  /** Makes the node remove tombstones of this age. */
+  readonly keepDeletedMs: number | undefined
   readonly observe: (node: PlacedSimNode, output: PlacedOutput) => void
 }
 
 export class PlacedSimNode extends SimNode {
   placed: PlacedEngine | undefined
-  /** Users and operators avoid a node that is `leaving`. One that is `gone` has no disk and never starts again. */
-  stage: 'member' | 'leaving' | 'gone' = 'member'
+  /** Users and operators avoid a node that is `leaving`, and ignore an `outcast`. One that is `gone` has no disk. */
+  stage: 'member' | 'leaving' | 'outcast' | 'gone' = 'member'
   /** The number of times that the node got an empty disk. */
   replacements = 0
   /** Whether the node has counted as synced before it had the rules. */
@@ -48,6 +58,7 @@ export class PlacedSimNode extends SimNode {
   readonly #held = new Set<string>()
   readonly #drops = new Map<string, DropRecord>()
   #checkpoint: string | undefined
+  #epochRecord: EpochRecord | undefined
   /** Whether all peers had stored rules when the node started with an empty disk. */
   #joinsRules = false
   #seeds: readonly SimNode[] = []
@@ -119,13 +130,14 @@ export class PlacedSimNode extends SimNode {
     this.#seeds = seeds
     this.#rules = []
     this.#checkpoint = undefined
+    this.#epochRecord = undefined
     for (const each of [this.roster, this.#held, this.#drops]) each.clear()
     this.restore(new Map())
   }
 
   /** The actor with which this node writes to a document that it stores. */
   actorIn(document: string): Actor {
-    return this.actorFor(document, { ...this.newActor(), id: this.actorId })
+    return this.actorFor({ document, incarnation: FIRST_INCARNATION }, { ...this.newActor(), id: this.actorId })
   }
 
   override crash(): void {
@@ -149,10 +161,19 @@ export class PlacedSimNode extends SimNode {
   }
 
   #performPlacement(output: Exclude<PlacedOutput, Output>): void {
+    this.#options.observe(this, output)
     if (output.type === 'placement') this.#learnRules()
-    else if (output.type === 'drop') this.#drop(output)
-    else if (output.type === 'checkpoint') this.#record(output.value)
-    else if (output.type === 'listed') this.#options.observe(this, output)
+    else if (output.type === 'drop') this.#storeThen({ type: 'dropped' }, () => this.#drop(output))
+    else if (output.type === 'collect')
+      this.#storeThen({ type: 'collected' }, () => this.#drop({ ...output, records: [] }))
+    else if (output.type === 'checkpoint')
+      this.#storeThen({ type: 'recorded' }, () => {
+        this.#checkpoint = output.value
+      })
+    else if (output.type === 'store-epoch')
+      this.#storeThen({ type: 'epoch-stored' }, () => {
+        this.#epochRecord = output.record
+      })
     else if (output.type === 'outdated') this.watched.set(output.document, (this.watched.get(output.document) ?? 0) + 1)
   }
 
@@ -162,11 +183,12 @@ export class PlacedSimNode extends SimNode {
     this.later(ROSTER_MS, () => this.roster.set(entry.node, entry))
   }
 
-  #record(checkpoint: string): void {
+  /** A crash can interrupt a write before it is durable, or before the engine learns that it is. */
+  #storeThen(input: PlacedInput, store: () => void): void {
     const { random } = this.#options
     this.later(random.below(DROP_MS), () => {
-      this.#checkpoint = checkpoint
-      this.later(random.below(DROP_MS), () => this.handle({ type: 'recorded' }))
+      store()
+      this.later(random.below(DROP_MS), () => this.handle(input))
     })
   }
 
@@ -175,11 +197,12 @@ export class PlacedSimNode extends SimNode {
     this.#announcedMs = this.#options.schedule.nowMs
   }
 
-  protected override actorFor(document: string, own: Actor): Actor {
-    return (this.placed as PlacedEngine).actorFor(document, own)
+  protected override actorFor({ document, incarnation }: IncarnationKey, own: Actor): Actor {
+    return (this.placed as PlacedEngine).actorFor(document, own, incarnation)
   }
 
   protected override createEngine(options: NodeOptions): NodeEngine {
+    const { keepDeletedMs: keepMs } = this.#options
     this.placed = new PlacedEngine({
       ...options,
       address: this.name,
@@ -190,6 +213,8 @@ export class PlacedSimNode extends SimNode {
         onChange: (entry) => this.#storeEntry(entry),
       },
       checkpoint: this.#checkpoint,
+      epochRecord: this.#epochRecord,
+      keepDeleted: keepMs === undefined ? undefined : { keepMs, wallMs: () => this.wallMs() },
       drops: [...this.#drops.values()],
       firstIncarnation: FIRST_INCARNATION,
       successor: nextIncarnation,
@@ -199,17 +224,11 @@ export class PlacedSimNode extends SimNode {
     return this.placed.engine
   }
 
-  /** A crash can interrupt a drop before it is durable, or before the engine learns that it is. */
-  #drop(drop: Extract<PlacedOutput, { type: 'drop' }>): void {
-    const { random, observe } = this.#options
-    observe(this, drop)
-    this.later(random.below(DROP_MS), () => {
-      for (const record of drop.records) this.#drops.set(record.name, record)
-      for (const key of drop.lives) {
-        this.disk.drop(key)
-        this.#held.delete(key.document)
-      }
-      this.later(random.below(DROP_MS), () => this.handle({ type: 'dropped' }))
-    })
+  #drop({ lives, records }: Pick<Extract<PlacedOutput, { type: 'drop' }>, 'lives' | 'records'>): void {
+    for (const record of records) this.#drops.set(record.name, record)
+    for (const key of lives) {
+      this.disk.drop(key)
+      this.#held.delete(key.document)
+    }
   }
 }

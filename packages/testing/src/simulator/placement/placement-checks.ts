@@ -49,7 +49,7 @@ function* checkCopies(cluster: PlacedCluster, document: string): Iterable<string
   if (holders.length !== copies) yield `expected ${copies} copies of ${document}, found ${holders.length}`
   for (const node of holders) {
     if (!node.mayStore(document)) yield `misplaced: ${document} remains on ${node.name} in ${node.region}`
-    if (!keysOf(document).every((key) => sameBytes(contentOf(first, key), contentOf(node, key))))
+    if (!keysOf(cluster, document).every((key) => sameBytes(contentOf(first, key), contentOf(node, key))))
       yield `${node.name} and ${first.name} did not converge on ${document}`
   }
 }
@@ -116,22 +116,31 @@ export function checkReads(cluster: PlacedCluster, node: PlacedSimNode, fail: (w
   })
 }
 
-/** A document is deleted at most once, so it has at most two incarnations. */
-function keysOf(document: string): IncarnationKey[] {
-  const first = { document, incarnation: FIRST_INCARNATION }
-  return [first, nextIncarnation(first)]
+/** Returns the incarnations of a document that are on any disk, and all earlier ones. */
+function keysOf({ nodes }: PlacedCluster, document: string): IncarnationKey[] {
+  const stored = new Set(
+    nodes.flatMap(({ disk }) =>
+      disk.incarnations().flatMap((key) => (key.document === document ? key.incarnation : [])),
+    ),
+  )
+  const keys: IncarnationKey[] = []
+  for (let key = { document, incarnation: FIRST_INCARNATION }; stored.size > 0; key = nextIncarnation(key)) {
+    keys.push(key)
+    stored.delete(key.incarnation)
+  }
+  return keys
 }
 
 export function holdersOf({ nodes }: PlacedCluster, document: string): PlacedSimNode[] {
-  return nodes.filter(({ disk }) => keysOf(document).some((key) => disk.parts(key).length > 0))
+  return nodes.filter(({ disk }) => disk.incarnations().some((key) => key.document === document))
 }
 
 function contentOf(node: PlacedSimNode, key: IncarnationKey): Uint8Array | undefined {
   return node.hasEnded(key) ? node.disk.parts(key)[0] : node.stored(key)?.snapshot()
 }
 
-function currentOf(cluster: PlacedCluster, document: string): SimDoc | undefined {
+export function currentOf(cluster: PlacedCluster, document: string): SimDoc | undefined {
   const [holder] = holdersOf(cluster, document)
-  const key = keysOf(document).find((each) => !holder?.hasEnded(each))
+  const key = keysOf(cluster, document).find((each) => !holder?.hasEnded(each))
   return key && holder?.stored(key)
 }

@@ -14,6 +14,11 @@ export interface PlacedOperation extends SimOperation {
   made?: { readonly incarnation: string; readonly chain: ReturnType<SimDoc['chain']> }
 }
 
+interface DocumentCounts {
+  readonly lasting: number
+  readonly shortLived: number
+}
+
 export class Users {
   readonly operations: PlacedOperation[] = []
   /** Documents that are never deleted. */
@@ -24,17 +29,17 @@ export class Users {
   readonly #random: SeededRandom
   readonly #fail: (what: string) => void
 
-  constructor(cluster: PlacedCluster, random: SeededRandom, documents: number, fail: (what: string) => void) {
+  constructor(cluster: PlacedCluster, random: SeededRandom, counts: DocumentCounts, fail: (what: string) => void) {
     this.#cluster = cluster
     this.#random = random
     this.#fail = fail
-    const keys = (suffix: string): IncarnationKey[] =>
-      Array.from({ length: documents }, (_, i) => ({
+    const keys = (length: number, suffix: string): IncarnationKey[] =>
+      Array.from({ length }, (_, i) => ({
         document: `${folders[i % folders.length]}/${i}${suffix}`,
         incarnation: FIRST_INCARNATION,
       }))
-    this.lasting = keys('')
-    this.shortLived = keys('-short')
+    this.lasting = keys(counts.lasting, '')
+    this.shortLived = keys(counts.shortLived, '-short')
   }
 
   plan(operations: number, endMs: number): void {
