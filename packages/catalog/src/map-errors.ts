@@ -1,5 +1,5 @@
 import { CoreError } from '@joinery/core'
-import { asRefusal, type Refusal } from '@joinery/http'
+import { asRefusal, type Refusal, unreplicated } from '@joinery/http'
 import { NodeError } from '@joinery/node'
 import type { Failure } from '@joinery/node/internal'
 import { StoreError } from '@joinery/sync'
@@ -21,6 +21,8 @@ export function asCatalogRefusal(error: unknown): Refusal {
 }
 
 function mapped(cause: unknown): unknown {
+  if (cause instanceof NodeError && cause.code === 'NODE_NOT_REPLICATED')
+    return new CatalogError('STORE_UNAVAILABLE', ...unreplicated(cause))
   const code = codeFor(cause)
   return code === undefined ? cause : new CatalogError(code, (cause as Error).message, { cause })
 }
@@ -32,7 +34,6 @@ export function catalogErrorOf({ code = '', message, extra = {} }: Failure): Cat
 
 function codeFor(cause: unknown): CatalogErrorCode | undefined {
   if (cause instanceof PlacementError && Object.hasOwn(catalogErrors, cause.code)) return cause.code as CatalogErrorCode
-  if (cause instanceof NodeError && cause.code === 'NODE_NOT_REPLICATED') return 'STORE_UNAVAILABLE'
   if (cause instanceof NodeError) return cause.code === 'NODE_STOPPED' ? 'SHUTTING_DOWN' : undefined
   if (cause instanceof ReplicationError) return cause.code === 'REPLICATION_STORE' ? 'STORE_UNAVAILABLE' : 'OVERLOADED'
   if (cause instanceof StoreError) return 'STORE_UNAVAILABLE'

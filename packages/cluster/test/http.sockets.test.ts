@@ -201,6 +201,9 @@ test('a replicated write waits for another node, and fails if there is none', as
   await until(() => a.getNode('b') !== undefined, 'they met')
   expect((await ask(host, 'PUT', '/v1/vms/vm-1?ack=replicated', { status: 'running' })).status).toBe(200)
   await until(() => b.getVm('vm-1') !== undefined, 'b shows it')
+  await b.stop()
+  const alone = await ask(host, 'PUT', '/v1/vms/vm-2?ack=replicated', { status: 'running' })
+  expect([alone.status, alone.body.stored, a.getVm('vm-2')?.status]).toEqual([503, true, 'running'])
 })
 
 test('the description contains every endpoint and every error', async () => {

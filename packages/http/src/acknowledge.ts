@@ -1,5 +1,6 @@
 /** The `ack` parameter of writes to a cluster or catalog. */
 import * as z from 'zod'
+import type { RefusalOptions } from './errors.ts'
 
 type Acknowledge = 'stored' | 'replicated'
 
@@ -18,4 +19,12 @@ export const writeQuery: z.ZodType<{ readonly ack: Acknowledge }> = z.strictObje
 
 export function editOptions({ ack }: { readonly ack: Acknowledge }): { readonly acknowledge: Acknowledge } {
   return { acknowledge: ack }
+}
+
+/** Returns the message and options of the error for a write that no second node has confirmed. */
+export function unreplicated(cause: Error): [string, RefusalOptions] {
+  return [
+    `${cause.message}; it is stored on this node and will be replicated later`,
+    { cause, extra: { stored: true } },
+  ]
 }

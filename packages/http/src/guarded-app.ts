@@ -98,9 +98,10 @@ function refuse(c: Context<HttpEnv>, thrown: unknown, { limits, log, asRefusal }
   const error = thrown instanceof ConditionError ? thrown : asRefusal(thrown)
   const state = c.get('state')
   state.code = error.code
-  if (failures.has(error.code)) {
+  // A write that is stored, but not yet on a second node, is no failure of the store.
+  if (failures.has(error.code) && error.extra.stored !== true) {
     const message = error.code === 'INTERNAL' ? 'unexpected failure' : 'the store failed'
-    log.failed(error.cause, { requestId: state.requestId, ...state.about }, message)
+    log.failed(error.cause ?? error, { requestId: state.requestId, ...state.about }, message)
   }
   if (error.status === 503 || error.status === 429) {
     const { retryAfterSeconds = limits.retryAfterSeconds } = error.extra

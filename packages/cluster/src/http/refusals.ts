@@ -1,5 +1,5 @@
 /** Maps errors from lower layers to HTTP API errors. */
-import { asRefusal, type Refusal } from '@joinery/http'
+import { asRefusal, type Refusal, unreplicated } from '@joinery/http'
 import { ClusterError, type ClusterErrorCode } from '../errors.ts'
 
 const codes: ReadonlyMap<unknown, ClusterErrorCode> = new Map<unknown, ClusterErrorCode>([
@@ -19,6 +19,7 @@ export function asClusterRefusal(error: unknown): Refusal {
   const { code, message } = (error ?? {}) as { readonly code?: unknown; readonly message: string }
   const known = codes.get(code)
   if (known === undefined) return asRefusal(error)
-  const note = code === 'NODE_NOT_REPLICATED' ? '; it is stored on this node and will be replicated later' : ''
-  return new ClusterError(known, message + note, { cause: error })
+  return code === 'NODE_NOT_REPLICATED'
+    ? new ClusterError(known, ...unreplicated(error as Error))
+    : new ClusterError(known, message, { cause: error })
 }
