@@ -1,6 +1,5 @@
 /** Defines an endpoint. One definition drives request validation, `/openapi.json` and the handler call. */
 import type { OpenAPIHono, z } from '@hono/zod-openapi'
-import type { JsonValue } from '@joinery/core'
 import type { Context } from 'hono'
 import { type BodyReader, checkMediaType, parseJson } from './body.ts'
 import { checkQuery, checkValue, rawSegment } from './checks.ts'
@@ -27,8 +26,8 @@ export interface EndpointInput<Query, Body> {
 }
 
 export interface EndpointAnswer {
-  readonly status: 200 | 201 | 202
-  /** Sent as JSON, except for streams. */
+  readonly status: 200 | 201 | 202 | 304
+  /** Sent as JSON, except for streams and with status 304. */
   readonly body: object | ReadableStream<Uint8Array>
   readonly headers?: Readonly<Record<string, string>>
 }
@@ -38,6 +37,8 @@ export interface Endpoint<Query, Body, Code extends string> extends EndpointDesc
   readonly refusals: readonly Code[]
   /** What the caller's key must allow. Default: `read` for GET, and otherwise `write`. */
   readonly access?: Access
+  /** Replaces the parsing of the body, and its validation against `body`. */
+  readonly parse?: (bytes: Uint8Array) => Body
   readonly handle: (input: EndpointInput<Query, Body>) => Promise<EndpointAnswer>
 }
 
@@ -109,6 +110,7 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
       const input = await inputOf(c, to, endpoint, visit)
       const next = (tokenContext?: object) => endpoint.handle(tokenContext ? { tokenContext, ...input } : input)
       const answer = await (wrapper === undefined ? next() : wrapper.handle(endpoint.path, input, next))
+      if (answer.status === 304) return c.body(null, 304, answer.headers)
       return answer.body instanceof ReadableStream
         ? c.body(answer.body, answer.status, answer.headers)
         : c.json(answer.body, answer.status, answer.headers)
@@ -121,12 +123,13 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
 async function inputOf<Query, Body, Code extends string>(
   c: Context<HttpEnv>,
   to: Endpoints<Code>,
-  { path, query: querySchema, body: bodySchema, withoutBody }: EndpointDescription<Query, Body>,
+  endpoint: Omit<Endpoint<Query, Body, never>, 'refusals'>,
   visit: Visit,
 ): Promise<EndpointInput<Query, Body>> {
+  const { path, query: querySchema, body: bodySchema } = endpoint
   const params = paramsOf(c, path, to.parameters)
   const query = checkQuery(c, querySchema)
-  const body = bodySchema === undefined ? undefined : await bodyOf(c, to, bodySchema, withoutBody)
+  const body = bodySchema === undefined ? undefined : await bodyOf(c, to, bodySchema, endpoint)
   const header = (name: string): string | undefined => c.req.header(name)
   return { params, query, body: body as Body, header, gone: c.req.raw.signal, visit }
 }
@@ -150,7 +153,7 @@ async function bodyOf<Body, Code extends string>(
   c: Context<HttpEnv>,
   { bodies, limits }: Endpoints<Code>,
   schema: z.ZodType<Body>,
-  withoutBody: JsonValue | undefined,
+  { withoutBody, parse }: Pick<Endpoint<unknown, Body, never>, 'withoutBody' | 'parse'>,
 ): Promise<Body> {
   const type = c.req.header('content-type')
   const mayBeNone = withoutBody !== undefined && type === undefined
@@ -160,5 +163,5 @@ async function bodyOf<Body, Code extends string>(
   if (mayBeNone && bytes.length === 0) return checkValue(withoutBody, schema)
   // The optional body is present, so it must have a content type.
   if (mayBeNone) checkMediaType(type, c.req.header('content-encoding'))
-  return checkValue(parseJson(bytes, limits.bodyDepthMax), schema)
+  return parse ? parse(bytes) : checkValue(parseJson(bytes, limits.bodyDepthMax), schema)
 }

@@ -49,7 +49,8 @@ export interface ServeApiOptions {
 }
 
 /** The definition of the API to serve. */
-export interface Api<Code extends string> extends Pick<HostAppOptions, 'headers' | 'exposed' | 'gated' | 'asRefusal'> {
+export interface Api<Code extends string>
+  extends Pick<HostAppOptions, 'headers' | 'exposed' | 'gated' | 'isTagged' | 'asRefusal'> {
   readonly info: Pick<ApiInfo, 'title' | 'description'>
   /** Limits that differ from the default. */
   readonly limits?: Partial<HttpLimits>

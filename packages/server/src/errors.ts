@@ -1,5 +1,6 @@
 /** The server's errors, each with a stable code, an HTTP status and advice for the caller. */
 import { type ErrorEntry, type HttpErrorCode, httpErrors, type RefusalClass, refusalClass } from '@joinery/http'
+import type { OperationError } from '@joinery/sync'
 
 /** Server-specific errors, plus generic HTTP errors reworded to mention tenants and API keys. */
 const ownErrors = {
@@ -130,4 +131,8 @@ export type ServerError = InstanceType<typeof ServerError>
 /** Returns the status, title and advice of every error code. Used by the documentation and its test. */
 export function errorTable(): Readonly<Record<ServerErrorCode, ErrorEntry>> {
   return table
+}
+
+export function refusalOfOperation(error: OperationError): ServerError {
+  return new ServerError(error.code, error.message, { cause: error, extra: { ...error.extra } })
 }

@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { tlsFlags } from '../http-flags.ts'
+import { durationMs } from '../options.ts'
 import type { RequestFlags, SetOptions } from './ask.ts'
 import { peeringFlags, requireName } from './peering-flags.ts'
 import { addPlacement } from './placement-commands.ts'
@@ -43,9 +44,19 @@ function addStart(node: Command, environment: Environment, done: (status: number
   const start = peeringFlags(node.command('start').description('run a node until it is stopped'), DEFAULT_STORE)
     .option('--control <path>', 'path of the control socket (env CONTROL, default: next to the store)')
     .option('--http <address>', 'serve the console, metrics and health checks at HOST:PORT (env NODE_HTTP)')
+    .option('--http-documents', 'also let HTTP requests read and write documents (env NODE_HTTP_DOCUMENTS=true)')
     .option('--insecure', 'accept HTTP requests from other machines even without API keys (env INSECURE=true)')
+    .option(
+      '--keep-deleted <duration>',
+      'remove tombstones this long after a deletion, such as 7d, once all nodes have them (env KEEP_DELETED, default: never)',
+      (text) => durationMs('--keep-deleted (KEEP_DELETED)', text),
+    )
   tlsFlags(start).action(async (flags: StartOptions) => {
     const name = requireName(flags.name)
+    if (flags.httpDocuments && flags.http === undefined)
+      throw new UsageError('--http-documents needs an address', 'Specify --http HOST:PORT.')
+    if (flags.sign && flags.keepDeleted !== undefined)
+      throw new UsageError('--keep-deleted cannot be used with --sign', 'Signed deletions are remembered permanently.')
     const { startCommand } = await import('./start.ts')
     done(await startCommand({ ...flags, name }, environment))
   })
@@ -106,5 +117,8 @@ function addRequests(node: Command, environment: Environment): void {
   addRoster(command, roster, environment)
   command('accept-loss', 'stop reporting the shards that were lost with the former store of this node').action(
     async (flags: RequestFlags) => (await roster(flags)).acceptLoss(),
+  )
+  command('rejoin', 'let a fenced node replicate again; documents that were deleted without it return').action(
+    async (flags: RequestFlags) => (await roster(flags)).rejoin(),
   )
 }

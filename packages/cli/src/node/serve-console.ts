@@ -1,5 +1,6 @@
-/** `joinery node start --http`: a read-only HTTP server with the console, metrics and health checks. */
+/** `joinery node start --http`: an HTTP server with the console, metrics and health checks. */
 import {
+  type Api,
   addJsonEndpoint,
   addWatchEndpoint,
   asRefusal,
@@ -23,6 +24,7 @@ const WATCH_MS = 1_000
 
 export interface ConsoleOptions extends TlsOptions {
   readonly http: string
+  readonly httpDocuments?: boolean
   readonly insecure: boolean
 }
 
@@ -37,8 +39,6 @@ export async function serveConsole(
   { random, nowMs, version }: Environment,
 ): Promise<RunningHost> {
   const { scheduler } = parts
-  const { node: name, region } = node.status()
-  const read = () => ({ node: name, region, placement: placementOf(node).status() })
   const serving: ServeApiOptions = {
     ...parts,
     address: options.http,
@@ -50,7 +50,16 @@ export async function serveConsole(
     random,
     version,
   }
-  return await serveApi(serving, {
+  const api = consoleApi(node, scheduler)
+  if (!options.httpDocuments) return await serveApi(serving, api)
+  const { withDocuments } = await import('./document-routes.ts')
+  return await serveApi(serving, withDocuments(api, { node, scheduler, wallMs: nowMs, requireSync: parts.requireSync }))
+}
+
+function consoleApi(node: JoineryNode, scheduler: Scheduler): Api<never> {
+  const { node: name, region } = node.status()
+  const read = () => ({ node: name, region, placement: placementOf(node).status() })
+  return {
     info: { title: 'Joinery node', description: 'The placement of documents. See docs/guides/nodes/placement.md.' },
     headers: [],
     gated: ['/v1/*'],
@@ -78,7 +87,7 @@ export async function serveConsole(
         },
       )
     },
-  })
+  }
 }
 
 /** Calls `onChange` whenever the result of `read` has changed. Returns a function that stops polling. */

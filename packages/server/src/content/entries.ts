@@ -163,7 +163,7 @@ function refuseRights(): never {
 }
 
 /** The id of the record or node that an operation has created. */
-function createdBy({ type, id, op }: Operation): string | undefined {
+export function createdBy({ type, id, op }: Operation): string | undefined {
   if (type === 'update') return createdBy(op as Operation)
   return type === 'create' ? (id as string) : undefined
 }

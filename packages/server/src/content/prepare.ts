@@ -27,14 +27,21 @@ interface Sources extends Pick<ServiceContext, 'hooks'>, ConverterSource {
 
 export async function prepare(sources: Sources, existing: ExistingDocument, request: OpsRequest): Promise<Prepared> {
   const { ops, since } = request
-  const isRich = ops.some((op) => JSON.stringify([op.of, op.op]).includes('"richtext"'))
   return {
     ...(await authorView(sources, existing, since.version, request)),
-    converters: await (isRich ? sources.loadConverters() : convertersFor(sources, ops)),
+    converters: await convertersForOperations(sources, ops),
     branch: request.branch,
     examples: new Examples(existing.doc),
     earlier: await restoredVersion(sources, existing, request),
   }
+}
+
+export function convertersForOperations(
+  source: ConverterSource,
+  ops: OpsRequest['ops'],
+): Promise<Converters | undefined> {
+  const isRich = ops.some((op) => JSON.stringify([op.of, op.op]).includes('"richtext"'))
+  return isRich ? source.loadConverters() : convertersFor(source, ops)
 }
 
 export async function convertersFor(

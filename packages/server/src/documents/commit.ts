@@ -17,7 +17,7 @@ import {
 import { requireAdmitted } from '../access/admission.ts'
 import { audited, auditedRevocation } from '../audit/audit.ts'
 import type { Pacing } from '../compaction/pacing.ts'
-import { ServerError } from '../errors.ts'
+import { refusalOfOperation, ServerError } from '../errors.ts'
 import type { Caller, DocumentState, Idempotency } from '../types.ts'
 import { Arrivals } from './arrivals.ts'
 import { documentAttributes, grantsOf } from './attributes.ts'
@@ -310,10 +310,7 @@ export class Committer {
 
   /** Converts an error for the caller. A `SINCE_COMPACTED` error gets the current document attached. */
   async #refusal(error: unknown, key: DocumentKey): Promise<unknown> {
-    const refusal =
-      error instanceof OperationError
-        ? new ServerError(error.code, error.message, { cause: error, extra: { ...error.extra } })
-        : error
+    const refusal = error instanceof OperationError ? refusalOfOperation(error) : error
     if (!(refusal instanceof ServerError) || refusal.code !== 'SINCE_COMPACTED') return refusal
     const { registry, store } = this.#options
     const loaded = await registry.load(key)

@@ -9,11 +9,13 @@ import { readinessFailure } from './readiness.ts'
 import { addDocumentRoutes } from './routes/documents.ts'
 import { addEventRoutes } from './routes/events.ts'
 import { addLinkRoutes, LINK_PATH } from './routes/links.ts'
+import { addLogRoutes } from './routes/logs.ts'
 import { addMigrationRoute } from './routes/migrations.ts'
-import { addOperationRoutes } from './routes/operations.ts'
+import { addOperationRoute, describeOperations } from './routes/operations.ts'
 import { addRestoreRoute } from './routes/restore.ts'
 import { addRichTextRoute } from './routes/rich-text.ts'
 import { routeNames } from './routes/route-of.ts'
+import { documentRoutes } from './served-documents.ts'
 
 /** Request headers that this API uses in addition to the common ones. */
 const HEADERS = [
@@ -68,12 +70,15 @@ export function createApi<Routed extends RoutedApp>(
   })
   const bodies = bodyReader(limits)
   const endpoints = { app, added: [], options, hooks, sessions, errors: {}, load, grants, streams, bodies }
-  addDocumentRoutes(endpoints)
-  addOperationRoutes(endpoints)
-  addRichTextRoute(endpoints)
+  const documents = documentRoutes(endpoints)
+  describeOperations(app)
+  addDocumentRoutes(documents)
+  addOperationRoute(documents)
+  addLogRoutes(endpoints)
+  addRichTextRoute(documents)
   addRestoreRoute(endpoints)
   addMigrationRoute(endpoints)
-  addEventRoutes(endpoints)
+  addEventRoutes(documents)
   routes(endpoints)
   addLinkRoutes(endpoints, links)
   addHealthRoutes(app, load, () => readinessFailure(options))

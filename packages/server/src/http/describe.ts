@@ -1,5 +1,5 @@
 /** Describes endpoints for `/openapi.json`. A Worker does not serve that, and so omits this module and its schemas. */
-import { describeEndpoint, type ErrorEntry, pathParameters } from '@joinery/http'
+import { describeEndpoint, type EndpointDescription, type ErrorEntry, pathParameters } from '@joinery/http'
 import * as z from 'zod'
 import type { ServerErrorCode } from '../errors.ts'
 import { type RefusalCode, refusalTable } from '../refusals.ts'
@@ -30,18 +30,27 @@ export function describe(
 ): ReturnType<typeof describeEndpoint> {
   const { path, body, refusals } = endpoint
   const params = pathParameters(path, pathMeanings(options))
+  return describeEndpoint(
+    { ...endpoint, answers: answersOf(endpoint) },
+    {
+      headers: headersOf(endpoint, options),
+      ...(params !== undefined && { params }),
+      refusals: [...refusals, ...common, ...(body === undefined ? [] : bodyRefusals)],
+      table: { ...refusalTable, ...errors } as Record<string, ErrorEntry>,
+    },
+  )
+}
+
+/** Replaces the names of schemas with the schemas. */
+export function answersOf(
+  endpoint: Pick<AddedEndpoint['endpoint'], 'answers'>,
+): EndpointDescription<unknown, unknown>['answers'] {
   const answers = Object.entries(endpoint.answers).map(([status, { description, schema }]) => [
     status,
     // biome-ignore lint/performance/noDynamicNamespaceImportAccess: the description needs every schema of the module.
     { description, schema: typeof schema === 'string' ? schemas[schema] : schema },
   ])
-  const described = { ...endpoint, answers: Object.fromEntries(answers) }
-  return describeEndpoint(described, {
-    headers: headersOf(endpoint, options),
-    ...(params !== undefined && { params }),
-    refusals: [...refusals, ...common, ...(body === undefined ? [] : bodyRefusals)],
-    table: { ...refusalTable, ...errors } as Record<string, ErrorEntry>,
-  })
+  return Object.fromEntries(answers)
 }
 
 function headersOf({ method, path, takesBytes }: AddedEndpoint['endpoint'], { limits }: HttpOptions): z.ZodObject {

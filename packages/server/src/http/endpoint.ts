@@ -1,6 +1,5 @@
 /** Defines `/v1` endpoints, and handles their authentication, validation and idempotency keys. */
 
-import type { JsonValue } from '@joinery/core'
 import type { ErrorEntry, Refusal } from '@joinery/http'
 import {
   type BodyReader,
@@ -9,30 +8,26 @@ import {
   type Conditions,
   checkMediaType,
   checkQuery,
-  checkValue,
   conditionsOf,
   discard,
   type EndpointDescription,
   type HttpEnv,
-  HttpError,
   type Load,
-  parseJson,
   type RoutedApp,
   type Visit,
 } from '@joinery/http'
 import type { Context } from 'hono'
 import type * as z from 'zod'
 import { keepUnderReview, requireAdmitted, whileAdmitted } from '../access/admission.ts'
-import { ServerError } from '../errors.ts'
 import type { RefusalCode } from '../refusals.ts'
 import type { Caller, Idempotency } from '../types.ts'
 import { type Accepted, acceptedBy, withEachId } from './accepted.ts'
 import { callerOf, idempotencyOf, operatorOf } from './caller.ts'
-import type { HttpOptions, ResolvedOptions } from './context.ts'
+import { checkBody } from './check-body.ts'
+import type { ResolvedOptions } from './context.ts'
 import type { CredentialWatch } from './credential-watch.ts'
 import { documentOf, hashOf, whoOf } from './path-values.ts'
 import type * as answers from './schemas/answers.ts'
-import { documentTypes } from './schemas/operations.ts'
 import type { SessionHooks, Sessions } from './sessions.ts'
 import type { Streams } from './streams.ts'
 
@@ -184,7 +179,7 @@ async function inputOf<Query, Body>(
   const query = checkQuery(c, endpoint.query)
   const { tenant } = caller
   const bytes = endpoint.body === undefined ? new Uint8Array() : await readBody(c, to, tenant, endpoint.bodyBytesMax)
-  const body = endpoint.body === undefined ? undefined : checkBody(bytes, endpoint.body, options)
+  const body = endpoint.body === undefined ? undefined : checkBody(bytes, endpoint.body, options.limits)
   const idempotency = endpoint.method === 'get' ? undefined : idempotencyOf(c, bytes, options)
   const header = (name: string): string | undefined => c.req.header(name)
   const conditions = conditionsOf(header)
@@ -207,47 +202,3 @@ export async function readBody(
   checkMediaType(c.req.header('content-type'), c.req.header('content-encoding'))
   return await bodies.read(sourceOf(c), { tenant, contentLength: c.req.header('content-length'), bytesMax })
 }
-
-function checkBody<Body>(bytes: Uint8Array, schema: z.ZodType<Body>, { limits }: HttpOptions): Body {
-  const sent = parseJson(bytes, limits.bodyDepthMax, isTimeOfWrite)
-  checkBeforehand(sent, limits.opsPerRequestMax)
-  try {
-    return checkValue(sent, schema)
-  } catch (error) {
-    if (!(error instanceof HttpError) || !isAboutOperations(error.extra.errors)) throw error
-    throw new ServerError('OP_INVALID', error.message, { extra: error.extra })
-  }
-}
-
-/** Matches `ops[i].ts_unix_ns`. Rounding it to double precision is harmless, as only microseconds are stored. */
-function isTimeOfWrite(path: readonly PropertyKey[]): boolean {
-  return path.length === 3 && path[0] === 'ops' && path[2] === 'ts_unix_ns'
-}
-
-/** Returns whether all schema validation errors concern operations. */
-function isAboutOperations(errors: JsonValue | undefined): boolean {
-  return Array.isArray(errors) && errors.every((error) => /^\/ops\/./.test((error as { pointer: string }).pointer))
-}
-
-/** Runs the checks that have specific error codes, and bounds the input size before schema validation. */
-function checkBeforehand(sent: JsonValue, opsMax: number): void {
-  const { type, ops } = (sent ?? {}) as { readonly type?: JsonValue; readonly ops?: JsonValue }
-  if (typeof type === 'string' && !(documentTypes as readonly string[]).includes(type)) {
-    throw new ServerError('TYPE_UNKNOWN', `${JSON.stringify(type.slice(0, 100))} is not a known document type`, {
-      extra: { types: documentTypes },
-    })
-  }
-  if (Array.isArray(ops) && ops.length > opsMax) {
-    throw new ServerError('TOO_MANY_OPS', `a request can have at most ${opsMax} operations, got ${ops.length}`, {
-      extra: { opsPerRequestMax: opsMax },
-    })
-  }
-  for (const [i, op] of (Array.isArray(ops) ? ops : []).entries()) {
-    if (typeof op === 'object' && op !== null && Object.keys(op).length > OP_MEMBERS_MAX) {
-      throw new ServerError('OP_INVALID', `ops[${i}] must have at most ${OP_MEMBERS_MAX} members`)
-    }
-  }
-}
-
-/** Maximum members per operation: more than any valid one has, but few enough to list in an error. */
-const OP_MEMBERS_MAX = 32

@@ -2,23 +2,23 @@
 import { component } from '@joinery/http'
 import * as z from 'zod'
 import { entityTag, isKnown, preconditionOf } from '../../entity-tag.ts'
-import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { pageOf } from '../page-of.ts'
 import { documentType, jsonValue } from '../schemas/operations.ts'
 import { atVersion, bytes, format, ids, message, noQuery, pageLimit, recordIds } from '../schemas/requests.ts'
+import type { DocumentRoutes } from './document-routes.ts'
 
 const DOCUMENT = '/v1/docs/{docID}'
 
-export function addDocumentRoutes(to: Endpoints): void {
+export function addDocumentRoutes(to: DocumentRoutes): void {
   addPut(to)
   addGet(to)
   addDelete(to)
   addList(to)
 }
 
-function addPut(to: Endpoints): void {
-  const { service, mountPath = '' } = to.options
-  addEndpoint(to, {
+function addPut(to: DocumentRoutes): void {
+  const { mountPath } = to
+  to.add({
     method: 'put',
     path: DOCUMENT,
     operationId: 'putDocument',
@@ -48,7 +48,7 @@ function addPut(to: Endpoints): void {
       'IDEMPOTENCY_STALE',
       'IDEMPOTENCY_MISMATCH',
     ],
-    async handle({ caller, document, body, idempotency, conditions }) {
+    async handle({ caller, document, body, idempotency, conditions }, service) {
       const precondition = preconditionOf(conditions)
       const { created, ...answer } = await service.put(caller, document, { ...body, idempotency, precondition })
       const location = created ? { Location: `${mountPath}/v1/docs/${encodeURIComponent(document)}` } : {}
@@ -57,9 +57,8 @@ function addPut(to: Endpoints): void {
   })
 }
 
-function addGet(to: Endpoints): void {
-  const { service } = to.options
-  addEndpoint(to, {
+function addGet(to: DocumentRoutes): void {
+  to.add({
     method: 'get',
     path: DOCUMENT,
     operationId: 'getDocument',
@@ -68,7 +67,7 @@ function addGet(to: Endpoints): void {
     query: z.strictObject({ ids, recordIds, bytes, version: atVersion }),
     answers: { 200: { description: 'The document.', schema: 'documentValue' } },
     refusals: ['DOCUMENT_ENCRYPTED', 'NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'CONDITION_FAILED'],
-    async handle({ caller, document, query, conditions }) {
+    async handle({ caller, document, query, conditions }, service) {
       const found = await service.get(caller, document, query)
       const headers = { ETag: entityTag(found) }
       return isKnown(conditions, found)
@@ -78,9 +77,8 @@ function addGet(to: Endpoints): void {
   })
 }
 
-function addDelete(to: Endpoints): void {
-  const { service } = to.options
-  addEndpoint(to, {
+function addDelete(to: DocumentRoutes): void {
+  to.add({
     method: 'delete',
     path: DOCUMENT,
     operationId: 'deleteDocument',
@@ -89,16 +87,16 @@ function addDelete(to: Endpoints): void {
     query: noQuery,
     answers: { 200: { description: 'Deleted; the version is that of the deletion.', schema: 'documentState' } },
     refusals: ['NOT_FOUND', 'GONE', 'CONDITION_FAILED', 'IDEMPOTENCY_STALE', 'IDEMPOTENCY_MISMATCH'],
-    handle: async ({ caller, document, idempotency, conditions }) => ({
+    handle: async ({ caller, document, idempotency, conditions }, service) => ({
       status: 200,
       body: await service.remove(caller, document, idempotency, { precondition: preconditionOf(conditions) }),
     }),
   })
 }
 
-function addList(to: Endpoints): void {
-  const { service, limits } = to.options
-  addEndpoint(to, {
+function addList(to: DocumentRoutes): void {
+  const { limits } = to
+  to.add({
     method: 'get',
     path: '/v1/docs',
     operationId: 'listDocuments',
@@ -107,6 +105,9 @@ function addList(to: Endpoints): void {
     query: z.strictObject({ prefix: z.string().optional(), cursor: z.string().optional(), limit: pageLimit(limits) }),
     answers: { 200: { description: 'One page.', schema: 'documentList' } },
     refusals: ['LIMIT_EXCEEDED'],
-    handle: async ({ caller, query }) => ({ status: 200, body: await pageOf(() => service.list(caller, query)) }),
+    handle: async ({ caller, query }, service) => ({
+      status: 200,
+      body: await pageOf(() => service.list(caller, query)),
+    }),
   })
 }

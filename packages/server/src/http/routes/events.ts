@@ -5,14 +5,12 @@ import type { RefusalCode } from '@joinery/sync'
 import * as z from 'zod'
 import { stateName } from '../../entity-tag.ts'
 import type { Since, ValueEvent } from '../../types.ts'
-import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { noQuery } from '../schemas/requests.ts'
-import type { OpenStream } from '../streams.ts'
-import { afterToken } from '../token-end.ts'
+import type { DocumentRoutes } from './document-routes.ts'
 
-export function addEventRoutes(to: Endpoints): void {
-  const { service, limits } = to.options
-  addEndpoint(to, {
+export function addEventRoutes(to: DocumentRoutes): void {
+  const { limits, scheduler } = to
+  to.add({
     method: 'get',
     path: '/v1/docs/{docID}/events',
     operationId: 'followDocument',
@@ -23,36 +21,22 @@ export function addEventRoutes(to: Endpoints): void {
     mediaType: 'text/event-stream',
     answers: { 200: { description: 'Events, until either side closes the stream.', schema: z.string() } },
     refusals: ['DOCUMENT_ENCRYPTED', 'NOT_FOUND', 'GONE'],
-    async handle({ caller, document, lastEventId, gone, visit }) {
+    async handle({ caller, document, lastEventId, gone, visit }, service) {
       const since = lastEventId === undefined ? undefined : sinceOf(lastEventId)
       const watchFrom = (from: Since | undefined) => (send: (frame: string, isLast: boolean) => void) =>
         service.watch(caller, document, { since: from, onEvent: (event) => send(frameOf(event), event.kind === 'end') })
       const body = await eventStream(watchFrom(since), {
         // If a slow client falls behind, resend the whole value once it has read its backlog.
         catchUp: watchFrom(undefined),
-        scheduler: service.live.scheduler,
+        scheduler,
         heartbeatMs: limits.streamHeartbeatMs,
         stay: visit.stay,
         ends: [to.load.leaving, gone],
-        hold: (onEnd) => hold(to, { caller, document, end: (code) => onEnd(endOf(code)) }),
+        hold: (onEnd) => to.hold({ caller, document, end: (code) => onEnd(endOf(code)) }),
       })
       return { status: 200, body, headers: EVENT_STREAM_HEADERS }
     },
   })
-}
-
-/** Ends a stream when its key, token or read permission becomes invalid. Returns a cleanup function. */
-function hold({ grants, streams, options }: Endpoints, stream: OpenStream): () => void {
-  const { limits, service } = options
-  const end = (): void => stream.end('unauthenticated')
-  const releases = [
-    grants.hold(stream.caller, end),
-    afterToken(stream.caller, end, { scheduler: service.live.scheduler, limits }),
-    streams.add(stream),
-  ]
-  return () => {
-    for (const release of releases) release()
-  }
 }
 
 function frameOf(event: ValueEvent): string {

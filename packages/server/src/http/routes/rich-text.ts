@@ -2,8 +2,8 @@
 import * as z from 'zod'
 import { FORMATS } from '../../api/rich-text-formats.ts'
 import { entityTag } from '../../entity-tag.ts'
-import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { atVersion } from '../schemas/requests.ts'
+import type { DocumentRoutes } from './document-routes.ts'
 
 const steps = z.array(z.union([z.string(), z.number().int().min(0)])).min(1)
 
@@ -25,9 +25,8 @@ const path = z
   })
   .meta({ type: 'string', description: 'The name of a field, or the `path` of an operation as JSON.' })
 
-export function addRichTextRoute(to: Endpoints): void {
-  const { service } = to.options
-  addEndpoint(to, {
+export function addRichTextRoute(to: DocumentRoutes): void {
+  to.add({
     method: 'get',
     path: '/v1/docs/{docID}/richtext',
     operationId: 'readRichText',
@@ -44,7 +43,7 @@ export function addRichTextRoute(to: Endpoints): void {
       'POSITION_INVALID',
       'TYPE_MISMATCH',
     ],
-    async handle({ caller, document, query: { version, ...richText } }) {
+    async handle({ caller, document, query: { version, ...richText } }, service) {
       const found = await service.get(caller, document, { version, richText })
       return { status: 200, body: found, headers: { ETag: entityTag(found) } }
     },
