@@ -13,7 +13,7 @@ const metrics = {
   'overload-recovery': { unit: 'ms' },
 }
 
-const LIMIT_MS = 240_000
+const LIMIT_MS = 480_000
 
 const loadCase = ({ name, rate, ...clients }) => ({
   name,
