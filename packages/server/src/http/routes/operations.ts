@@ -9,7 +9,8 @@ import type { DocumentRoutes } from './document-routes.ts'
 
 /** Adds the recursive schemas, which the description of the route only refers to. */
 export function describeOperations(app: RoutedApp): void {
-  for (const [name, schema] of Object.entries(nestedOperations)) app.openAPIRegistry?.register(name, schema)
+  // The registry needs a method that a schema has only if it was created after the registry's module was loaded.
+  for (const [name, schema] of Object.entries(nestedOperations)) app.openAPIRegistry?.register(name, schema.clone())
 }
 
 export function addOperationRoute(to: DocumentRoutes): void {
