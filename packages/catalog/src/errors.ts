@@ -5,8 +5,6 @@ import {
   httpErrors,
   type RefusalClass,
   refusalClass,
-  type ShardingErrorCode,
-  shardingErrors,
   syncErrors,
 } from '@joinery/http'
 
@@ -67,12 +65,11 @@ const ownErrors = {
 }
 
 /** The values of `CatalogError.code`. */
-export type CatalogErrorCode = HttpErrorCode | ShardingErrorCode | keyof typeof ownErrors
+export type CatalogErrorCode = HttpErrorCode | keyof typeof ownErrors
 
 export const catalogErrors: Readonly<Record<CatalogErrorCode, ErrorEntry>> = {
   ...httpErrors,
   ...syncErrors,
-  ...shardingErrors,
   ...ownErrors,
 }
 

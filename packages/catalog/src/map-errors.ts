@@ -1,5 +1,5 @@
 import { CoreError } from '@joinery/core'
-import { asRefusal, type Refusal, unreplicated } from '@joinery/http'
+import { asRefusal, type Refusal, shardRefusal, unreplicated } from '@joinery/http'
 import { NodeError } from '@joinery/node'
 import type { Failure } from '@joinery/node/internal'
 import { StoreError } from '@joinery/sync'
@@ -23,17 +23,18 @@ export function asCatalogRefusal(error: unknown): Refusal {
 function mapped(cause: unknown): unknown {
   if (cause instanceof NodeError && cause.code === 'NODE_NOT_REPLICATED')
     return new CatalogError('STORE_UNAVAILABLE', ...unreplicated(cause))
+  if (cause instanceof PlacementError) return shardRefusal(cause.code, cause.message, { cause }) ?? cause
   const code = codeFor(cause)
   return code === undefined ? cause : new CatalogError(code, (cause as Error).message, { cause })
 }
 
 /** Returns the error that another node has reported, if it has a code of the catalog. */
-export function catalogErrorOf({ code = '', message, extra = {} }: Failure): CatalogError | undefined {
-  return Object.hasOwn(catalogErrors, code) ? new CatalogError(code as CatalogErrorCode, message, { extra }) : undefined
+export function catalogErrorOf({ code = '', message, extra = {} }: Failure): Error | undefined {
+  if (!Object.hasOwn(catalogErrors, code)) return shardRefusal(code, message, { extra })
+  return new CatalogError(code as CatalogErrorCode, message, { extra })
 }
 
 function codeFor(cause: unknown): CatalogErrorCode | undefined {
-  if (cause instanceof PlacementError && Object.hasOwn(catalogErrors, cause.code)) return cause.code as CatalogErrorCode
   if (cause instanceof NodeError) return cause.code === 'NODE_STOPPED' ? 'SHUTTING_DOWN' : undefined
   if (cause instanceof ReplicationError) return cause.code === 'REPLICATION_STORE' ? 'STORE_UNAVAILABLE' : 'OVERLOADED'
   if (cause instanceof StoreError) return 'STORE_UNAVAILABLE'

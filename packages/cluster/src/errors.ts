@@ -5,8 +5,7 @@ import {
   httpErrors,
   type RefusalClass,
   refusalClass,
-  type ShardingErrorCode,
-  shardingErrors,
+  shardRefusal,
   syncErrors,
 } from '@joinery/http'
 import type { Failure } from '@joinery/node/internal'
@@ -66,13 +65,12 @@ const ownErrors = {
 }
 
 /** The values of `ClusterError.code`. */
-export type ClusterErrorCode = HttpErrorCode | ShardingErrorCode | keyof typeof ownErrors
+export type ClusterErrorCode = HttpErrorCode | keyof typeof ownErrors
 
 /** The HTTP status and description of each error code. */
 export const clusterErrors: Readonly<Record<ClusterErrorCode, ErrorEntry>> = {
   ...httpErrors,
   ...syncErrors,
-  ...shardingErrors,
   ...ownErrors,
 }
 
@@ -81,6 +79,7 @@ export const ClusterError: RefusalClass<'ClusterError', ClusterErrorCode> = refu
 export type ClusterError = InstanceType<typeof ClusterError>
 
 /** Returns the error that another node has reported, if it has a code of the cluster. */
-export function clusterErrorOf({ code = '', message, extra = {} }: Failure): ClusterError | undefined {
-  return Object.hasOwn(clusterErrors, code) ? new ClusterError(code as ClusterErrorCode, message, { extra }) : undefined
+export function clusterErrorOf({ code = '', message, extra = {} }: Failure): Error | undefined {
+  if (!Object.hasOwn(clusterErrors, code)) return shardRefusal(code, message, { extra })
+  return new ClusterError(code as ClusterErrorCode, message, { extra })
 }

@@ -1,4 +1,5 @@
 import type { RunningHost } from '@joinery/http'
+import { shardingErrors } from '@joinery/http'
 import { memoryStore } from '@joinery/storage/memory'
 import { StoreError } from '@joinery/sync'
 import { expect, test } from 'vitest'
@@ -222,7 +223,7 @@ test('the description contains every endpoint and every error', async () => {
     }
   }
   expect(named.size).toBeGreaterThan(15)
-  const errors = { ...clusterErrors, ...tokenErrors }
+  const errors = { ...clusterErrors, ...shardingErrors, ...tokenErrors }
   for (const [code, status] of named) expect(errors[code as 'INTERNAL'].status, code).toBe(status)
 })
 

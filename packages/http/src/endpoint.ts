@@ -26,8 +26,10 @@ export interface EndpointInput<Query, Body> {
 }
 
 export interface EndpointAnswer {
-  readonly status: 200 | 201 | 202 | 304
-  /** Sent as JSON, except for streams and with status 304. */
+  readonly status: 200 | 201 | 202
+  /** Responds with status 304 and no body instead. */
+  readonly isNotModified?: boolean
+  /** Sent as JSON, except for streams. */
   readonly body: object | ReadableStream<Uint8Array>
   readonly headers?: Readonly<Record<string, string>>
 }
@@ -110,7 +112,7 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
       const input = await inputOf(c, to, endpoint, visit)
       const next = (tokenContext?: object) => endpoint.handle(tokenContext ? { tokenContext, ...input } : input)
       const answer = await (wrapper === undefined ? next() : wrapper.handle(endpoint.path, input, next))
-      if (answer.status === 304) return c.body(null, 304, answer.headers)
+      if (answer.isNotModified) return c.body(null, 304, answer.headers)
       return answer.body instanceof ReadableStream
         ? c.body(answer.body, answer.status, answer.headers)
         : c.json(answer.body, answer.status, answer.headers)

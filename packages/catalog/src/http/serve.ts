@@ -4,6 +4,7 @@ import {
   type RunningHost,
   type ServeApiOptions,
   serveApi,
+  shardingErrors,
   tokenHeaders,
   tokenWrapper,
 } from '@joinery/http'
@@ -39,7 +40,7 @@ export async function serveCatalog(options: ServeCatalogOptions): Promise<Runnin
     headers: ['X-Node-ID', ...tokenHeaders.headers],
     exposed: tokenHeaders.exposed,
     gated: ['/snapshots/*', '/images/*', '/catalog/*', '/crdt/*', '/events'],
-    table: catalogErrors,
+    table: { ...catalogErrors, ...shardingErrors },
     parameters: { id: { name: 'the id', bytesMax, about } },
     routeOf,
     asRefusal: asCatalogRefusal,

@@ -1,5 +1,5 @@
 /** Maps errors from lower layers to HTTP API errors. */
-import { asRefusal, type Refusal, unreplicated } from '@joinery/http'
+import { asRefusal, Refusal, shardRefusal, unreplicated } from '@joinery/http'
 import { ClusterError, type ClusterErrorCode } from '../errors.ts'
 
 const codes: ReadonlyMap<unknown, ClusterErrorCode> = new Map<unknown, ClusterErrorCode>([
@@ -9,7 +9,6 @@ const codes: ReadonlyMap<unknown, ClusterErrorCode> = new Map<unknown, ClusterEr
   ['REPLICATION_FULL', 'OVERLOADED'],
   ['REPLICATION_STORE', 'STORE_UNAVAILABLE'],
   ['REPLICATION_DAMAGED', 'STORE_UNAVAILABLE'],
-  ['PLACEMENT_INVALID', 'PLACEMENT_INVALID'],
   ['CORE_LIMIT_EXCEEDED', 'LIMIT_EXCEEDED'],
   ['CORE_VALUE_INVALID', 'CLUSTER_FIELD_INVALID'],
   ['TRANSPORT_ADDRESS', 'BODY_INVALID'],
@@ -18,7 +17,8 @@ const codes: ReadonlyMap<unknown, ClusterErrorCode> = new Map<unknown, ClusterEr
 export function asClusterRefusal(error: unknown): Refusal {
   const { code, message } = (error ?? {}) as { readonly code?: unknown; readonly message: string }
   const known = codes.get(code)
-  if (known === undefined) return asRefusal(error)
+  if (error instanceof Refusal) return error
+  if (known === undefined) return shardRefusal(code, message, { cause: error }) ?? asRefusal(error)
   return code === 'NODE_NOT_REPLICATED'
     ? new ClusterError(known, ...unreplicated(error as Error))
     : new ClusterError(known, message, { cause: error })

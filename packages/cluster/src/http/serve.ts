@@ -4,6 +4,7 @@ import {
   type RunningHost,
   type ServeApiOptions,
   serveApi,
+  shardingErrors,
   tokenHeaders,
   tokenWrapper,
 } from '@joinery/http'
@@ -44,7 +45,7 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
     limits: clusterHttpLimits,
     ...tokenHeaders,
     gated: ['/v1/*'],
-    table: clusterErrors,
+    table: { ...clusterErrors, ...shardingErrors },
     parameters: {
       vm: parameter('virtual machine'),
       node: parameter('node'),

@@ -1,3 +1,5 @@
+import { type Refusal, type RefusalOptions, refusalClass } from '../errors.ts'
+
 /** The errors of a cluster or catalog whose data is sharded. */
 export const shardingErrors = {
   PLACEMENT_INVALID: {
@@ -24,3 +26,12 @@ export const shardingErrors = {
 
 /** The codes of the errors that concern shards. */
 export type ShardingErrorCode = keyof typeof shardingErrors
+
+/** A class of its own, because further codes would break programs that handle all codes of a cluster or catalog. */
+const ShardError = refusalClass('ShardError', shardingErrors)
+
+/** Returns undefined unless the code concerns shards. */
+export function shardRefusal(code: unknown, message: string, options: RefusalOptions): Refusal | undefined {
+  if (typeof code !== 'string' || !Object.hasOwn(shardingErrors, code)) return undefined
+  return new ShardError(code as ShardingErrorCode, message, options)
+}

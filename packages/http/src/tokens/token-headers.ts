@@ -33,7 +33,7 @@ interface WaitOptions {
 interface Tokens<Scope> {
   wait(token: string, options: WaitOptions): Promise<void>
   run<T>(
-    operation: (context: object) => Promise<T>,
+    operation: (context?: object) => Promise<T>,
     options: WaitOptions & { readonly after: string | undefined; readonly scope: (value: T) => Scope | undefined },
   ): Promise<{ readonly value: T; readonly token: string }>
 }

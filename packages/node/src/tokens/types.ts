@@ -49,7 +49,7 @@ export interface ViewTokens<Scope> {
   wait(token: string, options?: TokenWaitOptions): Promise<void>
   /** Waits for `after`, calls `operation`, and returns its result with a new token. Throws `TokenError`. */
   run<T>(
-    operation: (context: TokenContext) => T | Promise<T>,
+    operation: (context?: TokenContext) => T | Promise<T>,
     options?: TokenRunOptions<Scope, T>,
   ): Promise<WithToken<T>>
 }

@@ -1,5 +1,5 @@
 /** The errors of the document routes on a node. */
-import { type ErrorEntry, HttpError, httpErrors, Refusal, refusalClass, shardingErrors } from '@joinery/http'
+import { type ErrorEntry, HttpError, httpErrors, Refusal, shardingErrors, shardRefusal } from '@joinery/http'
 import { OperationError } from '@joinery/sync'
 import { asServerError } from '../as-server-error.ts'
 import { refusalOfOperation, ServerError, type ServerErrorCode } from '../errors.ts'
@@ -7,10 +7,8 @@ import { refusalTable } from '../refusals.ts'
 
 export const replicaErrors: Readonly<Record<string, ErrorEntry>> = { ...refusalTable, ...shardingErrors, ...httpErrors }
 
-const ShardError = refusalClass('ShardError', {
-  ...shardingErrors,
-  PLACEMENT_NO_OWNER: { ...shardingErrors.PLACEMENT_NO_OWNER, advice: 'Start one of the nodes that own it.' },
-})
+/** The general advice names a parameter that these routes lack. */
+const NO_OWNER = { advice: 'Start one of the nodes that own it.' }
 
 const codes = new Map<unknown, ServerErrorCode>([
   ['NODE_DOCUMENT_MISSING', 'NOT_FOUND'],
@@ -28,7 +26,8 @@ export function refusalOf(cause: unknown): Refusal {
   if (cause instanceof Refusal) return cause
   if (cause instanceof OperationError) return refusalOfOperation(cause)
   const { code, message } = Object(cause) as { readonly code?: unknown; readonly message: string }
-  if (code === 'PLACEMENT_NO_OWNER' || code === 'PLACEMENT_UNCONFIRMED') return new ShardError(code, message, { cause })
+  const ofShard = shardRefusal(code, message, { cause, ...(code === 'PLACEMENT_NO_OWNER' && { words: NO_OWNER }) })
+  if (ofShard !== undefined) return ofShard
   const known = codes.get(code)
   return known === undefined ? asServerError(cause) : new ServerError(known, message, { cause })
 }

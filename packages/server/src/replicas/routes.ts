@@ -60,7 +60,7 @@ function add<Query, Body>(
       try {
         const service = new ReplicaService(options.hostFor(input.tokenContext), options)
         const { status, body = {}, headers = {} } = await endpoint.handle(inputOf(input, options.node), service)
-        return { status, body, headers }
+        return status === 304 ? { status: 200, isNotModified: true, body, headers } : { status, body, headers }
       } catch (error) {
         throw refusalOf(error)
       }
