@@ -3,7 +3,7 @@
  * once per kind of store.
  */
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { startPostgres } from '../../packages/test-servers/dist/index.js'
 
@@ -64,8 +64,12 @@ export const titleOf = (name) => (name === PEER ? `${name} ${peerVersion}` : nam
 /** @returns {{ name: string, client: string, lasts: boolean, command: Function }[]} */
 export function wantedSubjects(fail) {
   const names = process.env.JOINERY_BENCH_SUBJECTS?.split(',') ?? Object.keys(known)
-  return names.map((name) => {
-    if (known[name] === undefined) fail(`no subject ${name}; there are: ${Object.keys(known).join(', ')}`)
-    return { name, ...known[name] }
+  return names.map((text) => {
+    const [kind, script] = text.split('@')
+    const subject = known[kind]
+    if (subject === undefined) fail(`no subject ${kind}; there are: ${Object.keys(known).join(', ')}`)
+    if (script === undefined) return { name: kind, kind, ...subject }
+    const command = (place) => ({ ...subject.command(place), script: resolve(script) })
+    return { name: `${kind}@${basename(script, '.js')}`, kind, ...subject, command }
   })
 }

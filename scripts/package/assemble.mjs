@@ -5,7 +5,7 @@
  */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { bundleCommand } from './bundle.mjs'
+import { bundleCommand, bundleSqliteWorker } from './bundle.mjs'
 import { declarationsOf } from './declarations.mjs'
 import { builtModule, entries, writeFrozenEntries } from './entries.mjs'
 import { NODE_ENTRY, writeNodeEntry } from './node-entry.mjs'
@@ -110,3 +110,4 @@ writeNodeEntry()
 writeFrozenEntries()
 removeUnreachableDeclarations()
 await bundleCommand(join(root, 'lib/cli/dist'))
+await bundleSqliteWorker()

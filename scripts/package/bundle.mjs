@@ -15,7 +15,8 @@ import { startChunks } from './start-chunks.mjs'
 const ENTRIES = ['main.ts', 'index.ts'].map((file) => join(root, 'packages/cli/src', file))
 
 /** The server looks for these files beside its own code. A thread shares no modules, so each is bundled by itself. */
-const WORKERS = ['packages/server/src/compaction/compaction-worker.ts'].map((file) => join(root, file))
+const SQLITE_WORKER = join(root, 'packages/storage/src/sqlite/thread/sqlite-worker.ts')
+const WORKERS = [join(root, 'packages/server/src/compaction/compaction-worker.ts'), SQLITE_WORKER]
 
 /** To import a CommonJS package, Node scans its source for exports, which can cost more than running it. */
 const REQUIRED = new Set(['commander', 'pino', 'prom-client', 'ws'])
@@ -72,4 +73,9 @@ export async function bundleCommand(dir) {
     },
   })
   for (const worker of WORKERS) await bundle([worker], { dir, codeSplitting: false })
+}
+
+/** Replaces the library's copy of the SQLite thread, which would load the whole engine at every start of a server. */
+export async function bundleSqliteWorker() {
+  await bundle([SQLITE_WORKER], { dir: join(root, 'lib/storage/dist/sqlite/thread'), codeSplitting: false })
 }

@@ -47,8 +47,8 @@ test('`joinery serve` starts from few files, with one byte per character', () =>
   expect(serve.files.filter((file) => /\P{ASCII}/u.test(read(file)))).toEqual([])
 })
 
-test('the compaction thread loads one file', () => {
-  expect(loadedWith(['compaction-worker.js']).files).toHaveLength(1)
+test.each(['compaction-worker.js', 'sqlite-worker.js'])('the thread of %s loads one file', (worker) => {
+  expect(loadedWith([worker]).files).toHaveLength(1)
 })
 
 test('no files import each other, which could run a module before its dependencies', () => {

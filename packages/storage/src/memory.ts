@@ -4,7 +4,8 @@
  * The data lives in a `MemoryMedium`, which survives `close`. Pass the same medium to a second store to simulate a
  * restart without using files.
  */
-import { type Store, StoreError } from '@joinery/sync'
+import type { Store } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 import { newStoreId, platformRandom, type RandomBytes } from './common/random.ts'
 import { Medium } from './memory/medium.ts'
 import { storeOn } from './memory/store.ts'

@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Store } from '@joinery/sync'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
@@ -18,7 +19,7 @@ import { openDamagedCopy } from '../src/sqlite/damaged-copy.ts'
 import { loadDriver, peekInto, type SqliteDatabase } from '../src/sqlite/driver.ts'
 import { type LogFile, type SqliteStoreOptions, sqliteStore } from '../src/sqlite.ts'
 import { diceOf } from '../src/testing/random.ts'
-import { change, changesOf, doc, write } from './store-helpers.ts'
+import { bytesOf, change, changesOf, doc, write } from './store-helpers.ts'
 
 const directory = temporaryDirectory()
 const real = await loadDriver()
@@ -226,6 +227,26 @@ describe('the files', () => {
   })
 })
 
+test('appends do not wait for a compaction, and both survive a kill', async () => {
+  const held: (() => void)[] = []
+  let isHeld = false
+  const openLog = (file: string): LogFile => ({
+    flush: (done) => void (isHeld && file.endsWith('-wal') ? held.push(() => done(null)) : setImmediate(done, null)),
+    close() {},
+  })
+  const { path, store } = await started({ openLog })
+  isHeld = true
+  const compacting = store.compact(doc, { version: 3, incarnation: 'life', bytes: bytesOf('abc'), attributes: '' }, 3)
+  while (held.length === 0) await nextTurn()
+  for (const version of [5, 6]) await store.commit(change(doc, version))
+  isHeld = false
+  held[0]!()
+  await compacting
+  expect(await changesOf(await reopen(killed(path)))).toEqual(firstChanges(7).slice(3))
+  warnings()
+  expect((await reopen(killed(path, ['.journal']))).identity.missingSteps).toBe(2)
+})
+
 describe('failures', () => {
   test('if SQLite has no room for acknowledged commits, they stay readable and later ones are refused', async () => {
     const driver = fillableDisk()
@@ -279,6 +300,19 @@ describe('failures', () => {
     driver.database!.exec('ROLLBACK')
     await store.commit(change(doc, 5))
     expect(await changesOf(store)).toEqual(firstChanges(6))
+  })
+
+  test('after a failed write to the journal, the store refuses everything', async () => {
+    let error: Error | null = null
+    const openLog = (): LogFile => ({ flush: (done) => void setImmediate(done, error), close() {} })
+    const { path, store } = await started({ openLog })
+    error = new Error('EIO')
+    await expect(store.commit(change(doc, 5))).rejects.toMatchObject({ code: 'STORE_IO' })
+    error = null
+    await expect(store.commit(change(doc, 6))).rejects.toMatchObject({ code: 'STORE_IO' })
+    await expect(store.head(doc)).rejects.toMatchObject({ code: 'STORE_IO' })
+    await store.close()
+    expect(await changesOf(await reopen(path))).toEqual(firstChanges(5))
   })
 
   test('after a failed flush, the journal stays for the next owner', async () => {

@@ -76,17 +76,24 @@ test.each(seeds)('every acknowledged commit is there, and nothing else but later
   const store = await sqliteStore({ path, journal: true, openLog, limits })
   const textsOf = (id: string) => Array.from({ length: 40 }, (_, i) => `${id} ${i} ${'x'.repeat(dice(1500))}`)
   const texts = new Map(IDS.map((id) => [id, textsOf(id)]))
+  const compactions: Promise<void>[] = []
   const writers = [...texts].map(async ([id, all]) => {
     const key = { tenant: 'tenant', id }
     for (const [version, text] of all.entries()) {
       await store.commit(change(key, version, text))
       acknowledged.set(id, version + 1)
       if (dice(10) === 0) expect(await store.head(key)).toMatchObject({ version: version + 1 })
+      if (dice(12) === 0) {
+        const snapshot = { version, incarnation: 'life', bytes: Uint8Array.of(version), attributes: '' }
+        const record = () => void acknowledged.set(`snapshot of ${id}`, version)
+        if (version > 0) compactions.push(store.compact(key, snapshot, version).then(record))
+      }
       if (dice(40) === 0) await store.setValue(id, text)
       if (dice(40) === 0) await expect(store.commit(change(key, 99))).rejects.toMatchObject({ code: 'STORE_CONFLICT' })
     }
   })
   await Promise.all(writers)
+  await Promise.all(compactions)
   await store.close()
   expect(flushes.filter((suffix) => suffix === '.journal').length).toBeGreaterThan(flushes.length / 2)
 
@@ -94,9 +101,11 @@ test.each(seeds)('every acknowledged commit is there, and nothing else but later
     const found = await opened(cut)
     expect(found.identity.missingSteps).toBeUndefined()
     for (const [id, all] of texts) {
-      const stored = await changesOf(found, { tenant: 'tenant', id })
-      expect(stored.length).toBeGreaterThanOrEqual(cut.acknowledged.get(id) ?? 0)
-      expect(stored).toEqual(all.slice(0, stored.length))
+      const key = { tenant: 'tenant', id }
+      const { version = 0, compactedVersion = 0 } = (await found.head(key)) ?? {}
+      expect(version).toBeGreaterThanOrEqual(cut.acknowledged.get(id) ?? 0)
+      expect(compactedVersion).toBeGreaterThanOrEqual(cut.acknowledged.get(`snapshot of ${id}`) ?? 0)
+      expect(await changesOf(found, key)).toEqual(all.slice(compactedVersion, version))
     }
     await found.close()
   }

@@ -198,7 +198,7 @@ export class AdapterStore<Source, T extends Transaction> implements Store {
 }
 
 /** Estimates the memory used by a queued commit, counting one byte per character. */
-function commitBytes({ entries, attributes = '', receipt }: Commit): number {
+export function commitBytes({ entries, attributes = '', receipt }: Commit): number {
   let bytes = attributes.length + (receipt?.answer.length ?? 0)
   for (const entry of entries) bytes += entry.change.byteLength + entry.attributes.length
   return bytes

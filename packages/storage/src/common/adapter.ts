@@ -97,8 +97,8 @@ export interface Transaction {
 export interface Write<T extends Transaction = Transaction> {
   /** The document whose head this write reads. */
   readonly document?: DocumentKey
-  /** The commit that `run` stores, for an adapter that has a faster way to store some commits. */
-  readonly commit?: Commit
+  /** Marks a write that only removes what is no longer needed, and so gives the same result before or after an append. */
+  readonly isUpkeep?: boolean
   /** Allows the write even if the disk is full, because a host must write a little data at startup. */
   readonly isSmall?: boolean
   /** Applies the write and returns its result. May throw a `StoreError`, but only before changing anything. */

@@ -3,7 +3,7 @@
  * stored state unknown, and because even reads need space when they trigger a table compaction.
  */
 import { statfsSync } from 'node:fs'
-import { StoreError } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 import type { Transaction, Write } from './adapter.ts'
 
 /** The capacity of the file system that holds a store. */

@@ -1,4 +1,4 @@
-import { MissingDriverError } from '@joinery/sync'
+import { MissingDriverError } from '@joinery/sync/internal/store'
 
 /** Loads an optional database driver. Throws `MissingDriverError` if its package is not installed. */
 export async function loadDriver<Driver>(name: string, load: () => Promise<Driver>): Promise<Driver> {

@@ -3,7 +3,7 @@
  * continue, but the next process to open the path would not see them.
  */
 import { statSync } from 'node:fs'
-import { StoreError } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 
 /** Returns the path of a file that was deleted, moved or replaced, if any. */
 export type FindGone = () => string | undefined

@@ -1,5 +1,6 @@
 /** Whole-store integrity checks for damage that key lookups cannot detect. Not part of the public `Store` API. */
-import { type DocumentKey, ownValuePrefix, type Store, type StoreError } from '@joinery/sync'
+import type { DocumentKey, Store, StoreError } from '@joinery/sync'
+import { ownValuePrefix } from '@joinery/sync/internal/store'
 
 export interface Structure {
   /** Verifies file checksums or throws `DamagedStoreError`. Absent if this is not possible while the store is open. */

@@ -32,7 +32,6 @@ export function commitWrite(commit: Commit): Write {
   const isEnd = kind === 'end'
   return {
     document: key,
-    commit,
     run(transaction) {
       if (kind !== 'append' || replaced !== undefined || !transaction.append?.(commit)) {
         const head = intactHead(transaction, key)
@@ -56,6 +55,7 @@ export function commitWrite(commit: Commit): Write {
 export function compactionWrite(key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number): Write {
   return {
     document: key,
+    isUpkeep: true,
     run(transaction) {
       const head = intactHead(transaction, key)
       checkCompaction(head, snapshot)

@@ -1,4 +1,5 @@
-import { DamagedStoreError, StoreError, type StoreErrorCode } from '@joinery/sync'
+import type { StoreErrorCode } from '@joinery/sync'
+import { DamagedStoreError, StoreError } from '@joinery/sync/internal/store'
 import { toStoreError } from '../common/failure.ts'
 
 /** SQLITE_BUSY and SQLITE_CORRUPT. */
@@ -53,4 +54,9 @@ function resultCode(error: unknown): number {
 
 export function damaged(what: string): DamagedStoreError {
   return new DamagedStoreError('STORE_FORMAT', `the store is damaged: ${what}`)
+}
+
+/** A failed flush may have lost data, and a retry could falsely report success, so the failure is permanent. */
+export function flushFailure(file: string, cause: unknown): StoreError {
+  return new StoreError('STORE_IO', `${file} could not be flushed; reopen the store`, { cause })
 }

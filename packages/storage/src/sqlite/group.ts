@@ -2,7 +2,7 @@
  * Group commit: writes that arrive in one event loop turn, or during a flush, share a transaction and a flush. The
  * flush does not block the event loop, but no caller sees the transaction's data until it completes.
  */
-import { StoreError } from '@joinery/sync'
+import type { StoreError } from '@joinery/sync'
 import type { Answer, Write } from '../common/adapter.ts'
 import { type FullDisk, withinSpace } from '../common/disk-space.ts'
 import type { Fence } from '../common/fence.ts'
@@ -10,9 +10,9 @@ import { type Outcome, refused } from '../common/outcome.ts'
 import type { Presence } from '../common/presence.ts'
 import { indexMany, type LogContext } from './deferred-index.ts'
 import { rollBack, type SqliteDatabase } from './driver.ts'
-import { storeFailure } from './failure.ts'
+import { flushFailure, storeFailure } from './failure.ts'
 import { isolateFaults, runOne } from './isolate-faults.ts'
-import type { Journal } from './journal/journal.ts'
+import type { AttachedJournal } from './journal/lifecycle.ts'
 import type { LogFile } from './log-file.ts'
 import { SqliteTransaction } from './transaction.ts'
 
@@ -20,7 +20,7 @@ export interface GroupContext extends LogContext {
   readonly database: SqliteDatabase
   readonly fence: Fence
   readonly log: LogFile
-  readonly journal: Journal | undefined
+  readonly journal: AttachedJournal | undefined
   readonly full: FullDisk
   readonly presence: Presence
   /** Reports that the store accepts no more writes until it is reopened. */
@@ -31,6 +31,8 @@ export class Group {
   readonly #context: GroupContext
   #flushing: Promise<unknown> | undefined
   #failure: StoreError | undefined
+  /** The number of the last transaction that a flush of the write-ahead log has covered. */
+  flushed: number | undefined
 
   constructor(context: GroupContext) {
     this.#context = context
@@ -48,30 +50,28 @@ export class Group {
   /** Stores a batch of writes. Must not be called concurrently. */
   flush(writes: readonly Write<SqliteTransaction>[]): Answer<readonly Outcome[]> {
     if (this.#broken !== undefined) return writes.map(() => refused(this.#broken!))
-    const { journal, log, full } = this.#context
-    const isChecked = journal?.isCheckDue === true
-    const appended = journal?.append(isChecked ? withinSpace(full, writes) : writes)
-    if (appended) return this.#flush(appended, appended.outcomes, isChecked)
+    const { counters, full } = this.#context
+    const before = counters.transactions
     const outcomes = isolateFaults(withinSpace(full, writes), (some) => attempt(this.#context, some), storeFailure)
-    return outcomes.some(({ ok }) => ok) ? this.#flush(log, outcomes) : outcomes
+    return outcomes.some(({ ok }) => ok) ? this.#flush(outcomes, counters.transactions > before) : outcomes
   }
 
-  #flush(file: Pick<LogFile, 'flush'>, outcomes: readonly Outcome[], isChecked = true): Promise<readonly Outcome[]> {
-    const { counters, fence, log, journal, presence, lose } = this.#context
+  #flush(outcomes: readonly Outcome[], isCounted: boolean): Promise<readonly Outcome[]> {
+    const { counters, fence, log, presence, lose } = this.#context
+    const { transactions } = counters
     const flushed = new Promise<readonly Outcome[]>((resolve) => {
-      file.flush((cause) => {
+      log.flush((cause) => {
         this.#flushing = undefined
         // Check for moved files before updating the fence file, which may now belong to another store.
-        const gone = isChecked ? presence.check() : presence.gone
+        const gone = presence.check()
         if (cause === null && gone === undefined) {
-          fence.advance(counters.transactions)
-          if (file === log) journal?.rewind()
+          // During upkeep, the journal may have advanced the fence further.
+          if (isCounted) fence.advance(transactions)
+          this.flushed = transactions
           resolve(outcomes)
           return
         }
-        // A failed flush may have lost data, and a retry could falsely report success, so the failure is permanent.
-        const broken =
-          gone ?? new StoreError('STORE_IO', 'the write-ahead log could not be flushed; reopen the store', { cause })
+        const broken = gone ?? flushFailure('the write-ahead log', cause)
         this.#failure = broken
         lose(broken)
         resolve(outcomes.map((outcome) => (outcome.ok ? refused(broken) : outcome)))
@@ -110,7 +110,8 @@ function attempt(context: GroupContext, writes: readonly Write<SqliteTransaction
       return outcomes
     }
     indexMany(context)
-    counters.transactions += 1
+    // The journal takes numbers while upkeep runs, so upkeep takes none.
+    if (!journal || writes.some(({ isUpkeep }) => !isUpkeep)) counters.transactions += 1
     statements.saveCounters.run(counters.transactions, counters.lastPosition, counters.indexedTo)
     statements.commit.run()
     return outcomes

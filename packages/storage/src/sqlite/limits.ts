@@ -16,13 +16,13 @@ const ownSqliteLimits = {
    * writes each index page once for many entries. Default 1 000.
    */
   youngEntriesMax: 1_000,
-  /** Maximum total size of unindexed changes. Indexing reads them all, blocking the event loop. Default 4 MiB. */
+  /** Maximum total size of unindexed changes. Indexing reads them all in one step. Default 4 MiB. */
   youngBytesMax: 4_194_304,
   /** The size to which the write-ahead log is truncated after a large transaction. Default 64 MiB. */
   walBytesMax: 67_108_864,
   /** Page cache size. Default 32 MiB, enough for the heads and log tails of about 10 000 busy documents. */
   cacheBytesMax: 33_554_432,
-  /** Maximum database size for `scrub`, which rewrites it in memory and blocks the event loop. Default 256 MiB. */
+  /** Maximum database size for `scrub`, which rewrites it in memory while reads wait. Default 256 MiB. */
   scrubBytesMax: 268_435_456,
   /**
    * The largest store in which a format upgrade rewrites existing records to add checksums. In larger stores, only new

@@ -1,6 +1,7 @@
 import { closeSync, existsSync, openSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
-import { DamagedStoreError, StoreError, type StoreIdentity } from '@joinery/sync'
+import type { StoreIdentity } from '@joinery/sync'
+import { DamagedStoreError, StoreError } from '@joinery/sync/internal/store'
 import { createDirectory, syncDirectory } from '../common/directory.ts'
 import type { Fence } from '../common/fence.ts'
 import { type FindGone, watchFile } from '../common/presence.ts'
@@ -11,8 +12,7 @@ import { compareDigests } from './digests.ts'
 import { type Peek, peekInto, type SqliteDatabase, type SqliteDriver } from './driver.ts'
 import { damaged, isNoDatabase, isWrongSchema } from './failure.ts'
 import { journalPath } from './journal/file.ts'
-import type { Journal } from './journal/journal.ts'
-import { recoverJournal, startJournal } from './journal/lifecycle.ts'
+import { type AttachedJournal, recoverJournal, startJournal } from './journal/lifecycle.ts'
 import type { SqliteLimits } from './limits.ts'
 import type { LogFile } from './log-file.ts'
 import { releaseDatabase, releaseLeftOver } from './release.ts'
@@ -27,7 +27,7 @@ export interface OpenedStore {
   readonly statements: Statements
   readonly fence: Fence
   readonly log: LogFile
-  readonly journal: Journal | undefined
+  readonly journal: AttachedJournal | undefined
   /** Detects that the database file was deleted, moved or replaced. */
   readonly findFileGone: FindGone
   readonly findLogGone: FindGone
@@ -64,18 +64,16 @@ export function openStore({ path, driver, random, limits, openLog, wantsJournal 
     const statements = prepare(database)
     const digests = compareDigests(database, statSync(file).size <= limits.checkedBytesMax)
     const { name, counters } = readStoreRow(database)
-    const context = { file, database, statements, counters, limits, openLog }
+    const context = { file, database, statements, counters, limits }
     const left = recoverJournal(context, name.token)
     const { fence, identity, mark } = establishIdentity(context, { name, left, random, isMixed: digests.isMixed })
-    let journal: Journal | undefined
     try {
       digests.accept()
-      journal = startJournal(context, { left, token: mark.token, isWanted: wantsJournal })
+      const journal = startJournal(context, { left, token: mark.token, isWanted: wantsJournal })
       const [findFileGone, findLogGone] = [watchFile(file), watchFile(`${file}-wal`)]
       const log = takeOverFlushes(database, () => openLog(`${file}-wal`))
       return { file, database, statements, counters, fence, identity, log, journal, findFileGone, findLogGone, limits }
     } catch (error) {
-      journal?.close()
       fence.close()
       throw error
     }

@@ -1,4 +1,4 @@
-/** Removes deleted data from the free pages of the database, its write-ahead log and its journal. */
+/** Removes deleted data from the free pages of the database and its write-ahead log. */
 import { isUsedJournal, journalPath } from './journal/file.ts'
 import type { OpenedStore } from './open.ts'
 
@@ -13,8 +13,8 @@ export function scrub({ file, database, journal, limits }: OpenedStore): string 
   }
   journal?.backlog.commit()
   database.exec('VACUUM; PRAGMA wal_checkpoint(TRUNCATE)')
-  journal?.rewind()
-  journal?.file.erase()
   const path = journalPath(file)
+  // A journal that was only recovered is written no more.
+  if (journal && !journal.isWanted) journal.erase()
   return !journal && isUsedJournal(path) ? `${path} is left over from a crash: delete it` : undefined
 }

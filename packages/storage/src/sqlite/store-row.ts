@@ -1,6 +1,6 @@
 /** The one row of the table `store`: the counters, and the identity that the fence vouches for. */
 import { existsSync } from 'node:fs'
-import { missingStepsValue } from '@joinery/sync/internal'
+import { missingStepsValue } from '@joinery/sync/internal/store'
 import { valueChecksum } from '../common/checksums.ts'
 import {
   beginIdentity,

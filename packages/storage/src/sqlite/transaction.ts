@@ -21,10 +21,13 @@ export interface RowIds {
   readonly tenant: number
 }
 
+/** The state in which a commit expects its document. */
+export type Expectation = Pick<Commit, 'key' | 'expectedVersion' | 'incarnation'>
+
 /** Returns the row ids of a commit's document if it has the expected version and incarnation. */
 export function findAppendable(
   { appendable }: Statements,
-  { key, expectedVersion, incarnation }: Commit,
+  { key, expectedVersion, incarnation }: Expectation,
 ): RowIds | undefined {
   return appendable.get(toBytes(key.tenant), toBytes(key.id), expectedVersion, toBytes(incarnation)) as
     | RowIds

@@ -4,14 +4,14 @@
  */
 import { type Counters, countUnindexed, indexMany, type LogContext } from '../deferred-index.ts'
 import { rollBack, type SqliteDatabase } from '../driver.ts'
-import type { JournalRecord, Records } from './records.ts'
+import type { JournalRecord } from './records.ts'
 
 export interface BacklogContext extends LogContext {
   readonly database: SqliteDatabase
 }
 
 interface OpenTransaction {
-  /** The offset of the first record that is not applied. */
+  /** The number of records that are applied. */
   applied: number
   /** The number of the last applied record. */
   transactions: number
@@ -20,32 +20,30 @@ interface OpenTransaction {
 }
 
 export class Backlog {
-  readonly records: Records
   readonly #context: BacklogContext
-  /** The offset of the first record that is not committed. */
-  #start: number
+  #records: JournalRecord[] = []
   #open: OpenTransaction | undefined
 
-  /** @param recovered the records that the database lacks. The counters advance past them. */
-  constructor(context: BacklogContext, records: Records, recovered: readonly JournalRecord[] = []) {
-    const { counters } = context
+  constructor(context: BacklogContext, recovered: readonly JournalRecord[] = []) {
     this.#context = context
-    this.records = records
-    this.#start = recovered[0]?.offset ?? records.end
-    counters.transactions += recovered.length
-    counters.lastPosition = recovered.at(-1)?.rows.at(-1)?.position ?? counters.lastPosition
+    this.add(recovered)
   }
 
-  /** The size of the records that reads cannot see yet. */
-  get unappliedBytes(): number {
-    return this.records.end - (this.#open?.applied ?? this.#start)
+  /** Takes durable records that continue the database. The counters advance past them. */
+  add(records: readonly JournalRecord[]): void {
+    const { counters } = this.#context
+    for (const record of records) {
+      this.#records.push(record)
+      counters.transactions = record.transaction
+      counters.lastPosition = record.rows.at(-1)?.position ?? counters.lastPosition
+    }
   }
 
   /** Makes all records visible to reads. */
   apply(): void {
     try {
       if (this.#wasRolledBack()) this.#rollBack()
-      if (this.unappliedBytes > 0) this.#insert(this.#open ?? this.#begin())
+      if (this.#records.length > (this.#open?.applied ?? 0)) this.#insert(this.#open ?? this.#begin())
     } catch (error) {
       this.#rollBack()
       throw error
@@ -64,14 +62,8 @@ export class Backlog {
       this.#rollBack()
       throw error
     }
-    this.#start = this.records.end
+    this.#records = []
     this.#open = undefined
-  }
-
-  /** Drops the records, which must be committed and flushed. */
-  rewind(token: Uint8Array): void {
-    this.records.rewind(token)
-    this.#start = this.records.end
   }
 
   /** SQLite rolls back by itself after some errors, including those of reads. */
@@ -84,14 +76,14 @@ export class Backlog {
   #begin(): OpenTransaction {
     const { lastEntry, indexedTo, unindexedBytes, transactions } = this.#context.counters
     this.#context.statements.begin.run()
-    this.#open = { applied: this.#start, transactions, before: { lastEntry, indexedTo, unindexedBytes } }
+    this.#open = { applied: 0, transactions, before: { lastEntry, indexedTo, unindexedBytes } }
     return this.#open
   }
 
   #insert(open: OpenTransaction): void {
     const { statements, counters } = this.#context
     const versions = new Map<number, { readonly first: number; readonly last: number }>()
-    for (const { rows } of this.records.read(open.applied)) {
+    for (const { rows } of this.#records.slice(open.applied)) {
       for (const { position, document, version, tenant, change, attributes, checksum } of rows) {
         const added = statements.addEntry.run(
           position,
@@ -110,7 +102,7 @@ export class Backlog {
     }
     for (const [document, { first, last }] of versions) statements.appendDocument.run(last, last - first + 1, document)
     this.#saveCounters()
-    open.applied = this.records.end
+    open.applied = this.#records.length
     open.transactions = counters.transactions
   }
 

@@ -3,7 +3,6 @@ import {
   closeSync,
   constants,
   fdatasyncSync,
-  fstatSync,
   openSync,
   readFileSync,
   rmSync,
@@ -11,7 +10,6 @@ import {
   write,
   writeSync,
 } from 'node:fs'
-import { type FindGone, watchFile } from '../../common/presence.ts'
 import { type LogFile, openLogFile } from '../log-file.ts'
 import { MAGIC } from './records.ts'
 
@@ -26,13 +24,8 @@ const HAS_DURABLE_WRITES = process.platform === 'linux' && !process.versions.den
 type Done = Parameters<LogFile['flush']>[0]
 
 export interface JournalFile {
-  readonly findGone: FindGone
   /** Calls `done` once the bytes are durable, or with an error if they may not be. */
   write(bytes: Uint8Array, position: number, done: Done): void
-  /** Overwrites all records, durably. */
-  erase(): void
-  /** Deletes the file, unless another has taken its path. */
-  remove(): void
   close(): void
 }
 
@@ -66,14 +59,16 @@ export function createJournalFile(path: string, bytes: number): void {
   }
 }
 
+export function eraseJournalFile(path: string): void {
+  clear(openSync(path, 'r+'), statSync(path).size)
+}
+
 export function openJournalFile(path: string, openLog: (path: string) => LogFile): JournalFile {
-  const findGone = watchFile(path)
   const isDurable = HAS_DURABLE_WRITES && openLog === openLogFile
   const file = openSync(path, isDurable ? constants.O_RDWR | constants.O_DSYNC : 'r+')
   try {
     const log = openLog(path)
     return {
-      findGone,
       write(bytes, position, done) {
         write(file, bytes, 0, bytes.length, position, (error, written) => {
           if (error || written < bytes.length) done(error ?? new Error(`wrote ${written} of ${bytes.length} bytes`))
@@ -81,8 +76,6 @@ export function openJournalFile(path: string, openLog: (path: string) => LogFile
           else log.flush(done)
         })
       },
-      erase: () => void (findGone() ?? clear(openSync(path, 'r+'), fstatSync(file).size)),
-      remove: () => void (findGone() ?? rmSync(path)),
       close() {
         closeSync(file)
         log.close()

@@ -1,20 +1,19 @@
-/** Makes plain appends durable with one small write, and passes them to SQLite in bulk. See `DESIGN.md`. */
-import type { Commit, LogEntry } from '@joinery/sync'
-import type { Write } from '../../common/adapter.ts'
-import type { Outcome } from '../../common/outcome.ts'
-import type { LogContext } from '../deferred-index.ts'
-import type { LogFile } from '../log-file.ts'
-import { findAppendable, type RowIds } from '../transaction.ts'
-import type { Backlog } from './backlog.ts'
+/** Makes plain appends durable with one small write, and passes them to the database in bulk. See `DESIGN.md`. */
+import type { Commit, DocumentKey, LogEntry } from '@joinery/sync'
+import type { Database } from '../thread/database.ts'
+import type { RowIds } from '../transaction.ts'
+import type { Description, Progress, Written } from './database-calls.ts'
 import type { JournalFile } from './file.ts'
-import type { Append } from './records.ts'
+import { type Append, Records } from './records.ts'
 
-/** The backlog is applied in steps of this size, which take less than a millisecond. */
+/** Records are passed on in steps of this size, so that a read has few to wait for. */
 const STEP_BYTES = 12_288
 /** How long a record waits for SQLite's commit. */
 const COMMIT_MS = 1_000
 /** Beyond this many records between two commits, only one in so many checks the file system. */
 const CHECK_INTERVAL = 32
+/** The number of documents whose tips are remembered, at about 200 bytes each. */
+const TIPS_MAX = 50_000
 
 /** The part of a document's head that decides an append. */
 interface Tip extends RowIds {
@@ -23,34 +22,36 @@ interface Tip extends RowIds {
 }
 
 /** A group that has become a record. */
-interface Appended extends Pick<LogFile, 'flush'> {
-  readonly outcomes: readonly Outcome[]
+interface Appended {
+  readonly entries: readonly (readonly LogEntry[])[]
+  /** Calls `done` once the record is durable, or with an error if it may not be. */
+  flush(done: (error: Error | null) => void): void
 }
 
-export interface JournalParts {
-  readonly context: LogContext
+export interface JournalParts extends NonNullable<Description['journal']> {
+  readonly database: Database
   readonly file: JournalFile
-  readonly backlog: Backlog
-  readonly token: Uint8Array
+  readonly progress: Progress
 }
 
 export class Journal {
-  readonly file: JournalFile
-  readonly backlog: Backlog
-  readonly #context: LogContext
-  readonly #token: Uint8Array
-  /** The documents that have records, by tenant and id. Undefined while the journal accepts nothing. */
-  #tips: Map<string, Map<string, Tip>> | undefined
+  readonly #parts: JournalParts
+  readonly #records: Records
+  readonly #tips = new Map<string, Tip>()
+  /** Undefined while the journal accepts nothing, until SQLite has flushed all records. */
+  #progress: Progress | undefined
+  /** The offsets after the last record that the database was given, and after the last durable one. */
+  #passed: number
+  #durable: number
   #timer: NodeJS.Timeout | undefined
   /** The number of records since the timer was set. */
   #recent = 0
 
-  /** The journal accepts nothing until it is rewound. */
-  constructor({ context, file, backlog, token }: JournalParts) {
-    this.#context = context
-    this.file = file
-    this.backlog = backlog
-    this.#token = token
+  constructor(parts: JournalParts) {
+    this.#parts = parts
+    this.#records = new Records(Buffer.alloc(parts.bytes), parts.token)
+    this.#passed = this.#durable = this.#records.end
+    this.#progress = parts.isRecovered ? undefined : parts.progress
   }
 
   /** Whether the next group should look for a full disk and for moved files, which costs more than its write. */
@@ -58,93 +59,108 @@ export class Journal {
     return this.#recent < CHECK_INTERVAL || this.#recent % CHECK_INTERVAL === 0
   }
 
-  /**
-   * Adds a group as one record, which the caller must flush. Returns undefined if SQLite has to take the group. The
-   * journal then accepts nothing until it is rewound.
-   */
-  append(writes: readonly Pick<Write, 'commit'>[]): Appended | undefined {
-    const appended = this.#attempt(() => this.#append(writes))
-    if (appended === undefined) this.#tips = undefined
-    return appended
+  /** Asks the database for the tips that `append` will need. Returns undefined if none is missing. */
+  findTips(commits: readonly Commit[]): Promise<void> | undefined {
+    if (this.#tips.size > TIPS_MAX) this.#tips.clear()
+    const missing = commits.filter(({ key }) => !this.#tips.has(nameOf(key)))
+    return missing.length === 0 || this.#progress === undefined ? undefined : this.#fetchTips(missing)
   }
 
-  /** Starts again at the beginning of the file. SQLite must have committed and flushed all records. */
-  rewind(): void {
-    this.backlog.rewind(this.#token)
-    this.#tips = new Map()
-  }
-
-  close(): void {
-    clearTimeout(this.#timer)
-    this.file.close()
-  }
-
-  /** Does a step of SQLite's work if one is due. Called during a flush, when the writes wait for the disk anyway. */
-  #catchUp(): void {
-    if (this.backlog.unappliedBytes >= STEP_BYTES) this.#attempt(() => this.backlog.apply())
-    this.#recent += 1
-    this.#timer ??= setTimeout(() => {
-      this.#timer = undefined
-      this.#recent = 0
-      this.#attempt(() => this.backlog.commit())
-    }, COMMIT_MS).unref()
-  }
-
-  #attempt<T>(step: () => T): T | undefined {
-    try {
-      return step()
-    } catch (error) {
-      // No record is lost. The next group goes to SQLite, and its callers get the error if it persists.
-      if (this.#tips) process.emitWarning(`The SQLite store bypasses its journal after an error (${String(error)})`)
-      this.#tips = undefined
-      return undefined
-    }
-  }
-
-  #append(writes: readonly Pick<Write, 'commit'>[]): Appended | undefined {
-    const { counters } = this.#context
+  /** Adds plain appends as one record, which the caller must flush. Returns undefined if SQLite has to take them. */
+  append(commits: readonly Commit[]): (Appended & Progress) | undefined {
+    if (this.#progress === undefined) return undefined
     const appends: Append[] = []
-    let { lastPosition } = counters
-    for (const { commit } of writes) {
-      if (commit === undefined || !isPlainAppend(commit)) return undefined
-      const tip = this.#tipOf(commit)
+    let { lastPosition } = this.#progress
+    for (const commit of commits) {
+      const tip = this.#tips.get(nameOf(commit.key))
       if (tip?.version !== commit.expectedVersion || tip.incarnation !== commit.incarnation) return undefined
       appends.push({ ids: tip, entries: entriesOf(commit, lastPosition) })
       tip.version += commit.entries.length
       lastPosition += commit.entries.length
     }
-    const { records } = this.backlog
-    const offset = records.end
-    const record = records.add(counters.transactions + 1, appends)
+    const transactions = this.#progress.transactions + 1
+    const offset = this.#records.end
+    const record = this.#records.add(transactions, appends)
     if (record === undefined) return undefined
-    counters.transactions += 1
-    counters.lastPosition = lastPosition
-    return {
-      outcomes: appends.map(({ entries }) => ({ ok: true, value: entries })),
-      flush: (done) => {
-        this.file.write(record, offset, done)
-        this.#catchUp()
-      },
+    this.#progress = { transactions, lastPosition }
+    const flush: Appended['flush'] = (done) =>
+      this.#parts.file.write(record, offset, (error) => {
+        if (error === null) this.#flushed(offset + record.length)
+        done(error)
+      })
+    return { entries: appends.map(({ entries }) => entries), flush, transactions, lastPosition }
+  }
+
+  /** Forgets the tips of documents that SQLite is about to write, including those of a group that `append` declined. */
+  forgetTips(keys: readonly DocumentKey[]): void {
+    for (const key of keys) this.#tips.delete(nameOf(key))
+  }
+
+  /** Continues after writes that went to SQLite: at the beginning of the file, if SQLite has flushed all records. */
+  resume({ progress, isFlushed }: Written): void {
+    if (isFlushed) {
+      this.#records.rewind(this.#parts.token)
+      this.#passed = this.#durable = this.#records.end
+    }
+    this.#progress = isFlushed || progress.transactions === this.#progress?.transactions ? progress : undefined
+  }
+
+  /** Accepts nothing until SQLite has flushed all records. */
+  suspend(): void {
+    this.#progress = undefined
+  }
+
+  /** Gives the database the durable records that it lacks. Its later calls see them. */
+  pass(): void {
+    if (this.#durable > this.#passed) this.#catchUp('apply')
+  }
+
+  close(): void {
+    clearTimeout(this.#timer)
+    this.#parts.file.close()
+  }
+
+  async #fetchTips(commits: readonly Commit[]): Promise<void> {
+    const expected = commits.map(({ key: { tenant, id }, expectedVersion, incarnation }) => {
+      return { key: { tenant, id }, expectedVersion, incarnation }
+    })
+    this.pass()
+    const found = await this.#parts.database.call('rowIds', expected).catch((error) => this.#bypassAfter(error))
+    for (const [i, { key, expectedVersion: version, incarnation }] of expected.entries()) {
+      const ids = found?.[i]
+      if (ids) this.#tips.set(nameOf(key), { document: ids.document, tenant: ids.tenant, incarnation, version })
     }
   }
 
-  #tipOf(commit: Commit): Tip | undefined {
-    if (this.#tips === undefined) return undefined
-    const { key, incarnation, expectedVersion: version } = commit
-    const ofTenant = this.#tips.get(key.tenant) ?? new Map<string, Tip>()
-    const known = ofTenant.get(key.id)
-    if (known !== undefined) return known
-    const ids = findAppendable(this.#context.statements, commit)
-    if (ids === undefined) return undefined
-    const tip = { document: ids.document, tenant: ids.tenant, incarnation, version }
-    this.#tips.set(key.tenant, ofTenant.set(key.id, tip))
-    return tip
+  #flushed(end: number): void {
+    this.#durable = end
+    if (end - this.#passed >= STEP_BYTES) this.pass()
+    this.#recent += 1
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined
+      this.#recent = 0
+      this.#catchUp('commit')
+    }, COMMIT_MS).unref()
+  }
+
+  #catchUp(step: 'apply' | 'commit'): void {
+    const records = this.#records.slice(this.#passed, this.#durable)
+    this.#passed = this.#durable
+    this.#parts.database.call('catchUp', records, step).catch((error) => this.#bypassAfter(error))
+  }
+
+  /** No record is lost. The next group goes to SQLite, and its callers get the error if it persists. */
+  #bypassAfter(error: unknown): undefined {
+    if (this.#progress) process.emitWarning(`The SQLite store bypasses its journal after an error (${String(error)})`)
+    this.suspend()
   }
 }
 
-function isPlainAppend({ kind, attributes, receipt }: Commit): boolean {
+export function isPlainAppend({ kind, attributes, receipt }: Commit): boolean {
   return kind === 'append' && attributes === undefined && receipt === undefined
 }
+
+const nameOf = ({ tenant, id }: DocumentKey): string => `${tenant.length}:${tenant}${id}`
 
 function entriesOf({ key: { tenant, id }, incarnation, expectedVersion, entries }: Commit, after: number): LogEntry[] {
   const key = { tenant, id }

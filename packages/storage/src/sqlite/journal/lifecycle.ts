@@ -2,22 +2,36 @@
  * Starts, recovers and ends a journal. The database has `journalFormat` for as long as the journal may hold writes that
  * it lacks, so that releases without a journal refuse it.
  */
-import { rmSync } from 'node:fs'
+import { rmSync, statSync } from 'node:fs'
 import { isCaughtUp } from '../../common/fence.ts'
+import { type FindGone, watchFile } from '../../common/presence.ts'
 import type { SqliteDatabase } from '../driver.ts'
 import type { SqliteLimits } from '../limits.ts'
-import type { LogFile } from '../log-file.ts'
 import { format, journalFormat } from '../schema.ts'
 import { Backlog, type BacklogContext } from './backlog.ts'
-import { createJournalFile, isUsedJournal, journalPath, openJournalFile, readJournalFile } from './file.ts'
-import { Journal } from './journal.ts'
+import { createJournalFile, eraseJournalFile, isUsedJournal, journalPath, readJournalFile } from './file.ts'
 import { Records } from './records.ts'
 
 export interface JournalContext extends BacklogContext {
   /** The real path of the database. */
   readonly file: string
   readonly limits: SqliteLimits
-  readonly openLog: (path: string) => LogFile
+}
+
+/** A journal as its database sees it. `journal.ts` writes the records, possibly on another thread. */
+export interface AttachedJournal {
+  readonly backlog: Backlog
+  readonly token: Uint8Array
+  readonly bytes: number
+  /** Whether the file may hold records of the previous owner, which must not be overwritten before a flush. */
+  readonly isRecovered: boolean
+  /** Whether the owner will write records. */
+  readonly isWanted: boolean
+  readonly findGone: FindGone
+  /** Overwrites all records, durably. SQLite must have flushed them. */
+  erase(): void
+  /** Deletes the file, unless another has taken its path. */
+  remove(): void
 }
 
 /** What the previous owner of a database has left. A journal is `lost` if it does not continue the database. */
@@ -42,20 +56,33 @@ export function recoverJournal(context: JournalContext, token: Uint8Array): Left
     }
     return 'missing'
   }
-  const records = new Records(content, token)
-  const recovered = records.following(transactions)
-  return recovered === undefined ? 'lost' : new Backlog(context, records, recovered)
+  const recovered = new Records(content, token).following(transactions)
+  return recovered === undefined ? 'lost' : new Backlog(context, recovered)
 }
 
 /** Continues a recovered journal, which needs no disk space, or creates one if it is wanted. */
 export function startJournal(
   context: JournalContext,
   { left, token, isWanted }: { readonly left: LeftJournal; readonly token: Uint8Array; readonly isWanted: boolean },
-): Journal | undefined {
-  const { database, limits, openLog } = context
+): AttachedJournal | undefined {
+  const { database, limits } = context
   const path = journalPath(context.file)
-  const open = (backlog: Backlog) => new Journal({ context, backlog, token, file: openJournalFile(path, openLog) })
-  if (left instanceof Backlog) return open(left)
+  const attach = (backlog: Backlog): AttachedJournal => {
+    const findGone = watchFile(path)
+    const erase = () => void (findGone() ?? eraseJournalFile(path))
+    const remove = () => void (findGone() ?? rmSync(path))
+    return {
+      backlog,
+      token,
+      bytes: statSync(path).size,
+      isRecovered: backlog === left,
+      isWanted,
+      findGone,
+      erase,
+      remove,
+    }
+  }
+  if (left instanceof Backlog) return attach(left)
   if (left !== 'none') setFormat(database, format)
   if (isUsedJournal(path)) {
     process.emitWarning(
@@ -65,26 +92,22 @@ export function startJournal(
     return undefined
   }
   if (!isWanted) return undefined
-  let journal: Journal | undefined
   try {
     createJournalFile(path, limits.journalBytesMax)
-    journal = open(new Backlog(context, new Records(Buffer.alloc(limits.journalBytesMax), token)))
     setFormat(database, journalFormat)
-    journal.rewind()
-    return journal
+    return attach(new Backlog(context))
   } catch (error) {
     // A store must open on a full disk, so that it can be read and backed up.
-    journal?.close()
     process.emitWarning(`The SQLite store has no journal, and is slower until it is reopened (${String(error)})`)
     return undefined
   }
 }
 
 /** Moves the remaining records to the database and deletes the journal. On failure, the next owner recovers them. */
-export function endJournal(database: SqliteDatabase, journal: Journal): void {
+export function endJournal(database: SqliteDatabase, journal: AttachedJournal): void {
   journal.backlog.commit()
   setFormat(database, format)
-  journal.file.remove()
+  journal.remove()
 }
 
 /** Also flushes all earlier transactions. */

@@ -23,7 +23,7 @@ export interface Append {
   readonly entries: readonly LogEntry[]
 }
 
-/** An entry as the table `log` stores it. The bytes are valid until the records are rewound. */
+/** An entry as the table `log` stores it. */
 export interface EntryRow extends RowIds {
   readonly version: number
   readonly position: number
@@ -33,7 +33,6 @@ export interface EntryRow extends RowIds {
 }
 
 export interface JournalRecord {
-  readonly offset: number
   readonly transaction: number
   readonly rows: readonly EntryRow[]
 }
@@ -91,26 +90,18 @@ export class Records {
   }
 
   all(): JournalRecord[] {
-    return [...this.read(MAGIC.length)]
+    return decodeRecords(this.#bytes.subarray(MAGIC.length, this.#end))
+  }
+
+  /** Returns a copy of the records between two offsets. */
+  slice(from: number, to: number): Uint8Array {
+    return new Uint8Array(this.#bytes.subarray(from, to))
   }
 
   /** Returns the records after a transaction, or undefined if they do not start with the next one. */
   following(transaction: number): JournalRecord[] | undefined {
     const later = this.all().filter((record) => record.transaction > transaction)
     return later.length === 0 || later[0]?.transaction === transaction + 1 ? later : undefined
-  }
-
-  /** Decodes the records from the one at `from` to the last. */
-  *read(from: number): Generator<JournalRecord> {
-    for (let offset = from; offset < this.#end; offset = this.#endOf(offset)) {
-      const rows: EntryRow[] = []
-      for (let at = offset + RECORD_BYTES; at < this.#endOf(offset); ) {
-        const row = this.#entryAt(at)
-        rows.push(row)
-        at += ENTRY_BYTES + row.change.length + row.attributes.length
-      }
-      yield { offset, transaction: this.#view.getFloat64(offset + 8, true), rows }
-    }
   }
 
   #putEntry(at: number, { document, tenant }: RowIds, entry: LogEntry): number {
@@ -128,24 +119,6 @@ export class Records {
     return textAt + textBytes
   }
 
-  #entryAt(at: number): EntryRow {
-    const view = this.#view
-    const change = this.#blockAt(at + 36)
-    return {
-      document: view.getFloat64(at, true),
-      tenant: view.getFloat64(at + 8, true),
-      version: view.getFloat64(at + 16, true),
-      position: view.getFloat64(at + 24, true),
-      checksum: view.getUint32(at + 32, true),
-      change,
-      attributes: this.#blockAt(at + 40 + change.length),
-    }
-  }
-
-  #blockAt(at: number): Uint8Array {
-    return this.#bytes.subarray(at + 4, at + 4 + this.#view.getUint32(at, true))
-  }
-
   #endOf(offset: number): number {
     return offset + this.#view.getUint32(offset + 4, true)
   }
@@ -153,4 +126,31 @@ export class Records {
   #checksumUpTo(end: number): number {
     return checksum([this.#chain], [], this.#bytes.subarray(this.#end + 4, end))
   }
+}
+
+/** Decodes whole records, whose checksums have been verified. The rows refer to `bytes`. */
+export function decodeRecords(bytes: Uint8Array): JournalRecord[] {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  const blockAt = (at: number) => bytes.subarray(at + 4, at + 4 + view.getUint32(at, true))
+  const records: JournalRecord[] = []
+  for (let at = 0; at < bytes.length; ) {
+    const end = at + view.getUint32(at + 4, true)
+    const rows: EntryRow[] = []
+    records.push({ transaction: view.getFloat64(at + 8, true), rows })
+    for (at += RECORD_BYTES; at < end; ) {
+      const change = blockAt(at + 36)
+      const attributes = blockAt(at + 40 + change.length)
+      rows.push({
+        document: view.getFloat64(at, true),
+        tenant: view.getFloat64(at + 8, true),
+        version: view.getFloat64(at + 16, true),
+        position: view.getFloat64(at + 24, true),
+        checksum: view.getUint32(at + 32, true),
+        change,
+        attributes,
+      })
+      at += ENTRY_BYTES + change.length + attributes.length
+    }
+  }
+  return records
 }
