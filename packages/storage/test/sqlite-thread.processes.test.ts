@@ -81,7 +81,7 @@ test('a store whose files are deleted has a stand-in', async () => {
   expect(store.standIn?.()).toBeDefined()
 })
 
-test('the library starts its own thread, which does not keep a process alive', async () => {
+test('the library starts its own thread, which keeps no process alive and empties the journal at exit', async () => {
   const path = join(directory, 'left open')
   const program = `
     import { sqliteStore } from '${new URL('storage/dist/sqlite.js', lib)}'
@@ -92,7 +92,7 @@ test('the library starts its own thread, which does not keep a process alive', a
     await store.commit({ ...commit, kind: 'append', expectedVersion: 1 })`
   const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program])
   expect(stdout).toBe('thread\n')
-  expect(existsSync(`${path}.journal`)).toBe(true)
+  expect(existsSync(`${path}.journal`)).toBe(false)
   expect(await changesOf(await opened('left open'))).toHaveLength(2)
 })
 

@@ -7,7 +7,7 @@ import { type DirectStore, openDirectStore } from '../direct-store.ts'
 import { storeFailure } from '../failure.ts'
 import type { SqliteStoreOptions } from '../options.ts'
 import { type Expectation, findAppendable, type RowIds } from '../transaction.ts'
-import type { AttachedJournal } from './lifecycle.ts'
+import { type AttachedJournal, abandonJournal } from './lifecycle.ts'
 import { decodeRecords } from './records.ts'
 
 /** Where the next record continues the database. */
@@ -63,6 +63,8 @@ export interface DatabaseCalls
   catchUp(records: Uint8Array, step: 'apply' | 'commit'): Promise<void>
   /** Returns the row ids of each document that is in the expected state. */
   rowIds(expected: readonly Expectation[]): Promise<readonly (RowIds | undefined)[]>
+  /** Moves the journal into the database at once, because the process is exiting without `close`. */
+  abandon(): void
   /** Stores a group of writes, after all records. */
   write(calls: readonly WriteCall[]): Promise<Written>
 }
@@ -98,6 +100,9 @@ function callsOf(direct: DirectStore): DatabaseCalls {
     async rowIds(expected) {
       journal?.backlog.apply()
       return expected.map((one) => findAppendable(statements, one))
+    },
+    abandon() {
+      if (journal && !group.hasFailed && !opened.findFileGone()) abandonJournal(opened, journal)
     },
     async write(calls) {
       const outcomes = await Promise.all(calls.map(outcomeOf))

@@ -110,6 +110,15 @@ export function endJournal(database: SqliteDatabase, journal: AttachedJournal): 
   journal.remove()
 }
 
+/** Like `endJournal`, but first reads the records that the writer has not passed on. */
+export function abandonJournal({ database, file, counters }: JournalContext, journal: AttachedJournal): void {
+  const content = journal.findGone() === undefined ? readJournalFile(journalPath(file)) : undefined
+  const records = content && new Records(content, journal.token).following(counters.transactions)
+  if (records === undefined) return
+  journal.backlog.add(records)
+  endJournal(database, journal)
+}
+
 /** Also flushes all earlier transactions. */
 function setFormat(database: SqliteDatabase, version: number): void {
   database.exec(`PRAGMA synchronous = FULL; PRAGMA user_version = ${version}`)

@@ -2,6 +2,7 @@
  * Parks the threads of open stores when the process exits. Node.js would otherwise stop a thread inside a call of the
  * SQLite driver, which then aborts the process.
  */
+import { writeSync } from 'node:fs'
 import type { Worker } from 'node:worker_threads'
 
 /** A thread that does not answer in this time is stopped as it is. */
@@ -30,8 +31,14 @@ function parkAll(): void {
   }
 }
 
-/** Blocks the calling thread until it is stopped. */
-export function park(parked: ParkingRequest): void {
+/** Runs `finish`, and blocks the calling thread until it is stopped. */
+export function park(parked: ParkingRequest, finish: () => void): void {
+  try {
+    finish()
+  } catch (error) {
+    // The thread's own streams would need the main thread, which is waiting.
+    writeSync(2, `The SQLite store keeps its journal, which the next start recovers (${String(error)})\n`)
+  }
   Atomics.store(parked, 0, 1)
   Atomics.notify(parked, 0)
   Atomics.wait(parked, 0, 1)

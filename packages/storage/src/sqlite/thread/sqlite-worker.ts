@@ -6,6 +6,7 @@ import type { SqliteStoreOptions } from '../options.ts'
 import { mapErrors, type Reply, type Request, sendError } from './messages.ts'
 import { type ParkingRequest, park } from './parking.ts'
 
+/** Set by the first request. */
 let calls: DatabaseCalls
 
 const send = (reply: Reply): void => parentPort?.postMessage(reply)
@@ -29,6 +30,6 @@ async function answer([id, name, args]: Request): Promise<void> {
 }
 
 parentPort?.on('message', (message: Request | ParkingRequest) =>
-  message instanceof Int32Array ? park(message) : answer(message),
+  message instanceof Int32Array ? park(message, () => calls?.abandon()) : answer(message),
 )
 process.on('warning', ({ message, name }) => send({ type: 'warning', message, name }))
