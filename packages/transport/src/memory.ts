@@ -86,7 +86,8 @@ class MemoryTransport implements NodeTransport {
 
   #connect(address: string): void {
     const other = this.#context.open.get(address)
-    if (other === undefined || other === this || this.#linked.has(other.#self.node)) return
+    if (this.#events === undefined || other === undefined || other === this || this.#linked.has(other.#self.node))
+      return
     if (this.#refuse(other) || other.#refuse(this)) return
     this.#linked.set(other.#self.node, other)
     other.#linked.set(this.#self.node, this)
