@@ -18,7 +18,6 @@ import { replicationLimits } from '@joinery/sync/replication'
 import { defineOperations, type Operations } from './gathering/operations.ts'
 import { type ClusterLimits, clusterLimits } from './limits.ts'
 import { checkId, nodeFields, resourceFields, vmFields } from './model/checks.ts'
-import { vmDocumentOf } from './model/shards.ts'
 import type {
   ClusterNode,
   Conflict,
@@ -103,7 +102,7 @@ export class Cluster {
     })
     try {
       const running = await run(node, options, this.limits)
-      this.#running = { ...running, operations: defineOperations(this, running) }
+      this.#running = { ...running, operations: defineOperations(this, running, this.#options) }
       running.gatherer.open()
     } catch (error) {
       await node.stop()
@@ -118,7 +117,7 @@ export class Cluster {
     const running = this.#running
     if (leave && !force) await running?.node.handOver()
     this.#running = undefined
-    running?.operations.follower.stop()
+    running?.operations.stop()
     running?.end()
     await running?.node.stop({ leave, force: true })
   }
@@ -171,14 +170,14 @@ export class Cluster {
         return [id, vmFields(fields, limits)] as const
       }),
     )
-    running.gatherer.requireHeld([...vms.keys()].map(vmDocumentOf))
+    running.gatherer.requireHeld([...vms.keys()].map((id) => running.vms.documentOf(id)))
     await writeVms(running, checked, this.#options.wallMs(), options)
   }
 
   /** Returns a virtual machine, or undefined if this node knows of none with that id. */
   getVm(id: string): Vm | undefined {
     const running = this.#usable
-    if (running.gatherer.isSharded) running.gatherer.requireHeld([vmDocumentOf(id)])
+    if (running.gatherer.isSharded) running.gatherer.requireHeld([running.vms.documentOf(id)])
     return vmOf(running, id)
   }
 

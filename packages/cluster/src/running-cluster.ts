@@ -2,10 +2,12 @@
 import type { JoineryNode } from '@joinery/node'
 import { Gatherer, storedDocuments } from '@joinery/node/internal'
 import { clusterErrorOf } from './errors.ts'
+import { bury, isBookkeeping } from './homes/cargo.ts'
+import { type HomeSources, Homes } from './homes/homes.ts'
 import type { ClusterLimits } from './limits.ts'
 import { checkUsage } from './model/checks.ts'
 import { tagName } from './model/field-keys.ts'
-import { NODES_DOCUMENT, vmDocumentOf, vmDocuments } from './model/shards.ts'
+import { assignmentShards, inOneDocument, NODES_DOCUMENT } from './model/shards.ts'
 import type { Conflict } from './model/types.ts'
 import type { ClusterOptions } from './options.ts'
 import { Registration } from './registration.ts'
@@ -16,11 +18,14 @@ import { Credits } from './view/credits.ts'
 import { ClusterEvents } from './view/events.ts'
 import { encodeHeartbeat } from './view/heartbeats.ts'
 import { isNodeField, Nodes } from './view/nodes.ts'
-import { Records, type RecordsOptions } from './view/records.ts'
+import { Records, type RecordsOptions, removeRow } from './view/records.ts'
 import { isResourceField, resourceOf } from './view/resources.ts'
-import { isVmField, type VmSources, vmOf } from './view/vms.ts'
+import { isVmField, vmOf } from './view/vms.ts'
 
-export interface RunningCluster extends VmSources {
+export interface RunningCluster extends HomeSources {
+  readonly homes: Homes
+  /** Are told of each machine that may now belong elsewhere, or of undefined if any may. */
+  readonly homeListeners: Set<(id: string | undefined) => void>
   readonly node: JoineryNode
   readonly gatherer: Gatherer
   readonly resources: Records
@@ -36,7 +41,8 @@ export interface RunningCluster extends VmSources {
 /** Reads the documents, subscribes to their changes, and registers the node. */
 export async function run(node: JoineryNode, options: ClusterOptions, limits: ClusterLimits): Promise<RunningCluster> {
   const views = viewsOf(node, options)
-  const { allRecords, nodeRecords, nodes, events } = views
+  const { allRecords, nodeRecords, nodes, events, homes, gatherer } = views
+  homes.follow(gatherer.patterns)
   await Promise.all(allRecords.map((records) => records.open()))
   const registration = new Registration({ ...options, nodeRecords })
   await registration.renew()
@@ -70,13 +76,23 @@ type Views = Omit<RunningCluster, 'node' | 'counters' | 'credits' | 'wallMs' | '
 function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): Views {
   const startedMs = wallMs()
   const events = new ClusterEvents()
-  const gatherer = new Gatherer(node, {
-    documents: new Set(vmDocuments),
+  const homes: Homes = new Homes(() => sources, scheduler)
+  const homeListeners: Views['homeListeners'] = new Set()
+  const mayMove = (id: string | undefined): void => {
+    for (const listener of homeListeners) listener(id)
+  }
+  const gatherer: Gatherer = new Gatherer(node, {
+    documents: homes.documents,
     isStale: (document) => allRecords.some((each) => each.isStale(document)),
     errorOf: clusterErrorOf,
+    onRules() {
+      homes.follow(gatherer.patterns)
+      for (const each of [vms, moves]) each.extend()
+      mayMove(undefined)
+    },
   })
   // All nodes store the assignments, but only an owner can tell whether their machine exists.
-  const isHeld = (vm: string): boolean => gatherer.holds(vmDocumentOf(vm))
+  const isHeld = (vm: string): boolean => gatherer.holds(homes.documentOf(vm))
   const onConflict = (conflict: Conflict): void => {
     const { kind, id, field } = conflict
     if (kind === 'assignment' && !isHeld(id)) return
@@ -85,37 +101,55 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
   const records = (options: Omit<RecordsOptions, 'node' | 'stored' | 'scheduler' | 'onConflict'>): Records =>
     new Records({ node, stored: storedDocuments(node), scheduler, onConflict, ...options })
   const onVm: RecordsOptions['onChange'] = (id, origin) => {
+    mayMove(id)
     if (id === undefined) events.reset()
-    else if (isHeld(id)) events.add(`vm ${id}`, () => ({ type: 'vm', id, vm: vmOf(sources, id), origin }))
+    else if (isHeld(id)) {
+      // A machine that has left is not removed. Its new owners report it.
+      const hasLeft = () => homes.moveIn(homes.documentOf(id), id)?.phase === 'left' || !isHeld(id)
+      events.add(`vm ${id}`, () => (hasLeft() ? undefined : { type: 'vm', id, vm: vmOf(sources, id), origin }))
+    }
   }
   const vms = records({
-    name: 'vms',
-    isSharded: true,
+    division: homes,
     kind: 'vm',
     isShown: isVmField,
     // These timestamps conflict whenever any other field does, and concurrent additions of a tag agree.
     isContested: (field) => field !== 'updatedAt' && field !== 'createdAt' && tagName(field) === undefined,
     onChange: onVm,
+    remove: (map, of) => (homes.regions.size > 0 ? bury(map, of, wallMs()) : removeRow(map, of)),
+  })
+  const moves = records({
+    division: {
+      documents: { [Symbol.iterator]: () => (homes.regions.size > 0 ? homes.documents : new Set<string>()).values() },
+      documentOf: (id) => homes.documentOf(id),
+    },
+    kind: 'vm',
+    isShown: isBookkeeping,
+    isContested: () => false,
+    onChange(id) {
+      if (id === undefined || homes.placesOf(id).some((each) => homes.moveIn(each, id))) homes.noteDeparture()
+      mayMove(id)
+    },
   })
   const assignments = records({
-    name: 'assignments',
-    isSharded: true,
+    division: assignmentShards,
     kind: 'assignment',
     isShown: isAssignmentField,
     isContested: (field) => field === 'node',
     onChange: onVm,
   })
   const nodeRecords = records({
-    name: NODES_DOCUMENT,
+    division: inOneDocument(NODES_DOCUMENT),
     kind: 'node',
     isShown: isNodeField,
     onChange(id) {
+      mayMove(undefined)
       if (id === undefined) events.reset()
       else events.add(`node ${id}`, () => ({ type: 'node', id, node: nodes.get(id) }))
     },
   })
   const resources = records({
-    name: 'resources',
+    division: inOneDocument('resources'),
     kind: 'resource',
     isShown: isResourceField,
     onChange(id) {
@@ -123,10 +157,10 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
       else events.add(`resource ${id}`, () => ({ type: 'resource', id, resource: resourceOf(resources, id) }))
     },
   })
-  const sources = { vms, assignments, nodeRecords }
+  const sources: HomeSources = { vms, moves, assignments, nodeRecords }
   const nodes = new Nodes(sources, { startedMs, digest: () => node.status().replication.digest })
-  const allRecords: readonly Records[] = [vms, assignments, nodeRecords, resources]
-  return { ...sources, gatherer, resources, allRecords, nodes, events }
+  const allRecords: readonly Records[] = [vms, moves, assignments, nodeRecords, resources]
+  return { ...sources, homes, homeListeners, gatherer, resources, allRecords, nodes, events }
 }
 
 /** Returns all conflicts in a deterministic order. Omits assignment conflicts for VMs that have been removed. */

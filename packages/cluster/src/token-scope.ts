@@ -1,5 +1,4 @@
 /** The documents that a consistency token of a cluster covers. */
-import { shardOf } from './model/shards.ts'
 import type { RunningCluster } from './running-cluster.ts'
 import { COUNTERS_DOCUMENT } from './view/counters.ts'
 import { CREDITS_DOCUMENT } from './view/credits.ts'
@@ -11,10 +10,9 @@ export interface ClusterScope {
 }
 
 export function documentsIn({ allRecords }: RunningCluster, scope: ClusterScope | undefined): string[] {
-  const shards = scope && new Set(scope.vms.map(shardOf))
   const ofRecords = allRecords.flatMap((records) => {
     const all = records.documents()
-    return shards === undefined || all.length === 1 ? all : all.filter((_, shard) => shards.has(shard))
+    return scope === undefined || all.length <= 1 ? all : scope.vms.map((id) => records.documentOf(id))
   })
-  return [...ofRecords, COUNTERS_DOCUMENT, CREDITS_DOCUMENT]
+  return [...new Set(ofRecords), COUNTERS_DOCUMENT, CREDITS_DOCUMENT]
 }

@@ -4,6 +4,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import { type Store, StoreError } from '@joinery/sync'
 import { ReplicationError } from '@joinery/sync/replication'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { inOneDocument } from '../src/model/shards.ts'
 import { Records } from '../src/view/records.ts'
 import { code, converged, scheduler, stoppedAfter, storeWith, testNetwork, until } from './clusters.ts'
 
@@ -107,7 +108,7 @@ test('records are read again if the node was too busy when their document was re
     node,
     stored: storedDocuments(node),
     scheduler,
-    name: 'resources',
+    division: inOneDocument('resources'),
     kind: 'resource',
     isShown: () => true,
     ...listeners,

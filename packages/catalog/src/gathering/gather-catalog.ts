@@ -1,6 +1,6 @@
 /** Sends each read and write to the owners of its shards, and merges their results. */
 import type { Sharding, TokenContext } from '@joinery/node'
-import { type Gatherer, type Procedure, viewPlacement } from '@joinery/node/internal'
+import { type Gatherer, type Procedure, singleRule, viewPlacement } from '@joinery/node/internal'
 import { checkId, checkMetadata } from '../model/checks.ts'
 import { mergeConflicts } from '../model/conflicts.ts'
 import { type EntryKey, kinds, membershipKey } from '../model/kinds.ts'
@@ -14,7 +14,7 @@ import type { GatheredCatalog, GatheredPage } from './types.ts'
 
 /** Returns the controls of a catalog's shards. Throws `PLACEMENT_INVALID` unless it was started with `placement`. */
 export function catalogSharding(catalog: Catalog): Sharding {
-  return viewPlacement(catalog.node, PATTERN)
+  return viewPlacement(catalog.node, singleRule(PATTERN))
 }
 
 /**

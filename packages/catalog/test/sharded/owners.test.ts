@@ -25,15 +25,13 @@ async function sharded(copies: number, before?: (world: World) => Promise<void>)
 
 test('a node keeps neither the entries nor the indexes of the shards that it has handed over', async () => {
   const { world, a } = await sharded(1)
-  for (const { catalog, store } of world.running.values()) {
+  for (const { host: catalog, store } of world.running.values()) {
     const own = entries.filter((entry) => stores(catalog, entry))
     expect(catalog.status().entries.images).toBe(own.length)
     const indexed = (await store.values('own/catalog/index/')).map(({ name }) => name.split('/')[3])
     expect(new Set(indexed)).toEqual(new Set(own.map(shardOf)))
   }
-  expect(entries.map((entry) => world.catalogs.filter((each) => stores(each, entry)).length)).toEqual(
-    entries.map(() => 1),
-  )
+  expect(entries.map((entry) => world.hosts.filter((each) => stores(each, entry)).length)).toEqual(entries.map(() => 1))
   expect((await world.finish(gatherCatalog(a).totals())).entries.images).toBe(entries.length)
 })
 
@@ -95,7 +93,7 @@ test('a forwarded write runs once, however often its request arrives', async () 
 test('conflicts, explanations and last writes come from all owners, in the order of a single node', async () => {
   let expected: unknown
   const read = async (world: World, node: string) => {
-    const catalog = gatherCatalog(world.catalog(node))
+    const catalog = gatherCatalog(world.host(node))
     const first = await world.finish(catalog.conflicts({ limit: 15 }))
     const rest = await world.finish(catalog.conflicts({ cursor: first.cursor }))
     expect([first.items.length, rest.items.length]).toEqual([15, entries.length - 15])
@@ -103,7 +101,7 @@ test('conflicts, explanations and last writes come from all owners, in the order
     return [first, rest, await world.finish(explained), await world.finish(catalog.query({ changed: true }))]
   }
   const { world } = await sharded(1, async (whole) => {
-    const writers = [whole.catalog('a'), whole.catalog('b')]
+    const writers = [whole.host('a'), whole.host('b')]
     await whole.finish(
       Promise.all(writers.flatMap((each, size) => entries.map((entry) => each.update(entry, { size })))),
     )

@@ -79,11 +79,11 @@ class History {
     for (let i = 0; i < IDS; i += 1) {
       const [entry, metadata] = [{ kind: 'images', id: `old${i}` } as const, this.#metadata()]
       await this.world.finish(
-        Promise.all([this.oracle.add(entry, metadata), this.world.catalog('a').add(entry, metadata)]),
+        Promise.all([this.oracle.add(entry, metadata), this.world.host('a').add(entry, metadata)]),
       )
       this.#lasting.push(nameOf(entry))
     }
-    const digests = () => new Set(this.world.catalogs.map(({ node }) => node.status().replication.digest))
+    const digests = () => new Set(this.world.hosts.map(({ node }) => node.status().replication.digest))
     await this.world.until(() => digests().size === 1, 'all nodes have the first entries')
   }
 
@@ -100,7 +100,7 @@ class History {
 
   /** Nodes that have yet to learn that there is a catalog say so in their roster, not in their results. */
   #synced(): Catalog {
-    return this.world.pick(this.world.catalogs.filter((catalog) => catalogSharding(catalog).status() !== undefined))
+    return this.world.pick(this.world.hosts.filter((catalog) => catalogSharding(catalog).status() !== undefined))
   }
 
   async #write(): Promise<void> {
@@ -140,7 +140,7 @@ class History {
 
   async changeRule(isFirst = false): Promise<void> {
     const { world } = this
-    const catalog = isFirst ? world.catalog('a') : this.#synced()
+    const catalog = isFirst ? world.host('a') : this.#synced()
     const sharding = catalogSharding(catalog)
     const isRemoved = !isFirst && sharding.status()?.rules.length === 1 && world.random.below(4) === 0
     const rule = { copies: 1 + world.random.below(3), lazy: world.random.below(4) === 0 }
@@ -177,7 +177,7 @@ test.each(SEEDS)('all nodes of a sharded catalog answer like an unsharded one (s
   await world.settled()
   const history = new History(world, await world.unsharded())
   const { oracle } = history
-  const mirror = new Mirror(world.catalog('a'))
+  const mirror = new Mirror(world.host('a'))
   await history.fill()
   await history.changeRule(true)
   world.loss = world.pick([0, 5, 15])
@@ -186,10 +186,10 @@ test.each(SEEDS)('all nodes of a sharded catalog answer like an unsharded one (s
   await history.heal()
   await world.settled()
 
-  const first = gatherCatalog(world.catalog('a'))
+  const first = gatherCatalog(world.host('a'))
   await world.until(async () => {
     const all = await world.finish(
-      Promise.all(world.catalogs.map((each) => gatherCatalog(each).totals({ partial: true }))),
+      Promise.all(world.hosts.map((each) => gatherCatalog(each).totals({ partial: true }))),
     )
     return new Set(all.map((totals) => JSON.stringify(totals))).size === 1 && all[0]?.incomplete === undefined
   }, 'all nodes see the same versions')
@@ -199,7 +199,7 @@ test.each(SEEDS)('all nodes of a sharded catalog answer like an unsharded one (s
   }
   await world.pass(60_000)
 
-  for (const catalog of world.catalogs) {
+  for (const catalog of world.hosts) {
     const gathered = gatherCatalog(catalog)
     expect((await world.finish(gathered.totals())).entries).toEqual(oracle.status().entries)
     for (let i = 0; i < 4; i += 1) {

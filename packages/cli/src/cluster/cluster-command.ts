@@ -80,7 +80,7 @@ function queriesOf(cluster: Command, environment: Environment): Queries {
 }
 
 function addQueries({ command, query }: Queries, environment: Environment): void {
-  addSharding({ command, query, path: '/v1/placement', nouns: ['machine', 'machines'] }, environment)
+  addSharding({ command, query, path: '/v1/placement', nouns: ['machine', 'machines'], hasRegions: true }, environment)
   const ask = () => import('./ask.ts')
   command('join', 'connect the node to another one')
     .argument('<address>')

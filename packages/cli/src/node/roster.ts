@@ -6,7 +6,8 @@ import { printable } from '../printable.ts'
 const gaps: Readonly<Record<string, string>> = {
   'never-synced': 'has never synced with its cluster, so it may lack any data and rules',
   'copies-lost': 'has lost its store and has not synced since, so it may lack any data and rules',
-  fenced: 'has missed a removal of tombstones and no longer replicates: start it with an empty store',
+  fenced:
+    'has missed a removal of tombstones and does not replicate: an empty store loses the writes that only it has, and `rejoin` restores deleted documents',
 } satisfies Partial<Record<SyncState, string>>
 
 /** Completes a sentence about a node that lacks its cluster's data. Returns undefined for any other state. */

@@ -14,10 +14,12 @@ interface ShardedHost<Flags> {
   readonly path: string
   /** What is sharded, in the singular and plural. */
   readonly nouns: readonly [string, string]
+  /** Whether each item belongs to a region. */
+  readonly hasRegions?: boolean
 }
 
 export function addSharding<Flags>(
-  { command, query, path, nouns }: ShardedHost<Flags>,
+  { command, query, path, nouns, hasRegions }: ShardedHost<Flags>,
   environment: Environment,
 ): void {
   type ChangeFlags = Flags & { readonly dryRun: boolean }
@@ -25,9 +27,9 @@ export function addSharding<Flags>(
   const target = (flags: ChangeFlags) => ({ ...query(flags), path, dryRun: flags.dryRun })
   const [one, many] = nouns
   const place = command('place', `store each ${one} on some nodes only; without options, show the placement`)
-  ruleFlags(dryRunFlag(place), nouns).action(async (flags: ChangeFlags & RuleSettings) =>
-    (await load()).place(flags, target(flags), environment),
-  )
+  ruleFlags(dryRunFlag(place), nouns)
+  if (hasRegions) place.option('--own-region', `store each assigned ${one} in the region of its node`)
+  place.action(async (flags: ChangeFlags & RuleSettings) => (await load()).place(flags, target(flags), environment))
   dryRunFlag(command('unplace', `store all ${many} on every node again`)).action(async (flags: ChangeFlags) =>
     (await load()).change({ kind: 'unplace' }, target(flags), environment),
   )

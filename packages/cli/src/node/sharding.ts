@@ -20,8 +20,12 @@ export async function change(change: ShardingChange, target: ShardingTarget, env
 }
 
 /** Replaces the rule, or prints the placement if no setting is given. */
-export async function place(flags: RuleSettings, target: ShardingTarget, environment: Environment): Promise<void> {
-  const rule = settingsOf(flags)
+export async function place(
+  flags: RuleSettings & { readonly ownRegion?: boolean },
+  target: ShardingTarget,
+  environment: Environment,
+): Promise<void> {
+  const rule = { ...settingsOf(flags), ...(flags.ownRegion && { ownRegion: true }) }
   if (Object.keys(rule).length > 0) return await change({ kind: 'place', rule }, target, environment)
   const status = await hostApi(target).get<{ readonly placement?: NodePlacementStatus }>(target.path)
   const { stdout } = environment

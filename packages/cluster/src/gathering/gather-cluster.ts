@@ -3,18 +3,20 @@ import { compareIds } from '@joinery/http'
 import type { EditOptions, GatherOptions, MaybeIncomplete, Sharding, TokenContext } from '@joinery/node'
 import { type Gatherer, type Procedure, viewPlacement } from '@joinery/node/internal'
 import { type Cluster, runningOf } from '../cluster.ts'
+import { homeRules } from '../homes/rules.ts'
 import type { ClusterRecord } from '../inventory/records.ts'
 import { checkId, vmFields } from '../model/checks.ts'
-import { VM_PATTERN, vmDocumentOf, vmDocuments } from '../model/shards.ts'
-import type { Vm } from '../model/types.ts'
+import type { Vm, VmFilter } from '../model/types.ts'
 import { conflictsOf } from '../running-cluster.ts'
 import { byName } from '../view/conflicts.ts'
-import { type Operations, vmIn, within } from './operations.ts'
+import { askOwners, type Errand, type ForMachines } from './machine-operations.ts'
+import { type Operations, vmIn } from './operations.ts'
 import type { GatheredCluster } from './types.ts'
 
 /** Returns the controls of a cluster's shards. Throws `PLACEMENT_INVALID` unless it was created with `placement`. */
 export function clusterSharding(cluster: Cluster): Sharding {
-  return viewPlacement(runningOf(cluster).node, VM_PATTERN)
+  const { node } = runningOf(cluster)
+  return viewPlacement(node, homeRules(node))
 }
 
 /**
@@ -44,7 +46,7 @@ export class Gathering implements GatheredCluster {
 
   getVm: GatheredCluster['getVm'] = async (id) => (await this.getVms([id])).get(id)
 
-  explainVm: GatheredCluster['explainVm'] = async (id) => await this.#ask(this.#operations.explain, id, id)
+  explainVm: GatheredCluster['explainVm'] = async (id) => await this.#ask(this.#operations.explain, id, null)
 
   updateVm: GatheredCluster['updateVm'] = async (id, fields, options = {}) => {
     if (this.#gatherer.isSharded) {
@@ -52,29 +54,36 @@ export class Gathering implements GatheredCluster {
       checkId('virtual machine', id, this.cluster.limits)
       vmFields(fields, this.cluster.limits)
     }
-    return await this.#ask(this.#operations.update, id, { id, fields, options })
+    return await this.#ask(this.#operations.update, id, { fields, options })
   }
 
   tagVm: GatheredCluster['tagVm'] = async (id, changes, options = {}) =>
-    await this.#ask(this.#operations.tag, id, { id, changes, options })
+    await this.#ask(this.#operations.tag, id, { changes, options })
 
   removeVm: GatheredCluster['removeVm'] = async (id, options = {}) =>
-    await this.#ask(this.#operations.remove, id, { id, options })
+    await this.#ask(this.#operations.remove, id, { options })
 
   assignVm: GatheredCluster['assignVm'] = async (id, node, options = {}) =>
-    await this.#ask(this.#operations.assign, id, { id, node, options })
+    await this.#ask(this.#operations.assign, id, { node, options })
 
   migrateVm: GatheredCluster['migrateVm'] = async (id, from, node, options = {}) =>
-    await this.#ask(this.#operations.assign, id, { id, node, from, options })
+    await this.#ask(this.#operations.assign, id, { node, from, options })
 
   listVms: GatheredCluster['listVms'] = async ({ partial, ...filter } = {}) => {
     if (!this.#gatherer.isSharded) return this.cluster.listVms(filter)
-    const { results: pages, ...gaps } = await this.#fromAll(this.#operations.list, filter, { partial })
+    const { answers, ...gaps } = await this.#pages(filter, partial)
+    const { homes } = runningOf(this.cluster)
+    const found = new Map<string, Vm>()
+    // A machine that is moving can be in two documents, and its home decides.
+    for (const { result, documents } of answers) {
+      const held = new Set(documents)
+      for (const vm of result.vms) if (!found.has(vm.id) || held.has(homes.documentOf(vm.id))) found.set(vm.id, vm)
+    }
     const { natural, limit = this.cluster.limits.pageSizeDefault } = filter
-    const all = pages.flatMap(({ vms }) => vms)
-    all.sort((a, b) => (natural ? compareIds(a.id, b.id) : a.id < b.id ? -1 : 1))
+    const all = [...found.values()].sort((a, b) => (natural ? compareIds(a.id, b.id) : a.id < b.id ? -1 : 1))
     const vms = all.slice(0, limit)
-    const next = all.length > limit || pages.some((page) => page.next !== undefined) ? vms.at(-1)?.id : undefined
+    const next =
+      all.length > limit || answers.some(({ result }) => result.next !== undefined) ? vms.at(-1)?.id : undefined
     return { vms, ...(next !== undefined && { next }), ...gaps }
   }
 
@@ -110,42 +119,41 @@ export class Gathering implements GatheredCluster {
 
   /** Returns those of the machines that exist. */
   async getVms(ids: readonly string[]): Promise<ReadonlyMap<string, Vm>> {
-    const found = await this.#askEach(this.#operations.get, ids, (has) => ids.filter(has))
+    const found = await this.#askEach({ procedure: this.#operations.get, ids, inputFor: () => null })
     return new Map(found.flat().map((vm) => [vm.id, vm]))
   }
 
   /** Writes valid records of distinct machines. */
   async writeVms(all: readonly ClusterRecord[], options: EditOptions): Promise<void> {
-    const ids = all.map(({ id }) => id)
-    await this.#askEach(this.#operations.writeMany, ids, (has) => ({
-      records: all.filter(({ id }) => has(id)),
-      options,
-    }))
+    const byId = new Map(all.map((record) => [record.id, record]))
+    const inputFor = (ids: readonly string[]) => ({ records: ids.flatMap((id) => byId.get(id) ?? []), options })
+    await this.#askEach({ procedure: this.#operations.writeMany, ids: [...byId.keys()], inputFor })
   }
 
   async removeVms(ids: readonly string[], options: EditOptions): Promise<void> {
-    await this.#askEach(this.#operations.removeMany, ids, (has) => ({ ids: ids.filter(has), options }))
+    await this.#askEach({ procedure: this.#operations.removeMany, ids, inputFor: () => ({ options }) })
   }
 
   #commonConflicts() {
     return conflictsOf(runningOf(this.cluster)).filter((conflict) => vmIn(conflict) === undefined)
   }
 
-  #ask<A, R>(procedure: Procedure<A, R>, id: string, argument: A): Promise<R> {
-    return this.#gatherer.ask(procedure, vmDocumentOf(id), argument, this.#context)
+  async #ask<A, R>(procedure: ForMachines<A, R>, id: string, input: A): Promise<R> {
+    return (await this.#askEach({ procedure, ids: [id], inputFor: () => input }))[0] as R
   }
 
-  /** @param argumentFor returns the argument for the owner of the machines that pass a test. */
-  async #askEach<A, R>(
-    procedure: Procedure<A, R>,
-    ids: readonly string[],
-    argumentFor: (has: (id: string) => boolean) => A,
-  ): Promise<R[]> {
-    const gatherer = this.#gatherer
-    const documents = [...new Set(ids.map(vmDocumentOf))]
-    return gatherer.whole(
-      await gatherer.gather(procedure, documents, (some) => argumentFor(within(some)), this.#context),
-    )
+  #askEach<A, R>(errand: Omit<Errand<A, R>, 'context'>): Promise<R[]> {
+    return askOwners(runningOf(this.cluster), { ...errand, context: this.#context })
+  }
+
+  /** Asks a second time if a machine may have moved between two answers, and so be in neither. */
+  async #pages(filter: VmFilter, partial = false) {
+    const { gatherer, homes, operations } = runningOf(this.cluster)
+    const ask = () => gatherer.gather(operations.list, homes.documentsFor(filter), () => filter, this.#context)
+    const first = await ask()
+    const passes = first.answers.some(({ result }) => result.isUnsettled) ? [first, await ask()] : [first]
+    const unanswered = passes.flatMap((pass) => pass.unanswered)
+    return { answers: passes.flatMap((pass) => pass.answers), ...gatherer.incomplete(unanswered, partial) }
   }
 
   async #fromAll<A, R>(
@@ -154,7 +162,8 @@ export class Gathering implements GatheredCluster {
     { partial = false }: GatherOptions = {},
   ): Promise<{ readonly results: readonly R[] } & MaybeIncomplete> {
     const gatherer = this.#gatherer
-    const { answers, unanswered } = await gatherer.gather(procedure, vmDocuments, () => argument, this.#context)
+    const documents = [...gatherer.view.documents]
+    const { answers, unanswered } = await gatherer.gather(procedure, documents, () => argument, this.#context)
     return { results: answers.map(({ result }) => result), ...gatherer.incomplete(unanswered, partial) }
   }
 }

@@ -1,21 +1,29 @@
 /** What an owner does for the other nodes of a sharded cluster, and for itself. */
 import type { EditOptions, ViewTokens } from '@joinery/node'
 import { type EventSource, Follower, type Procedure, viewTokens } from '@joinery/node/internal'
+import { Mover } from '../homes/mover.ts'
+import { Sweeper } from '../homes/sweeper.ts'
 import type { ClusterRecord } from '../inventory/records.ts'
 import { writeVmRecords } from '../inventory/write-vms.ts'
 import type { Machines } from '../model/machines.ts'
-import { NODES_DOCUMENT, vmDocumentOf } from '../model/shards.ts'
+import { NODES_DOCUMENT } from '../model/shards.ts'
 import type { Conflict, TagChanges, Vm, VmExplained, VmFields, VmFilter, VmPage } from '../model/types.ts'
+import type { ClusterOptions } from '../options.ts'
 import { conflictsOf, type RunningCluster } from '../running-cluster.ts'
 import { type ClusterScope, documentsIn } from '../token-scope.ts'
 import { writeTags } from '../view/vm-tags.ts'
 import { deleteVms } from '../view/vm-writes.ts'
 import { countByNode, listVms } from '../view/vms.ts'
+import { type ForMachines, MachineOperations } from './machine-operations.ts'
 import type { RecordEvent } from './types.ts'
 
-/** A write of one machine, or of many. */
-type Write<Arguments> = Arguments & { readonly options: EditOptions }
-type VmWrite<Arguments> = Write<Arguments & { readonly id: string }>
+type Write<Arguments = object> = Arguments & { readonly options: EditOptions }
+
+/** An owner's part of a list. */
+export interface OwnPage extends VmPage {
+  /** Present if a machine has just left, which its new owner may not have listed. */
+  readonly isUnsettled?: true
+}
 
 export interface Counts {
   readonly vms: number
@@ -27,23 +35,18 @@ export interface Counts {
 export interface Operations {
   readonly tokens: ViewTokens<ClusterScope>
   readonly follower: Follower<RecordEvent>
-  readonly get: Procedure<readonly string[], readonly Vm[]>
-  readonly explain: Procedure<string, VmExplained>
-  readonly list: Procedure<VmFilter, VmPage>
+  readonly list: Procedure<VmFilter, OwnPage>
   readonly conflicts: Procedure<null, readonly Conflict[]>
   readonly count: Procedure<null, Counts>
-  readonly update: Procedure<VmWrite<{ readonly fields: VmFields }>, Vm>
-  readonly tag: Procedure<VmWrite<{ readonly changes: TagChanges }>, Vm>
-  readonly remove: Procedure<VmWrite<object>, void>
-  readonly assign: Procedure<VmWrite<{ readonly node: string; readonly from?: string }>, Vm>
-  readonly writeMany: Procedure<Write<{ readonly records: readonly ClusterRecord[] }>, void>
-  readonly removeMany: Procedure<Write<{ readonly ids: readonly string[] }>, void>
-}
-
-/** Returns a test of whether a machine is in one of the documents. */
-export function within(documents: readonly string[]): (id: string) => boolean {
-  const names = new Set(documents)
-  return (id) => names.has(vmDocumentOf(id))
+  readonly get: ForMachines<null, readonly Vm[]>
+  readonly explain: ForMachines<null, VmExplained>
+  readonly update: ForMachines<Write<{ readonly fields: VmFields }>, Vm>
+  readonly tag: ForMachines<Write<{ readonly changes: TagChanges }>, Vm>
+  readonly remove: ForMachines<Write, void>
+  readonly assign: ForMachines<Write<{ readonly node: string; readonly from?: string }>, Vm>
+  readonly writeMany: ForMachines<Write<{ readonly records: readonly ClusterRecord[] }>, void>
+  readonly removeMany: ForMachines<Write, void>
+  stop(): void
 }
 
 /** Returns the machine that a conflict concerns, if any. */
@@ -51,54 +54,70 @@ export function vmIn({ kind, id }: Conflict): string | undefined {
   return kind === 'vm' || kind === 'assignment' ? id : undefined
 }
 
-export function defineOperations(cluster: Machines, running: RunningCluster): Operations {
-  const { gatherer } = running
-  const query = <A, R>(name: string, run: Procedure<A, R>['run']) => gatherer.define(name, { kind: 'query', run })
-  const command = <A, R>(name: string, run: Procedure<A, R>['run']) => gatherer.define(name, { kind: 'command', run })
-  const conflictsIn = (documents: readonly string[]): Conflict[] => {
-    const has = within(documents)
-    return conflictsOf(running).filter((conflict) => vmIn(conflict) !== undefined && has(conflict.id))
-  }
+export function defineOperations(cluster: Machines, running: RunningCluster, options: ClusterOptions): Operations {
+  const { gatherer, homeListeners } = running
+  const machines = new MachineOperations(running)
+  const sweeper = new Sweeper(running, new Mover(running, () => machines.settled()), options)
+  homeListeners.add((id) => sweeper.changed(id))
+  const follower = new Follower<RecordEvent>(gatherer, eventsOf(running), (event) =>
+    event.type === 'vm' ? { ...event, origin: 'remote' } : event,
+  )
   return {
+    ...listings(cluster, running),
     tokens: viewTokens(gatherer, (scope) => documentsIn(running, scope)),
-    follower: new Follower(gatherer, eventsOf(running), (event) =>
-      event.type === 'vm' ? { ...event, origin: 'remote' } : event,
-    ),
-    get: query('get', (ids, documents) => ids.filter(within(documents)).flatMap((id) => cluster.getVm(id) ?? [])),
-    explain: query('explain', (id) => cluster.explainVm(id)),
-    list: query('list', (filter, documents) => listVms(running, filter, cluster.limits, within(documents))),
-    conflicts: query('conflicts', (_, documents) => conflictsIn(documents)),
-    count: query('count', (_, documents) => ({
-      vms: running.vms.sizeOf(documents),
-      conflicts: conflictsIn(documents).length,
-      assigned: [...countByNode(running, documents)],
-    })),
-    update: command('update', ({ id, fields, options }) => cluster.updateVm(id, fields, options)),
-    tag: command('tag', ({ id, changes, options }) => writeTags(cluster, running, id, changes, options)),
-    remove: command('remove', ({ id, options }) => cluster.removeVm(id, options)),
-    assign: gatherer.define('assign', {
-      kind: 'command',
-      // The caller may have registered the node a moment ago.
-      reads: [NODES_DOCUMENT],
-      run: ({ id, node, from, options }) =>
+    follower,
+    get: machines.query('get', (ids) => ids.flatMap((id) => cluster.getVm(id) ?? [])),
+    explain: machines.query('explain', ([id]) => cluster.explainVm(id)),
+    update: machines.command('update', ([id], { fields, options }) => cluster.updateVm(id, fields, options)),
+    tag: machines.command('tag', ([id], { changes, options }) => writeTags(cluster, running, id, changes, options)),
+    remove: machines.command('remove', ([id], { options }) => cluster.removeVm(id, options)),
+    assign: machines.command(
+      'assign',
+      ([id], { node, from, options }) =>
         from === undefined ? cluster.assignVm(id, node, options) : cluster.migrateVm(id, from, node, options),
-    }),
-    writeMany: command('writeMany', ({ records, options }, documents) => {
-      const has = within(documents)
-      const held = records.filter(({ id }) => has(id))
-      return writeVmRecords(cluster, running, held, options)
-    }),
-    removeMany: command('removeMany', ({ ids, options }, documents) =>
-      deleteVms(running, ids.filter(within(documents)), options),
+      // The caller may have registered the node a moment ago.
+      [NODES_DOCUMENT],
     ),
+    writeMany: machines.command('writeMany', (ids, { records, options }) => {
+      const held = new Set(ids)
+      return writeVmRecords(
+        cluster,
+        running,
+        records.filter(({ id }) => held.has(id)),
+        options,
+      )
+    }),
+    removeMany: machines.command('removeMany', (ids, { options }) => deleteVms(running, ids, options)),
+    stop() {
+      sweeper.stop()
+      follower.stop()
+    },
   }
 }
 
-function eventsOf({ events }: RunningCluster): EventSource<RecordEvent> {
+function listings({ limits }: Machines, running: RunningCluster): Pick<Operations, 'list' | 'conflicts' | 'count'> {
+  const { gatherer, homes, vms } = running
+  const query = <A, R>(name: string, run: Procedure<A, R>['run']) => gatherer.define(name, { kind: 'query', run })
+  const conflictsIn = (documents: readonly string[]): Conflict[] =>
+    conflictsOf(running).filter((each) => vmIn(each) !== undefined && documents.includes(homes.documentOf(each.id)))
+  return {
+    list: query('list', (filter, documents) => ({
+      ...listVms({ ...running, vms: homes.within(documents) }, filter, limits),
+      ...(homes.hasRecentDeparture && { isUnsettled: true }),
+    })),
+    conflicts: query('conflicts', (_, documents) => conflictsIn(documents)),
+    count: query('count', (_, documents) => {
+      const ids = documents.flatMap((each) => [...vms.idsIn([each])].filter((id) => homes.documentOf(id) === each))
+      return { vms: ids.length, conflicts: conflictsIn(documents).length, assigned: [...countByNode(running, ids)] }
+    }),
+  }
+}
+
+function eventsOf({ events, homes }: RunningCluster): EventSource<RecordEvent> {
   return (sink) =>
     events.watch((event) => {
       if (event.type === 'reset') return sink.reset()
       const vm = event.type === 'conflict' ? vmIn(event.conflict) : event.type === 'vm' ? event.id : undefined
-      sink.event(vm === undefined ? NODES_DOCUMENT : vmDocumentOf(vm), event)
+      sink.event(vm === undefined ? NODES_DOCUMENT : homes.documentOf(vm), event)
     })
 }

@@ -68,7 +68,7 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
       addInventoryRoutes(endpoints)
       addNodeRoutes(endpoints)
       addResourceRoutes(endpoints)
-      addShardingRoutes(to, '/v1/placement', () => clusterSharding(cluster))
+      addShardingRoutes(to, '/v1/placement', () => clusterSharding(cluster), { hasRegions: true })
     },
   })
 }

@@ -15,12 +15,20 @@ export function shardName(prefix: string, shard: number): string {
   return `${prefix}/${String(shard).padStart(2, '0')}`
 }
 
-export const NODES_DOCUMENT = 'nodes'
-
-/** The documents of machines. They are the only ones that a placement rule applies to. */
-export const vmDocuments: readonly string[] = Array.from({ length: SHARDS }, (_, shard) => shardName('vms', shard))
-export const VM_PATTERN = 'vms/*'
-
-export function vmDocumentOf(id: string): string {
-  return vmDocuments[shardOf(id)] as string
+/** The documents of one kind of record. */
+export interface Division {
+  readonly documents: Iterable<string>
+  documentOf(id: string): string
 }
+
+export function inShards(prefix: string): Division & { readonly documents: readonly string[] } {
+  const documents = Array.from({ length: SHARDS }, (_, shard) => shardName(prefix, shard))
+  return { documents, documentOf: (id) => documents[shardOf(id)] as string }
+}
+
+export function inOneDocument(name: string): Division {
+  return { documents: [name], documentOf: () => name }
+}
+
+export const NODES_DOCUMENT = 'nodes'
+export const assignmentShards: ReturnType<typeof inShards> = inShards('assignments')

@@ -22,7 +22,7 @@ const unchanged: FieldWrites = new Map()
 
 /** Returns whether this is a known assignment field. Later releases may write others. */
 export function isAssignmentField(field: string): boolean {
-  return cleared.has(field)
+  return cleared.has(field) || field === 'home'
 }
 
 /** @param nodes the node of each machine, or undefined to end its assignment. */
@@ -46,7 +46,7 @@ export async function unassign(
   ids: readonly string[],
   options: EditOptions,
 ): Promise<void> {
-  const assigned = ids.filter((id) => assignments.get(id) !== undefined)
+  const assigned = ids.filter((id) => [...cleared.keys()].some((field) => assignments.get(id)?.[field] !== undefined))
   if (assigned.length === 0) return
   // Check again inside the edit: a machine may have been created and assigned in the meantime.
   await assignments.edit(assigned, (id) => (vms.get(id) === undefined ? cleared : unchanged), options)

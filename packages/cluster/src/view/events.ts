@@ -6,15 +6,15 @@ export type ClusterListener = (event: ClusterEvent) => void
 
 export class ClusterEvents {
   readonly #listeners = new Set<ClusterListener>()
-  #pending = new Map<string, () => ClusterEvent>()
+  #pending = new Map<string, () => ClusterEvent | undefined>()
 
   watch(listener: ClusterListener): () => void {
     this.#listeners.add(listener)
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Queues an event, replacing a pending one with the same `key`. `read` builds the event at dispatch time. */
-  add(key: string, read: () => ClusterEvent): void {
+  /** Queues an event, replacing a pending one with the same `key`. `read` builds it at dispatch time, or withdraws it. */
+  add(key: string, read: () => ClusterEvent | undefined): void {
     if (this.#listeners.size === 0) return
     if (this.#pending.size === 0) queueMicrotask(() => this.#send())
     this.#pending.set(key, read)
@@ -27,7 +27,7 @@ export class ClusterEvents {
 
   #send(): void {
     const reset = this.#pending.get('reset')
-    const events = (reset === undefined ? [...this.#pending.values()] : [reset]).map((read) => read())
+    const events = (reset === undefined ? [...this.#pending.values()] : [reset]).flatMap((read) => read() ?? [])
     this.#pending = new Map()
     for (const listener of this.#listeners) for (const event of events) listener(event)
   }

@@ -2,6 +2,7 @@
 import type { ActorId } from '@joinery/core'
 import type { ClusterNode, NodeFields } from '../model/types.ts'
 import { decodeHeartbeat, type Heartbeat } from './heartbeats.ts'
+import type { Records } from './records.ts'
 import { countByNode, type VmSources } from './vms.ts'
 
 const declared: ReadonlySet<string> = new Set(['region', 'status', 'endpoint'])
@@ -17,14 +18,16 @@ export interface OwnState {
   readonly digest: () => string
 }
 
+type NodeSources = VmSources & { readonly vms: Records }
+
 export class Nodes {
-  readonly #sources: VmSources
+  readonly #sources: NodeSources
   readonly #own: OwnState
   readonly #heartbeats = new Map<string, Heartbeat>()
   /** Nodes that have been in sync with this node at least once since it started. */
   readonly #inSync = new Set<string>()
 
-  constructor(sources: VmSources, own: OwnState) {
+  constructor(sources: NodeSources, own: OwnState) {
     this.#sources = sources
     this.#own = own
   }

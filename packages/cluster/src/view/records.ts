@@ -19,7 +19,7 @@ import type { DocumentEvent, EditOptions, JoineryNode } from '@joinery/node'
 import type { StoredDocuments } from '@joinery/node/internal'
 import type { Scheduler } from '@joinery/sync'
 import { type FieldOf, fieldKey, parseFieldKey } from '../model/field-keys.ts'
-import { SHARDS, shardName, shardOf } from '../model/shards.ts'
+import type { Division } from '../model/shards.ts'
 import type { Conflict } from '../model/types.ts'
 import { conflictOf } from './conflicts.ts'
 import { isBusy, readOr } from './missing-documents.ts'
@@ -33,10 +33,7 @@ export interface RecordsOptions {
   readonly node: Pick<JoineryNode, 'edit'>
   readonly stored: Pick<StoredDocuments, 'read' | 'watch'>
   readonly scheduler: Pick<Scheduler, 'after'>
-  /** Name of the document, or the common prefix of the sharded documents. */
-  readonly name: string
-  /** Whether the records are spread over several documents. */
-  readonly isSharded?: boolean
+  readonly division: Division
   readonly kind: Conflict['kind']
   /** Selects the fields visible to readers. Other fields are kept but hidden. */
   readonly isShown: (field: string) => boolean
@@ -45,6 +42,8 @@ export interface RecordsOptions {
   /** Called when a record changes. `id` is undefined if any record may have changed. */
   readonly onChange: (id: string | undefined, origin: Origin) => void
   readonly onConflict: (conflict: Conflict) => void
+  /** Replaces `removeRow`. */
+  readonly remove?: typeof removeRow
 }
 
 type Rows = Map<string, Record<string, JsonValue>>
@@ -58,10 +57,11 @@ export class Records {
   readonly #options: RecordsOptions
   /** Records keyed by document, then by id. */
   readonly #rows = new Map<string, Rows>()
-  /** Conflicts keyed by `FIELD:ID`. */
-  readonly #conflicts = new Map<string, Conflict>()
+  /** Conflicts keyed by document, then by `FIELD:ID`. */
+  readonly #conflicts = new Map<string, Map<string, Conflict>>()
   /** Documents whose rows are out of date until they have been read again. */
   readonly #stale = new Set<string>()
+  readonly #remove: typeof removeRow
   #ids: string[] | undefined
   /** The cached natural-order ids, and the `ids()` array they were computed from. */
   #natural: { readonly ids: readonly string[]; readonly sorted: readonly string[] } | undefined
@@ -71,16 +71,28 @@ export class Records {
 
   constructor(options: RecordsOptions) {
     this.#options = options
+    this.#remove = options.remove ?? removeRow
   }
 
   /** Reads all documents and subscribes to their changes. */
   async open(): Promise<void> {
-    const { stored } = this.#options
-    for (const document of this.documents()) {
+    await Promise.all(this.#subscribe().map((document) => this.#readAll(document)))
+  }
+
+  /** Starts reading the documents that the division has gained. They are stale until then. */
+  extend(): void {
+    for (const document of this.#subscribe()) this.#readAgain(document)
+  }
+
+  #subscribe(): string[] {
+    const { stored, division } = this.#options
+    const added = [...division.documents].filter((document) => !this.#rows.has(document))
+    for (const document of added) {
       this.#rows.set(document, new Map())
+      this.#conflicts.set(document, new Map())
       this.#unwatch.push(stored.watch(document, (event) => this.#handle(document, event)))
     }
-    await Promise.all(this.documents().map((document) => this.#readAll(document)))
+    return added
   }
 
   close(): void {
@@ -89,8 +101,7 @@ export class Records {
   }
 
   documents(): string[] {
-    const { name, isSharded } = this.#options
-    return isSharded ? Array.from({ length: SHARDS }, (_, shard) => shardName(name, shard)) : [name]
+    return [...this.#rows.keys()]
   }
 
   isStale(document: string): boolean {
@@ -98,22 +109,22 @@ export class Records {
   }
 
   get size(): number {
-    return this.sizeOf(this.#rows.keys())
-  }
-
-  sizeOf(documents: Iterable<string>): number {
     let size = 0
-    for (const document of documents) size += this.#rowsOf(document).size
+    for (const rows of this.#rows.values()) size += rows.size
     return size
   }
 
   get(id: string): Row | undefined {
-    return this.#rowsOf(this.#documentOf(id)).get(id)
+    return this.getIn(this.documentOf(id), id)
+  }
+
+  getIn(document: string, id: string): Row | undefined {
+    return this.#rows.get(document)?.get(id)
   }
 
   /** Returns the ids in ascending order. The result is cached until a record is added or removed. */
   ids(): readonly string[] {
-    this.#ids ??= [...this.#rows.values()].flatMap((rows) => [...rows.keys()]).sort()
+    this.#ids ??= [...new Set(this.idsIn(this.documents()))].sort()
     return this.#ids
   }
 
@@ -128,14 +139,14 @@ export class Records {
     for (const document of documents) yield* this.#rowsOf(document).keys()
   }
 
-  conflicts(): Iterable<Conflict> {
-    return this.#conflicts.values()
+  *conflicts(): Iterable<Conflict> {
+    for (const conflicts of this.#conflicts.values()) yield* conflicts.values()
   }
 
   /** Returns, for each field of a record, the winning write followed by any concurrent writes that lost. */
   async writes(id: string): Promise<ReadonlyMap<string, readonly KeyWrite[]>> {
     const fields = Object.keys(this.get(id) ?? {})
-    return await this.#options.stored.read(this.#documentOf(id), (doc) => {
+    return await this.#options.stored.read(this.documentOf(id), (doc) => {
       const map = fieldsOf(doc)
       return new Map(fields.map((field) => [field, map.writes(fieldKey(field, id))]))
     })
@@ -143,7 +154,7 @@ export class Records {
 
   /** Whether the record's document has received the given write, even if it was later overwritten or removed. */
   async hasReceived(id: string, { actor, counter }: Dot): Promise<boolean> {
-    const read = this.#options.stored.read(this.#documentOf(id), (doc) => doc.known(actor) >= counter)
+    const read = this.#options.stored.read(this.documentOf(id), (doc) => doc.known(actor) >= counter)
     return await readOr(read, () => false)
   }
 
@@ -162,7 +173,7 @@ export class Records {
     options: EditOptions,
   ): Promise<void> {
     const byDocument = new Map<string, string[]>()
-    for (const id of ids) pushTo(byDocument, this.#documentOf(id), id)
+    for (const id of ids) pushTo(byDocument, this.documentOf(id), id)
     const { node } = this.#options
     await Promise.all([...byDocument].map(([document, some]) => node.edit(document, (doc) => edit(doc, some), options)))
   }
@@ -171,7 +182,7 @@ export class Records {
     const map = fieldsOf(doc)
     for (const id of ids) {
       for (const [field, value] of write(id, this.get(id))) {
-        if (value === undefined) map.remove(fieldKey(field, id))
+        if (value === undefined) this.#remove(map, { field, id })
         else map.setLww(fieldKey(field, id), value)
       }
     }
@@ -179,17 +190,16 @@ export class Records {
 
   /** Removes all fields of records, hidden ones included. */
   async remove(ids: readonly string[], options: EditOptions): Promise<void> {
-    const removed = new Set<string | undefined>(ids)
+    const removed = new Set(ids)
     const edit = (doc: Doc): void => {
       const map = fieldsOf(doc)
-      for (const key of map.keys()) if (removed.has(parseFieldKey(key)?.id)) map.remove(key)
+      for (const of of [...map.keys()].map(parseFieldKey)) if (of && removed.has(of.id)) this.#remove(map, of)
     }
     await this.#editEach(ids, edit, options)
   }
 
-  #documentOf(id: string): string {
-    const { name, isSharded } = this.#options
-    return isSharded ? shardName(name, shardOf(id)) : name
+  documentOf(id: string): string {
+    return this.#options.division.documentOf(id)
   }
 
   #handle(document: string, event: DocumentEvent): void {
@@ -221,7 +231,7 @@ export class Records {
     const rows = this.#rowsOf(document)
     if (patch.type === 'set') this.#set(rows, of, patch.value)
     else if (patch.type === 'unset') this.#unset(rows, of)
-    this.#compare(key, of, fieldsOf(doc).writes(key))
+    this.#compare(document, of, fieldsOf(doc).writes(key))
     this.#options.onChange(of.id, origin)
   }
 
@@ -243,13 +253,14 @@ export class Records {
     this.#ids = undefined
   }
 
-  #compare(key: string, of: FieldOf, writes: readonly KeyWrite[]): void {
+  #compare(document: string, of: FieldOf, writes: readonly KeyWrite[]): void {
     if (this.#options.isContested?.(of.field) === false) return
+    const [conflicts, key] = [this.#conflictsOf(document), fieldKey(of.field, of.id)]
     const conflict = conflictOf(this.#options.kind, of, writes)
-    if (conflict === undefined) this.#conflicts.delete(key)
+    if (conflict === undefined) conflicts.delete(key)
     else {
-      if (!this.#conflicts.has(key)) this.conflictsSeen += 1
-      this.#conflicts.set(key, conflict)
+      if (!conflicts.has(key)) this.conflictsSeen += 1
+      conflicts.set(key, conflict)
       this.#options.onConflict(conflict)
     }
   }
@@ -273,7 +284,7 @@ export class Records {
     this.#rows.set(document, rows)
     for (const key of map.contested()) {
       const of = parseFieldKey(key)
-      if (of !== undefined && this.#options.isShown(of.field)) this.#compare(key, of, map.writes(key))
+      if (of !== undefined && this.#options.isShown(of.field)) this.#compare(document, of, map.writes(key))
     }
   }
 
@@ -286,8 +297,11 @@ export class Records {
       const conflict = isReported ? conflictOf(kind, of, map.writes(key)) : undefined
       return conflict === undefined ? [] : [[key, conflict] as const]
     })
-    const known = [...this.#conflicts].filter(([, { id }]) => this.#documentOf(id) === document)
-    return isDeepStrictEqual([rows, new Map(found)], [this.#rowsOf(document), new Map(known)])
+    return isDeepStrictEqual([rows, new Map(found)], [this.#rowsOf(document), this.#conflictsOf(document)])
+  }
+
+  #conflictsOf(document: string): Map<string, Conflict> {
+    return this.#conflicts.get(document) as Map<string, Conflict>
   }
 
   #rowsOf(document: string): Rows {
@@ -297,14 +311,16 @@ export class Records {
   #forget(document: string): void {
     this.#stale.delete(document)
     this.#rowsOf(document).clear()
-    for (const [key, { id }] of [...this.#conflicts]) {
-      if (this.#documentOf(id) === document) this.#conflicts.delete(key)
-    }
+    this.#conflictsOf(document).clear()
     this.#ids = undefined
     this.#options.onChange(undefined, 'remote')
   }
 }
 
-function fieldsOf(doc: SchemaDoc): OrMap {
+export function fieldsOf(doc: SchemaDoc): OrMap {
   return doc.field(FIELDS, fieldsSpec)
+}
+
+export function removeRow(map: OrMap, { field, id }: FieldOf): void {
+  map.remove(fieldKey(field, id))
 }

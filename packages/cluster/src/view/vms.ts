@@ -4,14 +4,13 @@ import { compareIds } from '@joinery/http'
 import { vmNumbers, vmTexts } from '../inventory/records.ts'
 import type { ClusterLimits } from '../limits.ts'
 import { metadataName, tagField, tagName } from '../model/field-keys.ts'
-import { vmDocuments } from '../model/shards.ts'
 import { tagsOf } from '../model/tags.ts'
 import type { Vm, VmFilter, VmPage } from '../model/types.ts'
 import type { Records, Row } from './records.ts'
 import { metadataOf } from './resources.ts'
 
 export interface VmSources {
-  readonly vms: Records
+  readonly vms: Pick<Records, 'get' | 'ids' | 'naturalIds'>
   readonly assignments: Records
   readonly nodeRecords: Records
 }
@@ -39,11 +38,11 @@ function ownFieldsOf(row: Row): Partial<Vm> {
 
 /** Counts the VMs that are assigned to each node. Skips assignments whose VM is missing (see `assignments.ts`). */
 export function countByNode(
-  { vms, assignments }: Pick<VmSources, 'vms' | 'assignments'>,
-  documents: readonly string[] = vmDocuments,
+  { vms, assignments }: Pick<VmSources, 'assignments'> & { readonly vms: Records },
+  ids: Iterable<string> = vms.idsIn(vms.documents()),
 ): Map<string, number> {
   const counts = new Map<string, number>()
-  for (const id of vms.idsIn(documents)) {
+  for (const id of ids) {
     const node = assignments.get(id)?.node
     if (typeof node === 'string') counts.set(node, 1 + (counts.get(node) ?? 0))
   }
@@ -51,19 +50,14 @@ export function countByNode(
 }
 
 /** Returns a page of VMs, sorted by id. Filtering is a linear scan. */
-export function listVms(
-  sources: VmSources,
-  filter: VmFilter,
-  limits: ClusterLimits,
-  isWanted: (id: string) => boolean = () => true,
-): VmPage {
+export function listVms(sources: VmSources, filter: VmFilter, limits: ClusterLimits): VmPage {
   const { after, prefix = '', natural = false, limit = limits.pageSizeDefault } = filter
   const ids = natural ? sources.vms.naturalIds() : sources.vms.ids()
   const isBefore = (id: string): boolean => after !== undefined && (natural ? compareIds(id, after) <= 0 : id <= after)
   const found: Vm[] = []
   for (let at = firstWhere(ids.length, (i) => !isBefore(ids[i] as string)); at < ids.length; at += 1) {
     const id = ids[at] as string
-    if (!id.startsWith(prefix) || !isWanted(id) || !matches(sources, id, filter)) continue
+    if (!id.startsWith(prefix) || sources.vms.get(id) === undefined || !matches(sources, id, filter)) continue
     if (found.length === limit) return { vms: found, next: (found[limit - 1] as Vm).id }
     found.push(vmOf(sources, id) as Vm)
   }

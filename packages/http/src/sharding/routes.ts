@@ -29,11 +29,14 @@ const rule = z.strictObject({
   lazy: z.boolean().exactOptional(),
 })
 
-const change = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('place'), rule }),
-  z.strictObject({ kind: z.literal('unplace') }),
-  z.strictObject({ kind: z.enum(['retire', 'declare']), node: z.string() }),
-])
+function changeSchema(hasRegions: boolean) {
+  const regional = rule.extend({ ownRegion: z.boolean().exactOptional() })
+  return z.discriminatedUnion('kind', [
+    z.strictObject({ kind: z.literal('place'), rule: hasRegions ? regional : rule }),
+    z.strictObject({ kind: z.literal('unplace') }),
+    z.strictObject({ kind: z.enum(['retire', 'declare']), node: z.string() }),
+  ])
+}
 
 type Change =
   | { readonly kind: 'place'; readonly rule: { copies?: number; regions?: string[]; nodes?: string[]; lazy?: boolean } }
@@ -51,6 +54,7 @@ export function addShardingRoutes<Code extends string>(
   to: Endpoints<Code | ShardingErrorCode>,
   path: string,
   sharding: () => Sharding,
+  { hasRegions = false }: { readonly hasRegions?: boolean } = {},
 ): void {
   addJsonEndpoint(to, `GET ${path}`, {
     operationId: 'getPlacement',
@@ -65,7 +69,7 @@ export function addShardingRoutes<Code extends string>(
     summary: 'Change which nodes store which shards',
     description: 'Returns what the change moves. With `dryRun=1`, nothing is changed.',
     query: z.strictObject({ dryRun: flag }),
-    body: change,
+    body: changeSchema(hasRegions),
     returns: z.object({ moves: z.array(z.looseObject({})), warnings: names }),
     errors: ['PLACEMENT_INVALID'],
     handle: ({ query, body }) => (query.dryRun ? sharding().plan(body) : sharding().change(body)),

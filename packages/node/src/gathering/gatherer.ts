@@ -43,6 +43,7 @@ export class Gatherer {
     const placement = placements.get(node)
     if (placement === undefined) return
     if (view.erase !== undefined) placement.eraseDerived = view.erase
+    placement.onLayout = view.onRules
     const { holdings } = placement.placed
     this.#placed = { placement, holdings, responder: new Responder(this.host, view, holdings) }
   }
@@ -67,6 +68,21 @@ export class Gatherer {
   /** Changes with the rule and the declared nodes. */
   get version(): string | undefined {
     return this.#placed?.holdings.version
+  }
+
+  /** The patterns that have a rule, and those that once had one. */
+  get patterns(): { readonly current: readonly string[]; readonly removed: readonly string[] } {
+    const { rules = [], removed = [] } = this.#placed?.holdings.placement ?? {}
+    return { current: rules.map(({ pattern }) => pattern), removed }
+  }
+
+  /** Returns the owners of a document, sorted by name, and those of them that are believed to respond. */
+  ownersOf(document: string): { readonly all: readonly string[]; readonly responsive: readonly string[] } {
+    const { holdings } = this.#placed as Placed
+    const declared = () => holdings.placement.nodes.filter(({ isRetired }) => !isRetired).map(({ node }) => node)
+    const all = (holdings.ownersOf(document) ?? declared()).toSorted()
+    const candidates = holdings.candidates()
+    return { all, responsive: all.filter((node) => candidates.includes(node)) }
   }
 
   /** Returns whether this node's view can answer for a document. */
@@ -120,13 +136,18 @@ export class Gatherer {
     return { answers: job.answers, unanswered }
   }
 
-  /** Runs a query on one node. Returns undefined unless it holds all documents. */
-  async askNode<A, R>(procedure: Procedure<A, R>, { node, documents }: Source, argument: A): Promise<R | undefined> {
+  /** Runs a query on one node. Returns undefined unless it holds all documents, and has received `marks` in time. */
+  async askNode<A, R>(
+    procedure: Procedure<A, R>,
+    { node, documents }: Source,
+    argument: A,
+    marks: readonly Mark[] = [],
+  ): Promise<R | undefined> {
     const job: Job<A, R> = {
       procedure,
       argumentFor: () => argument,
       step: undefined,
-      marks: [],
+      marks,
       answers: [],
       fetch: false,
     }

@@ -25,6 +25,8 @@ export interface View {
   readonly isStale: (document: string) => boolean
   /** Returns the host's error for a code that it knows. */
   errorOf(failure: Failure): Error | undefined
+  /** Called when the rules have changed, before any operation runs under them. It may add to `documents`. */
+  readonly onRules?: () => void
   /** Removes what the host has stored about a document that was handed over. */
   readonly erase?: (document: string) => Promise<void>
 }

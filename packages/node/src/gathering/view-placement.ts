@@ -1,14 +1,20 @@
-/** The placement of a cluster or catalog, which has at most one rule. */
-import type { PlacementChange, PlacementPlan, PlacementRule } from '@joinery/sync/placement'
+/** The placement of a cluster or catalog, which its operator controls with a single rule. */
+import { type PlacementChange, PlacementError, type PlacementPlan, type PlacementRule } from '@joinery/sync/placement'
 import { changePlacement } from '../placement/change.ts'
-import { placementOf, planPlacement } from '../placement/registry.ts'
+import { hostOf } from '../placement/registry.ts'
 import type { NodePlacementStatus } from '../placement/types.ts'
 import type { JoineryNode } from '../types.ts'
+
+/** Where a cluster's machines or a catalog's entries are stored. */
+export interface ShardingRule extends Omit<PlacementRule, 'pattern' | 'confined'> {
+  /** Stores each machine of a cluster in the region of the node that it is assigned to. A catalog refuses it. */
+  readonly ownRegion?: boolean
+}
 
 /** A change of where a cluster's machines or a catalog's entries are stored. */
 export type ShardingChange =
   /** Stores each shard on some nodes only. Replaces the earlier rule. */
-  | { readonly kind: 'place'; readonly rule: Omit<PlacementRule, 'pattern' | 'confined'> }
+  | { readonly kind: 'place'; readonly rule: ShardingRule }
   /** Stores everything on all nodes again. */
   | { readonly kind: 'unplace' }
   /** Takes all shards from a node, which may be down, or lets it own shards again. */
@@ -24,16 +30,29 @@ export interface Sharding {
   change(change: ShardingChange): Promise<PlacementPlan>
 }
 
+/** Returns the changes of the placement that set a rule, or remove it if `rule` is undefined. */
+export type RuleChanges = (rule: ShardingRule | undefined) => readonly PlacementChange[]
+
+/** For a view whose documents all match one pattern. */
+export function singleRule(pattern: string): RuleChanges {
+  return (given) => {
+    if (given === undefined) return [{ kind: 'unplace', pattern }]
+    const { ownRegion, ...rule } = given
+    if (ownRegion) throw new PlacementError('PLACEMENT_INVALID', 'only the machines of a cluster have a region')
+    return [{ kind: 'place', rule: { ...rule, pattern } }]
+  }
+}
+
 /** Throws `PLACEMENT_INVALID` if the node was started without placement. */
-export function viewPlacement(node: JoineryNode, pattern: string): Sharding {
-  const placement = placementOf(node)
-  const withPattern = (change: ShardingChange): PlacementChange => {
-    if (change.kind === 'place') return { kind: 'place', rule: { ...change.rule, pattern } }
-    return change.kind === 'unplace' ? { kind: 'unplace', pattern } : { kind: change.kind, node: change.node }
+export function viewPlacement(node: JoineryNode, ruleChanges: RuleChanges): Sharding {
+  const { controls } = hostOf(node)
+  const changesOf = (change: ShardingChange): readonly PlacementChange[] => {
+    if (change.kind === 'place') return ruleChanges(change.rule)
+    return change.kind === 'unplace' ? ruleChanges(undefined) : [{ kind: change.kind, node: change.node }]
   }
   return {
-    status: () => placement.status(),
-    plan: (change) => planPlacement(node, withPattern(change)),
-    change: (change) => changePlacement(node, withPattern(change)),
+    status: () => controls.status(),
+    plan: (change) => controls.plan(...changesOf(change)),
+    change: async (change) => changePlacement(node, ...changesOf(change)),
   }
 }

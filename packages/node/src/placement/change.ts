@@ -1,13 +1,18 @@
 import type { PlacementChange, PlacementPlan } from '@joinery/sync/placement'
 import type { JoineryNode } from '../types.ts'
-import { placementOf, planPlacement } from './registry.ts'
+import { hostOf } from './registry.ts'
 
-/** Makes a change, and returns its plan. */
-export async function changePlacement(node: JoineryNode, change: PlacementChange): Promise<PlacementPlan> {
-  const placement = placementOf(node)
-  const plan = planPlacement(node, change)
-  if (change.kind === 'place') await placement.place(change.rule)
-  else if (change.kind === 'unplace') await placement.unplace(change.pattern)
-  else await placement[change.kind](change.node)
+/** Makes changes in order, and returns their joint plan. Makes none if one is invalid. */
+export async function changePlacement(
+  node: JoineryNode,
+  ...changes: readonly PlacementChange[]
+): Promise<PlacementPlan> {
+  const { controls } = hostOf(node)
+  const plan = controls.plan(...changes)
+  for (const change of changes) {
+    if (change.kind === 'place') await controls.place(change.rule)
+    else if (change.kind === 'unplace') await controls.unplace(change.pattern)
+    else await controls[change.kind](change.node)
+  }
   return plan
 }

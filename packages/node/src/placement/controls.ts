@@ -29,9 +29,9 @@ export class Controls implements NodePlacement {
     await this.#change({ kind: 'place', rule })
   }
 
-  plan(change: PlacementChange): PlacementPlan {
-    if (change.kind === 'place') this.#requireSupport()
-    return this.#placed.plan(change)
+  plan(...changes: readonly PlacementChange[]): PlacementPlan {
+    if (changes.some(({ kind }) => kind === 'place')) this.#requireSupport()
+    return this.#placed.plan(...changes)
   }
 
   #requireSupport(): void {

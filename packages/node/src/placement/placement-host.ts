@@ -71,6 +71,8 @@ export class PlacementHost {
   readonly loaded: Promise<void>
   /** Called before a document is removed from the store, so that a crash leaves nothing of it behind. */
   eraseDerived: ((document: string) => Promise<void>) | undefined
+  /** Called when other rules or nodes have taken effect. */
+  onLayout: (() => void) | undefined
   readonly #node: NodeParts
   readonly #routed: RoutedDocuments
   readonly #dropper: Dropper
@@ -150,6 +152,7 @@ export class PlacementHost {
     } else {
       this.#node.transports.setPlacement(this.placed.hasRules)
       for (const warning of output.warnings) this.#node.options.observer?.placementWarning?.(warning)
+      this.onLayout?.()
       this.#onLoaded()
       this.#check()
     }

@@ -22,7 +22,7 @@ export function tombstonesOf(node: JoineryNode): NodeTombstones {
   return hostOf(node).collection
 }
 
-function hostOf(node: JoineryNode): PlacementHost {
+export function hostOf(node: JoineryNode): PlacementHost {
   const placement = placements.get(node)
   if (placement !== undefined) return placement
   throw new PlacementError('PLACEMENT_INVALID', 'this node stores all documents and does not follow placement rules')

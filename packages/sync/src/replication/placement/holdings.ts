@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../messages/messages.ts'
 import type { Finder } from './finder.ts'
-import type { Shard } from './layout.ts'
+import type { Placement, Shard } from './layout.ts'
 import { firstOf } from './replicas.ts'
 import type { Reports } from './reports.ts'
 import type { Site } from './site.ts'
@@ -26,6 +26,10 @@ export class Holdings {
 
   get version(): string {
     return this.#site.layout.version
+  }
+
+  get placement(): Placement {
+    return this.#site.layout.placement
   }
 
   /** Follows a new layout. */

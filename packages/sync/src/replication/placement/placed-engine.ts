@@ -135,12 +135,12 @@ export class PlacedEngine {
   }
 
   /** Returns what a change would do now. Throws `PLACEMENT_INVALID` or `REPLICATION_DAMAGED`. */
-  plan(change: PlacementChange): PlacementPlan {
+  plan(...changes: readonly PlacementChange[]): PlacementPlan {
     const { layout, options, parts, isBlind } = this.#site
     if (isBlind) throw unreadablePlacement()
     const stored = parts.documents.index.peek(placementKey)?.document
     const draft = openPlacement(stored === undefined ? [] : [stored.snapshot()], options.newActor())
-    changePlacement(draft, change, parts.membership.members)
+    for (const change of changes) changePlacement(draft, change, parts.membership.members)
     return planOf(layout, new Layout(readPlacement(draft), ''))
   }
 
