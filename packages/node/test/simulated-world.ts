@@ -1,4 +1,4 @@
-/** Real hosts, such as catalogs or clusters, with simulated time, on a network that delays, loses and repeats messages. */
+/** Real catalogs or clusters with simulated time, on a network that delays, loses and repeats messages. */
 import { setImmediate } from 'node:timers/promises'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Scheduler, Store } from '@joinery/sync'

@@ -6,7 +6,7 @@ import { type FieldOf, fieldKey, parseFieldKey } from '../model/field-keys.ts'
 export const MOVE = 'move'
 const GONE = 'gone.'
 
-/** The value of the row `move`. The machine's rows are complete while it is `leaving`, and hidden once it has `left`. */
+/** The value of the row `move`. A machine is complete while it is `leaving`, and hidden once it has `left`. */
 export type Move = { readonly phase: 'leaving' | 'left'; readonly to: string; readonly atMs: number }
 
 /** A row with the time and author of its write. */

@@ -1,4 +1,4 @@
-/** Decides what to move, and removes the bookkeeping of old moves. The first responsive owner of a document does both. */
+/** On the first responsive owner of a document, decides what to move and removes the bookkeeping of old moves. */
 import { pushTo } from '@joinery/core/internal'
 import { placementOf } from '@joinery/node'
 import { fieldKey } from '../model/field-keys.ts'

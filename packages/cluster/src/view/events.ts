@@ -13,7 +13,7 @@ export class ClusterEvents {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Queues an event, replacing a pending one with the same `key`. `read` builds it at dispatch time, or withdraws it. */
+  /** Queues an event, replacing a pending one with the same `key`. `read` builds or withdraws it when it is sent. */
   add(key: string, read: () => ClusterEvent | undefined): void {
     if (this.#listeners.size === 0) return
     if (this.#pending.size === 0) queueMicrotask(() => this.#send())

@@ -97,7 +97,7 @@ export interface Transaction {
 export interface Write<T extends Transaction = Transaction> {
   /** The document whose head this write reads. */
   readonly document?: DocumentKey
-  /** Marks a write that only removes what is no longer needed, and so gives the same result before or after an append. */
+  /** Marks a write that changes no content, and so has the same result before and after an append. */
   readonly isUpkeep?: boolean
   /** Allows the write even if the disk is full, because a host must write a little data at startup. */
   readonly isSmall?: boolean
