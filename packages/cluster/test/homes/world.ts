@@ -4,7 +4,6 @@ import { runningOf } from '../../src/cluster.ts'
 import { homeOf } from '../../src/homes/names.ts'
 import { type Cluster, clusterSharding, createCluster, gatherCluster } from '../../src/index.ts'
 
-export const REGIONS: readonly string[] = ['eu', 'us']
 export const NODES: readonly string[] = ['eu1', 'eu2', 'us1', 'us2']
 export const regionOf = (node: string): string => node.slice(0, 2)
 
