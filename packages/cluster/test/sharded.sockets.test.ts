@@ -154,6 +154,6 @@ test('machines move to the region of their node, and the API still answers for a
   await ask(first, 'PUT', '/v1/nodes/host0', { region: 'us' })
   for (const node of ['host1', 'host2', 'host3']) await ask(first, 'PUT', `/v1/nodes/${node}`, { region: 'eu' })
   const stored = async () => await Promise.all([a, b].map(async (each) => (await each.stats()).cluster.vms))
-  await expect.poll(stored, { timeout: 30_000 }).toEqual([15, 45])
+  await expect.poll(stored).toEqual([15, 45])
   expect((await ask(first, 'GET', '/v1/vms?limit=1000')).body).toMatchObject({ vms: { length: vms.length } })
 })

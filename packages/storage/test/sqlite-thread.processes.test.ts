@@ -104,6 +104,7 @@ test('a process that exits while its thread is in SQLite keeps its exit code', a
     const commit = (id) => store.commit({ key: { tenant: 't', id }, incarnation: 'life', entries, kind: 'begin', expectedVersion: 0 })
     await commit('first')
     for (let i = 0; i < 20; i += 1) commit(String(i))
+    // Timed: the exit should come while the thread writes, which takes longer than this.
     await new Promise((resolve) => setTimeout(resolve, 150))
     process.exit(7)`
   const exiting = promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program])
