@@ -100,12 +100,15 @@ test('a process that exits while its thread is in SQLite keeps its exit code', a
   const program = `
     import { sqliteStore } from '${new URL('storage/dist/sqlite.js', lib)}'
     const store = await sqliteStore({ path: ${JSON.stringify(join(directory, 'exit'))}, journal: true })
+    // Timed: a thread that is late with an answer is busy.
+    const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
     const entries = Array.from({ length: 2000 }, () => ({ change: new Uint8Array(100), attributes: '' }))
     const commit = (id) => store.commit({ key: { tenant: 't', id }, incarnation: 'life', entries, kind: 'begin', expectedVersion: 0 })
-    await commit('first')
-    for (let i = 0; i < 20; i += 1) commit(String(i))
-    // Timed: the exit should come while the thread writes, which takes longer than this.
-    await new Promise((resolve) => setTimeout(resolve, 150))
+    const commits = Array.from({ length: 30 }, (_, i) => commit(String(i)))
+    // The first group is acknowledged after its flush. The thread then begins the second, and does not answer.
+    await commits[0]
+    const last = Promise.all(commits).then(() => false)
+    while (await Promise.race([last, store.value('a').then(() => true), pause(20)]));
     process.exit(7)`
   const exiting = promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program])
   await expect(exiting).rejects.toMatchObject({ code: 7, stderr: '' })
