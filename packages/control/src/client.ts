@@ -16,7 +16,9 @@ export function askControl(
   { method = 'GET', path, body, silenceMsMax }: ControlCall,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const asked = request({ socketPath, method, path, timeout: silenceMsMax }, resolve)
+    // Otherwise Node ends a large body with an empty write, which fails if the server has answered by then.
+    const headers = body === undefined ? {} : { 'transfer-encoding': 'chunked' }
+    const asked = request({ socketPath, method, path, headers, timeout: silenceMsMax }, resolve)
     asked.on('timeout', () => asked.destroy(new Error('the request on the control socket timed out')))
     asked.on('error', reject)
     asked.end(body === undefined ? undefined : JSON.stringify(body))
