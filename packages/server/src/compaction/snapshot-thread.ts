@@ -1,8 +1,6 @@
 /** Builds the snapshots of large documents in a worker thread, or on the main thread if that is not possible. */
-import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
+import { workerScript } from '@joinery/storage/internal/worker-script'
 import type { Store, StoredSnapshot } from '@joinery/sync'
 import { compactionThreadBytesMin, compactionThreadIdleMsMax } from '../documents/limits.ts'
 import type { WorkerMessage } from './compaction-worker.ts'
@@ -13,13 +11,6 @@ type OnWarning = ((message: string, cause: unknown) => void) | undefined
 
 const FAILED = { kind: 'failed' } as const
 
-/** Returns the worker's path, or undefined in a bundle. Avoids `new URL()`, which bundlers treat as an asset. */
-function workerFile(): string | undefined {
-  if (!import.meta.url?.startsWith('file:')) return undefined
-  const file = join(dirname(fileURLToPath(import.meta.url)), 'compaction-worker.js')
-  return existsSync(file) ? file : undefined
-}
-
 export class SnapshotThread {
   readonly #onWarning: OnWarning
   /** The path of the worker script; undefined if no worker thread can be used. */
@@ -29,7 +20,7 @@ export class SnapshotThread {
   readonly #jobs = new Map<MessagePort, (result: WorkerMessage) => void>()
   #idle: NodeJS.Timeout | undefined
 
-  constructor(onWarning: OnWarning, file: string | undefined = workerFile()) {
+  constructor(onWarning: OnWarning, file: string | undefined = workerScript(import.meta.url, 'compaction-worker.js')) {
     this.#onWarning = onWarning
     this.#file = file
   }

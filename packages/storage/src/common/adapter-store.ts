@@ -18,19 +18,17 @@ import type {
 } from '@joinery/sync'
 import { cursorAfter, idOfCursor } from '@joinery/sync/internal/store'
 import type { Adapter, Transaction } from './adapter.ts'
+import { admitCommit, admitDocument, admitReceipts, admitValue } from './admission.ts'
 import {
-  checkCommitArguments,
   checkCompactionArguments,
   checkLogArguments,
   checkPurgeArguments,
-  checkReceiptArguments,
   cursorAfterReceipt,
   placeOfCursor,
 } from './arguments.ts'
 import { readEntries, readHead, readTombstone } from './checked-reads.ts'
 import { checkedEntry, checkedHead, checkedReceipt, checkedValue, type HostValue } from './checked-records.ts'
 import { type AdapterStoreOptions, StoreCalls } from './store-calls.ts'
-import { checkStoredDocument, documentBytes } from './stored-document.ts'
 import { commitWrite, compactionWrite, importWrite, receiptsWrite, valueWrite } from './writes.ts'
 
 export function adapterStore<Source, T extends Transaction>(
@@ -76,8 +74,7 @@ export class AdapterStore<Source, T extends Transaction> implements Store {
 
   async commit(commit: Commit): Promise<readonly LogEntry[]> {
     this.#calls.requireOpen()
-    checkCommitArguments(commit)
-    return this.#calls.submit(commitBytes(commit), commitWrite(commit))
+    return this.#calls.submit(admitCommit(commit), commitWrite(commit))
   }
 
   head(key: DocumentKey): Promise<DocumentHead | undefined> {
@@ -124,8 +121,7 @@ export class AdapterStore<Source, T extends Transaction> implements Store {
 
   async setValue(name: string, value: string | undefined): Promise<void> {
     this.#calls.requireOpen()
-    const bytes = name.length + (value?.length ?? 0)
-    return this.#calls.submit(bytes, valueWrite(name, value))
+    return this.#calls.submit(admitValue(name, value), valueWrite(name, value))
   }
 
   close(): Promise<void> {
@@ -167,19 +163,18 @@ export class AdapterStore<Source, T extends Transaction> implements Store {
 
   async importDocument(document: StoredDocument, options: ImportOptions): Promise<void> {
     this.#calls.requireOpen()
-    checkStoredDocument(document)
-    const submit = (stored: StoredDocument) =>
-      this.#calls.submit<void>(documentBytes(stored), importWrite(stored, options))
-    if (!document.snapshot) return submit(document)
-    return this.#calls.storeSnapshot(document.snapshot, (snapshot) => submit({ ...document, snapshot }))
+    const bytes = admitDocument(document)
+    const given = document.snapshot
+    if (!given) return this.#calls.submit(bytes, importWrite(document, options))
+    return this.#calls.storeSnapshot(given, (snapshot) => {
+      const saved = given.bytes.byteLength - snapshot.bytes.byteLength
+      return this.#calls.submit(bytes - saved, importWrite({ ...document, snapshot }, options))
+    })
   }
 
   async importReceipts(receipts: readonly Receipt[]): Promise<void> {
     this.#calls.requireOpen()
-    receipts.forEach(checkReceiptArguments)
-    if (receipts.length === 0) return
-    const bytes = receipts.reduce((sum, { answer }) => sum + answer.length, 0)
-    return this.#calls.submit(bytes, receiptsWrite(receipts))
+    if (receipts.length > 0) return this.#calls.submit(admitReceipts(receipts), receiptsWrite(receipts))
   }
 
   async purgeReceipts(nowMs: number): Promise<number> {
@@ -195,11 +190,4 @@ export class AdapterStore<Source, T extends Transaction> implements Store {
       }
     })
   }
-}
-
-/** Estimates the memory used by a queued commit, counting one byte per character. */
-export function commitBytes({ entries, attributes = '', receipt }: Commit): number {
-  let bytes = attributes.length + (receipt?.answer.length ?? 0)
-  for (const entry of entries) bytes += entry.change.byteLength + entry.attributes.length
-  return bytes
 }

@@ -7,6 +7,7 @@ import { type Ask, readIntact, readSnapshot } from './checked-reads.ts'
 import type { Unchecked } from './checksums.ts'
 import { compressed, decompressed, isToCompress } from './compression.ts'
 import type { QueueLimits } from './limits.ts'
+import { OpenCalls } from './open-calls.ts'
 import { type WriteQueue, writeQueue } from './write-queue.ts'
 
 export interface AdapterStoreOptions {
@@ -26,13 +27,11 @@ export class StoreCalls<Source, Writing extends Transaction> {
   readonly submit: WriteQueue<Write<Writing>>['submit']
   readonly #queue: WriteQueue<Write<Writing>>
   readonly #adapter: Adapter<Source, Writing>
-  /** Pending calls that the write queue does not track. */
-  readonly #underWay = new Set<unknown>()
+  readonly #open = new OpenCalls(() => this.#release())
   /** Snapshots are compressed one at a time, because flushes use the same thread pool. */
   #compressing: Promise<unknown> = Promise.resolve()
   #compressingBytes = 0
   readonly #limits: QueueLimits
-  #closing: Promise<void> | undefined
 
   constructor(adapter: Adapter<Source, Writing>, { limits, schedule }: AdapterStoreOptions) {
     const after = (ms: number, run: () => void): unknown => setTimeout(run, ms)
@@ -43,13 +42,10 @@ export class StoreCalls<Source, Writing extends Transaction> {
   }
 
   close(): Promise<void> {
-    this.#closing ??= this.#close()
-    return this.#closing
+    return this.#open.close()
   }
 
-  async #close(): Promise<void> {
-    // biome-ignore lint/plugin: each caller gets the result of its own call.
-    await Promise.allSettled(this.#underWay)
+  async #release(): Promise<void> {
     await this.#queue.drained()
     try {
       await this.#adapter.release()
@@ -113,15 +109,8 @@ export class StoreCalls<Source, Writing extends Transaction> {
   }
 
   /** Runs a call, which may read from the adapter several times. `close` waits for it to finish. */
-  async run<R>(call: (ask: Ask<Source>) => Answer<R>): Promise<R> {
-    this.requireOpen()
-    const answer = call(this.#ask)
-    this.#underWay.add(answer)
-    try {
-      return await answer
-    } finally {
-      this.#underWay.delete(answer)
-    }
+  run<R>(call: (ask: Ask<Source>) => Answer<R>): Promise<R> {
+    return this.#open.run(() => call(this.#ask))
   }
 
   readonly #ask: Ask<Source> = (read) => {
@@ -143,6 +132,6 @@ export class StoreCalls<Source, Writing extends Transaction> {
   }
 
   requireOpen(): void {
-    if (this.#closing) throw new StoreError('STORE_CLOSED', 'the store was closed')
+    this.#open.requireOpen()
   }
 }

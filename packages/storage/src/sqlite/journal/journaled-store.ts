@@ -1,16 +1,15 @@
 /** The store with a journal in front of its database. It queues the writes, and passes all other calls on. */
 import type { OnDamaged, Store } from '@joinery/sync'
-import { DamagedRecordError, StoreError } from '@joinery/sync/internal/store'
-import { commitBytes } from '../../common/adapter-store.ts'
-import { checkCommitArguments, checkReceiptArguments } from '../../common/arguments.ts'
+import { DamagedRecordError } from '@joinery/sync/internal/store'
+import { admitCommit, admitDocument, admitReceipts, admitValue } from '../../common/admission.ts'
+import { OpenCalls } from '../../common/open-calls.ts'
 import { withStandIn } from '../../common/stand-in.ts'
-import { checkStoredDocument, documentBytes } from '../../common/stored-document.ts'
 import { type Structure, withStructure } from '../../common/structure.ts'
 import { writeQueue } from '../../common/write-queue.ts'
 import { storeFailure } from '../failure.ts'
 import { defaultSqliteLimits } from '../limits.ts'
 import type { SqliteStoreOptions } from '../options.ts'
-import { type Arguments, type CallName, type Database, onThisThread, type Result } from '../thread/database.ts'
+import { type Database, onThisThread } from '../thread/database.ts'
 import { DatabaseThread, workerFile } from '../thread/database-thread.ts'
 import { type Description, type Listed, openDatabase, type WriteCall } from './database-calls.ts'
 import { Writer } from './writer.ts'
@@ -41,31 +40,19 @@ function storeOver(writer: Writer, { identity }: Description, options: SqliteSto
     after: (ms, run) => setTimeout(run, ms),
     limits: { ...defaultSqliteLimits, ...options.limits },
   })
-  /** A scrub queues a write after its first step, so `close` has to wait for it. */
-  const scrubs = new Set<Promise<unknown>>()
-  let closing: Promise<void> | undefined
-
-  function requireOpen(): void {
-    if (closing) throw new StoreError('STORE_CLOSED', 'the store was closed')
-  }
-  async function call<Name extends CallName>(name: Name, ...args: Arguments<Name>): Promise<Result<Name>> {
-    requireOpen()
-    return await writer.call(name, ...args)
-  }
-  async function submit(bytes: number, ...write: WriteCall): Promise<void> {
-    requireOpen()
-    return queue.submit(bytes, write)
-  }
-  async function scrub(): Promise<string | undefined> {
-    const left = await call('scrub')
-    await queue.submit(0, ['eraseJournal'])
-    return left
-  }
-  async function close(): Promise<void> {
-    // biome-ignore lint/plugin: each caller gets the result of its own call.
-    await Promise.allSettled(scrubs)
+  const open = new OpenCalls(async () => {
     await queue.drained()
     await writer.close()
+  })
+  const call: Writer['call'] = (name, ...args) => open.run(() => writer.call(name, ...args))
+  async function submit<T>(admit: () => number, ...write: WriteCall): Promise<T> {
+    open.requireOpen()
+    return queue.submit(admit(), write)
+  }
+  async function scrub(): Promise<string | undefined> {
+    const left = await writer.call('scrub')
+    await queue.submit(0, ['eraseJournal'])
+    return left
   }
 
   const store: Store = {
@@ -73,40 +60,20 @@ function storeOver(writer: Writer, { identity }: Description, options: SqliteSto
     identity,
     lost: writer.lost,
     full: writer.full,
-    async commit(commit) {
-      requireOpen()
-      checkCommitArguments(commit)
-      return queue.submit(commitBytes(commit), ['commit', commit])
-    },
-    async importDocument(document, how) {
-      requireOpen()
-      checkStoredDocument(document)
-      return submit(documentBytes(document), 'importDocument', document, how)
-    },
-    async importReceipts(receipts) {
-      requireOpen()
-      receipts.forEach(checkReceiptArguments)
-      const bytes = receipts.reduce((sum, { answer }) => sum + answer.length, 0)
-      return submit(bytes, 'importReceipts', receipts)
-    },
-    setValue: (name, value) => submit(name.length + (value?.length ?? 0), 'setValue', name, value),
-    forget: (keys) => submit(0, 'forget', keys),
+    commit: (commit) => submit(() => admitCommit(commit), 'commit', commit),
+    importDocument: (document, how) => submit(() => admitDocument(document), 'importDocument', document, how),
+    importReceipts: (receipts) => submit(() => admitReceipts(receipts), 'importReceipts', receipts),
+    setValue: (name, value) => submit(() => admitValue(name, value), 'setValue', name, value),
+    forget: (keys) => submit(() => 0, 'forget', keys),
     compact: (key, snapshot, keepAfter) => call('compact', key, snapshot, keepAfter),
     purgeReceipts: (nowMs) => call('purgeReceipts', nowMs),
-    scrub() {
-      const scrubbing = scrub().finally(() => scrubs.delete(scrubbing))
-      scrubs.add(scrubbing)
-      return scrubbing
-    },
-    close() {
-      closing ??= close()
-      return closing
-    },
+    scrub: () => open.run(scrub),
+    close: () => open.close(),
   }
   const structure: Structure = {
     headless: () => call('headless'),
     hasLowCounters: () => call('hasLowCounters'),
-    raiseCounters: () => submit(0, 'raiseCounters'),
+    raiseCounters: () => submit(() => 0, 'raiseCounters'),
     countUnchecked: () => call('countUnchecked'),
   }
   return withStructure(withStandIn(store, writer.presence), structure, storeFailure)

@@ -1,10 +1,8 @@
 /** Runs a database in a worker thread, which keeps the process alive only while a call is pending. */
-import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { StoreError } from '@joinery/sync/internal/store'
 import { possibleLoss } from '../../common/loss.ts'
+import { workerScript } from '../../common/worker-script.ts'
 import type { SqliteStoreOptions } from '../options.ts'
 import type { Arguments, CallName, Database, Result } from './database.ts'
 import { mapErrors, type Reply, type Request, receiveError } from './messages.ts'
@@ -16,11 +14,9 @@ export type PlainOptions = Pick<SqliteStoreOptions, 'path' | 'journal' | 'limits
 /** The thread allocates little that lasts, so V8's default of 48 MB would only add resident memory. */
 const YOUNG_GENERATION_MB = 3
 
-/** Returns the worker's path, or undefined in a bundle. Avoids `new URL()`, which bundlers treat as an asset. */
+/** Returns the worker's path, or undefined if SQLite has to run on the calling thread. */
 export function workerFile(): string | undefined {
-  if (!import.meta.url?.startsWith('file:') || process.versions.bun || process.versions.deno) return undefined
-  const file = join(dirname(fileURLToPath(import.meta.url)), 'sqlite-worker.js')
-  return existsSync(file) && process.permission?.has('worker') !== false ? file : undefined
+  return process.versions.bun || process.versions.deno ? undefined : workerScript(import.meta.url, 'sqlite-worker.js')
 }
 
 interface Pending {
