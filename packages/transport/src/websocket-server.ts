@@ -6,6 +6,7 @@ import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { Link, LinkClose } from '@joinery/sync'
 import { CompressedMessages, mayCompress } from './compressed-messages.ts'
+import { gather } from './gather.ts'
 import { inflateSmallMessages } from './inflate-small.ts'
 import { closeMsMax, frameChunksMax, messageFragmentsMax } from './limits.ts'
 import { WholeMessages, wholeMessageBytesMax } from './whole-message.ts'
@@ -166,19 +167,6 @@ function part(webSocket: WebSocket, farewell: Uint8Array): void {
 
 /** Low-water mark: a socket with no more than this buffered counts as drained. */
 const LITTLE_BYTES = 4_096
-
-/** Sockets corked until the next tick, so that frames for many documents are sent with one system call. */
-const corked: Duplex[] = []
-
-function gather(socket: Duplex): void {
-  if (socket.writableCorked > 0) return
-  if (corked.push(socket) === 1) process.nextTick(release)
-  socket.cork()
-}
-
-function release(): void {
-  for (const socket of corked.splice(0)) socket.uncork()
-}
 
 interface Connection {
   readonly webSocket: WebSocket
