@@ -28,7 +28,8 @@ const aims = [
       atMost,
     })),
   ),
-  { case: 'soak', metric: 'slope', subject: 'joinery-sqlite', atMost: 1 },
+  { case: 'soak', metric: 'heap-slope', subject: 'joinery-sqlite', atMost: 0.3 },
+  { case: 'soak', metric: 'rss-slope', subject: 'joinery-sqlite', atMost: 0.3 },
 ]
 
 /** One entry per aim whose case was measured. */

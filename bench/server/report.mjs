@@ -28,7 +28,7 @@ const TITLES = {
   join: 'Joining a document of 5,264 records',
   reconnect: '2,000 clients of 1,000 documents connect at once after a restart',
   memory: 'Memory of the server: 400 clients, 200 documents',
-  soak: 'Ten minutes at half the maximum: 200 documents, 2 clients each',
+  soak: 'Thirty minutes at half the maximum: 200 documents, 2 clients each',
 }
 
 const HEADLINE_CASES = ['team', 'team-10x', 'pairs', 'pairs-10x']

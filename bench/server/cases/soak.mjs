@@ -1,34 +1,41 @@
-/** What a server holds that works for long: heap and external memory after a collection, every minute. */
+/** The memory of a server under a long load: heap, external and resident memory after a collection. */
+import { setTimeout as pause } from 'node:timers/promises'
 import { slope } from '../../lib/statistics.mjs'
 
-const MINUTES = 10
-/** The first ones fill caches and compile code. */
-const WARM_UP_MINUTES = 2
+const MINUTES = 30
+const SAMPLE_MINUTES = 3
 const MINUTE_MS = 60_000
-const QUICK_MINUTE_MS = 2_000
-/** The ramp before it, and what comes late after it. */
+const QUICK_MINUTE_MS = 600
+/** Time for the ramp before the load, and for edits that arrive after it. */
 const MARGIN_MS = 180_000
 const MB = 1024 * 1024
 
-const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
-const heapName = (minute) => `heap-${minute}`
-const minutes = Array.from({ length: MINUTES }, (_, i) => i + 1)
+const minutes = Array.from({ length: MINUTES / SAMPLE_MINUTES }, (_, i) => (i + 1) * SAMPLE_MINUTES)
+const KINDS = ['heap', 'rss']
 
-/** The heap after each minute, in MB. */
-async function heaps(pair, minuteMs) {
-  const found = []
+async function sample(pair, minuteMs) {
+  const samples = []
   for (const _ of minutes) {
-    await pause(minuteMs)
-    found.push((await pair.memory(true)).heap / MB)
+    await pause(SAMPLE_MINUTES * minuteMs)
+    samples.push(await pair.memory(true))
   }
-  return found
+  return samples
 }
 
-/** Percent of the mean by which it grows in a minute. */
-function growth(found) {
-  const mean = found.reduce((sum, value) => sum + value, 0) / found.length
-  return (100 * slope(found)) / mean
+/** The samples of one kind in MB, and their growth per minute in percent of their mean. */
+function figuresOf(kind, samples) {
+  const sizes = samples.map((memory) => memory[kind] / MB)
+  const mean = sizes.reduce((sum, size) => sum + size, 0) / sizes.length
+  return [
+    ...minutes.map((minute, i) => [`${kind}-${minute}`, sizes[i]]),
+    [`${kind}-slope`, (100 * slope(sizes)) / SAMPLE_MINUTES / mean],
+  ]
 }
+
+const metricsOf = (kind) => [
+  ...minutes.map((minute) => [`${kind}-${minute}`, { unit: 'MB' }]),
+  [`${kind}-slope`, { unit: '%/minute' }],
+]
 
 export const soak = {
   name: 'soak',
@@ -38,8 +45,7 @@ export const soak = {
   metrics: {
     rate: { unit: 'edits/s', more: true },
     delivered: { unit: '%', more: true },
-    ...Object.fromEntries(minutes.map((minute) => [heapName(minute), { unit: 'MB' }])),
-    slope: { unit: '%/minute' },
+    ...Object.fromEntries(KINDS.flatMap(metricsOf)),
   },
   async measure(pair, { quick }) {
     const minuteMs = quick ? QUICK_MINUTE_MS : MINUTE_MS
@@ -47,11 +53,11 @@ export const soak = {
     const { max } = await pair.load({ do: 'hold', ...clients }, MARGIN_MS)
     const rate = max / 2
     const seconds = (MINUTES * minuteMs) / 1000
-    const [{ delivered }, found] = await Promise.all([
+    const [{ delivered }, samples] = await Promise.all([
       pair.load({ do: 'go-on', rate, seconds }, MINUTES * minuteMs + MARGIN_MS),
-      heaps(pair, minuteMs),
+      sample(pair, minuteMs),
     ])
-    const byMinute = Object.fromEntries(found.map((heap, i) => [heapName(i + 1), heap]))
-    return { rate, delivered: 100 * delivered, ...byMinute, slope: growth(found.slice(WARM_UP_MINUTES)) }
+    const figures = KINDS.flatMap((kind) => figuresOf(kind, samples))
+    return { rate, delivered: 100 * delivered, ...Object.fromEntries(figures) }
   },
 }

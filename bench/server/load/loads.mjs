@@ -4,7 +4,7 @@ import { step } from './step.mjs'
 import { Watch } from './watch.mjs'
 
 const PASS = { p99Ms: 1_000, delivered: 0.98 }
-const RAMP = { first: 300, factor: 1.6, halvings: 2, least: 20, most: 200_000 }
+const RAMP = { first: 2_000, factor: 1.6, halvings: 2, least: 20, most: 200_000 }
 const WARM_UP_SECONDS = 2
 /** Keys of each client in a load that lasts. */
 const HELD_KEYS = 1000
