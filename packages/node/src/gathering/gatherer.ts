@@ -230,7 +230,7 @@ export class Gatherer {
     if (held.length === 0) return documents
     job.answers.push({ node, documents: held, result: response?.result as R })
     if (step !== undefined) for (const document of held) step.answeredBy.set(document, node)
-    return documents.filter((document) => lacking.has(document))
+    return lacking.size === 0 ? [] : documents.filter((document) => lacking.has(document))
   }
 
   async #send(node: string, kind: Operation['kind'], request: Request): Promise<Response | undefined> {

@@ -41,15 +41,19 @@ export class Responder {
     const holds = (document: string): boolean =>
       this.#host.node.storeLost === undefined && this.#holdings.has(document, from)
     if (request.fetch) await this.#fetch(request.documents.filter((document) => !holds(document)))
-    await this.#catchUp(request.documents.filter(holds), request)
+    if (request.marks.length > 0 || request.documents.some(this.#view.isStale)) {
+      await this.#catchUp(request.documents.filter(holds), request)
+    }
     const [held, lacking]: [string[], string[]] = [[], []]
     for (const document of request.documents) {
       ;(holds(document) && !this.#view.isStale(document) ? held : lacking).push(document)
     }
     if (held.length === 0) return { lacking }
+    const running = operation.run(request.argument, held)
+    if (!(running instanceof Promise)) return { lacking, result: running }
     const hasMoved = (): boolean => operation.kind === 'query' && !held.every(holds)
     try {
-      const result = await operation.run(request.argument, held)
+      const result: unknown = await running
       if (!hasMoved()) return { lacking, result }
     } catch (error) {
       if (!hasMoved()) throw error
