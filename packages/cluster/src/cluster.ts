@@ -4,18 +4,10 @@
  * deterministically, field by field, and reported as conflicts.
  */
 import type { JsonValue } from '@joinery/core'
-import {
-  type EditOptions,
-  type JoineryNode,
-  type NodeRoster,
-  type NodeStatus,
-  rosterOf,
-  type StopOptions,
-  startNode,
-} from '@joinery/node'
+import { type EditOptions, type NodeRoster, type NodeStatus, rosterOf, type StopOptions } from '@joinery/node'
 import type { StoreError } from '@joinery/sync'
 import { replicationLimits } from '@joinery/sync/replication'
-import { defineOperations, type Operations } from './gathering/operations.ts'
+import { LifeCycle, type Started } from './life-cycle.ts'
 import { type ClusterLimits, clusterLimits } from './limits.ts'
 import { checkId, nodeFields, resourceFields, vmFields } from './model/checks.ts'
 import type {
@@ -30,9 +22,9 @@ import type {
   VmFilter,
   VmPage,
 } from './model/types.ts'
-import { type ClusterOptions, replicationOf } from './options.ts'
+import type { ClusterOptions } from './options.ts'
 import { fail, requireFound } from './require-found.ts'
-import { conflictsOf, type RunningCluster, run } from './running-cluster.ts'
+import { conflictsOf } from './running-cluster.ts'
 import { type ClusterStats, readStats } from './stats.ts'
 import { assign } from './view/assignments.ts'
 import { shown } from './view/conflicts.ts'
@@ -41,22 +33,18 @@ import { resourceOf } from './view/resources.ts'
 import { deleteVms, writeVms } from './view/vm-writes.ts'
 import { listVms, vmOf } from './view/vms.ts'
 
-interface Started extends RunningCluster {
-  readonly operations: Operations
-}
-
-const states = new WeakMap<Cluster, { readonly usable: () => Started; readonly node: () => JoineryNode | undefined }>()
+const lifeCycles = new WeakMap<Cluster, LifeCycle>()
 
 /** Returns a cluster's running state. New features use it, because a new method would break custom implementations. */
 export function runningOf(cluster: Cluster): Started {
-  const state = states.get(cluster)
-  if (state === undefined) throw new TypeError('expected a cluster from createCluster()')
-  return state.usable()
+  const life = lifeCycles.get(cluster)
+  if (life === undefined) throw new TypeError('expected a cluster from createCluster()')
+  return life.usable
 }
 
 /** Returns the roster of a cluster, or undefined while it is not running. */
 export function clusterRoster(cluster: Cluster): NodeRoster | undefined {
-  const node = states.get(cluster)?.node()
+  const node = lifeCycles.get(cluster)?.node
   return node && rosterOf(node)
 }
 
@@ -73,75 +61,34 @@ export class Cluster {
   /** The limits in effect: the defaults, with any overrides applied. */
   readonly limits: ClusterLimits
   readonly #options: ClusterOptions
-  #running: Started | undefined
-  #starting: Promise<void> | undefined
+  readonly #life: LifeCycle
 
   constructor(options: ClusterOptions) {
     checkId('node', options.nodeId, clusterLimits)
     this.#options = options
     this.limits = { ...clusterLimits, ...options.limits }
-    states.set(this, { usable: () => this.#usable, node: () => this.#running?.node })
+    this.#life = new LifeCycle(this, options)
+    lifeCycles.set(this, this.#life)
   }
 
   /** Connects, loads the store and registers the node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED`. */
   async start(): Promise<void> {
-    if (this.#running !== undefined) return
-    this.#starting ??= this.#start().finally(() => {
-      this.#starting = undefined
-    })
-    await this.#starting
-  }
-
-  async #start(): Promise<void> {
-    const { limits: _, ...options } = this.#options
-    const node = await startNode({
-      ...options,
-      node: options.nodeId,
-      replication: replicationOf(options),
-      placement: options.placement ?? false,
-    })
-    try {
-      const running = await run(node, options, this.limits)
-      this.#running = { ...running, operations: defineOperations(this, running, this.#options) }
-      running.gatherer.open()
-    } catch (error) {
-      await node.stop()
-      throw error
-    }
+    await this.#life.start()
   }
 
   /** Stops the node. With `leave`, throws `NODE_NOT_HANDED_OVER` and keeps running if no peer has all its data. */
   async stop({ leave = false, force = false }: StopOptions = {}): Promise<void> {
-    // biome-ignore lint/plugin: `start` reports a failure to its own caller.
-    if (this.#starting !== undefined) await Promise.allSettled([this.#starting])
-    const running = this.#running
-    if (leave && !force) await running?.node.handOver()
-    this.#running = undefined
-    running?.operations.stop()
-    running?.end()
-    await running?.node.stop({ leave, force: true })
-  }
-
-  get #started(): Started {
-    return this.#running ?? fail('CLUSTER_NOT_RUNNING', 'the cluster node is not running: call start() first')
-  }
-
-  /** Throws if the store has failed, because the in-memory state may contain changes that were never persisted. */
-  get #usable(): Started {
-    if (this.#running?.node.storeLost !== undefined) {
-      fail('STORE_UNAVAILABLE', 'the store failed: restart the node')
-    }
-    return this.#started
+    await this.#life.stop({ leave, force })
   }
 
   /** Connects to the node at this address, and through it to all others. Throws `TRANSPORT_ADDRESS`. */
   join(address: string): void {
-    this.#usable.node.join(address)
+    this.#life.usable.node.join(address)
   }
 
   /** Simulates a network partition. An isolated node exchanges no messages but still serves reads and writes. */
   isolate(isIsolated: boolean): void {
-    this.#usable.node.isIsolated = isIsolated
+    this.#life.usable.node.isIsolated = isIsolated
   }
 
   /** Records the region and address of a node, and connects to it if an address is given. */
@@ -162,7 +109,7 @@ export class Cluster {
   /** Batch form of `updateVm`; writes nothing if any VM is invalid. Also throws `LIMIT_EXCEEDED` above `batchMax`. */
   async updateVms(vms: ReadonlyMap<string, VmFields>, options: EditOptions = {}): Promise<void> {
     const { limits } = this
-    const running = this.#usable
+    const running = this.#life.usable
     if (vms.size > limits.batchMax) fail('LIMIT_EXCEEDED', `a batch can contain at most ${limits.batchMax} VMs`)
     const checked = new Map(
       [...vms].map(([id, fields]) => {
@@ -176,14 +123,14 @@ export class Cluster {
 
   /** Returns a virtual machine, or undefined if this node knows of none with that id. */
   getVm(id: string): Vm | undefined {
-    const running = this.#usable
+    const running = this.#life.usable
     if (running.gatherer.isSharded) running.gatherer.requireHeld([running.vms.documentOf(id)])
     return vmOf(running, id)
   }
 
   /** Returns a VM with the winning and losing writes to each of its fields. Throws `CLUSTER_VM_UNKNOWN`. */
   async explainVm(id: string): Promise<VmExplained> {
-    const { vms, assignments } = this.#usable
+    const { vms, assignments } = this.#life.usable
     const vm = this.#requireVm(id)
     const writes = new Map(await vms.writes(id))
     if (vm.nodeId !== undefined) writes.set('nodeId', (await assignments.writes(id)).get('node') ?? [])
@@ -192,14 +139,14 @@ export class Cluster {
 
   /** Returns one page of the virtual machines that match the filter, sorted by id. */
   listVms(filter: VmFilter = {}): VmPage {
-    this.#usable.gatherer.requireHeld()
-    return listVms(this.#usable, filter, this.limits)
+    this.#life.usable.gatherer.requireHeld()
+    return listVms(this.#life.usable, filter, this.limits)
   }
 
   /** Removes a virtual machine. Concurrent updates from other nodes survive. Throws `CLUSTER_VM_UNKNOWN`. */
   async removeVm(id: string, options: EditOptions = {}): Promise<void> {
     this.#requireVm(id)
-    await deleteVms(this.#usable, [id], options)
+    await deleteVms(this.#life.usable, [id], options)
   }
 
   /**
@@ -207,7 +154,7 @@ export class Cluster {
    * others are reported as a conflict. Throws `CLUSTER_VM_UNKNOWN`, `CLUSTER_NODE_UNKNOWN`.
    */
   async assignVm(id: string, node: string, options: EditOptions = {}): Promise<Vm> {
-    const running = this.#usable
+    const running = this.#life.usable
     this.#requireVm(id)
     requireFound('node', node, running.nodes.has(node) || undefined)
     await assign(running, new Map([[id, node]]), options)
@@ -230,22 +177,22 @@ export class Cluster {
   async updateNode(id: string, fields: NodeFields, options: EditOptions = {}): Promise<void> {
     checkId('node', id, this.limits)
     const checked = nodeFields(fields, this.limits)
-    await this.#usable.nodeRecords.edit([id], () => checked, options)
+    await this.#life.usable.nodeRecords.edit([id], () => checked, options)
   }
 
   /** Returns a node with its liveness and load, or undefined if it is unknown. */
   getNode(id: string): ClusterNode | undefined {
-    return this.#usable.nodes.get(id)
+    return this.#life.usable.nodes.get(id)
   }
 
   /** Returns all nodes, sorted by id. */
   listNodes(): ClusterNode[] {
-    return this.#usable.nodes.list()
+    return this.#life.usable.nodes.list()
   }
 
   /** Removes the declared fields of a node. Throws `CLUSTER_NODE_UNKNOWN`. */
   async removeNode(id: string, options: EditOptions = {}): Promise<void> {
-    const { nodeRecords } = this.#usable
+    const { nodeRecords } = this.#life.usable
     requireFound('node', id, nodeRecords.get(id))
     await nodeRecords.remove([id], options)
   }
@@ -253,12 +200,12 @@ export class Cluster {
   /** Adds to a counter and returns its new value. Throws `CLUSTER_FIELD_INVALID`. */
   async addToCounter(name: string, by: number, options: EditOptions = {}): Promise<number> {
     checkId('counter', name, this.limits)
-    return await this.#usable.counters.add(name, by, options)
+    return await this.#life.usable.counters.add(name, by, options)
   }
 
   /** Returns the value of every counter, by name. */
   async counters(): Promise<ReadonlyMap<string, number>> {
-    return await this.#usable.counters.all()
+    return await this.#life.usable.counters.all()
   }
 
   /** Creates or updates a resource; a null value removes a field. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`. */
@@ -269,24 +216,24 @@ export class Cluster {
   ): Promise<Resource> {
     checkId('resource', id, this.limits)
     const checked = resourceFields(fields, this.limits)
-    await this.#usable.resources.edit([id], () => checked, options)
+    await this.#life.usable.resources.edit([id], () => checked, options)
     return this.getResource(id) ?? { id, fields: {} }
   }
 
   /** Returns a shared resource, or undefined if it does not exist. */
   getResource(id: string): Resource | undefined {
-    return resourceOf(this.#usable.resources, id)
+    return resourceOf(this.#life.usable.resources, id)
   }
 
   /** Returns all resources, sorted by id. */
   listResources(): Resource[] {
-    const { resources } = this.#usable
+    const { resources } = this.#life.usable
     return resources.ids().map((id) => resourceOf(resources, id) as Resource)
   }
 
   /** Removes a resource but keeps its credits. Throws `CLUSTER_RESOURCE_UNKNOWN`. */
   async removeResource(id: string, options: EditOptions = {}): Promise<void> {
-    const { resources } = this.#usable
+    const { resources } = this.#life.usable
     requireFound('resource', id, resources.get(id))
     await resources.remove([id], options)
   }
@@ -294,19 +241,19 @@ export class Cluster {
   /** Adds credits to this node's share of a resource. Throws `CLUSTER_FIELD_INVALID`. */
   async addCredits(resource: string, amount: number, options: EditOptions = {}): Promise<Credits> {
     checkId('resource', resource, this.limits)
-    return await this.#usable.credits.add(resource, amount, options)
+    return await this.#life.usable.credits.add(resource, amount, options)
   }
 
   /** Spends credits from this node's share, so the total never goes negative. Throws `CLUSTER_CREDITS_INSUFFICIENT`. */
   async takeCredits(resource: string, amount: number, options: EditOptions = {}): Promise<Credits> {
     checkId('resource', resource, this.limits)
-    return await this.#usable.credits.take(resource, amount, options)
+    return await this.#life.usable.credits.take(resource, amount, options)
   }
 
   /** Transfers this node's credits to another node. Throws `CLUSTER_CREDITS_INSUFFICIENT`, `CLUSTER_NODE_SILENT`. */
   async transferCredits(resource: string, to: string, amount: number, options: EditOptions = {}): Promise<Credits> {
     checkId('resource', resource, this.limits)
-    const { nodes, credits } = this.#usable
+    const { nodes, credits } = this.#life.usable
     const actor = nodes.actorOf(to) ?? fail('CLUSTER_NODE_SILENT', `no heartbeat from node ${JSON.stringify(to)}`)
     return await credits.transfer(resource, actor, amount, options)
   }
@@ -316,7 +263,7 @@ export class Cluster {
    * it only if the old store is permanently lost. Throws `CLUSTER_NODES_UNMET`, `CLUSTER_CREDITS_SIGNED`.
    */
   async reclaimCredits(): Promise<readonly Credits[]> {
-    const { nodes, credits } = this.#usable
+    const { nodes, credits } = this.#life.usable
     if (this.status().isSigned)
       fail(
         'CLUSTER_CREDITS_SIGNED',
@@ -332,34 +279,34 @@ export class Cluster {
 
   /** Returns the available and locally held credits of every resource. */
   async credits(): Promise<readonly Credits[]> {
-    return await this.#usable.credits.all()
+    return await this.#life.usable.credits.all()
   }
 
   /** Returns the fields with concurrent writes. All nodes choose the same winner; a new write ends the conflict. */
   conflicts(): Conflict[] {
-    this.#usable.gatherer.requireHeld()
-    return conflictsOf(this.#usable)
+    this.#life.usable.gatherer.requireHeld()
+    return conflictsOf(this.#life.usable)
   }
 
   /** Reports each changed record once per tick. Returns an unsubscribe function. Listeners must not throw. */
   watch(listener: ClusterListener): () => void {
-    return this.#usable.events.watch(listener)
+    return this.#life.usable.events.watch(listener)
   }
 
   /** The error that blocks writes, if any. `STORE_FULL` clears once disk space is freed; others need a restart. */
   get storeLost(): StoreError | undefined {
-    const node = this.#running?.node
+    const { node } = this.#life
     return node?.storeLost ?? node?.storeFull
   }
 
   /** The status of the underlying replication node. */
   status(): NodeStatus {
-    return this.#started.node.status()
+    return this.#life.started.node.status()
   }
 
   /** Returns record counts and replication statistics, as seen by this node. */
   async stats(): Promise<ClusterStats> {
     const { gossipFanout, replication } = this.#options
-    return await readStats(this.#usable, gossipFanout ?? replication?.fanout ?? replicationLimits.fanout)
+    return await readStats(this.#life.usable, gossipFanout ?? replication?.fanout ?? replicationLimits.fanout)
   }
 }

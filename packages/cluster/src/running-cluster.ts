@@ -2,7 +2,7 @@
 import type { JoineryNode } from '@joinery/node'
 import { Gatherer, storedDocuments } from '@joinery/node/internal'
 import { clusterErrorOf } from './errors.ts'
-import { bury, isBookkeeping } from './homes/cargo.ts'
+import { bury } from './homes/cargo.ts'
 import { type HomeSources, Homes } from './homes/homes.ts'
 import type { ClusterLimits } from './limits.ts'
 import { checkUsage } from './model/checks.ts'
@@ -24,8 +24,6 @@ import { isVmField, vmOf } from './view/vms.ts'
 
 export interface RunningCluster extends HomeSources {
   readonly homes: Homes
-  /** Are told of each machine that may now belong elsewhere, or of undefined if any may. */
-  readonly homeListeners: Set<(id: string | undefined) => void>
   readonly node: JoineryNode
   readonly gatherer: Gatherer
   readonly resources: Records
@@ -77,10 +75,6 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
   const startedMs = wallMs()
   const events = new ClusterEvents()
   const homes: Homes = new Homes(() => sources, scheduler)
-  const homeListeners: Views['homeListeners'] = new Set()
-  const mayMove = (id: string | undefined): void => {
-    for (const listener of homeListeners) listener(id)
-  }
   const gatherer: Gatherer = new Gatherer(node, {
     documents: homes.documents,
     isStale: (document) => allRecords.some((each) => each.isStale(document)),
@@ -88,7 +82,7 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
     onRules() {
       homes.follow(gatherer.patterns)
       for (const each of [vms, moves]) each.extend()
-      mayMove(undefined)
+      homes.mayMove(undefined)
     },
   })
   // All nodes store the assignments, but only an owner can tell whether their machine exists.
@@ -101,7 +95,7 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
   const records = (options: Omit<RecordsOptions, 'node' | 'stored' | 'scheduler' | 'onConflict'>): Records =>
     new Records({ node, stored: storedDocuments(node), scheduler, onConflict, ...options })
   const onVm: RecordsOptions['onChange'] = (id, origin) => {
-    mayMove(id)
+    homes.mayMove(id)
     if (id === undefined) events.reset()
     else if (isHeld(id)) {
       // A machine that has left is not removed. Its new owners report it.
@@ -118,19 +112,7 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
     onChange: onVm,
     remove: (map, of) => (homes.regions.size > 0 ? bury(map, of, wallMs()) : removeRow(map, of)),
   })
-  const moves = records({
-    division: {
-      documents: { [Symbol.iterator]: () => (homes.regions.size > 0 ? homes.documents : new Set<string>()).values() },
-      documentOf: (id) => homes.documentOf(id),
-    },
-    kind: 'vm',
-    isShown: isBookkeeping,
-    isContested: () => false,
-    onChange(id) {
-      if (id === undefined || homes.placesOf(id).some((each) => homes.moveIn(each, id))) homes.noteDeparture()
-      mayMove(id)
-    },
-  })
+  const moves = records(homes.moveRows)
   const assignments = records({
     division: assignmentShards,
     kind: 'assignment',
@@ -143,7 +125,7 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
     kind: 'node',
     isShown: isNodeField,
     onChange(id) {
-      mayMove(undefined)
+      homes.mayMove(undefined)
       if (id === undefined) events.reset()
       else events.add(`node ${id}`, () => ({ type: 'node', id, node: nodes.get(id) }))
     },
@@ -160,7 +142,7 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
   const sources: HomeSources = { vms, moves, assignments, nodeRecords }
   const nodes = new Nodes(sources, { startedMs, digest: () => node.status().replication.digest })
   const allRecords: readonly Records[] = [vms, moves, assignments, nodeRecords, resources]
-  return { ...sources, homes, homeListeners, gatherer, resources, allRecords, nodes, events }
+  return { ...sources, homes, gatherer, resources, allRecords, nodes, events }
 }
 
 /** Returns all conflicts in a deterministic order. Omits assignment conflicts for VMs that have been removed. */

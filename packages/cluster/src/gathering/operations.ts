@@ -55,10 +55,10 @@ export function vmIn({ kind, id }: Conflict): string | undefined {
 }
 
 export function defineOperations(cluster: Machines, running: RunningCluster, options: ClusterOptions): Operations {
-  const { gatherer, homeListeners } = running
+  const { gatherer, homes } = running
   const machines = new MachineOperations(running)
   const sweeper = new Sweeper(running, new Mover(running, () => machines.settled()), options)
-  homeListeners.add((id) => sweeper.changed(id))
+  homes.watch((id) => sweeper.changed(id))
   const follower = new Follower<RecordEvent>(gatherer, eventsOf(running), (event) =>
     event.type === 'vm' ? { ...event, origin: 'remote' } : event,
   )

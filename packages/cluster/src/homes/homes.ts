@@ -3,9 +3,9 @@ import type { Gatherer } from '@joinery/node/internal'
 import type { Scheduler } from '@joinery/sync'
 import type { Division } from '../model/shards.ts'
 import type { VmFilter } from '../model/types.ts'
-import type { Records, Row } from '../view/records.ts'
+import type { Records, RecordsOptions, Row } from '../view/records.ts'
 import type { VmSources } from '../view/vms.ts'
-import { MOVE, type Move } from './cargo.ts'
+import { isBookkeeping, MOVE, type Move } from './cargo.ts'
 import { documentIn, documentsOf, type Home, homeOf } from './names.ts'
 
 /** Longer than it takes to gather a list. */
@@ -25,6 +25,7 @@ export class Homes implements Division {
   readonly #regions = new Set<string>()
   readonly #sources: () => HomeSources
   readonly #scheduler: Pick<Scheduler, 'nowMs'>
+  readonly #listeners = new Set<(id: string | undefined) => void>()
   #leftMs = Number.NEGATIVE_INFINITY
 
   constructor(sources: () => HomeSources, scheduler: Pick<Scheduler, 'nowMs'>) {
@@ -50,8 +51,29 @@ export class Homes implements Division {
     }
   }
 
-  noteDeparture(): void {
-    this.#leftMs = this.#scheduler.nowMs()
+  /** The listener is told of each machine that may now belong elsewhere, or of undefined if any may. */
+  watch(listener: (id: string | undefined) => void): void {
+    this.#listeners.add(listener)
+  }
+
+  mayMove(id: string | undefined): void {
+    for (const listener of this.#listeners) listener(id)
+  }
+
+  /** The options of the records `moves`. Their documents are read only once a region has had a rule. */
+  get moveRows(): Pick<RecordsOptions, 'division' | 'kind' | 'isShown' | 'isContested' | 'onChange'> {
+    const documents = () => (this.#regions.size > 0 ? this.documents : new Set<string>()).values()
+    return {
+      division: { documents: { [Symbol.iterator]: documents }, documentOf: (id) => this.documentOf(id) },
+      kind: 'vm',
+      isShown: isBookkeeping,
+      isContested: () => false,
+      onChange: (id) => {
+        const mayHaveLeft = id === undefined || this.placesOf(id).some((document) => this.moveIn(document, id))
+        if (mayHaveLeft) this.#leftMs = this.#scheduler.nowMs()
+        this.mayMove(id)
+      },
+    }
   }
 
   documentOf(id: string): string {

@@ -10,6 +10,8 @@ import type { Mover } from './mover.ts'
 const SWEEP_MS = 500
 /** The interval at which all machines are checked, although nothing has changed. */
 const FULL_SWEEP_MS = 3_600_000
+/** A failing move is retried with every sweep, but reported only this often. */
+const WARNING_MS = 60_000
 /** How long marks and tombstones are kept for an owner that may return with writes of its own. */
 const KEEP_MS = 30 * 86_400_000
 /** The machines of a batch cannot be read or written singly while it moves. */
@@ -24,6 +26,7 @@ export class Sweeper {
   /** The machines that may need work. */
   #pending: Set<string> | 'all' = 'all'
   #fullSweepMs = 0
+  #warnedMs = Number.NEGATIVE_INFINITY
   /** The number of regions of which every node is known to have heard. */
   #announced = 0
   #state: 'idle' | 'stopped' | { readonly cancel: () => void } = 'idle'
@@ -62,15 +65,21 @@ export class Sweeper {
       for (const document of homes.placesOf(id)) if (this.#choreOf(document, id)) pushTo(byDocument, document, id)
     }
     for (const [document, ids] of byDocument) {
-      // They are checked again, whoever does the work.
+      // Machines stay pending on every owner until their work is done, because the leader may fail.
       for (const id of ids) this.changed(id)
       const isLeader = gatherer.ownersOf(document).responsive[0] === this.#options.nodeId
       if (this.#state === 'stopped' || !isLeader || !gatherer.holds(document)) continue
       await this.#tidy(document, ids).catch((error: unknown) => {
-        if (this.#state === 'stopped') return
-        this.#options.observer?.placementWarning?.(`machines in ${document} have yet to move: ${String(error)}`)
+        if (this.#state !== 'stopped') this.#warn(`machines in ${document} have yet to move: ${String(error)}`)
       })
     }
+  }
+
+  #warn(message: string): void {
+    const nowMs = this.#options.scheduler.nowMs()
+    if (nowMs < this.#warnedMs + WARNING_MS) return
+    this.#warnedMs = nowMs
+    this.#options.observer?.placementWarning?.(message)
   }
 
   #takePending(): Iterable<string> {
