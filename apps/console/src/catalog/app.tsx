@@ -12,7 +12,7 @@ import { Node } from './node.tsx'
 import { usePlace } from './use-place.ts'
 
 const names = ['entries', 'conflicts', 'node'] as const
-const CONFLICTS = '/catalog/conflicts?limit=100'
+const CONFLICTS = '/catalog/conflicts?limit=100&partial=1'
 
 export function App(): ReactElement {
   const live = useLive('/events')
@@ -35,7 +35,7 @@ export function App(): ReactElement {
   }
   return (
     <Frame title={status?.node ?? 'Joinery catalog'} region={status?.region} views={views} view={view} live={live}>
-      <MissingData path="/catalog/roster" version={version} />
+      <MissingData path="/catalog/roster" version={version} incomplete={status?.incomplete} />
       {view === 'entries' && <Entries places={places} status={status} version={version} />}
       {view === 'conflicts' && conflicts && <Conflicts page={conflicts} onOpen={(entry) => go({ entry })} />}
       {view === 'node' && status && <Node status={status} />}

@@ -30,6 +30,7 @@ export function Entries({ places, status, version }: EntriesProps): ReactElement
     cursor: after,
     changed: '1',
     natural: '1',
+    partial: '1',
     limit: PAGE,
   })
   const answer = useAnswer<Page<Item>>(question, version)

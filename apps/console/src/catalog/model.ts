@@ -1,5 +1,6 @@
 /** The responses of a catalog node, and the names of its entries. */
 import type { CatalogStatus, ExplainedField, Explanation, Kind, LastWrite, OverriddenWrite } from '@joinery/catalog'
+import type { MaybeIncomplete } from '@joinery/node'
 
 export type Metadata = Readonly<Record<string, unknown>>
 
@@ -30,7 +31,8 @@ export interface Contested extends Name {
 type NodeStatus = CatalogStatus['node']
 
 export interface Status
-  extends Pick<CatalogStatus, 'entries' | 'consumers' | 'deltas'>,
+  extends MaybeIncomplete,
+    Pick<CatalogStatus, 'entries' | 'consumers' | 'deltas'>,
     Pick<NodeStatus, 'node' | 'region' | 'address' | 'storeId' | 'peers' | 'members' | 'forks'> {
   readonly digest: string
   readonly sync: {

@@ -31,7 +31,7 @@ export function App(): ReactElement {
       view={view}
       live={live}
     >
-      <MissingData path="/v1/roster" version={live.version} />
+      <MissingData path="/v1/roster" version={live.version} incomplete={overview?.stats.incomplete} />
       <View view={view} cluster={cluster} />
     </Frame>
   )

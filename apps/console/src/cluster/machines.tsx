@@ -27,7 +27,7 @@ export function Machines({ overview, version }: MachinesProps): ReactElement {
   const [filter, setFilter] = useState(noFilter)
   const [count, setCount] = useState(PAGE)
   const [open, setOpen] = useState<string>()
-  const question = withQuery('/v1/vms', { ...filter, natural: '1', limit: `${count}` })
+  const question = withQuery('/v1/vms', { ...filter, natural: '1', partial: '1', limit: `${count}` })
   const { vms = [], next } = useAnswer<VmPage>(question, version).value ?? {}
   const change = (part: Partial<Filter>): void => {
     setFilter({ ...filter, ...part })

@@ -1,11 +1,12 @@
 /** The data of the cluster page, which is updated whenever the cluster changes. */
 import type { ClusterNode, ClusterStats, Conflict } from '@joinery/cluster'
+import type { MaybeIncomplete } from '@joinery/node'
 import { useEffect, useRef, useState } from 'react'
 import { useAnswer } from '../use-answer.ts'
 import { type Live, useLive } from '../use-live.ts'
 
 export interface Overview {
-  readonly stats: ClusterStats
+  readonly stats: ClusterStats & MaybeIncomplete
   readonly nodes: readonly ClusterNode[]
   readonly conflicts: readonly Conflict[]
   readonly rate: Rate
@@ -24,9 +25,9 @@ export interface ClusterView {
 
 export function useCluster(): ClusterView {
   const live = useLive('/v1/watch')
-  const stats = useAnswer<ClusterStats>('/v1/stats', live.version).value
+  const stats = useAnswer<Overview['stats']>('/v1/stats', live.version).value
   const nodes = useAnswer<{ nodes: ClusterNode[] }>('/v1/nodes', live.version).value?.nodes
-  const conflicts = useAnswer<{ conflicts: Conflict[] }>('/v1/conflicts', live.version).value?.conflicts
+  const conflicts = useAnswer<{ conflicts: Conflict[] }>('/v1/conflicts?partial=1', live.version).value?.conflicts
   const rate = useRate(stats)
   const isRead = stats !== undefined && nodes !== undefined && conflicts !== undefined
   return { overview: isRead ? { stats, nodes: nodes.toSorted(byId), conflicts, rate } : undefined, live }
