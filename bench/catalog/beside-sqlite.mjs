@@ -1,6 +1,7 @@
 /**
- * Opens a filled catalog and a database with the same entries: `beside-sqlite.mjs DIRECTORY DATABASE RUNS`. Both run
- * each query in turn and must return the same page. Prints the median milliseconds of both, by phase and query.
+ * Opens a filled catalog and a database with the same entries: `beside-sqlite.mjs DIRECTORY DATABASE [RUNS]`. Both run
+ * each query in turn and must return the same page. Prints the median milliseconds of both, by phase and query. Without
+ * `RUNS`, the catalog starts with `warmUp`, and only its first queries are measured.
  */
 import { deepStrictEqual } from 'node:assert'
 import { queries } from './queries.mjs'
@@ -14,7 +15,7 @@ const ADDED = 5_000
 const QUERY_MS = 1_000
 const RUNS_MIN = 10
 
-const node = await startAt(directory, 'node1', [], true)
+const node = await startAt(directory, 'node1', [], { early: true, warmUp: runs === undefined })
 const sqlite = openSqlite(database)
 
 /** Records the elapsed time, or the CPU time if that is less because other processes ran in between. */
@@ -50,12 +51,16 @@ async function measureWarm() {
   return measureAll(Number(runs))
 }
 
-const cold = measureAll(COLD_RUNS)
-const warm = await measureWarm()
-const count = node.catalog.status().entries.snapshots
-await fill(node.catalog, count + ADDED, count)
-sqlite.insert(count, count + ADDED)
-const written = await measureWarm()
+async function measurePhases() {
+  const cold = measureAll(COLD_RUNS)
+  const warm = await measureWarm()
+  const count = node.catalog.status().entries.snapshots
+  await fill(node.catalog, count + ADDED, count)
+  sqlite.insert(count, count + ADDED)
+  return { warm, written: await measureWarm(), cold }
+}
+
+const phases = runs === undefined ? { 'with warmUp': measureAll(COLD_RUNS) } : await measurePhases()
 sqlite.close()
 await node.stop()
-process.stdout.write(JSON.stringify({ warm, written, cold }))
+process.stdout.write(JSON.stringify(phases))

@@ -95,7 +95,7 @@ async function outputOf(script, ...parameters) {
 
 /** Fills a catalog if it is empty, and waits for its stored indexes. Returns the number of entries. */
 async function prepare(place, wanted) {
-  const writing = await startAt(place, 'node1', [], true)
+  const writing = await startAt(place, 'node1', [], { early: true })
   if (writing.catalog.status().entries.snapshots === 0) await fill(writing.catalog, wanted)
   const count = writing.catalog.status().entries.snapshots
   await writing.indexed()
@@ -129,9 +129,10 @@ async function sqlite(isQuick) {
   const sample = process.env.JOINERY_CATALOG_SAMPLE ?? fresh
   fillSqlite(database, await prepare(sample, 100_000))
   cpSync(sample, copy, { recursive: true })
+  const warmedUp = await outputOf('./beside-sqlite.mjs', copy, database)
   const phases = await outputOf('./beside-sqlite.mjs', copy, database, isQuick ? 200 : 2_000)
   directory.remove()
-  return Object.entries(phases).flatMap(([phase, results]) =>
+  return Object.entries({ ...phases, ...warmedUp }).flatMap(([phase, results]) =>
     results.map(({ name, joinery, sqlite, runs }) => ({
       metric: `${phase}: ${name}, ${Math.round(1000 * joinery)} µs against ${Math.round(1000 * sqlite)}`,
       value: joinery / sqlite,

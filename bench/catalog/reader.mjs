@@ -21,7 +21,7 @@ function usedBytes() {
   return heapUsed + arrayBuffers
 }
 
-const node = await startAt(directory, 'node1', [], true)
+const node = await startAt(directory, 'node1', [], { early: true })
 node.catalog.query({ q: 'status:failed', sort: '-created_at' })
 const answer = secondsSince()
 const early = usedBytes()

@@ -28,9 +28,9 @@ export function newDirectory() {
 const INDEXED_MS = 5_000
 
 /** @param place a directory for LevelDB, or the URL of a store. */
-export async function startAt(place, node = 'node1', transports = [], early = false) {
+export async function startAt(place, node = 'node1', transports = [], starting = {}) {
   const store = await openStore(parseStoreUrl(place.includes(':') ? place : `leveldb:${place}`))
-  const common = { node, region: 'bench', store, transports, digestKey, early }
+  const common = { node, region: 'bench', store, transports, digestKey, ...starting }
   const options = { ...common, wallMs: Date.now, scheduler, randomBytes }
   const { setValue } = store
   let writtenAtMs = performance.now()

@@ -24,6 +24,7 @@ import { addEntry, removeEntry, updateEntry } from './model/writes.ts'
 import { Combiner } from './query/combiner.ts'
 import { type QueryItem, type QueryPage, type QueryRequest, runQuery } from './query/query.ts'
 import { Table } from './query/table.ts'
+import { warmUp } from './query/warm-up.ts'
 import { ShardDocuments } from './shard-documents.ts'
 import type { Catalog, CatalogNews, CatalogOptions, CatalogStatus, PageOptions, Written } from './types.ts'
 
@@ -35,7 +36,15 @@ const DOCUMENTS_LOADED_MAX = 2 * shards.length
 
 /** Starts the node and loads all entries. Throws the same errors as `startNode`. */
 export async function startCatalog(options: CatalogOptions): Promise<Catalog> {
-  const { indexed = indexedByDefault, catalog, replication, early = false, memoryPressure: pressure, ...rest } = options
+  const {
+    indexed = indexedByDefault,
+    catalog,
+    replication,
+    early = false,
+    memoryPressure: pressure,
+    ...given
+  } = options
+  const { warmUp: warmsUp = false, ...rest } = given
   const limits = { ...catalogLimits, ...catalog }
   checkIndexed(indexed, limits)
   const table = new Table({ limits, indexed })
@@ -54,7 +63,9 @@ export async function startCatalog(options: CatalogOptions): Promise<Catalog> {
   try {
     const running = new RunningCatalog({ ...options, node, table, consumers, limits })
     evictable = internals.get(running)?.documents
-    await running.start()
+    await running.load()
+    if (warmsUp) await warmUp(table, limits, options.scheduler)
+    operationsOf(running).gatherer.open()
     if (!early) await catalogLoaded(running)
     return running
   } catch (error) {
@@ -114,10 +125,9 @@ class RunningCatalog implements Catalog {
     this.#applier = new DeltaApplier({ node, documents: this.#documents, limits, wallMs })
   }
 
-  async start(): Promise<void> {
+  async load(): Promise<void> {
     await this.#documents.start()
     this.#table.build()
-    operationsOf(this).gatherer.open()
   }
 
   async add(entry: EntryKey, given: unknown = {}, options?: EditOptions): Promise<Written> {

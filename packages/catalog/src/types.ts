@@ -21,6 +21,11 @@ export interface CatalogOptions extends Omit<NodeOptions, 'placement'> {
    */
   readonly early?: boolean
   /**
+   * Resolve only when queries run at full speed, which takes a few seconds per 100,000 entries. Otherwise the first
+   * queries take several milliseconds each. Default: false.
+   */
+  readonly warmUp?: boolean
+  /**
    * Whether the node follows a placement rule. The methods of `Catalog` then cover only the node's own shards, and
    * throw `PLACEMENT_ELSEWHERE` if they need others; `gatherCatalog` covers all. Default: false.
    */

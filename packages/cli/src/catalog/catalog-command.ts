@@ -45,6 +45,7 @@ function addServe(catalog: Command, environment: Environment, done: (status: num
     .option('--peers <address>', 'other nodes: tcp://HOST:PORT, comma-separated or repeated (env PEERS)', collectAll)
     .option('--rebuild', 'if the data is damaged, move it aside and fetch all entries from the peers')
     .option('--index <field>', 'metadata field to index, instead of the default fields; repeatable', collect)
+    .option('--warm-up', 'prepare the indexes before listening, so that the first queries are fast')
   linkFlags(gossipFlags(httpFlags(serve, DEFAULT_ADDRESS))).action(async (flags: ServeFlags, command: Command) => {
     const store = storeOf(flags, command)
     const options = {

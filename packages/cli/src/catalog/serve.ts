@@ -19,6 +19,8 @@ import { serfOf } from './serf.ts'
 export interface CatalogServeOptions extends HostOptions, GossipOptions {
   /** The metadata fields to index. Default: `indexedByDefault`. */
   readonly indexed: readonly string[] | undefined
+  /** Whether to listen only when queries run at full speed. */
+  readonly warmUp?: boolean | undefined
 }
 
 /** Runs a catalog node until it stops. Resolves to the exit status. */
@@ -40,7 +42,7 @@ export async function serveCatalogCommand(options: CatalogServeOptions, environm
 }
 
 async function start(
-  { name, region, cluster, indexed }: CatalogServeOptions,
+  { name, region, cluster, indexed, warmUp }: CatalogServeOptions,
   gossips: readonly Gossip[],
   parts: HostParts,
 ): Promise<StartedHost> {
@@ -50,7 +52,7 @@ async function start(
     region,
     early: true,
     placement: true,
-    ...defined({ indexed }),
+    ...defined({ indexed, warmUp }),
   })
   const stopGossips = await startGossips(gossips, { ...parts, cluster, node: catalog.node }).catch(
     async (error: unknown) => {
