@@ -6,7 +6,7 @@ import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { Link, LinkClose } from '@joinery/sync'
 import { CompressedMessages, mayCompress } from './compressed-messages.ts'
-import { gather } from './gather.ts'
+import { corkForTick } from './corking.ts'
 import { inflateSmallMessages } from './inflate-small.ts'
 import { closeMsMax, frameChunksMax, messageFragmentsMax } from './limits.ts'
 import { WholeMessages, wholeMessageBytesMax } from './whole-message.ts'
@@ -186,7 +186,7 @@ function connect({ webSocket, socket, whole, compressed }: Connection, open: (li
     send(frame) {
       if (webSocket.readyState !== webSocket.OPEN) return
       if (builtIn) return webSocket.send(frame, sent)
-      gather(socket)
+      corkForTick(socket)
       // Small writes usually flush in this tick, so skip the callback, which would add about 10% to their cost.
       const onSent = frame.length + socket.writableLength > LITTLE_BYTES ? sent : undefined
       const message = compressed?.of(frame)

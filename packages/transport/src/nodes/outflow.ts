@@ -1,10 +1,10 @@
 /** Writes frames to a connection, batching those of one tick and detecting a stalled peer. */
 import type { Duplex } from 'node:stream'
+import { corkForTick } from '../corking.ts'
 
 export class Outflow {
   readonly #stream: Duplex
   readonly #nowMs: () => number
-  #corked = false
   /** When a write last completed, or the buffer last became non-empty. */
   #movedAtMs: number
   #writtenAtMs: number
@@ -34,14 +34,7 @@ export class Outflow {
     if (stream.writableEnded || stream.destroyed) return
     this.#writtenAtMs = this.#nowMs()
     if (stream.writableLength === 0) this.#movedAtMs = this.#writtenAtMs
-    if (!this.#corked) {
-      this.#corked = true
-      stream.cork()
-      process.nextTick(() => {
-        this.#corked = false
-        stream.uncork()
-      })
-    }
+    corkForTick(stream)
     stream.write(frame, () => {
       this.#movedAtMs = this.#nowMs()
     })

@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream'
 import { expect, test } from 'vitest'
-import { GATHERED_SOCKETS_MAX, gather } from '../src/gather.ts'
+import { CORKED_SOCKETS_MAX, corkForTick } from '../src/corking.ts'
 
 /** A socket that records the frames of each system call. */
 function recordingSocket() {
@@ -13,7 +13,7 @@ function recordingSocket() {
     },
   })
   const send = (frame: string) => {
-    gather(socket)
+    corkForTick(socket)
     socket.write(frame)
   }
   return { calls, send }
@@ -22,7 +22,7 @@ function recordingSocket() {
 const nextTick = () => new Promise((resolve) => process.nextTick(resolve))
 
 test('a broadcast reaches its first sockets before it ends, and each socket in one call', async () => {
-  const sockets = Array.from({ length: 2 * GATHERED_SOCKETS_MAX + 1 }, recordingSocket)
+  const sockets = Array.from({ length: 2 * CORKED_SOCKETS_MAX + 1 }, recordingSocket)
   for (const { send } of sockets) for (const frame of ['a', 'b']) send(frame)
   expect(sockets[0]?.calls).toEqual([['a', 'b']])
   expect(sockets.at(-1)?.calls).toEqual([])

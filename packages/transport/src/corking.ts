@@ -2,14 +2,14 @@
 import type { Writable } from 'node:stream'
 
 /** In a large broadcast, the first sockets are written to while the frames for the others are still being made. */
-export const GATHERED_SOCKETS_MAX = 8
+export const CORKED_SOCKETS_MAX = 8
 
 const corked: Writable[] = []
 
-export function gather(socket: Writable): void {
+export function corkForTick(socket: Writable): void {
   if (socket.writableCorked > 0) return
   if (corked.length === 0) process.nextTick(release)
-  else if (corked.length === GATHERED_SOCKETS_MAX) release()
+  else if (corked.length === CORKED_SOCKETS_MAX) release()
   corked.push(socket)
   socket.cork()
 }
