@@ -24,7 +24,7 @@ import { addEntry, removeEntry, updateEntry } from './model/writes.ts'
 import { Combiner } from './query/combiner.ts'
 import { type QueryItem, type QueryPage, type QueryRequest, runQuery } from './query/query.ts'
 import { Table } from './query/table.ts'
-import { warmUp } from './query/warm-up.ts'
+import { prepareQueries } from './query/warm-up.ts'
 import { ShardDocuments } from './shard-documents.ts'
 import type { Catalog, CatalogNews, CatalogOptions, CatalogStatus, PageOptions, Written } from './types.ts'
 
@@ -41,10 +41,10 @@ export async function startCatalog(options: CatalogOptions): Promise<Catalog> {
     catalog,
     replication,
     early = false,
+    warmUp = false,
     memoryPressure: pressure,
-    ...given
+    ...rest
   } = options
-  const { warmUp: warmsUp = false, ...rest } = given
   const limits = { ...catalogLimits, ...catalog }
   checkIndexed(indexed, limits)
   const table = new Table({ limits, indexed })
@@ -64,7 +64,7 @@ export async function startCatalog(options: CatalogOptions): Promise<Catalog> {
     const running = new RunningCatalog({ ...options, node, table, consumers, limits })
     evictable = internals.get(running)?.documents
     await running.load()
-    if (warmsUp) await warmUp(table, limits, options.scheduler)
+    if (warmUp) await prepareQueries(table, limits, options.scheduler)
     operationsOf(running).gatherer.open()
     if (!early) await catalogLoaded(running)
     return running

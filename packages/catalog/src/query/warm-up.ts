@@ -16,7 +16,7 @@ const SLICE_MS = 10
 /** The queries end after this time, or when each shard has supplied a sample. */
 const QUERIES_MS_MAX = 3_000
 
-export async function warmUp(table: Table, limits: CatalogLimits, scheduler: Scheduler): Promise<void> {
+export async function prepareQueries(table: Table, limits: CatalogLimits, scheduler: Scheduler): Promise<void> {
   let turnMs = scheduler.nowMs() + SLICE_MS
   for (const _ of steps(table, limits, scheduler)) {
     if (scheduler.nowMs() < turnMs) continue

@@ -51,7 +51,7 @@ export class Homes implements Division {
     }
   }
 
-  /** The listener is told of each machine that may now belong elsewhere, or of undefined if any may. */
+  /** Calls the listener with the id of each machine whose home may have changed, or with undefined to check all. */
   watch(listener: (id: string | undefined) => void): void {
     this.#listeners.add(listener)
   }

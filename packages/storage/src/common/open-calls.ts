@@ -27,6 +27,7 @@ export class OpenCalls {
     }
   }
 
+  /** Waits for the calls that are under way. Their errors go to their own callers. */
   close(): Promise<void> {
     this.#closing ??= Promise.allSettled(this.#underWay).then(this.#release)
     return this.#closing

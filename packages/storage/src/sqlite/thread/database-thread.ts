@@ -16,7 +16,8 @@ const YOUNG_GENERATION_MB = 3
 
 /** Returns the worker's path, or undefined if SQLite has to run on the calling thread. */
 export function workerFile(): string | undefined {
-  return process.versions.bun || process.versions.deno ? undefined : workerScript(import.meta.url, 'sqlite-worker.js')
+  if (process.versions.bun || process.versions.deno || process.permission?.has('worker') === false) return undefined
+  return workerScript(import.meta.url, 'sqlite-worker.js')
 }
 
 interface Pending {
