@@ -65,6 +65,8 @@ export class CollectionHost implements NodeTombstones {
   }
 
   async rejoin(): Promise<void> {
+    // The engine stores one record at a time, and would ignore the request.
+    for (let awaited: unknown; awaited !== this.#recorded; await awaited) awaited = this.#recorded
     if (this.status().fencedBy === undefined) throw new NodeError('NODE_REQUEST_INVALID', 'the node is not fenced')
     this.#node.take({ type: 'rejoin' })
     await this.#recorded
