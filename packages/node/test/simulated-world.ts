@@ -27,7 +27,7 @@ export abstract class SimulatedWorld<Host extends { stop(): Promise<void> }> {
   /** The percentage of messages that are lost. As many are repeated. */
   loss = 0
   /** Selects further messages to lose. */
-  drops: (to: string, bytes: Uint8Array) => boolean = () => false
+  drops: (to: string, bytes: Uint8Array, from: string) => boolean = () => false
   readonly #schedule = new Schedule()
   readonly #media = new Map<string, MemoryMedium>()
   readonly #network: MemoryNetwork
@@ -98,7 +98,7 @@ export abstract class SimulatedWorld<Host extends { stop(): Promise<void> }> {
     const send = transport.send.bind(transport)
     transport.send = (to, bytes) => {
       const fate = this.random.below(100)
-      const copies = fate < this.loss || this.drops(to, bytes) ? 0 : fate < 2 * this.loss ? 2 : 1
+      const copies = fate < this.loss || this.drops(to, bytes, node) ? 0 : fate < 2 * this.loss ? 2 : 1
       for (let i = 0; i < copies; i += 1) this.#schedule.after(this.random.below(30), () => send(to, bytes))
       return true
     }

@@ -1,11 +1,18 @@
 // Integration test: many random histories.
-/** Machines that migrate between regions under writes, crashes and lost messages, with a single node as the oracle. */
+/** Machines that migrate between regions under writes, faults and changes of the rule. A single node is the oracle. */
 
 import { isDeepStrictEqual } from 'node:util'
 import { historyRuns, historySeed } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import { runningOf } from '../../src/cluster.ts'
-import { type Cluster, clusterTokens, type GatheredCluster, gatherCluster, type Vm } from '../../src/index.ts'
+import {
+  type Cluster,
+  clusterSharding,
+  clusterTokens,
+  type GatheredCluster,
+  gatherCluster,
+  type Vm,
+} from '../../src/index.ts'
 import { vmOf } from '../../src/view/vms.ts'
 import { code } from '../clusters.ts'
 import { NODES, regionOf, World } from './world.ts'
@@ -34,11 +41,13 @@ class History {
 
   async step(): Promise<void> {
     const { world } = this
-    const choice = world.random.below(20)
+    const choice = world.random.below(22)
     if (choice < 10) await this.#write()
     else if (choice < 13) await this.#read()
     else if (choice < 16) await this.#list()
     else if (choice < 17) await this.stopOrStart()
+    else if (choice < 18) this.#cutOrHeal()
+    else if (choice < 19) await this.#changeRule()
     else await world.pass(world.random.below(2_000))
   }
 
@@ -51,6 +60,17 @@ class History {
     this.#down = node === undefined ? this.world.pick(NODES) : undefined
     if (node === undefined) await this.world.stop(this.#down as string)
     else await this.world.start(node, regionOf(node))
+  }
+
+  #cutOrHeal(): void {
+    const isCut = this.world.random.below(3) === 0
+    this.world.drops = (to, _, from) => isCut && regionOf(to) !== regionOf(from)
+  }
+
+  async #changeRule(): Promise<void> {
+    const { world } = this
+    const rule = { copies: world.pick([1, 2]), ownRegion: world.random.below(3) > 0 }
+    await world.finish(clusterSharding(world.pick(world.hosts)).change({ kind: 'place', rule }))
   }
 
   #run<T>(id: string, operation: (cluster: GatheredCluster) => Promise<T>) {
@@ -118,6 +138,9 @@ test.each(SEEDS)(
     for (let step = 0; step < STEPS; step += 1) await history.step()
     if (history.isDown) await history.stopOrStart()
     world.loss = 0
+    world.drops = () => false
+    await world.settled()
+    await world.place()
     await world.atHome()
     const copiesOf = (id: string) =>
       world.hosts
