@@ -1,6 +1,7 @@
 export type * from './replication/collection/ports.ts'
 export { readStamp } from './replication/collection/wire.ts'
 export { hadSeen } from './replication/documents/tombstone.ts'
+export type { Hash64 } from './replication/hash64.ts'
 export { PlacementError, type PlacementErrorCode } from './replication/placement/errors.ts'
 export type { Holdings } from './replication/placement/holdings.ts'
 export { isCollectionOutput, isPlacementOutput } from './replication/placement/outputs.ts'

@@ -97,7 +97,10 @@ class Gathering implements GatheredCatalog {
     const parts = await this.#gather(this.#operations.totals, documents, null, unanswered)
     const [snapshots = 0, images = 0] = kinds.map((kind) => parts.reduce((sum, { entries }) => sum + entries[kind], 0))
     const versions = parts.flatMap((part) => Object.entries(part.versions)).sort(([a], [b]) => (a < b ? -1 : 1))
-    const totals = { entries: { snapshots, images }, versions: Object.fromEntries(versions) }
+    const digest = this.#gatherer.isSharded
+      ? this.#gatherer.digests.digestWith(parts.flatMap((part) => part.digest ?? []))
+      : this.#catalog.node.status().replication.digest
+    const totals = { entries: { snapshots, images }, versions: Object.fromEntries(versions), digest }
     return { ...totals, ...this.#gatherer.incomplete(unanswered, partial) }
   }
 

@@ -1,6 +1,7 @@
 /** What an owner does for the other nodes of a sharded catalog, and for itself. */
 import type { EditOptions, ViewTokens } from '@joinery/node'
 import { type EventSource, Follower, Gatherer, type Procedure, viewTokens } from '@joinery/node/internal'
+import type { Hash64 } from '@joinery/sync/placement'
 import { catalogLoaded, conflictsLoaded, internals } from '../internals.ts'
 import { catalogErrorOf } from '../map-errors.ts'
 import type { ConflictPage, ConflictsOptions } from '../model/conflicts.ts'
@@ -27,7 +28,7 @@ export interface Operations {
   readonly search: Procedure<Search, Stretch>
   readonly lastWrites: Procedure<readonly EntryKey[], readonly (EntryKey & { readonly changed: LastWrite })[]>
   readonly conflicts: Procedure<ConflictsOptions, ConflictPage>
-  readonly totals: Procedure<null, CatalogTotals>
+  readonly totals: Procedure<null, Pick<CatalogTotals, 'entries' | 'versions'> & { readonly digest?: Hash64 }>
 }
 
 const known = new WeakMap<Catalog, Operations>()
@@ -81,7 +82,8 @@ function defineOperations(catalog: Catalog, gatherer: Gatherer): Operations {
       if (table === undefined) return { entries: catalog.status().entries, versions }
       const [snapshots = 0, images = 0] = kinds.map((kind) => table.count(kind, some))
       const asked = Object.entries(versions).filter(([shard]) => some.includes(shard))
-      return { entries: { snapshots, images }, versions: Object.fromEntries(asked) }
+      const digest = gatherer.digests.digestOf(documents)
+      return { entries: { snapshots, images }, versions: Object.fromEntries(asked), digest }
     }),
   }
 }

@@ -19,8 +19,9 @@ export interface Search extends Omit<QueryRequest, 'cursor' | 'limit'> {
   readonly isEstimated: boolean
 }
 
-interface Found extends QueryItem {
-  readonly key: EntryPlace['key']
+interface Found {
+  readonly place: EntryPlace
+  readonly metadata: QueryItem['metadata']
 }
 
 export interface Stretch {
@@ -40,19 +41,23 @@ export interface Owned {
 export function readStretch({ table, limits, share }: Owned, search: Search, documents: readonly string[]): Stretch {
   const { kind, q = '', sort, natural, after, fields, isEstimated } = search
   const wanted = Math.min(search.count, limits.queryLimitMax + 1)
-  // Three standard deviations above the mean make a second round rare.
-  const mean = wanted * share
-  const count = isEstimated ? Math.min(wanted, Math.ceil(mean + 3 * Math.sqrt(mean)) + 1) : wanted
+  const count = isEstimated ? Math.min(wanted, likelyMaximum(wanted, share) + 1) : wanted
   const expression = parseQuery(q, limits)
   const matches = refusing(() => matchTables(table.of(kind), { expression, sort, natural, after, limits, count }))
   const asked = new Set(documents)
   const found: Found[] = []
   for (const match of matches) {
-    const { key, id, table: name } = match.place
-    if (!asked.has(documentOf(shardOf({ kind: name as Kind, id })))) continue
-    found.push({ key, ...itemOf(name as Kind, match.entry(), fields) })
+    const { place } = match
+    if (!asked.has(documentOf(shardOf({ kind: place.table as Kind, id: place.id })))) continue
+    found.push({ place, metadata: itemOf(place.table as Kind, match.entry(), fields).metadata })
   }
   return { found, end: matches[count - 1]?.place }
+}
+
+/** An owner's part of the matches is binomial. It exceeds the mean by 2.5 standard deviations in under 1 % of searches. */
+function likelyMaximum(wanted: number, share: number): number {
+  const mean = wanted * share
+  return Math.ceil(mean + 2.5 * Math.sqrt(mean * (1 - share)))
 }
 
 /** @param read returns the stretch of each owner. */
@@ -65,7 +70,7 @@ export async function mergeStretches(
   const size = Math.max(0, Math.min(limit, limits.queryLimitMax))
   const isDescending = sort?.startsWith('-') ?? false
   const compare = (a: EntryPlace, b: EntryPlace): number => comparePlaces(a, b, isDescending)
-  const matches: { readonly place: EntryPlace; readonly item: QueryItem }[] = []
+  const matches: Found[] = []
   let after = placeAfter(request)
   let isEstimated = true
   do {
@@ -73,15 +78,15 @@ export async function mergeStretches(
     const count = size + 1 - matches.length
     const stretches = await read({ kind, q, sort, natural, fields, after, count, isEstimated })
     const [end] = stretches.flatMap((stretch) => stretch.end ?? []).sort(compare)
-    const found = stretches.flatMap((stretch) =>
-      stretch.found.map(({ key, ...item }) => ({ place: { key, id: item.id, table: item.kind }, item })),
-    )
+    const found = stretches.flatMap((stretch) => stretch.found)
     const certain = end === undefined ? found : found.filter(({ place }) => compare(place, end) <= 0)
     matches.push(...certain.sort((a, b) => compare(a.place, b.place)))
     after = end
     isEstimated = false
   } while (after !== undefined && matches.length <= size)
-  const items = matches.slice(0, size).map(({ item }) => item)
+  const items = matches
+    .slice(0, size)
+    .map(({ place, metadata }) => ({ kind: place.table as Kind, id: place.id, metadata }))
   const last = matches[size - 1]
   return matches.length <= size || last === undefined ? { items } : { items, cursor: cursorAt(last.place, request) }
 }

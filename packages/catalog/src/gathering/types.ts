@@ -20,6 +20,8 @@ export interface CatalogTotals extends MaybeIncomplete {
   readonly entries: Readonly<Record<Kind, number>>
   /** The version hash of each non-empty shard. */
   readonly versions: Readonly<Record<string, string>>
+  /** A hash of all data. It is equal on all nodes once the owners of each shard agree. */
+  readonly digest: string
 }
 
 /** A change of an entry. */

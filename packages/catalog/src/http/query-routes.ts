@@ -112,8 +112,7 @@ export function addQueryRoutes(to: CatalogEndpoints): void {
       const totals = await gathered(to, input).totals({ partial: true })
       const { node, ...rest } = catalog.status()
       const { replication, ...about } = node
-      const { digest } = replication
-      return { ...about, ...rest, sync: syncOf(replication), digest, ...totals }
+      return { ...about, ...rest, sync: syncOf(replication), ...totals }
     },
   })
   addWatchEndpoint(to, {

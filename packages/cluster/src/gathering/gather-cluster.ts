@@ -112,7 +112,8 @@ export class Gathering implements GatheredCluster {
       assignments: sum(results.flatMap(({ assigned }) => assigned.map(([, count]) => count))),
       conflicts: this.#commonConflicts().length + sum(results.map(({ conflicts }) => conflicts)),
     }
-    return { ...stats, cluster: { ...stats.cluster, ...counts }, ...gaps }
+    const digest = this.#gatherer.digests.digestWith(results.map((each) => each.digest))
+    return { ...stats, cluster: { ...stats.cluster, ...counts }, digest, ...gaps }
   }
 
   watch: GatheredCluster['watch'] = (watcher) => this.#operations.follower.watch(watcher)

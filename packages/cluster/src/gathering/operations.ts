@@ -1,6 +1,7 @@
 /** What an owner does for the other nodes of a sharded cluster, and for itself. */
 import type { EditOptions, ViewTokens } from '@joinery/node'
 import { type EventSource, Follower, type Procedure, viewTokens } from '@joinery/node/internal'
+import type { Hash64 } from '@joinery/sync/placement'
 import { Mover } from '../homes/mover.ts'
 import { Sweeper } from '../homes/sweeper.ts'
 import type { ClusterRecord } from '../inventory/records.ts'
@@ -30,6 +31,7 @@ export interface Counts {
   readonly conflicts: number
   /** The number of machines that are assigned to each node. */
   readonly assigned: readonly (readonly [string, number])[]
+  readonly digest: Hash64
 }
 
 export interface Operations {
@@ -108,7 +110,12 @@ function listings({ limits }: Machines, running: RunningCluster): Pick<Operation
     conflicts: query('conflicts', (_, documents) => conflictsIn(documents)),
     count: query('count', (_, documents) => {
       const ids = documents.flatMap((each) => [...vms.idsIn([each])].filter((id) => homes.documentOf(id) === each))
-      return { vms: ids.length, conflicts: conflictsIn(documents).length, assigned: [...countByNode(running, ids)] }
+      return {
+        vms: ids.length,
+        conflicts: conflictsIn(documents).length,
+        assigned: [...countByNode(running, ids)],
+        digest: gatherer.digests.digestOf(documents),
+      }
     }),
   }
 }

@@ -38,7 +38,10 @@ export const node: z.ZodType<unknown> = z
     digest: z
       .string()
       .optional()
-      .openapi({ description: 'Nodes with equal digests had the same data at their last heartbeats.' }),
+      .openapi({
+        description:
+          'Nodes with equal digests had the same data at their last heartbeats, apart from sharded machines.',
+      }),
     vmCount: z.number().int(),
     ...incompleteField,
   })

@@ -112,7 +112,7 @@ export interface ClusterNode extends NodeFields {
   readonly lastHeartbeat?: string
   /** The load that the node reported with its last heartbeat. */
   readonly usage?: NodeUsage
-  /** A digest of all the node's data at its last heartbeat. Equal on nodes with the same data. */
+  /** A digest of the node's data at its last heartbeat, without sharded machines. Equal on nodes with the same data. */
   readonly digest?: string
   /** The number of virtual machines assigned to the node. */
   readonly vmCount: number

@@ -75,6 +75,20 @@ test('the writes and removals of an owner that has missed the end of a move foll
   expect(world.host('us2').getVm('vm0')?.tags).toBeUndefined()
 })
 
+test('the digests of all nodes are equal only while the owners of each machine agree', async () => {
+  const world = await placed()
+  const digests = async () => {
+    const all = await world.finish(Promise.all(world.hosts.map((each) => gatherCluster(each).stats({ partial: true }))))
+    return new Set(all.map(({ digest }) => digest)).size
+  }
+  await world.until(async () => (await digests()) === 1, 'the digests are equal')
+  world.drops = (to, _, from) => [to, from].every((node) => node.startsWith('eu'))
+  await world.finish(world.host('eu2').updateVm('vm0', { cpuCores: 8 }))
+  expect(await digests()).toBeGreaterThan(1)
+  world.drops = () => false
+  await world.until(async () => (await digests()) === 1, 'the digests are equal again')
+})
+
 test('a rule without regions warns, and still finds the machines in their homes', async () => {
   const world = await placed()
   const sharding = clusterSharding(world.host('eu1'))

@@ -1,5 +1,4 @@
 /** The caller's side: runs an operation on one owner of each document, and tells which had none that responded. */
-import { pushTo } from '@joinery/core/internal'
 import { type Holdings, PlacementError, type PlacementErrorCode } from '@joinery/sync/placement'
 import type { Mark } from '@joinery/sync/tokens'
 import type { PlacementHost } from '../placement/placement-host.ts'
@@ -11,6 +10,7 @@ import type { TokenContext } from '../tokens/types.ts'
 import { codeOf } from '../tokens/waiters.ts'
 import type { JoineryNode } from '../types.ts'
 import { decodeResponse, encode, type Request, type Response } from './messages.ts'
+import { OwnerChoice } from './owner-choice.ts'
 import { Responder, WAIT_MS_MAX } from './responder.ts'
 import type { Answer, Failure, Gathered, MaybeIncomplete, Operation, View } from './types.ts'
 
@@ -45,7 +45,8 @@ export class Gatherer {
     if (view.erase !== undefined) placement.eraseDerived = view.erase
     placement.onLayout = view.onRules
     const { holdings } = placement.placed
-    this.#placed = { placement, holdings, responder: new Responder(this.host, view, holdings) }
+    const responder = new Responder(this.host, view, holdings)
+    this.#placed = { placement, holdings, responder, choice: new OwnerChoice(holdings) }
   }
 
   /** Begins to answer other nodes. Call it when all operations are defined and the view is filled. */
@@ -63,6 +64,11 @@ export class Gatherer {
   /** Whether a rule applies to the view's documents, or once did. Otherwise operations simply run on this node. */
   get isSharded(): boolean {
     return this.#placed?.placement.placed.hasHadRules === true
+  }
+
+  /** Only for a sharded view. Each owner reports `digestOf` its documents, and the caller adds them up. */
+  get digests(): Pick<Holdings, 'digestOf' | 'digestWith'> {
+    return (this.#placed as Placed).holdings
   }
 
   /** Changes with the rule and the declared nodes. */
@@ -181,14 +187,9 @@ export class Gatherer {
     return (this.#placed as Placed).holdings.candidates().sort((a, b) => rank(a) - rank(b))
   }
 
-  #ownerOf(document: string, candidates: readonly string[]): string | undefined {
-    const owners = (this.#placed as Placed).holdings.ownersOf(document)
-    return owners === undefined ? candidates[0] : candidates.find((node) => owners.includes(node))
-  }
-
   #hasCandidate(documents: readonly string[]): boolean {
     const candidates = documents.length === 0 ? [] : this.#candidates()
-    return documents.some((document) => this.#ownerOf(document, candidates) !== undefined)
+    return documents.some((document) => (this.#placed as Placed).choice.ownerOf(document, candidates) !== undefined)
   }
 
   /** Asks the first candidate that owns each document, and then the next. Returns the documents that none holds. */
@@ -197,12 +198,12 @@ export class Gatherer {
     documents: readonly string[],
     candidates: readonly string[],
   ): Promise<string[]> {
-    const byOwner = new Map<string | undefined, string[]>()
-    for (const document of documents) pushTo(byOwner, this.#ownerOf(document, candidates), document)
-    // This node comes last, so that the others work while it does.
-    const groups = [...byOwner].sort(([a], [b]) => Number(a === candidates[0]) - Number(b === candidates[0]))
-    const rest = groups.map(async ([owner, some]) => {
+    const { node: self, scheduler } = this.host.parts.options
+    const groups = (this.#placed as Placed).choice.group(documents, candidates)
+    const rest = Array.from(groups, async ([owner, some]) => {
       if (owner === undefined) return some
+      // The requests are sent first, so that the other owners work while this node does.
+      if (owner === self && groups.size > 1) await new Promise<void>((resolve) => scheduler.soon(resolve))
       const lacking = await this.#askOwner(job, some, owner)
       const others = candidates.filter((node) => node !== owner)
       return lacking.length === 0 ? [] : await this.#askOwners(job, lacking, others)
@@ -266,4 +267,5 @@ interface Placed {
   readonly placement: PlacementHost
   readonly holdings: Holdings
   readonly responder: Responder
+  readonly choice: OwnerChoice
 }

@@ -105,7 +105,11 @@ export class DocumentIndex {
 
   /** Like `find`, but does not restore evicted replicas. */
   peek(key: IncarnationKey): DocumentReplica | undefined {
-    return this.#byName.get(nameOfKey(key))
+    return this.named(nameOfKey(key))
+  }
+
+  named(name: string): DocumentReplica | undefined {
+    return this.#byName.get(name)
   }
 
   isEvicted(key: IncarnationKey): boolean {

@@ -2,6 +2,8 @@
  * Tells a host which documents it may answer for, and whom to ask for the others. A node holds a document if it owns it
  * and either has it or knows that it does not exist. The cache is for the fixed documents of a cluster or catalog.
  */
+import { nameOfKey } from '../documents/replica.ts'
+import { addHash, type Hash64, hashText, ZERO } from '../hash64.ts'
 import type { NodeId } from '../messages/messages.ts'
 import type { Finder } from './finder.ts'
 import type { Placement, Shard } from './layout.ts'
@@ -10,11 +12,17 @@ import type { Reports } from './reports.ts'
 import type { Site } from './site.ts'
 import { gather } from './tasks.ts'
 
+interface Known {
+  readonly shard: Shard
+  /** The name of the document's replica. */
+  readonly replica: string
+}
+
 export class Holdings {
   readonly #site: Site
   readonly #reports: Reports
   readonly #finder: Finder
-  readonly #shards = new Map<string, Shard>()
+  readonly #known = new Map<string, Known>()
   /** The documents that were fetched ahead of their shard, or that no other node has. */
   readonly #fetched = new Set<string>()
 
@@ -34,17 +42,17 @@ export class Holdings {
 
   /** Follows a new layout. */
   reset(): void {
-    this.#shards.clear()
+    this.#known.clear()
     this.#fetched.clear()
   }
 
-  #shardOf(document: string): Shard {
-    let shard = this.#shards.get(document)
-    if (shard === undefined) {
-      shard = this.#site.layout.shardOf(document)
-      this.#shards.set(document, shard)
+  #about(document: string): Known {
+    let known = this.#known.get(document)
+    if (known === undefined) {
+      known = { shard: this.#site.layout.shardOf(document), replica: nameOfKey(firstOf(this.#site, document)) }
+      this.#known.set(document, known)
     }
-    return shard
+    return known
   }
 
   /** @param reader the node on whose behalf the document would be used. */
@@ -52,15 +60,27 @@ export class Holdings {
     const site = this.#site
     // A node that has yet to receive the placement owns everything, but may have nothing.
     if (site.layout.version === '') return false
-    const shard = this.#shardOf(document)
+    const { shard, replica } = this.#about(document)
     if (!site.owns(shard) || !site.admits(reader, shard) || site.dropping.has(document)) return false
-    if (site.parts.documents.index.peek(firstOf(site, document))?.damaged) return false
+    if (site.parts.documents.index.named(replica)?.damaged) return false
     return this.#reports.isComplete(shard) || this.#fetched.has(document) || site.coverage.hasSliceOf(document)
+  }
+
+  /** Returns the sum of the hashes of those documents that a rule places. `digestWith` covers the others. */
+  digestOf(documents: readonly string[]): Hash64 {
+    const { index } = this.#site.parts.documents
+    const placed = documents.filter((document) => this.ownersOf(document) !== undefined)
+    return placed.map((document) => index.itemOf(firstOf(this.#site, document)) ?? ZERO).reduce(addHash, ZERO)
+  }
+
+  /** Returns the digest of what all nodes store, together with the results of `digestOf` from some owners. */
+  digestWith(parts: readonly Hash64[]): string {
+    return hashText(parts.reduce(addHash, this.#site.parts.documents.index.common.root))
   }
 
   /** Returns undefined if all nodes own the document. */
   ownersOf(document: string): readonly NodeId[] | undefined {
-    const { rule, owners } = this.#shardOf(document)
+    const { rule, owners } = this.#about(document).shard
     return rule && owners
   }
 
