@@ -1,13 +1,13 @@
 /** Six processes of `joinery catalog serve` with two copies, beside one that stores everything. */
-import { execFileSync } from 'node:child_process'
-import { cpSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { cpSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { Agent, request } from 'node:http'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { MAIN, residentBytes, startHost, stopHost } from '../lib/hosts.mjs'
+import { isDeepStrictEqual } from 'node:util'
+import { residentBytes, startHost, stopHost } from '../lib/hosts.mjs'
 import { cpuMicros } from '../server/load/procfs.mjs'
 import { queries } from './queries.mjs'
-import { newDirectory, percentiles } from './stage.mjs'
+import { newDirectory, percentiles, secret } from './stage.mjs'
 
 const NODES = 6
 const WRITERS = 8
@@ -47,7 +47,7 @@ class Stage {
   directory = newDirectory()
 
   constructor() {
-    execFileSync(process.execPath, [MAIN, 'node', 'keygen', '--secret', this.path('secret')])
+    writeFileSync(this.path('secret'), secret, { mode: 0o600 })
   }
 
   path(name) {
@@ -57,7 +57,7 @@ class Stage {
   async start(name, peer) {
     const node = await startHost(name, [
       ...['catalog', 'serve', '--node-id', name, '--data', this.path(name), '--secret', this.path('secret')],
-      ...['--cluster', name.startsWith('node') ? 'sharded' : name],
+      ...['--cluster', 'bench'],
       ...(peer === undefined ? [] : ['--peers', peer.address]),
     ])
     this.running.add(node)
@@ -129,7 +129,8 @@ async function compareQueries(single, sharded, runs) {
         pages.push((await ask(node, 'GET', pathOf(query, i))).text)
         if (i >= runs) times[side].push(performance.now() - fromMs)
       }
-      if (pages[0] !== pages[1]) throw new Error(`the pages differ: ${pathOf(query, i)}`)
+      if (!isDeepStrictEqual(...pages.map((page) => JSON.parse(page))))
+        throw new Error(`the pages differ: ${pathOf(query, i)}`)
     }
     const [one, many] = times.map((each) => percentiles(each).p50)
     const metric = `${name}, ${many.toFixed(2)} ms against ${one.toFixed(2)}`

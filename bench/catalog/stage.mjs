@@ -13,7 +13,8 @@ import { tcpTransport } from '@joinery/transport/tcp'
 import { quantile } from '../lib/statistics.mjs'
 
 const scheduler = nodeScheduler(() => performance.now())
-const secret = new Uint8Array(32).fill(7)
+/** Nodes with another secret or cluster name would read all documents of a sample at each start. */
+export const secret = new Uint8Array(32).fill(7)
 const { digestKey, cluster } = clusterKeys('bench', secret)
 const STATUSES = ['completed', 'failed', 'running', 'queued']
 /** Additions that are out at the same time while a node is filled. */

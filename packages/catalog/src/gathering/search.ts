@@ -24,8 +24,11 @@ interface Found {
   readonly metadata: QueryItem['metadata']
 }
 
+/** A match as it is sent. The sort key is omitted if it is the id. */
+type Sent = readonly [kind: Kind, id: string, metadata: Found['metadata'], key?: EntryPlace['key']]
+
 export interface Stretch {
-  readonly found: readonly Found[]
+  readonly found: readonly Sent[]
   /** The last match that was read. Absent if there are no more. */
   readonly end?: EntryPlace | undefined
 }
@@ -45,11 +48,13 @@ export function readStretch({ table, limits, share }: Owned, search: Search, doc
   const expression = parseQuery(q, limits)
   const matches = refusing(() => matchTables(table.of(kind), { expression, sort, natural, after, limits, count }))
   const asked = new Set(documents)
-  const found: Found[] = []
+  const found: Sent[] = []
   for (const match of matches) {
-    const { place } = match
-    if (!asked.has(documentOf(shardOf({ kind: place.table as Kind, id: place.id })))) continue
-    found.push({ place, metadata: itemOf(place.table as Kind, match.entry(), fields).metadata })
+    const { key, id } = match.place
+    const of = match.table as Kind
+    if (!asked.has(documentOf(shardOf({ kind: of, id })))) continue
+    const { metadata } = itemOf(of, match.entry(), fields)
+    found.push(key === id ? [of, id, metadata] : [of, id, metadata, key])
   }
   return { found, end: matches[count - 1]?.place }
 }
@@ -78,8 +83,14 @@ export async function mergeStretches(
     const count = size + 1 - matches.length
     const stretches = await read({ kind, q, sort, natural, fields, after, count, isEstimated })
     const [end] = stretches.flatMap((stretch) => stretch.end ?? []).sort(compare)
-    const found = stretches.flatMap((stretch) => stretch.found)
-    const certain = end === undefined ? found : found.filter(({ place }) => compare(place, end) <= 0)
+    const certain: Found[] = []
+    for (const { found } of stretches) {
+      for (const [table, id, metadata, key = id] of found) {
+        const place = { key, id, table }
+        if (end !== undefined && compare(place, end) > 0) break
+        certain.push({ place, metadata })
+      }
+    }
     matches.push(...certain.sort((a, b) => compare(a.place, b.place)))
     after = end
     isEstimated = false

@@ -69,7 +69,8 @@ export class Callee {
     const isRepeated = turn <= served.turn
     served.turn = Math.max(served.turn, turn)
     if (isNext) argument.append(bytes)
-    if (isNext && argument.length === total) handler(from, argument.finish(), (value) => this.#complete(served, value))
+    if (isNext && argument.length === total)
+      handler(from, argument.bytes.subarray(0, total), (value) => this.#complete(served, value))
     else this.#answer(served, request, isRepeated)
   }
 

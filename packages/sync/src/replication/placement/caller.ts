@@ -99,7 +99,7 @@ export class Caller {
       if (offset > call.sent && offset < call.argument.length) this.#advance(call, offset)
     } else if (offset === call.result.length && bytes.length === Math.min(PIECE_BYTES, total - offset)) {
       call.result.append(bytes)
-      if (call.result.length === total) call.finish(call.result.finish())
+      if (call.result.length === total) call.finish(call.result.bytes.subarray(0, total))
       else this.#advance(call, call.argument.length)
     }
   }

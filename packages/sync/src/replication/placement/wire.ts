@@ -37,10 +37,12 @@ const entries = many(entry, ENTRY_BYTES)
 const parts = many(bytes(lifeBytesMax), 1)
 
 export function encode<T>(codec: Codec<T>, value: T, kind?: number): Uint8Array {
-  const writer = new Writer(256)
+  const writer = Writer.take()
   if (kind !== undefined) writer.append(Uint8Array.of(MESSAGE_VERSION, kind))
   codec.write(writer, value)
-  return writer.finish()
+  const encoded = writer.bytes.slice(0, writer.length)
+  writer.release()
+  return encoded
 }
 
 /** Throws `CORE_DECODE_*`. */
