@@ -157,10 +157,8 @@ function shardCheck(warnings: Output | undefined): (answer: MaybeIncomplete) => 
     if (warnings === undefined || incomplete?.nodes === undefined || hasWarned) return
     hasWarned = true
     const owners = printable(incomplete.nodes.join(', '))
-    printLine(
-      warnings,
-      `Warning: the result lacks shards (${incomplete.shards}), whose owners did not respond: ${owners}`,
-    )
+    const cause = incomplete.isLost ? 'which were lost with the stores of' : 'whose owners did not respond:'
+    printLine(warnings, `Warning: the result lacks shards (${incomplete.shards}), ${cause} ${owners}`)
   }
 }
 

@@ -23,7 +23,7 @@ export function MissingData({ path, version, incomplete }: Props): ReactElement 
   const texts = [
     ...[(value && gaps[value.state]) ?? []].flat(),
     ...losses.map(({ node, lostShards }) => `Shards were lost with the former store of ${node} (${lostShards}).`),
-    ...(incomplete ? [describeIncomplete(incomplete)] : []),
+    ...(incomplete && !incomplete.isLost ? [describeIncomplete(incomplete)] : []),
   ]
   if (texts.length === 0) return null
   return (

@@ -13,7 +13,7 @@ export interface CatalogEndpoints extends Endpoints<ApiErrorCode> {
   readonly scheduler: Scheduler
 }
 
-export const readErrors: readonly ApiErrorCode[] = ['PLACEMENT_NO_OWNER']
+export const readErrors: readonly ApiErrorCode[] = ['PLACEMENT_NO_OWNER', 'PLACEMENT_LOST']
 export const writeErrors: readonly ApiErrorCode[] = [...readErrors, 'PLACEMENT_UNCONFIRMED', 'STORE_UNAVAILABLE']
 
 export function gathered(

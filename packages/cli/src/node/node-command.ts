@@ -115,9 +115,6 @@ function addRequests(node: Command, environment: Environment): void {
   addPlacement(warning, environment)
   const roster = async (flags: RequestFlags) => (await ask()).rosterAt(flags)
   addRoster(command, roster, environment)
-  command('accept-loss', 'stop reporting the shards that were lost with the former store of this node').action(
-    async (flags: RequestFlags) => (await roster(flags)).acceptLoss(),
-  )
   command('rejoin', 'let a fenced node replicate again; documents that were deleted without it return').action(
     async (flags: RequestFlags) => (await roster(flags)).rejoin(),
   )

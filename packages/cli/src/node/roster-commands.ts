@@ -1,4 +1,4 @@
-/** `roster` and `forget`, for nodes, clusters and catalogs. */
+/** `roster`, `forget` and `accept-loss`, for nodes, clusters and catalogs. */
 import type { RosterStatus } from '@joinery/node'
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
@@ -8,6 +8,7 @@ import type { QueryOptions } from '../host-api.ts'
 interface RosterClient {
   status(): Promise<RosterStatus | undefined>
   forget(node: string): Promise<unknown>
+  acceptLoss(): Promise<unknown>
 }
 
 /** @param command adds a subcommand that sends a request to the running node. */
@@ -25,9 +26,16 @@ export function addRoster<Flags extends { readonly json: boolean }>(
   command('forget', 'remove a node that will not return from the roster')
     .argument('<node>')
     .action(async (node: string, flags: Flags) => void (await (await clientOf(flags)).forget(node)))
+  command('accept-loss', 'stop reporting the shards that were lost with the former store of this node').action(
+    async (flags: Flags) => void (await (await clientOf(flags)).acceptLoss()),
+  )
 }
 
 export async function rosterOverHttp(target: QueryOptions, path: string): Promise<RosterClient> {
   const api = (await import('../host-api.ts')).hostApi(target)
-  return { status: () => api.get(path), forget: (node) => api.send('DELETE', `${path}/${encodeURIComponent(node)}`) }
+  return {
+    status: () => api.get(path),
+    forget: (node) => api.send('DELETE', `${path}/${encodeURIComponent(node)}`),
+    acceptLoss: () => api.send('POST', `${path}/accept-loss`),
+  }
 }

@@ -34,10 +34,11 @@ export function addSharding<Flags>(
     (await load()).change({ kind: 'unplace' }, target(flags), environment),
   )
   for (const [kind, description] of nodeChanges) {
-    dryRunFlag(command(kind, description))
-      .argument('<node>')
-      .action(async (node: string, flags: ChangeFlags) =>
-        (await load()).change({ kind, node }, target(flags), environment),
-      )
+    const change = dryRunFlag(command(kind, description)).argument('<node>')
+    if (kind === 'retire')
+      change.option('--accept-loss', 'retire a node that is down and may have the only copy of data')
+    change.action(async (node: string, flags: ChangeFlags & { readonly acceptLoss?: true }) =>
+      (await load()).change({ kind, node, ...(flags.acceptLoss && { acceptLoss: true }) }, target(flags), environment),
+    )
   }
 }

@@ -9,14 +9,15 @@ import { checkId, vmFields } from '../model/checks.ts'
 import type { Vm, VmFilter } from '../model/types.ts'
 import { conflictsOf } from '../running-cluster.ts'
 import { byName } from '../view/conflicts.ts'
+import { countByNode } from '../view/vms.ts'
 import { askOwners, type Errand, type ForMachines } from './machine-operations.ts'
 import { type Operations, vmIn } from './operations.ts'
 import type { GatheredCluster } from './types.ts'
 
 /** Returns the controls of a cluster's shards. Throws `PLACEMENT_INVALID` unless it was created with `placement`. */
 export function clusterSharding(cluster: Cluster): Sharding {
-  const { node } = runningOf(cluster)
-  return viewPlacement(node, homeRules(node))
+  const { node, gatherer } = runningOf(cluster)
+  return viewPlacement(gatherer, homeRules(node))
 }
 
 /**
@@ -89,12 +90,8 @@ export class Gathering implements GatheredCluster {
 
   listNodes: GatheredCluster['listNodes'] = async (options) => {
     if (!this.#gatherer.isSharded) return { nodes: this.cluster.listNodes() }
-    const { results, ...gaps } = await this.#fromAll(this.#operations.count, null, options)
-    const counts = new Map<string, number>()
-    for (const [node, count] of results.flatMap(({ assigned }) => assigned)) {
-      counts.set(node, count + (counts.get(node) ?? 0))
-    }
-    return { nodes: runningOf(this.cluster).nodes.list(counts), ...gaps }
+    const { assigned, gaps } = await this.#counts(options)
+    return { nodes: runningOf(this.cluster).nodes.list(assigned), ...gaps }
   }
 
   conflicts: GatheredCluster['conflicts'] = async (options) => {
@@ -106,10 +103,10 @@ export class Gathering implements GatheredCluster {
   stats: GatheredCluster['stats'] = async (options) => {
     const stats = await this.cluster.stats()
     if (!this.#gatherer.isSharded) return stats
-    const { results, ...gaps } = await this.#fromAll(this.#operations.count, null, options)
+    const { vms, assigned, results, gaps } = await this.#counts(options)
     const counts = {
-      vms: sum(results.map(({ vms }) => vms)),
-      assignments: sum(results.flatMap(({ assigned }) => assigned.map(([, count]) => count))),
+      vms,
+      assignments: sum([...assigned.values()]),
       conflicts: this.#commonConflicts().length + sum(results.map(({ conflicts }) => conflicts)),
     }
     const digest = this.#gatherer.digests.digestWith(results.map((each) => each.digest))
@@ -155,6 +152,23 @@ export class Gathering implements GatheredCluster {
     const passes = first.answers.some(({ result }) => result.isUnsettled) ? [first, await ask()] : [first]
     const unanswered = passes.flatMap((pass) => pass.unanswered)
     return { answers: passes.flatMap((pass) => pass.answers), ...gatherer.incomplete(unanswered, partial) }
+  }
+
+  /** While machines move, counts their ids. Like a list, it asks twice, so that none is missed between two answers. */
+  async #counts(options: GatherOptions | undefined) {
+    const { results, ...gaps } = await this.#fromAll(this.#operations.count, null, options)
+    if (results.some(({ isUnsettled }) => isUnsettled)) {
+      const ask = () => this.#fromAll(this.#operations.ids, null, options)
+      const [{ results: first, ...early }, { results: second, ...late }] = [await ask(), await ask()]
+      const ids = new Set([...first, ...second].flat())
+      const assigned = countByNode(runningOf(this.cluster), ids)
+      return { vms: ids.size, assigned, results, gaps: { ...gaps, ...early, ...late } }
+    }
+    const assigned = new Map<string, number>()
+    for (const [node, count] of results.flatMap((each) => each.assigned)) {
+      assigned.set(node, count + (assigned.get(node) ?? 0))
+    }
+    return { vms: sum(results.map(({ vms }) => vms)), assigned, results, gaps }
   }
 
   async #fromAll<A, R>(

@@ -26,7 +26,7 @@ export interface OwnPage extends VmPage {
   readonly isUnsettled?: true
 }
 
-export interface Counts {
+export interface Counts extends Pick<OwnPage, 'isUnsettled'> {
   readonly vms: number
   readonly conflicts: number
   /** The number of machines that are assigned to each node. */
@@ -40,6 +40,7 @@ export interface Operations {
   readonly list: Procedure<VmFilter, OwnPage>
   readonly conflicts: Procedure<null, readonly Conflict[]>
   readonly count: Procedure<null, Counts>
+  readonly ids: Procedure<null, readonly string[]>
   readonly get: ForMachines<null, readonly Vm[]>
   readonly explain: ForMachines<null, VmExplained>
   readonly update: ForMachines<Write<{ readonly fields: VmFields }>, Vm>
@@ -97,7 +98,10 @@ export function defineOperations(cluster: Machines, running: RunningCluster, opt
   }
 }
 
-function listings({ limits }: Machines, running: RunningCluster): Pick<Operations, 'list' | 'conflicts' | 'count'> {
+function listings(
+  { limits }: Machines,
+  running: RunningCluster,
+): Pick<Operations, 'list' | 'conflicts' | 'count' | 'ids'> {
   const { gatherer, homes, vms } = running
   const query = <A, R>(name: string, run: Procedure<A, R>['run']) => gatherer.define(name, { kind: 'query', run })
   const conflictsIn = (documents: readonly string[]): Conflict[] =>
@@ -107,6 +111,10 @@ function listings({ limits }: Machines, running: RunningCluster): Pick<Operation
       ...listVms({ ...running, vms: homes.within(documents) }, filter, limits),
       ...(homes.hasRecentDeparture && { isUnsettled: true }),
     })),
+    ids: query('ids', (_, documents) => {
+      const shown = homes.within(documents)
+      return [...vms.idsIn(documents)].filter((id) => shown.get(id) !== undefined)
+    }),
     conflicts: query('conflicts', (_, documents) => conflictsIn(documents)),
     count: query('count', (_, documents) => {
       const ids = documents.flatMap((each) => [...vms.idsIn([each])].filter((id) => homes.documentOf(id) === each))
@@ -115,6 +123,7 @@ function listings({ limits }: Machines, running: RunningCluster): Pick<Operation
         conflicts: conflictsIn(documents).length,
         assigned: [...countByNode(running, ids)],
         digest: gatherer.digests.digestOf(documents),
+        ...(homes.hasRecentDeparture && { isUnsettled: true as const }),
       }
     }),
   }

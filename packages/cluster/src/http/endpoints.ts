@@ -15,7 +15,7 @@ export interface ClusterEndpoints extends Endpoints<ApiErrorCode> {
 /** Errors common to all endpoints that write fields. */
 export const writeErrors: readonly ApiErrorCode[] = ['CLUSTER_FIELD_INVALID', 'LIMIT_EXCEEDED', 'STORE_UNAVAILABLE']
 /** Errors common to all endpoints that read or write machines. */
-export const vmReadErrors: readonly ApiErrorCode[] = ['PLACEMENT_NO_OWNER']
+export const vmReadErrors: readonly ApiErrorCode[] = ['PLACEMENT_NO_OWNER', 'PLACEMENT_LOST']
 export const vmWriteErrors: readonly ApiErrorCode[] = [...writeErrors, ...vmReadErrors, 'PLACEMENT_UNCONFIRMED']
 
 export function gathered(

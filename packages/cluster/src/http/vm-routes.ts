@@ -25,7 +25,7 @@ function addReads(to: ClusterEndpoints): void {
       region: text,
       status: text,
       node: text,
-      tag: text,
+      tag: text.openapi({ description: 'One tag that the machines must have.' }),
       prefix: text,
       natural: flag,
       after: text,

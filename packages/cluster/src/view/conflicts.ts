@@ -11,6 +11,8 @@ export function conflictOf(
 ): Conflict | undefined {
   const [won, ...others] = writes
   if (won === undefined || others.length === 0) return undefined
+  // A node with an empty store registers its region again before it has the record.
+  if (kind === 'node' && others.every(({ value }) => value === won.value)) return undefined
   // Sort the losing writes, because their order differs between replicas.
   const lost = others.toSorted((a, b) => b.timeMicros - a.timeMicros || (a.replica < b.replica ? 1 : -1))
   const because = lost.every(({ timeMicros }) => timeMicros < won.timeMicros) ? 'later' : 'larger name'

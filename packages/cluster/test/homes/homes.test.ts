@@ -1,7 +1,7 @@
 // Integration test: whole clusters with simulated time.
 import { expect, test } from 'vitest'
 import { runningOf } from '../../src/cluster.ts'
-import { clusterSharding, gatherCluster, type RecordEvent } from '../../src/index.ts'
+import { clusterRoster, clusterSharding, gatherCluster, type RecordEvent } from '../../src/index.ts'
 import { code } from '../clusters.ts'
 import { World } from './world.ts'
 
@@ -87,6 +87,50 @@ test('the digests of all nodes are equal only while the owners of each machine a
   expect(await digests()).toBeGreaterThan(1)
   world.drops = () => false
   await world.until(async () => (await digests()) === 1, 'the digests are equal again')
+})
+
+test('after the loss of all copies, no list looks complete until the loss is accepted', async () => {
+  const world = await placed()
+  const eu = gatherCluster(world.host('eu1'))
+  for (const node of ['us1', 'us2']) await world.stop(node)
+  for (const node of ['us1', 'us2']) {
+    world.loseDisk(node)
+    await world.start(node, 'us')
+  }
+  await world.until(async () => {
+    const refusal = await code(world.finish(eu.listVms()))
+    expect(refusal).toBeDefined()
+    return refusal === 'PLACEMENT_LOST'
+  }, 'the loss is reported')
+  await world.settled()
+  await world.pass(10_000)
+  const incomplete = { isLost: true, nodes: ['us1', 'us2'] }
+  expect(await world.finish(eu.stats({ partial: true }))).toMatchObject({ cluster: { vms: 2 }, incomplete })
+  expect(await world.finish(eu.updateVm('vm0', { cpuCores: 2 }))).toMatchObject({ cpuCores: 2 })
+  expect((await world.finish(eu.conflicts({ partial: true }))).conflicts).toEqual([])
+
+  for (const node of incomplete.nodes) await world.finish(clusterRoster(world.host(node)).acceptLoss())
+  await world.until(async () => (await code(world.finish(eu.listVms()))) === undefined, 'lists work again')
+})
+
+test('a node that may have the only copy is retired only if the loss is accepted', async () => {
+  const world = await placed()
+  const sharding = clusterSharding(world.host('eu1'))
+  await world.stop('us2')
+  const short = await world.finish(sharding.plan({ kind: 'retire', node: 'us2' }))
+  expect(short.warnings).toEqual([expect.stringContaining('only 1 of 2 copies')])
+
+  await world.stop('us1')
+  const rule = { copies: 2, ownRegion: true, regions: ['eu'] }
+  const { warnings } = await world.finish(sharding.change({ kind: 'place', rule }))
+  expect(warnings).toContainEqual(expect.stringMatching(/us1, us2 may have the data, which cannot move/))
+  await expect(world.finish(sharding.change({ kind: 'retire', node: 'us1' }))).rejects.toMatchObject({
+    code: 'PLACEMENT_INVALID',
+    message: expect.stringContaining('us1, us2 may have the data'),
+  })
+  for (const node of ['us1', 'us2']) await world.finish(sharding.change({ kind: 'retire', node, acceptLoss: true }))
+  const eu = gatherCluster(world.host('eu2'))
+  await world.until(async () => (await code(world.finish(eu.listVms()))) === undefined, 'lists work again')
 })
 
 test('a rule without regions warns, and still finds the machines in their homes', async () => {

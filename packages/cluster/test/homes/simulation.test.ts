@@ -118,6 +118,8 @@ class History {
     const listing = gatherCluster(world.pick(world.hosts)).listVms({ prefix: 'old', partial: true })
     const { vms, incomplete } = await world.finish(listing)
     if (incomplete === undefined) expect(vms.map(({ id }) => id)).toEqual(LASTING)
+    const stats = await world.finish(gatherCluster(world.pick(world.hosts)).stats({ partial: true }))
+    if (stats.incomplete === undefined) expect(stats.cluster.vms).toBeGreaterThanOrEqual(LASTING.length)
   }
 }
 

@@ -20,6 +20,7 @@ export interface ServedRoster {
 interface Roster {
   readonly state: SyncState
   status(): object
+  acceptLoss(): Promise<void>
   forget(node: string): Promise<void>
 }
 
@@ -59,6 +60,16 @@ export function addRoster<Code extends string>(to: Endpoints<Code>, served: Serv
     description: `Unless \`state\` is \`synced\` or \`standalone\`, all responses have it in ${SYNC_HEADER}.`,
     returns: rosterSchema,
     handle: () => running().status(),
+  })
+  addJsonEndpoint(to, `POST ${served.path}/accept-loss`, {
+    operationId: 'acceptLoss',
+    summary: 'Stop reporting the shards that were lost with the former store of this node',
+    description: 'Lists then count as complete again, although they lack the data of those shards.',
+    returns: rosterSchema,
+    async handle() {
+      await running().acceptLoss()
+      return running().status()
+    },
   })
   const member = { name: 'the name of the node', bytesMax: NODE_BYTES_MAX, about: 'Name of a node, percent-encoded.' }
   addJsonEndpoint({ ...to, parameters: { member } }, `DELETE ${served.path}/{member}`, {

@@ -5,12 +5,17 @@ export const shardingErrors = {
   PLACEMENT_INVALID: {
     status: 409,
     title: 'The placement cannot be changed in this way',
-    advice: 'Name only known nodes and regions, and upgrade all nodes first.',
+    advice: 'The detail says why. GET shows the rule and the nodes.',
   },
   PLACEMENT_NO_OWNER: {
     status: 503,
     title: 'No owner of a shard has responded',
-    advice: 'Start one of the named nodes. To list the remaining data, add partial=1.',
+    advice: 'Start one of the named nodes. Lists can return the remaining data with partial=1.',
+  },
+  PLACEMENT_LOST: {
+    status: 503,
+    title: 'Shards were lost with a store',
+    advice: 'Start the named nodes with their former stores, or run accept-loss on each and import the missing data.',
   },
   PLACEMENT_UNCONFIRMED: {
     status: 503,

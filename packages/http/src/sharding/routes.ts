@@ -11,9 +11,9 @@ const names = z.array(z.string())
 /** The property of a response that lacks some shards. */
 export const incompleteField: { readonly incomplete: z.ZodType } = {
   incomplete: z
-    .strictObject({ shards: z.number().int(), nodes: names })
+    .strictObject({ shards: z.number().int(), nodes: names, isLost: z.literal(true).optional() })
     .optional()
-    .meta({ description: 'Present if shards are missing: their number, and their owners.' }),
+    .meta({ description: 'Present if shards are missing: their number, and the nodes that have or had them.' }),
 }
 
 /** Sends `reset`, and `incomplete` if the events of some shards are missing until the next one. */
@@ -34,7 +34,7 @@ function changeSchema(hasRegions: boolean) {
   return z.discriminatedUnion('kind', [
     z.strictObject({ kind: z.literal('place'), rule: hasRegions ? regional : rule }),
     z.strictObject({ kind: z.literal('unplace') }),
-    z.strictObject({ kind: z.enum(['retire', 'declare']), node: z.string() }),
+    z.strictObject({ kind: z.enum(['retire', 'declare']), node: z.string(), acceptLoss: z.boolean().exactOptional() }),
   ])
 }
 
@@ -46,7 +46,7 @@ type Change =
 /** Matches `Sharding` of the node package. */
 interface Sharding {
   status(): object | undefined
-  plan(change: Change): object
+  plan(change: Change): Promise<object>
   change(change: Change): Promise<object>
 }
 

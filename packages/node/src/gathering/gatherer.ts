@@ -1,5 +1,5 @@
 /** The caller's side: runs an operation on one owner of each document, and tells which had none that responded. */
-import { type Holdings, PlacementError, type PlacementErrorCode } from '@joinery/sync/placement'
+import type { Holdings } from '@joinery/sync/placement'
 import type { Mark } from '@joinery/sync/tokens'
 import type { PlacementHost } from '../placement/placement-host.ts'
 import { placements } from '../placement/registry.ts'
@@ -9,10 +9,11 @@ import { TokenStep } from '../tokens/token-step.ts'
 import type { TokenContext } from '../tokens/types.ts'
 import { codeOf } from '../tokens/waiters.ts'
 import type { JoineryNode } from '../types.ts'
+import { describeGap, Losses, silenceOf } from './gaps.ts'
 import { decodeResponse, encode, type Request, type Response } from './messages.ts'
 import { OwnerChoice } from './owner-choice.ts'
 import { Responder, WAIT_MS_MAX } from './responder.ts'
-import type { Answer, Failure, Gathered, MaybeIncomplete, Operation, View } from './types.ts'
+import type { Answer, Failure, Gathered, Incomplete, MaybeIncomplete, Operation, View } from './types.ts'
 
 /** How long, and at what interval, owners that lack documents are asked again. They may have another placement. */
 const RETRY_MS_MAX = 3_000
@@ -35,6 +36,8 @@ interface Job<Argument, Result> {
 export class Gatherer {
   readonly view: View
   readonly host: TokenHost
+  /** Does nothing, so it shows only that an owner holds the documents and has the marks. */
+  readonly reach: Procedure<null, null> = { name: 'reach', kind: 'query', run: () => null }
   readonly #placed: Placed | undefined
 
   constructor(node: JoineryNode, view: View) {
@@ -46,7 +49,9 @@ export class Gatherer {
     placement.onLayout = view.onRules
     const { holdings } = placement.placed
     const responder = new Responder(this.host, view, holdings)
-    this.#placed = { placement, holdings, responder, choice: new OwnerChoice(holdings) }
+    const losses = new Losses(node, this.host.parts.options.scheduler)
+    responder.operations.set(this.reach.name, this.reach)
+    this.#placed = { placement, holdings, responder, choice: new OwnerChoice(holdings), losses }
   }
 
   /** Begins to answer other nodes. Call it when all operations are defined and the view is filled. */
@@ -163,27 +168,40 @@ export class Gatherer {
 
   /** Returns the results. Throws `PLACEMENT_NO_OWNER` if a document had no owner that responded. */
   whole<R>({ answers, unanswered }: Gathered<R>): R[] {
-    this.incomplete(unanswered, false)
+    if (unanswered.length > 0) this.incomplete(unanswered, false)
     return answers.map(({ result }) => result)
   }
 
-  /** Describes unanswered documents, if there are any. Unless that is allowed, throws `PLACEMENT_NO_OWNER`. */
+  /** Describes what a list lacks. Unless that is allowed, throws `PLACEMENT_NO_OWNER` or `PLACEMENT_LOST`. */
   incomplete(unanswered: readonly string[], isAllowed: boolean): MaybeIncomplete {
-    const documents = [...new Set(unanswered)]
-    if (documents.length === 0) return {}
-    const nodes = [...new Set(documents.flatMap((document) => this.#placed?.holdings.ownersOf(document) ?? []))].sort()
-    const incomplete = { shards: documents.length, nodes }
+    if (!this.isSharded) return {}
+    const incomplete = unanswered.length > 0 ? this.#silence(unanswered) : this.#placed?.losses.describe()
+    if (incomplete === undefined) return {}
     if (isAllowed) return { incomplete }
-    const shards = documents.length === 1 ? 'a shard' : `${documents.length} shards`
-    const owners =
-      nodes.length === 0 ? 'a node that may have the data is unreachable' : `the owners are ${nodes.join(', ')}`
-    throw this.#refusal('PLACEMENT_NO_OWNER', `no owner of ${shards} has responded; ${owners}`, { incomplete })
+    const code = incomplete.isLost ? 'PLACEMENT_LOST' : 'PLACEMENT_NO_OWNER'
+    throw this.#refusal(code, describeGap(incomplete), { incomplete: { ...incomplete } })
+  }
+
+  /** Describes the documents for which no running node can answer, if there are any. */
+  async unavailable(): Promise<Incomplete | undefined> {
+    const { unanswered } = await this.gather(this.reach, [...this.view.documents], () => null)
+    return unanswered.length === 0 ? undefined : this.#silence(unanswered)
+  }
+
+  #silence(unanswered: readonly string[]): Incomplete {
+    const { holdings } = this.#placed as Placed
+    const responding = holdings.candidates().filter((node) => this.#isConnected(node))
+    return silenceOf(holdings, unanswered, responding)
+  }
+
+  #isConnected(node: string): boolean {
+    const { transports, options } = this.host.parts
+    return node === options.node || transports.reaches(node)
   }
 
   /** A lost connection reveals a failure long before a call times out. */
   #candidates(): string[] {
-    const { transports, options } = this.host.parts
-    const rank = (node: string): number => Number(node !== options.node && !transports.reaches(node))
+    const rank = (node: string): number => Number(!this.#isConnected(node))
     return (this.#placed as Placed).holdings.candidates().sort((a, b) => rank(a) - rank(b))
   }
 
@@ -235,13 +253,14 @@ export class Gatherer {
   }
 
   async #send(node: string, kind: Operation['kind'], request: Request): Promise<Response | undefined> {
-    const { placement, responder } = this.#placed as Placed
+    const { placement, responder, losses } = this.#placed as Placed
     if (node === this.host.parts.options.node) return await responder.respond(node, request)
     const outcome = await placement.forwarder.send(node, { kind, request: encode(request) })
     if (outcome === 'declined') return undefined
     const response = outcome === 'silent' ? undefined : decodeResponse(outcome)
     if (response === undefined && kind === 'command') throw this.#unconfirmed(node)
     if (response?.failure !== undefined) throw this.#errorOf(response.failure)
+    losses.heard(node, response?.lostShards)
     return response
   }
 
@@ -249,8 +268,8 @@ export class Gatherer {
     return this.#refusal('PLACEMENT_UNCONFIRMED', `the write was sent to ${node}, which has not confirmed it`)
   }
 
-  #refusal(code: PlacementErrorCode, message: string, extra?: Failure['extra']): Error {
-    return this.view.errorOf({ code, message, extra }) ?? new PlacementError(code, message)
+  #refusal(code: string, message: string, extra?: Failure['extra']): Error {
+    return this.#errorOf({ code, message, extra })
   }
 
   #errorOf(failure: Failure): Error {
@@ -268,4 +287,5 @@ interface Placed {
   readonly holdings: Holdings
   readonly responder: Responder
   readonly choice: OwnerChoice
+  readonly losses: Losses
 }

@@ -18,6 +18,8 @@ export interface Response {
   readonly lacking: readonly string[]
   readonly result?: unknown
   readonly failure?: Failure
+  /** The number of shards that the node has lost with a former store, if any. */
+  readonly lostShards?: number | undefined
 }
 
 export function encode(message: Request | Response): Uint8Array {

@@ -1,5 +1,6 @@
 /** The owner's side: runs an operation once this node holds its documents, and has the changes of its token. */
 import type { Forwarded, Holdings } from '@joinery/sync/placement'
+import { lossesOf } from '../roster/roster-host.ts'
 import { TokenError } from '../tokens/errors.ts'
 import type { TokenHost } from '../tokens/host.ts'
 import { TokenStep } from '../tokens/token-step.ts'
@@ -27,11 +28,14 @@ export class Responder {
     const request = decodeRequest(bytes)
     if (request === undefined || this.operations.get(request.operation)?.kind !== kind) return undefined
     if (!request.documents.every((document) => this.#view.documents.has(document))) return undefined
-    return await this.respond(from, request).then(encode, (error: unknown) =>
-      // Another owner can answer for a node that is stopping.
-      kind === 'query' && codeOf(error) === 'NODE_STOPPED'
-        ? undefined
-        : encode({ lacking: [], failure: failureOf(error) }),
+    const lostShards = () => lossesOf(this.#host.node).get(this.#host.parts.options.node)
+    return await this.respond(from, request).then(
+      (response) => encode({ ...response, lostShards: lostShards() }),
+      (error: unknown) =>
+        // Another owner can answer for a node that is stopping.
+        kind === 'query' && codeOf(error) === 'NODE_STOPPED'
+          ? undefined
+          : encode({ lacking: [], failure: failureOf(error) }),
     )
   }
 

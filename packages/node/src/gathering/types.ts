@@ -33,15 +33,17 @@ export interface View {
 
 /** Tells what a result lacks. */
 export interface Incomplete {
-  /** The number of shards for which no owner has responded. */
+  /** The number of shards that are missing. */
   readonly shards: number
-  /** The owners of those shards. */
+  /** The nodes that have them but did not respond, or that have lost them. */
   readonly nodes: readonly string[]
+  /** Present if all nodes have responded, but shards were lost with their stores. It lasts until `accept-loss`. */
+  readonly isLost?: true
 }
 
 /** A result that may lack shards. */
 export interface MaybeIncomplete {
-  /** Present if no owner of some shards has responded. */
+  /** Present if no owner of some shards has responded, or if shards are lost. */
   readonly incomplete?: Incomplete
 }
 

@@ -3,7 +3,8 @@ import { type PlacementChange, PlacementError, type PlacementPlan, type Placemen
 import { changePlacement } from '../placement/change.ts'
 import { hostOf } from '../placement/registry.ts'
 import type { NodePlacementStatus } from '../placement/types.ts'
-import type { JoineryNode } from '../types.ts'
+import { describeGap } from './gaps.ts'
+import type { Gatherer } from './gatherer.ts'
 
 /** Where a cluster's machines or a catalog's entries are stored. */
 export interface ShardingRule extends Omit<PlacementRule, 'pattern' | 'confined'> {
@@ -17,15 +18,18 @@ export type ShardingChange =
   | { readonly kind: 'place'; readonly rule: ShardingRule }
   /** Stores everything on all nodes again. */
   | { readonly kind: 'unplace' }
-  /** Takes all shards from a node, which may be down, or lets it own shards again. */
-  | { readonly kind: 'retire' | 'declare'; readonly node: string }
+  /**
+   * Takes all shards from a node, or lets it own shards again. Retiring a node that is down, and may have the only copy
+   * of a shard, needs `acceptLoss`.
+   */
+  | { readonly kind: 'retire' | 'declare'; readonly node: string; readonly acceptLoss?: boolean }
 
 /** Controls which nodes of a cluster or catalog store which shards. An invalid change throws `PLACEMENT_INVALID`. */
 export interface Sharding {
   /** Returns the rule, the nodes and the handovers, or undefined if there has never been a rule. */
   status(): NodePlacementStatus | undefined
   /** Returns what a change would do, without making it. */
-  plan(change: ShardingChange): PlacementPlan
+  plan(change: ShardingChange): Promise<PlacementPlan>
   /** Makes a change, and returns its plan once the change is durable on this node. */
   change(change: ShardingChange): Promise<PlacementPlan>
 }
@@ -44,15 +48,28 @@ export function singleRule(pattern: string): RuleChanges {
 }
 
 /** Throws `PLACEMENT_INVALID` if the node was started without placement. */
-export function viewPlacement(node: JoineryNode, ruleChanges: RuleChanges): Sharding {
+export function viewPlacement(gatherer: Gatherer, ruleChanges: RuleChanges): Sharding {
+  const { node } = gatherer.host
   const { controls } = hostOf(node)
   const changesOf = (change: ShardingChange): readonly PlacementChange[] => {
     if (change.kind === 'place') return ruleChanges(change.rule)
     return change.kind === 'unplace' ? ruleChanges(undefined) : [{ kind: change.kind, node: change.node }]
   }
+  /** A retired node that is down counts as empty, so the last moment to notice its data is before that. */
+  const gapWarnings = async (change: ShardingChange): Promise<string[]> => {
+    const gap = await gatherer.unavailable()
+    if (gap === undefined) return []
+    if (change.kind !== 'retire' || !gap.nodes.includes(change.node)) return [`${describeGap(gap)}, which cannot move`]
+    if (change.acceptLoss) return [`${describeGap(gap)}, which is given up`]
+    throw new PlacementError('PLACEMENT_INVALID', `${describeGap(gap)}: start ${change.node} again, or accept the loss`)
+  }
+  const warned = (plan: PlacementPlan, more: readonly string[]) => ({ ...plan, warnings: [...plan.warnings, ...more] })
   return {
     status: () => controls.status(),
-    plan: (change) => controls.plan(...changesOf(change)),
-    change: async (change) => changePlacement(node, ...changesOf(change)),
+    plan: async (change) => warned(controls.plan(...changesOf(change)), await gapWarnings(change)),
+    async change(change) {
+      const warnings = await gapWarnings(change)
+      return warned(await changePlacement(node, ...changesOf(change)), warnings)
+    },
   }
 }

@@ -11,9 +11,8 @@ export function viewTokens<Scope extends object>(
   gatherer: Gatherer,
   documentsOf: (scope: Scope | undefined) => readonly string[],
 ): ViewTokens<Scope> {
-  const { host, view } = gatherer
+  const { host, view, reach } = gatherer
   const isPlaced = (document: string): boolean => gatherer.isSharded && view.documents.has(document)
-  const reach = gatherer.define('reach', { kind: 'query', run: () => null })
   const marks = gatherer.define('marks', {
     kind: 'query',
     run: (common: readonly string[], held) => new TokenStep(host, {}).marksAfter([...held, ...common]),

@@ -13,6 +13,13 @@ export function rosterLineOf(
   if (entry.generation > before.generation) {
     return ['warn', { node, storeId }, 'a node has returned with another store: its copies are lost']
   }
+  if (entry.region !== before.region) {
+    return [
+      'warn',
+      { node, from: before.region, to: entry.region },
+      'a node has changed its region, so shards may move',
+    ]
+  }
   return entry.state === 'synced' && (before.state === 'joining' || before.state === 'new')
     ? ['info', { node }, 'a node has synced with the cluster']
     : undefined

@@ -14,13 +14,18 @@ import type { JoineryNode } from '../types.ts'
 import { StoredRoster } from './stored-roster.ts'
 import type { NodeRoster, RosterStatus } from './types.ts'
 
-const rosters: WeakMap<JoineryNode, NodeRoster> = new WeakMap()
+const rosters: WeakMap<JoineryNode, RosterHost> = new WeakMap()
 
 /** Returns the roster of a node from `startNode`. */
 export function rosterOf(node: JoineryNode): NodeRoster {
   const roster = rosters.get(node)
   if (roster === undefined) throw new TypeError('expected a node from startNode()')
   return roster
+}
+
+/** Returns the number of lost shards for each node that has any. Cheaper than the status of the roster. */
+export function lossesOf(node: JoineryNode): Map<string, number> {
+  return (rosterOf(node) as RosterHost).losses()
 }
 
 export class RosterHost implements NodeRoster {
@@ -100,6 +105,11 @@ export class RosterHost implements NodeRoster {
         isUp: up.has(node),
       }))
     return { state: this.state, nodes: nodes.sort((a, b) => (a.node < b.node ? -1 : 1)) }
+  }
+
+  losses(): Map<string, number> {
+    const losers = this.#roster.entries.filter(({ lostShards, hasLeft }) => lostShards > 0 && !hasLeft)
+    return new Map(losers.map(({ node, lostShards }) => [node, lostShards]))
   }
 
   async forget(node: string): Promise<void> {

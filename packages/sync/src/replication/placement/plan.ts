@@ -1,5 +1,5 @@
 /** Compares two layouts, to tell an operator what a change does to the data. */
-import { allows, bucketsOf, type DeclaredNode, type Layout, type Shard } from './layout.ts'
+import { allows, bucketsOf, copiesOf, type DeclaredNode, type Layout, type Shard } from './layout.ts'
 import type { PlacementPlan, PlacementRule, PlannedMove } from './ports.ts'
 
 /** Where the documents of one pattern are under one layout. */
@@ -19,7 +19,7 @@ export function planOf(before: Layout, after: Layout): PlacementPlan {
     .map((pattern) => [pattern, sideOf(before, pattern, nodes), sideOf(after, pattern, nodes)] as const)
   return {
     moves: sides.map((each) => moveOf(...each)).filter(({ shardsMoved }) => shardsMoved > 0),
-    warnings: sides.flatMap((each) => warningOf(...each) ?? []),
+    warnings: sides.flatMap((each) => [warningOf(...each) ?? [], shortageOf(...each) ?? []].flat()),
   }
 }
 
@@ -65,6 +65,13 @@ function warningOf(pattern: string, { rule }: Side, to: Side): string | undefine
   const outside = to.nodes.filter((node) => !allows(limit, node)).map(({ node, region }) => `${node} (${region})`)
   if (outside.length > 0) return `${subject} were ${kept}, and are copied to ${outside.join(', ')}`
   return isAsStrict(to.rule, limit) ? undefined : `${subject} are no longer ${kept}`
+}
+
+/** Warns if a change leaves a rule with fewer nodes than copies. */
+function shortageOf(pattern: string, from: Side, to: Side): string | undefined {
+  const [before, after] = [from, to].map(({ rule, nodes }) => rule && `${nodes.length} of ${copiesOf(rule)}`)
+  if (to.rule?.pattern !== pattern || to.nodes.length >= copiesOf(to.rule) || before === after) return undefined
+  return `the documents of ${JSON.stringify(pattern)} get only ${after} copies, because their rule allows no more nodes`
 }
 
 /** A wider rule matters even if it moves nothing today, because a node may join. */

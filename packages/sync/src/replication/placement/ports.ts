@@ -53,7 +53,7 @@ export interface PlannedMove {
 export interface PlacementPlan {
   /** The patterns whose documents move, sorted. */
   readonly moves: readonly PlannedMove[]
-  /** One sentence for each pattern whose documents may leave the regions or nodes that they were restricted to. */
+  /** Sentences on documents that may leave the regions or nodes that they were restricted to, or lack copies. */
   readonly warnings: readonly string[]
 }
 

@@ -14,7 +14,7 @@ export function statusOf(site: Site, reports: Reports, handOver: HandOver): Plac
     const handingOver = node === site.options.node ? handOver.remaining : reports.handingOver(node)
     return {
       ...declared,
-      isUp: site.isUp(node),
+      isUp: site.isResponsive(node),
       shards: owned.get(node) ?? 0,
       // The last report of a node that has left may be from the middle of its hand-over.
       ...(handingOver !== undefined && site.isUp(node) && { handingOver }),
