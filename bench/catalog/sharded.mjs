@@ -151,6 +151,17 @@ async function shares(stage, { empty, single, nodes }, when) {
   return rows
 }
 
+/**
+ * Replicating nodes compare one document after the other with a peer, and so have read them all after an hour. Asking
+ * for the last writes of entries has the same effect at once.
+ */
+async function loadDocuments(nodes) {
+  for (const node of nodes) {
+    for (const sort of ['id', '-id', 'size']) await read(node, `/catalog/query?changed=1&limit=1000&sort=${sort}`)
+  }
+  await idle(nodes)
+}
+
 /** Kills a node under writes, replaces it with an empty one, and counts the acknowledged writes that are missing. */
 async function replace(stage, nodes, count) {
   const [first, , victim] = nodes
@@ -219,7 +230,9 @@ export async function measureSharded(sample, count, runs) {
     await idle([single, ...nodes])
     const stored = await shares(stage, { empty, single, nodes }, 'after a start')
     const times = await compareQueries(single, nodes[0], runs)
-    return [...stored, ...times, ...(await replace(stage, nodes, count))]
+    await loadDocuments([single, ...nodes])
+    const [, loaded] = await shares(stage, { empty, single, nodes }, 'with its documents loaded')
+    return [...stored, loaded, ...times, ...(await replace(stage, nodes, count))]
   } finally {
     await stage.end()
   }
