@@ -106,3 +106,16 @@ test('an export names the credits that it leaves out', async () => {
   await old.send('POST credits/licences', { type: 'add', amount: 3 })
   expect((await old.run('export')).stderr).toMatch(/credits are not exported.*: licences\n/)
 })
+
+test('import --missing restores lost records, and leaves later writes alone', async () => {
+  const at = await filled()
+  const text = await at.exported()
+  await at.send('DELETE vms/db')
+  await at.send('PUT vms/web', { status: 'stopped' })
+  expect(await at.take(text, 'import', '--missing')).toMatchObject({ code: 0, stdout: expect.stringMatching(/^1 /) })
+  expect(await at.records()).toEqual(
+    expect.arrayContaining(
+      [{ id: 'db' }, { id: 'web', status: 'stopped' }].map((each) => expect.objectContaining(each)),
+    ),
+  )
+})

@@ -59,7 +59,7 @@ export function readStretch({ table, limits, share }: Owned, search: Search, doc
   return { found, end: matches[count - 1]?.place }
 }
 
-/** An owner's part of the matches is binomial. It exceeds the mean by 2.5 standard deviations in under 1 % of searches. */
+/** An owner's part of the matches is binomial. Under 1 % exceed the mean by 2.5 standard deviations. */
 function likelyMaximum(wanted: number, share: number): number {
   const mean = wanted * share
   return Math.ceil(mean + 2.5 * Math.sqrt(mean * (1 - share)))

@@ -126,8 +126,9 @@ function addInventory({ command, query }: Queries, environment: Environment, don
   )
   command('import', 'import an inventory from a file: JSON Lines, a JSON array or CSV')
     .argument('<file>', 'the file, or - for standard input')
-    .action(async (file: string, flags: QueryFlags) =>
-      (await inventory()).importInventory(file, query(flags), environment),
+    .option('--missing', 'write only the records that the cluster lacks', false)
+    .action(async (file: string, flags: QueryFlags & { readonly missing: boolean }) =>
+      (await inventory()).importInventory(file, { ...query(flags), missing: flags.missing }, environment),
     )
   command('compare', 'shadow mode: compare the inventory of another system with the cluster')
     .argument('<file>', 'the inventory of the other system, or - for standard input')

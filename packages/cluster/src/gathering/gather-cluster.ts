@@ -3,6 +3,7 @@ import { compareIds } from '@joinery/http'
 import type { EditOptions, GatherOptions, MaybeIncomplete, Sharding, TokenContext } from '@joinery/node'
 import { type Gatherer, type Procedure, viewPlacement } from '@joinery/node/internal'
 import { type Cluster, runningOf } from '../cluster.ts'
+import { homeOf } from '../homes/names.ts'
 import { homeRules } from '../homes/rules.ts'
 import type { ClusterRecord } from '../inventory/records.ts'
 import { checkId, vmFields } from '../model/checks.ts'
@@ -45,7 +46,7 @@ export class Gathering implements GatheredCluster {
     return runningOf(this.cluster).gatherer
   }
 
-  getVm: GatheredCluster['getVm'] = async (id) => (await this.getVms([id])).get(id)
+  getVm: GatheredCluster['getVm'] = async (id) => (await this.#ask(this.#operations.get, id, null))[0]
 
   explainVm: GatheredCluster['explainVm'] = async (id) => await this.#ask(this.#operations.explain, id, null)
 
@@ -123,6 +124,7 @@ export class Gathering implements GatheredCluster {
 
   /** Writes valid records of distinct machines. */
   async writeVms(all: readonly ClusterRecord[], options: EditOptions): Promise<void> {
+    await this.#settleNew(all)
     const byId = new Map(all.map((record) => [record.id, record]))
     const inputFor = (ids: readonly string[]) => ({ records: ids.flatMap((id) => byId.get(id) ?? []), options })
     await this.#askEach({ procedure: this.#operations.writeMany, ids: [...byId.keys()], inputFor })
@@ -132,11 +134,29 @@ export class Gathering implements GatheredCluster {
     await this.#askEach({ procedure: this.#operations.removeMany, ids, inputFor: () => ({ options }) })
   }
 
+  /** Gives new machines the home of their node, so that their values never reach another region. */
+  async #settleNew(all: readonly ClusterRecord[]): Promise<void> {
+    const { homes, assignments } = runningOf(this.cluster)
+    const places = new Map(all.map(({ id, nodeId }) => [id, nodeId ? homes.birthplaceOf(id, nodeId) : undefined]))
+    const homeless = [...places.keys()].filter((id) => places.get(id) !== undefined)
+    const existing = await this.getVms(homeless)
+    const ids = homeless.filter((id) => !existing.has(id))
+    if (ids.length > 0) await assignments.edit(ids, (id) => new Map([['home', homeOf(places.get(id) as string)]]), {})
+  }
+
+  /** Throws `PLACEMENT_LOST` for a machine of which only the assignment is left, while a loss is reported. */
+  async #requireNotLost(id: string): Promise<void> {
+    const { gatherer, assignments } = runningOf(this.cluster)
+    if (gatherer.incomplete([], true).incomplete === undefined || assignments.get(id)?.node === undefined) return
+    if (!(await this.getVms([id])).has(id)) gatherer.incomplete([], false)
+  }
+
   #commonConflicts() {
     return conflictsOf(runningOf(this.cluster)).filter((conflict) => vmIn(conflict) === undefined)
   }
 
   async #ask<A, R>(procedure: ForMachines<A, R>, id: string, input: A): Promise<R> {
+    await this.#requireNotLost(id)
     return (await this.#askEach({ procedure, ids: [id], inputFor: () => input }))[0] as R
   }
 

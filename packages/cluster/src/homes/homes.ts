@@ -86,6 +86,13 @@ export class Homes implements Division {
     return region !== undefined && this.#ruled.has(region) ? documentIn(region, id) : this.documentOf(id)
   }
 
+  /** Returns the document in which a new machine of a node belongs, unless that is the common one. */
+  birthplaceOf(id: string, node: string): string | undefined {
+    const region = this.#sources().nodeRecords.get(node)?.region
+    const isRuled = typeof region === 'string' && this.#ruled.has(region)
+    return isRuled && this.#homeOf(id) === undefined ? documentIn(region, id) : undefined
+  }
+
   /** Returns the documents in which a machine may have rows. */
   placesOf(id: string): string[] {
     return [undefined, ...this.#regions].map((home) => documentIn(home, id))

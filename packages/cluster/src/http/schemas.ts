@@ -35,13 +35,9 @@ export const node: z.ZodType<unknown> = z
     alive: z.boolean(),
     lastHeartbeat: time.optional(),
     usage: usage.optional(),
-    digest: z
-      .string()
-      .optional()
-      .openapi({
-        description:
-          'Nodes with equal digests had the same data at their last heartbeats, apart from sharded machines.',
-      }),
+    digest: z.string().optional().openapi({
+      description: 'Nodes with equal digests had the same data at their last heartbeats, apart from sharded machines.',
+    }),
     vmCount: z.number().int(),
     ...incompleteField,
   })

@@ -16,7 +16,6 @@ export async function writeRecords(
   const all: readonly ClusterRecord[] = joinRecords(records)
   for (const record of all) checkFields(record, cluster.limits)
   const vms = all.filter(isVm)
-  await to.writeVms(vms, options)
   const others = await resolveRecords(
     to,
     all.filter((record) => !isVm(record)),
@@ -25,6 +24,8 @@ export async function writeRecords(
   for (const { nodeId, region } of vms) {
     if (nodeId && region && !runningOf(cluster).nodes.has(nodeId)) await cluster.updateNode(nodeId, { region }, options)
   }
+  // Machines come last, because the regions of their nodes decide where new ones are stored.
+  await to.writeVms(vms, options)
   return all.length
 }
 

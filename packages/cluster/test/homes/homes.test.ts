@@ -1,7 +1,9 @@
 // Integration test: whole clusters with simulated time.
 import { expect, test } from 'vitest'
 import { runningOf } from '../../src/cluster.ts'
+import { Gathering } from '../../src/gathering/gather-cluster.ts'
 import { clusterRoster, clusterSharding, gatherCluster, type RecordEvent } from '../../src/index.ts'
+import { writeRecords } from '../../src/inventory/write.ts'
 import { code } from '../clusters.ts'
 import { World } from './world.ts'
 
@@ -108,6 +110,8 @@ test('after the loss of all copies, no list looks complete until the loss is acc
   expect(await world.finish(eu.stats({ partial: true }))).toMatchObject({ cluster: { vms: 2 }, incomplete })
   expect(await world.finish(eu.updateVm('vm0', { cpuCores: 2 }))).toMatchObject({ cpuCores: 2 })
   expect((await world.finish(eu.conflicts({ partial: true }))).conflicts).toEqual([])
+  expect(await code(world.finish(eu.getVm('vm2')))).toBe('PLACEMENT_LOST')
+  expect(await code(world.finish(eu.updateVm('vm2', { cpuCores: 2 })))).toBe('PLACEMENT_LOST')
 
   for (const node of incomplete.nodes) await world.finish(clusterRoster(world.host(node)).acceptLoss())
   await world.until(async () => (await code(world.finish(eu.listVms()))) === undefined, 'lists work again')
@@ -167,4 +171,22 @@ test('an invalid rule changes nothing', async () => {
   expect(await code(world.place({ ownRegion: true, regions: ['eu', 'moon'] }))).toBe('PLACEMENT_INVALID')
   expect(await code(world.place({ ownRegion: true, nodes: ['eu1'] }))).toBe('PLACEMENT_INVALID')
   expect(clusterSharding(world.host('eu1')).status()).toBeUndefined()
+})
+
+test('the values of a machine that is imported with its node never reach another region', async () => {
+  const world = await placed()
+  const records = Array.from({ length: 20 }, (_, i) => ({
+    id: `new${i}`,
+    nodeId: 'host',
+    region: 'us',
+    tags: ['secret'],
+  }))
+  await world.finish(writeRecords(new Gathering(world.host('eu1'), undefined), records, {}))
+  const isStoredAt = (node: string) => records.some(({ id }) => world.homesAt(node, id).length > 0)
+  for (let step = 0; step < 100; step += 1) {
+    expect(['eu1', 'eu2'].filter(isStoredAt)).toEqual([])
+    await world.pass(20)
+  }
+  await world.atHome()
+  expect(world.host('us2').getVm('new7')).toMatchObject({ tags: ['secret'], region: 'us' })
 })

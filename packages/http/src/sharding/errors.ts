@@ -5,7 +5,7 @@ export const shardingErrors = {
   PLACEMENT_INVALID: {
     status: 409,
     title: 'The placement cannot be changed in this way',
-    advice: 'The detail says why. GET shows the rule and the nodes.',
+    advice: 'Check the rule and the nodes with the command place.',
   },
   PLACEMENT_NO_OWNER: {
     status: 503,

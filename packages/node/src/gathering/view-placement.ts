@@ -61,7 +61,10 @@ export function viewPlacement(gatherer: Gatherer, ruleChanges: RuleChanges): Sha
     if (gap === undefined) return []
     if (change.kind !== 'retire' || !gap.nodes.includes(change.node)) return [`${describeGap(gap)}, which cannot move`]
     if (change.acceptLoss) return [`${describeGap(gap)}, which is given up`]
-    throw new PlacementError('PLACEMENT_INVALID', `${describeGap(gap)}: start ${change.node} again, or accept the loss`)
+    throw new PlacementError(
+      'PLACEMENT_INVALID',
+      `${describeGap(gap)}: start ${change.node} again, or retire it with --accept-loss (acceptLoss)`,
+    )
   }
   const warned = (plan: PlacementPlan, more: readonly string[]) => ({ ...plan, warnings: [...plan.warnings, ...more] })
   return {

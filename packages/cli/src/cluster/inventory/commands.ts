@@ -27,23 +27,33 @@ export async function exportInventory(target: HostTarget, { stdout, stderr }: En
 
 export async function importInventory(
   file: string,
-  target: QueryOptions,
+  target: QueryOptions & { readonly missing: boolean },
   { stdout, stderr }: Environment,
 ): Promise<void> {
   const api = hostApi(target)
   const written = new Map<string, RecordKey>()
   const { lines, duplicates } = await readInventory(file)
   warn(stderr, DUPLICATES, duplicates)
+  const missing = target.missing ? await missingKeys(api, joinRecords(Array.from(lines, recordOf))) : undefined
   const jobs = function* (): Generator<WriteJob[]> {
     for (const batch of batches(lines, BATCH)) {
-      const records = batch.map(recordOf)
+      const wanted = missing ? batch.filter((line) => missing.has(keyOfRecord(recordOf(line)))) : batch
+      const records = wanted.map(recordOf)
       for (const record of records) written.set(keyOfRecord(record), { kind: kindOf(record), id: record.id })
-      yield [{ records: batch, write: () => writeBatch(api, records) }]
+      if (wanted.length > 0) yield [{ records: wanted, write: () => writeBatch(api, records) }]
     }
   }
   await writeRecords(jobs())
   const { size } = written
   printLine(stdout, target.json ? { written: size } : `${size} ${pluralOf([...written.values()])} written`)
+}
+
+async function missingKeys(api: HostApi, records: Parameters<typeof comparisons>[1]): Promise<Set<string>> {
+  const keys = new Set<string>()
+  for await (const { differences } of comparisons(api, records, false)) {
+    for (const each of differences) if (each.field === undefined) keys.add(keyOfRecord(each))
+  }
+  return keys
 }
 
 /** Compares an inventory file with the cluster. Returns exit status 1 if they differ and `mirror` is off. */
