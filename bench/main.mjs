@@ -36,6 +36,7 @@ const suites = {
   nats: './nats/suite.mjs',
   placement: './placement/suite.mjs',
   prefetch: './prefetch/suite.mjs',
+  search: './search/suite.mjs',
   semantics: './semantics/suite.mjs',
   richtext: './richtext/suite.mjs',
   queue: './queue/suite.mjs',

@@ -11,6 +11,7 @@ export {
   systemHost,
 } from '@joinery/http-client/common'
 export type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
+export type { Snippet } from '@joinery/sync'
 export { isEqual } from './binding/select.ts'
 export { defaultLiveLimits, type LiveLimits } from './client/limits.ts'
 export type { StorageProvider } from './client/storage-provider.ts'
@@ -56,12 +57,16 @@ export type {
   Collection,
   CollectionOptions,
   DocumentList,
+  FieldPath,
+  ListField,
   ListItem,
   ListOptions,
   ListWhere,
   PlainField,
+  SearchStatus,
   ShownFields,
 } from './lists/collection-types.ts'
+export { type MigrationProgress, migrateDocuments } from './lists/migrate-documents.ts'
 export { type SharedDocument, type SharedDocuments, sharedDocuments } from './lists/shared.ts'
 export { type DocumentEvents, documentEvents, type ReceivedEvent } from './presence/events.ts'
 export { refusalText } from './recovery/refusal-text.ts'

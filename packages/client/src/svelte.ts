@@ -25,7 +25,7 @@ import type { TextElement } from './browser/text-field.ts'
 import type { Client, ClientStatus } from './client/types.ts'
 import type { PresencePeer } from './document/presence-types.ts'
 import type { DocStatus, OpenDoc, OpenOptions } from './document/types.ts'
-import type { PlainField } from './lists/collection-types.ts'
+import type { ListField } from './lists/collection-types.ts'
 import { runes } from './svelte/runes.svelte.ts'
 
 export type { ClientSource, Query, ShownList, UndoControls }
@@ -132,7 +132,7 @@ export function useUndo<S extends FieldSpecs>(doc: DocSource<OpenDoc<S>>): UndoC
 }
 
 /** Returns the matching documents whose ids begin with `prefix`. Components with the same query share one list. */
-export function useCollection<S extends FieldSpecs, K extends PlainField<S>>(
+export function useCollection<S extends FieldSpecs, K extends ListField<S>>(
   prefix: MaybeGetter<string>,
   query: MaybeGetter<Query<S, K>>,
 ): Current<ShownList<S, K>> {

@@ -39,7 +39,7 @@ import type { TextElement } from './browser/text-field.ts'
 import type { Client, ClientStatus } from './client/types.ts'
 import type { PresencePeer } from './document/presence-types.ts'
 import type { DocStatus, OpenDoc, OpenOptions } from './document/types.ts'
-import type { PlainField } from './lists/collection-types.ts'
+import type { ListField } from './lists/collection-types.ts'
 
 export type { ClientSource, Query, ShownList, UndoControls }
 
@@ -149,7 +149,7 @@ export function useUndo<S extends FieldSpecs>(doc: MaybeRefOrGetter<OpenDoc<S>>)
 }
 
 /** Returns the matching documents whose ids begin with `prefix`. Components with the same query share one list. */
-export function useCollection<S extends FieldSpecs, K extends PlainField<S>>(
+export function useCollection<S extends FieldSpecs, K extends ListField<S>>(
   prefix: MaybeRefOrGetter<string>,
   query: MaybeRefOrGetter<Query<S, K>>,
 ): ReadonlyRef<ShownList<S, K>> {

@@ -145,6 +145,10 @@ export class Bitset {
     return !this.hasMoreThan(0)
   }
 
+  get size(): number {
+    return this.#words.reduce((sum, word) => sum + ones(word), this.#few?.length ?? 0)
+  }
+
   hasMoreThan(max: number): boolean {
     const words = this.#words
     let count = this.#few?.length ?? 0

@@ -4,12 +4,11 @@ import { pushTo } from '@joinery/core/internal'
 import { Bitset } from './bitset.ts'
 import { comparePlaces, type Entry, type EntryFields, type EntryPlace, fieldOf } from './entry.ts'
 import { type IndexKey, isWithin, type KeyRange, keysOf, LISTED, sortKeyOf } from './index-key.ts'
-import type { QueryLimits } from './limits.ts'
 import { compareIds, sortIds } from './natural-order.ts'
 import { type IndexPlace, OrderedIndex } from './ordered-index.ts'
 import { Match, type Order, type Part, type WalkOptions } from './part.ts'
 import { TextIndex } from './text-index.ts'
-import { wordsOf } from './words.ts'
+import type { Analyzer } from './words.ts'
 
 export class MemoryPart implements Part {
   readonly all: Bitset = new Bitset()
@@ -23,15 +22,15 @@ export class MemoryPart implements Part {
   readonly #having: ReadonlyMap<string, Bitset>
   /** Indexed fields that have held an array, which can match by one element and sort by another. */
   readonly #withArrays = new Set<string>()
-  readonly #limits: QueryLimits
+  readonly #wordsOf: Analyzer
   readonly #entries: (Entry | undefined)[] = []
   readonly #free: number[] = []
   readonly #numbers = new Map<string, number>()
   /** Whether the indexes have been built. Until then, changes skip index maintenance. */
   #isBuilt = false
 
-  constructor(indexed: readonly string[], limits: QueryLimits) {
-    this.#limits = limits
+  constructor(indexed: readonly string[], wordsOf: Analyzer) {
+    this.#wordsOf = wordsOf
     const index = (): OrderedIndex => new OrderedIndex((a, b) => compareIds(this.entry(a).id, this.entry(b).id))
     this.#ids = index()
     this.#listed = index()
@@ -86,7 +85,7 @@ export class MemoryPart implements Part {
     const numbers = sortIds(ids).map(numberOf)
     this.#listed.build(new Map([[LISTED, numbers]]))
     for (const [field, index] of this.#fields) index.build(this.#groupsOf(numbers, field))
-    for (const n of numbers) for (const word of wordsOf(this.entry(n), this.#limits)) this.#words.add(word, n)
+    for (const n of numbers) for (const word of this.#wordsOf(this.entry(n))) this.#words.add(word, n)
   }
 
   collectWord(word: string, into: Bitset): void {
@@ -229,8 +228,8 @@ export class MemoryPart implements Part {
       for (const key of keysOf(was)) index.delete(key, n)
       for (const key of keysOf(is)) index.insert(key, n)
     }
-    const was = before === undefined ? NO_WORDS : wordsOf(before, this.#limits)
-    const is = after === undefined ? NO_WORDS : wordsOf(after, this.#limits)
+    const was = before === undefined ? NO_WORDS : this.#wordsOf(before)
+    const is = after === undefined ? NO_WORDS : this.#wordsOf(after)
     for (const word of was) if (!is.has(word)) this.#words.delete(word, n)
     for (const word of is) if (!was.has(word)) this.#words.add(word, n)
   }

@@ -1,5 +1,6 @@
 /** Runs a query over the parts of one or several tables, and returns one page of the matching entries in order. */
 import { firstWhere } from '@joinery/core/internal'
+import type { Bitset } from './bitset.ts'
 import { comparePlaces, type EntryPlace } from './entry.ts'
 import { evaluate } from './evaluate.ts'
 import type { Expression } from './expression.ts'
@@ -15,6 +16,8 @@ import { textsOf } from './words.ts'
 export interface TablePart {
   readonly table: string
   readonly part: Part
+  /** The entries to consider. Default: all. */
+  readonly entries?: Bitset
 }
 
 export interface SearchOptions {
@@ -38,13 +41,13 @@ export function firstMatches(parts: readonly TablePart[], options: SearchOptions
   const isOnlyRange = within !== undefined && expression?.type !== 'and'
   const looks = new Looks(limits)
   const results: Iterator<Match>[] = []
-  for (const { table, part } of parts) {
-    const inRange = isOnlyRange ? part.walkRange?.({ table, among: part.all, order, after, within }) : undefined
+  for (const { table, part, entries = part.all } of parts) {
+    const inRange = isOnlyRange ? part.walkRange?.({ table, among: entries, order, after, within }) : undefined
     if (inRange !== undefined) {
       results.push(inRange)
       continue
     }
-    const among = expression === undefined ? part.all : evaluate(expression, part, part.all, looks)
+    const among = expression === undefined ? entries : evaluate(expression, part, entries, looks)
     if (among.isEmpty) continue
     const walk = { table, among, order, after, within }
     const matches = part.walk(walk)

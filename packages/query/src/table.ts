@@ -11,6 +11,7 @@ import { isOutdated, type Packed } from './packed/sections.ts'
 import type { Match, Part } from './part.ts'
 import { firstMatches, type SearchOptions, type TablePart } from './search.ts'
 import { expressionOf, type Where } from './where.ts'
+import { type Analyzer, wordsOf } from './words.ts'
 
 export interface TableOptions {
   /** Fields to index. Other fields can be queried too, but require a full scan. */
@@ -74,8 +75,9 @@ export function createTable<Fields extends object = EntryFields>(options: TableO
   return new IndexedTable(options) as Table<object> as Table<Fields>
 }
 
-class IndexedTable implements Table {
+export class IndexedTable implements Table {
   readonly #limits: QueryLimits
+  readonly #wordsOf: Analyzer
   readonly #sectionOf: (id: string) => string
   /** Entries set since their section was last packed. */
   readonly #recent: MemoryPart
@@ -83,10 +85,11 @@ class IndexedTable implements Table {
   /** Ids that were set or deleted since their section was packed. */
   readonly #changed = new Map<string, Set<string>>()
 
-  constructor({ indexed = [], limits, sectionOf = () => '' }: TableOptions) {
+  constructor({ indexed = [], limits, sectionOf = () => '' }: TableOptions, analyzer?: Analyzer) {
     this.#limits = { ...queryLimits, ...limits }
+    this.#wordsOf = analyzer ?? ((entry) => wordsOf(entry, this.#limits))
     this.#sectionOf = sectionOf
-    this.#recent = new MemoryPart(indexed, this.#limits)
+    this.#recent = new MemoryPart(indexed, this.#wordsOf)
   }
 
   get size(): number {
@@ -146,13 +149,13 @@ class IndexedTable implements Table {
   }
 
   fill(entries: Iterable<Entry>, section = ''): void {
-    this.open(pack(entries, this.#limits), section)
+    this.open(pack(entries, this.#wordsOf), section)
   }
 
   open(packed: Packed, section = ''): boolean {
     const part = PackedPart.open(packed)
     if (part === undefined) return false
-    if (isOutdated(packed)) return this.open(pack(part.entries(), this.#limits), section)
+    if (isOutdated(packed)) return this.open(pack(part.entries(), this.#wordsOf), section)
     for (const id of this.#changed.get(section) ?? []) this.#recent.delete(id)
     this.#changed.delete(section)
     this.#packed.set(section, part)

@@ -6,6 +6,9 @@ import type { QueryLimits } from './limits.ts'
 
 type WordLimits = Pick<QueryLimits, 'valueWordsMax' | 'entryWordsMax' | 'wordUnitsMax'>
 
+/** Returns the words under which an entry is indexed. */
+export type Analyzer = (entry: Entry) => ReadonlySet<string>
+
 const runs = /[\p{L}\p{N}\p{M}]+/gu
 /** Detects text that cannot use the much faster ASCII-only word pattern. */
 const beyondAscii = /[^ -~]/

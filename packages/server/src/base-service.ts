@@ -5,7 +5,7 @@ import type { StoreError } from '@joinery/sync'
 import type { AccessLease } from './access/lease.ts'
 import type { SignOuts } from './access/sign-outs.ts'
 import type { Once } from './api/once.ts'
-import type { DocumentCollections, DocumentLists, SessionDocuments } from './session-documents.ts'
+import type { DocumentCollections, DocumentLists, DocumentSearch, SessionDocuments } from './session-documents.ts'
 import type {
   Caller,
   DocumentListAnswer,
@@ -76,6 +76,8 @@ export interface BaseService {
   readonly lists?: DocumentLists
   /** Live document lists that include field values. Absent if the host does not support them. */
   readonly collections?: DocumentCollections
+  /** Searches the text of documents. Absent if the host does not support that. */
+  readonly search?: DocumentSearch
   /** The number and total size of the documents in memory. */
   readonly resident: Resident
   /** The work that is still pending, for monitoring. */

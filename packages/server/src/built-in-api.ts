@@ -6,6 +6,7 @@ import { addConsoleRoutes } from './console/routes.ts'
 import type { DocumentService } from './document-service.ts'
 import { addFormatRoutes } from './features/formats/routes.ts'
 import { addFeatureRoutes } from './features/routes.ts'
+import { addSearchRoute } from './features/search/routes.ts'
 import { createApi } from './http/api.ts'
 import type { App, AppParts } from './http/app.ts'
 import { describedHost } from './http/described-host.ts'
@@ -23,6 +24,7 @@ export function builtInApi(parts: AppParts, { service, console, version }: Serve
     routes(to) {
       addFeatureRoutes(to, service)
       addFormatRoutes(to)
+      if (service.search) addSearchRoute(to, service.search)
       if (console) addConsoleRoutes({ ...to, options: { ...to.options, service }, console, version }, console)
     },
   })

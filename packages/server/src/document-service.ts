@@ -25,6 +25,7 @@ import { listsFeature } from './features/lists/feature.ts'
 import { quotasFeature } from './features/quotas/feature.ts'
 import type { Quotas } from './features/quotas/open-quotas.ts'
 import type { TenantQuotas } from './features/quotas/types.ts'
+import { searchFeature } from './features/search/feature.ts'
 import { sharingFeature } from './features/sharing/feature.ts'
 import type { People } from './features/sharing/people.ts'
 import type { DocumentAccess, DocumentInvitations, TenantAccess } from './features/sharing/types.ts'
@@ -102,6 +103,7 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
   historyFeature,
   recoveryFeature,
   listsFeature,
+  searchFeature,
   sharingFeature,
   encryptionFeature,
   filesFeature,

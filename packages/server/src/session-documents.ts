@@ -1,6 +1,7 @@
 /** The interfaces through which live sessions access documents and document lists. */
 import type {
   HostedList,
+  ListedValue,
   ListQuery,
   Opened,
   PlainValue,
@@ -8,6 +9,7 @@ import type {
   Scheduler,
   SessionLimits,
   SessionRefusal,
+  Snippet,
   Subscribe,
   TellDocuments,
 } from '@joinery/sync'
@@ -49,18 +51,34 @@ export interface ListRequest {
   readonly cursor?: string | undefined
 }
 
-export interface ListAnswer {
-  readonly items: readonly { readonly id: string; readonly fields: Readonly<Record<string, PlainValue>> }[]
+export interface ListAnswer<Value extends ListedValue = PlainValue> {
+  readonly items: readonly { readonly id: string; readonly fields: Readonly<Record<string, Value>> }[]
   /** The cursor for the next page. Absent on the last page. */
   readonly cursor?: string
 }
 
 /** Serves filtered and sorted lists of documents, with the values of selected fields. */
 export interface DocumentCollections {
-  /** Reads a page of the current list. Throws `SessionRefusal`. */
-  read(caller: Caller, request: ListRequest): Promise<ListAnswer>
+  /** Reads a page of the current list. Values are arrays only if the query has `arrays`. Throws `SessionRefusal`. */
+  read<Value extends ListedValue = PlainValue>(caller: Caller, request: ListRequest): Promise<ListAnswer<Value>>
   /** Resolves once the list can be sent. Throws `SessionRefusal`. */
   open(principal: Principal, request: ListRequest): Promise<Opened>
   /** Re-evaluates the policy for all open lists. */
   review(): void
+}
+
+/** One page of the documents that a search has found. */
+export interface SearchAnswer {
+  /** The matches in order, each with the passages that matched. */
+  readonly items: readonly (ListAnswer<ListedValue>['items'][number] & { readonly snippets: readonly Snippet[] })[]
+  /** The number of matches that the caller may read. */
+  readonly total: number
+  /** False if there may be more matches than `total`. */
+  readonly isTotalExact: boolean
+}
+
+/** Serves the lists whose query has `search`. */
+export interface DocumentSearch extends Pick<DocumentCollections, 'open' | 'review'> {
+  /** Returns the matches after the first `offset`. Throws `SessionRefusal`. */
+  read(caller: Caller, request: Omit<ListRequest, 'cursor'>, offset?: number): Promise<SearchAnswer>
 }

@@ -4,8 +4,14 @@ export { applyOperation, type OperationContext } from './ops/apply-operation.ts'
 // The remaining exports are in alphabetical order.
 
 export { DamagedStoreError, MissingDriverError, StoreError, type StoreErrorCode } from './errors.ts'
-export { type ListQuery, type ListValues, type PlainValue, readListQuery } from './lists/list-query.ts'
-export { encodeListUpdate, type ListUpdate } from './lists/list-update.ts'
+export {
+  type ListedValue,
+  type ListQuery,
+  type ListValues,
+  type PlainValue,
+  readListQuery,
+} from './lists/list-query.ts'
+export { encodeListUpdate, type ListUpdate, type Snippet } from './lists/list-update.ts'
 export { plainValueOf } from './lists/plain-value.ts'
 export { RemoteList } from './lists/remote-list.ts'
 export { applyToDocument, documentValue, putDocument, ROOT_FIELD, rootOf } from './ops/document-operations.ts'

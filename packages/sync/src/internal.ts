@@ -5,6 +5,8 @@ export { readClientFrame } from './session/wire/frame-codec.ts'
 
 // The remaining exports are in alphabetical order.
 
+export { type FindField, listedValueOf, searchedTextOf } from './lists/field-values.ts'
+export { migrationField, migrationIn } from './lists/migration-field.ts'
 export { mapErrors } from './ops/apply-operation.ts'
 export { openPath, type PathTypes, putFields, resetField } from './ops/document-operations.ts'
 export { array, count, kindOf, member, onlyMembers, operation, stampOf, text } from './ops/operation.ts'

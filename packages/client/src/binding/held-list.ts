@@ -3,12 +3,12 @@ import type { FieldSpecs, Schema } from '@joinery/core'
 import { ClientError } from '@joinery/http-client/common'
 import type { Client } from '../client/types.ts'
 import { collection } from '../lists/collection.ts'
-import type { CollectionOptions, DocumentList, ListOptions, PlainField } from '../lists/collection-types.ts'
+import type { CollectionOptions, DocumentList, ListField, ListOptions } from '../lists/collection-types.ts'
 
 /** The state of a document list that a component renders. */
-export type ShownList<S extends FieldSpecs, K extends PlainField<S>> = Pick<
+export type ShownList<S extends FieldSpecs, K extends ListField<S>> = Pick<
   DocumentList<S, K>,
-  'items' | 'isLive' | 'refusal'
+  'items' | 'isLive' | 'refusal' | 'search'
 >
 
 export const NOTHING: ShownList<FieldSpecs, never> = { items: [], isLive: false, refusal: undefined }
@@ -18,35 +18,42 @@ const LINGER_MS = 1000
 
 const lists = new WeakMap<Client, Map<string, HeldList<FieldSpecs, never>>>()
 
-export function heldList<S extends FieldSpecs, K extends PlainField<S>>(
+export function heldList<S extends FieldSpecs, K extends ListField<S>>(
   client: Client,
   prefix: string,
-  { where, sort, locale, limit, keep, ...options }: CollectionOptions<S, K> & ListOptions<S, K>,
+  { where, search, sort, locale, limit, keep, ...options }: CollectionOptions<S, K> & ListOptions<S, K>,
 ): HeldList<S, K> {
-  const { schema, fields } = options
+  const { schema, fields, searched } = options
   const asked = { where, sort, locale, limit, keep } as ListOptions<S, K>
   const open = lists.get(client) ?? new Map<string, unknown>()
   lists.set(client, open as Map<string, HeldList<FieldSpecs, never>>)
-  const key = JSON.stringify([prefix, fields, asked])
+  const family = JSON.stringify([prefix, fields, searched, asked])
+  const key = family + (search ?? '')
   const known = open.get(key) as HeldList<S, K> | undefined
   if (known?.schema === schema) return known
-  const find = (): DocumentList<S, K> => collection(client, prefix, options).find(asked)
-  const list = new HeldList(schema, find, () => open.delete(key))
+  const find = (): DocumentList<S, K> => collection(client, prefix, options).find({ ...asked, search })
+  // While a person types, the previous results stay until the new ones arrive.
+  const previous = search?.trim() ? [...open].findLast(([other]) => other.startsWith(family))?.[1] : undefined
+  const list = new HeldList(schema, find, () => open.delete(key), (previous as HeldList<S, K> | undefined)?.read())
   open.set(key, list)
   return list
 }
 
 /** A list that is open while components show it. */
-class HeldList<S extends FieldSpecs, K extends PlainField<S>> {
+class HeldList<S extends FieldSpecs, K extends ListField<S>> {
   readonly schema: Schema<S>
   readonly #find: () => DocumentList<S, K>
   readonly #onClose: () => void
   #list: DocumentList<S, K> | undefined
-  #shown = NOTHING as unknown as ShownList<S, K>
+  #shown: ShownList<S, K>
+  /** Whether `#shown` has the items of an earlier search. */
+  #isPrevious: boolean
   #holders = 0
   #ending: ReturnType<typeof setTimeout> | undefined
 
-  constructor(schema: Schema<S>, find: () => DocumentList<S, K>, onClose: () => void) {
+  constructor(schema: Schema<S>, find: () => DocumentList<S, K>, onClose: () => void, previous?: ShownList<S, K>) {
+    this.#shown = previous ? { ...previous, isLive: false } : (NOTHING as unknown as ShownList<S, K>)
+    this.#isPrevious = previous !== undefined
     this.schema = schema
     this.#find = find
     this.#onClose = onClose
@@ -66,9 +73,11 @@ class HeldList<S extends FieldSpecs, K extends PlainField<S>> {
 
   /** Returns a snapshot whose identity changes only when its content does. */
   read(): ShownList<S, K> {
-    const { items, isLive, refusal } = this.#list ?? this.#shown
-    const { items: before, isLive: wasLive, refusal: reason } = this.#shown
-    if (items !== before || isLive !== wasLive || refusal !== reason) this.#shown = { items, isLive, refusal }
+    const { items, isLive, refusal, search } = this.#list ?? this.#shown
+    this.#isPrevious &&= this.#list?.search === undefined && refusal === undefined
+    const now = { items, isLive, refusal, ...(search && { search }) }
+    const isSame = (['items', 'isLive', 'refusal', 'search'] as const).every((name) => now[name] === this.#shown[name])
+    if (!isSame && !this.#isPrevious) this.#shown = now
     return this.#shown
   }
 

@@ -4,7 +4,7 @@ import { isPlain } from '@joinery/core/internal'
 import type { Client, ClientStatus } from '../client/types.ts'
 import type { Presence, PresencePeer } from '../document/presence-types.ts'
 import type { DocStatus, OpenDoc, OpenOptions, Undo, UndoGestures } from '../document/types.ts'
-import type { CollectionOptions, ListOptions, PlainField } from '../lists/collection-types.ts'
+import type { CollectionOptions, ListField, ListOptions } from '../lists/collection-types.ts'
 import { gesturesOf } from './gestures.ts'
 import { handleOf } from './handles.ts'
 import { heldList, NOTHING, type ShownList } from './held-list.ts'
@@ -19,7 +19,7 @@ import { share } from './share.ts'
 /** A client, or a function that creates it. The function is called once, and never during server rendering. */
 export type ClientSource = Client | (() => Client)
 /** Selects a collection of documents, and filters and sorts its list. */
-export type Query<S extends FieldSpecs, K extends PlainField<S>> = CollectionOptions<S, K> & ListOptions<S, K>
+export type Query<S extends FieldSpecs, K extends ListField<S>> = CollectionOptions<S, K> & ListOptions<S, K>
 /** The undo state of a document, with the functions that undo, redo and group edits. */
 export type UndoControls = Readonly<Undo & UndoGestures>
 /** Any open document, whatever its schema. */
@@ -172,7 +172,7 @@ export function reactiveUndo<S extends FieldSpecs>(reactivity: Reactivity, sourc
   }
 }
 
-export function reactiveList<S extends FieldSpecs, K extends PlainField<S>>(
+export function reactiveList<S extends FieldSpecs, K extends ListField<S>>(
   reactivity: Reactivity,
   client: Getter<Client | undefined>,
   prefix: Getter<string>,

@@ -15,37 +15,58 @@ import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
 import { isWaiting, outboxOf } from '../outbox/outbox.ts'
-import type { Collection, CollectionOptions, DocumentList, PlainField } from './collection-types.ts'
+import type { Collection, CollectionOptions, DocumentList, ListField } from './collection-types.ts'
 import { deviceLists } from './device-lists.ts'
 import { KeptDocuments } from './kept-documents.ts'
 import { ListSource, type ListSourceOptions } from './list-source.ts'
 import { LiveList, queryOf } from './live-list.ts'
+import { SearchList } from './search/search-list.ts'
 
 /** Creates a collection for an id prefix, such as `card/`. Throws `CLIENT_ARGUMENT` for an invalid client. */
-export function collection<S extends FieldSpecs, K extends PlainField<S>>(
+export function collection<S extends FieldSpecs, K extends ListField<S>>(
   client: Client,
   prefix: string,
-  { schema, fields, ...defaults }: CollectionOptions<S, K>,
+  { schema, fields, searched = fields, ...defaults }: CollectionOptions<S, K>,
 ): Collection<S, K> {
   const { context } = partsOf(client)
   const shown = emptyValues(schema, fields, context)
   const open = (id: string, options?: OpenOptions): OpenDoc<S> => client.open(id, schema, { ...defaults, ...options })
   return {
-    find({ keep = false, ...asked } = {}) {
-      const source = sourceFor(unproxied(client), schema, { prefix, fields: shown, open })
+    find({ keep = false, search, ...asked } = {}) {
+      const source = sourceFor(unproxied(client), schema, {
+        prefix,
+        fields: shown,
+        open,
+        migrations: defaults.migrations,
+      })
       const kept = keep ? new KeptDocuments(open) : undefined
       const query = { fields: shown, ...asked } as ListQuery
       const askServer = (sent: ListQuery, held?: KeptDocuments) => new LiveList<FieldSpecs, never>(source, sent, held)
-      const list =
-        deviceLists.get(partsOf(client).documents)?.find({ prefix, query, kept, open, queryOf, askServer }) ??
-        askServer(query, kept)
-      return facadeOf(list as DocumentList<S, K>, ['items', 'isLive', 'refusal', 'loaded', 'subscribe', 'close'])
+      const request = { prefix, query, kept, open, queryOf, askServer }
+      const onDevice = deviceLists.get(partsOf(client).documents)
+      const list = search?.trim()
+        ? new SearchList({ ...request, client, source, schema: schema as Schema, text: search, searched })
+        : onDevice?.covers(prefix)
+          ? onDevice.find(request)
+          : askServer(query, kept)
+      return facadeOf(list as DocumentList<S, K>, [
+        'items',
+        'isLive',
+        'refusal',
+        'search',
+        'loaded',
+        'subscribe',
+        'close',
+      ])
     },
     open: (name, options) => open(prefix + name, options),
   }
 }
 
-type Open = (id: string) => Pick<OpenDoc, 'close'>
+interface SourceOptions extends Pick<ListSourceOptions, 'prefix' | 'fields'> {
+  readonly open: (id: string) => Pick<OpenDoc, 'close'>
+  readonly migrations: OpenOptions['migrations']
+}
 
 interface Known {
   readonly schema: unknown
@@ -58,7 +79,7 @@ const sources = new WeakMap<Client, Map<string, Known>>()
 function sourceFor<S extends FieldSpecs>(
   client: Client,
   schema: Schema<S>,
-  { prefix, fields, open }: Pick<ListSourceOptions, 'prefix' | 'fields'> & { readonly open: Open },
+  { prefix, fields, open, migrations = [] }: SourceOptions,
 ): ListSource {
   const all = sources.get(client) ?? new Map<string, Known>()
   const key = JSON.stringify([prefix, fields])
@@ -68,6 +89,12 @@ function sourceFor<S extends FieldSpecs>(
   const outbox = outboxOf(partsOf(client))
   const source = new ListSource({ context, documents, outbox, prefix, fields, name: key })
   sources.set(client, all.set(key, { schema, source }))
+  const migration = migrations.at(-1)
+  if (migration !== undefined) {
+    import('./unmigrated.ts')
+      .then(({ warnOfUnmigrated }) => warnOfUnmigrated(client, prefix, migration.name))
+      .catch((error) => console.warn(`Joinery: cannot tell whether the documents of "${prefix}" are migrated`, error))
+  }
   // Lists learn of edits from handles, so those of an earlier run are shown by loading their documents once.
   Promise.resolve(outbox.loaded)
     .then(() => [...outbox.entries].filter(([id, entry]) => id.startsWith(prefix) && isWaiting(entry)))
@@ -81,10 +108,14 @@ function sourceFor<S extends FieldSpecs>(
 /** Returns the value that each field has when unset, such as 0 for a counter and null for a register. */
 function emptyValues<S extends FieldSpecs>(
   schema: Schema<S>,
-  fields: readonly (keyof S & string)[],
+  fields: readonly string[],
   { drawActorId }: Pick<ClientContext, 'drawActorId'>,
 ): Readonly<Record<string, PlainValue>> {
   const actor = { id: drawActorId(), clock: new HybridClock(() => 0) }
   const { root } = new BareDoc<S>({ schema, actor, incarnation: 'empty' })
-  return Object.fromEntries(fields.map((name) => [name, (root[name] as Container).toJSON() as PlainValue]))
+  const emptyOf = (name: string): PlainValue => {
+    const value = (root[name] as Container | undefined)?.toJSON() ?? null
+    return typeof value === 'object' ? null : value
+  }
+  return Object.fromEntries(fields.map((name) => [name, emptyOf(name)]))
 }

@@ -25,8 +25,9 @@ export interface ListRequest {
 export interface DeviceLists {
   /** Whether the values of a document must stay out of ordinary lists and their cache. */
   hides(id: string): boolean
-  /** Returns undefined if the server can answer the request. */
-  find(request: ListRequest): AnyList | undefined
+  /** Whether the lists of a prefix need `find`, because the server cannot answer them. */
+  covers(prefix: string): boolean
+  find(request: ListRequest): AnyList
 }
 
 export const deviceLists: WeakMap<Documents, DeviceLists> = new WeakMap()

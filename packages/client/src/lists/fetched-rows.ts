@@ -1,10 +1,10 @@
 /** The plain fields of prefetched documents. Prefetching stores them, and lists show them offline. */
 import { HybridClock, type Schema, SchemaDoc } from '@joinery/core'
-import { plainValueOf, type Store } from '@joinery/sync'
+import type { Store } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import { documentOf, rowName } from '../local/record-listing.ts'
 import { withoutDamaged } from '../removal/forget.ts'
-import { type Shown, shownRow } from './shown-fields.ts'
+import { type Shown, shownDocument } from './shown-fields.ts'
 
 /** A row, and when it was known to be current. */
 type DatedRow = readonly [row: Shown, atMs: number]
@@ -15,14 +15,16 @@ interface Fetched {
   readonly parts: readonly Uint8Array[]
 }
 
-export function keepRow(store: Store, context: ClientContext, { id, schema, parts }: Fetched): Promise<void> {
+/** Loads a stored document for reading. */
+export function loadCopy(context: ClientContext, schema: Schema, parts: readonly Uint8Array[]): SchemaDoc {
   const actor = { id: context.drawActorId(), clock: new HybridClock(context.clock.nowMs) }
-  const doc = SchemaDoc.load(parts, { schema, actor, keepUnknownTypes: true })
-  const names = Object.keys(schema.fields)
-  const row = shownRow(
-    names,
-    names.map((name) => plainValueOf(doc.find([name]))),
-  )
+  return SchemaDoc.load(parts, { schema, actor, keepUnknownTypes: true })
+}
+
+export function keepRow(store: Store, context: ClientContext, { id, schema, parts }: Fetched): Promise<void> {
+  const doc = loadCopy(context, schema, parts)
+  const fields = Object.fromEntries(Object.keys(schema.fields).map((name) => [name, null]))
+  const row = shownDocument(fields, (name) => doc.find([name]))
   return store.setValue(rowName(context.scope, id), JSON.stringify([row, context.host.nowMs()] satisfies DatedRow))
 }
 

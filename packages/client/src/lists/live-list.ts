@@ -3,16 +3,16 @@
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { LiveQuery, QueryError, type Where } from '@joinery/query'
-import { type ListQuery, type ListUpdate, RemoteList } from '@joinery/sync'
+import { type ListedValue, type ListQuery, type ListUpdate, RemoteList } from '@joinery/sync'
 import { supports } from '@joinery/sync/internal'
 import { Watched } from '../client/listeners.ts'
 import { storeCode } from '../local/storage-error.ts'
-import type { DocumentList, ListItem, PlainField } from './collection-types.ts'
+import type { DocumentList, ListField, ListItem } from './collection-types.ts'
 import type { KeptDocuments } from './kept-documents.ts'
 import type { ListSource, OpenList } from './list-source.ts'
 import { isSameRow, type Shown, shownRow } from './shown-fields.ts'
 
-interface State<S extends FieldSpecs, K extends PlainField<S>> {
+interface State<S extends FieldSpecs, K extends ListField<S>> {
   readonly items: readonly ListItem<S, K>[]
   readonly isLive: boolean
   readonly refusal: string | undefined
@@ -27,7 +27,7 @@ interface Expected {
 /** How long to wait for an expected row. It never arrives if its document is beyond `limit` or was deleted. */
 const EXPECTED_MS = 1_000
 
-export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements DocumentList<S, K> {
+export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements DocumentList<S, K> {
   readonly loaded: Promise<void>
   readonly #source: ListSource
   readonly #asked: ListQuery
@@ -40,7 +40,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     show: (id) => this.#show(id),
     expect: (id, row) => this.#expect(id, row),
   }
-  #remote: RemoteList
+  #remote: RemoteList<ListedValue>
   #items: State<S, K>['items'] = []
   /** Rows that the server has sent over the current connection. Undefined until the first update. */
   #rows: Map<string, Shown> | undefined
@@ -95,15 +95,15 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
   }
 
   /** @param fallback the query to use if the server rejects `query`. The list then sorts and limits locally. */
-  #remoteOf(query: ListQuery, fallback?: ListQuery): RemoteList {
+  #remoteOf(query: ListQuery, fallback?: ListQuery): RemoteList<ListedValue> {
     const { prefix, context } = this.#source
     const onStatus = (): void => {
       if (remote !== this.#remote) return
       if (fallback !== undefined && remote.refusal?.code === 'malformed') this.#askInstead(fallback)
       else this.#touch()
     }
-    const remote = new RemoteList(
-      { prefix, query, isServed: () => supports(context.session.welcome, 'lists') },
+    const remote = new RemoteList<ListedValue>(
+      { prefix, query: { ...query, arrays: true }, isServed: () => supports(context.session.welcome, 'lists') },
       { onUpdate: (update) => this.#take(update), onStatus },
     )
     return remote
@@ -189,7 +189,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     this.#expected.delete(id)
   }
 
-  #take({ isWhole, rows, gone }: ListUpdate): void {
+  #take({ isWhole, rows, gone }: ListUpdate<ListedValue>): void {
     const { known } = this.#source
     const names = Object.keys(this.#asked.fields)
     if (isWhole || this.#rows === undefined) this.#rows = new Map()

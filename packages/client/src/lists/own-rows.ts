@@ -1,14 +1,14 @@
 /** List rows for documents with unsent edits, so that users see their own edits immediately. */
 
-import type { Container } from '@joinery/core'
-import { isUnwritten } from '@joinery/core/internal'
+import { isSameJson } from '@joinery/core'
+import { fieldsOfRoot, isUnwritten } from '@joinery/core/internal'
 import type { ListQuery } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import type { Document, Documents } from '../document/documents.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { Outbox } from '../outbox/outbox.ts'
 import { deviceLists } from './device-lists.ts'
-import { type Shown, shownDocument } from './shown-fields.ts'
+import { rootFieldOf, type Shown, shownDocument } from './shown-fields.ts'
 import { merged, mergingFields, uneditedRow } from './stale-copy.ts'
 
 export interface OwnRowsOptions {
@@ -31,7 +31,7 @@ interface Edited {
   readonly names: ReadonlySet<string>
   /** Whether the document has been live since it was edited, so that all its fields are up to date. */
   readonly isCurrent: boolean
-  /** Counter and text fields, whose edits must be merged with the server's row. Empty if `isCurrent`. */
+  /** The fields whose edits must be merged with the server's row. Empty if `isCurrent`. */
   readonly merging: readonly string[]
   /** The row as it was before the unsent edits. Undefined if it was not needed or could not be reconstructed. */
   readonly unedited: Shown | undefined
@@ -49,7 +49,7 @@ export class OwnRows {
     this.#options = options
     const { documents, outbox, fields, onStored } = options
     outbox.saved.add((id, root) => {
-      if (this.#of(id) && writtenIn(root, fields).length > 0) onStored(id, shownDocument(fields, root))
+      if (this.#of(id) && writtenIn(root, fields).length > 0) onStored(id, shownDocument(fields, fieldsOfRoot(root)))
       this.#drop(id)
     })
     // Deferred, so that the last look at a closing handle comes first.
@@ -130,26 +130,31 @@ export class OwnRows {
     }
     if (status.pending === 0) {
       const isStored = before !== undefined && status.storedAtMs !== undefined && status.refused === 0
-      if (isStored && writtenIn(root, fields).length > 0) onStored(id, shownDocument(fields, root))
-      else if (status.connection === 'live') onCurrent(id, () => shownDocument(fields, root))
+      if (isStored && writtenIn(root, fields).length > 0) onStored(id, shownDocument(fields, fieldsOfRoot(root)))
+      else if (status.connection === 'live') onCurrent(id, () => shownDocument(fields, fieldsOfRoot(root)))
       this.#drop(id)
       return
     }
-    const row = shownDocument(fields, root)
+    const row = shownDocument(fields, fieldsOfRoot(root))
     const isCurrent = before?.isCurrent === true || status.connection === 'live'
     const merging = isCurrent ? [] : mergingFields(document, fields)
     // Edits made before this handle was watched produced no patches, so their fields are unknown.
     const isUnwatched = before === undefined && changed.size === 0
     const isNeeded = before === undefined && !isCurrent && (isUnwatched || merging.length > 0)
     const unedited = isNeeded ? uneditedRow(document, fields) : before?.unedited
-    const differs = (name: string): boolean => unedited === undefined || unedited[name] !== row[name]
+    const differs = (name: string): boolean =>
+      unedited === undefined || !isSameJson(unedited[name] ?? null, row[name] ?? null)
     const earlier = isUnwatched ? writtenIn(root, fields).filter(differs) : (before?.names ?? [])
-    const names = new Set([...earlier, ...changed])
+    const names = new Set([...earlier, ...Object.keys(fields).filter((name) => changed.has(rootFieldOf(name, root)))])
     this.#edited.set(id, { row, names, isCurrent, merging, unedited, scope: context.scope })
     onChange(id)
   }
 }
 
 function writtenIn(root: Document['root'], fields: ListQuery['fields']): string[] {
-  return Object.keys(fields).filter((name) => !isUnwritten(root[name] as Container))
+  const find = fieldsOfRoot(root)
+  return Object.keys(fields).filter((name) => {
+    const field = find(rootFieldOf(name, root))
+    return field !== undefined && !isUnwritten(field)
+  })
 }

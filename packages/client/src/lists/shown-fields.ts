@@ -1,29 +1,31 @@
-/** The row that a list shows for a document: plain values by field name. Unset fields are omitted. */
-import type { Container } from '@joinery/core'
-import { type ListQuery, type ListValues, type PlainValue, plainValueOf } from '@joinery/sync'
+/** The row that a list shows for a document: values by field name or path. Unset fields are omitted. */
+import { isSameJson } from '@joinery/core'
+import type { ListedValue, ListQuery, ListValues } from '@joinery/sync'
+import { type FindField, listedValueOf, searchedTextOf } from '@joinery/sync/internal'
 
-export type Shown = Readonly<Record<string, PlainValue>>
+export type Shown = Readonly<Record<string, ListedValue>>
 
-function shown(names: readonly string[], valueAt: (name: string, i: number) => PlainValue): Shown {
-  const values = names.map((name, i) => [name, valueAt(name, i)] as const)
+/** On the device, a name that begins with this selects the whole text of a field. */
+export const WHOLE_TEXT = '\t'
+
+function shown(names: readonly string[], valueAt: (name: string, i: number) => ListedValue | undefined): Shown {
+  const values = names.map((name, i) => [name, valueAt(name, i) ?? null] as const)
   return Object.fromEntries(values.filter(([, value]) => value !== null))
 }
 
 /** Builds a row from the values that the server sent. */
-export function shownRow(names: readonly string[], values: ListValues): Shown {
-  return shown(names, (_, i) => values[i] ?? null)
+export function shownRow(names: readonly string[], values: ListValues<ListedValue>): Shown {
+  return shown(names, (_, i) => values[i])
 }
 
-/** @param root the fields of an open document. */
-export function shownDocument(fields: ListQuery['fields'], root: Readonly<Record<string, unknown>>): Shown {
-  return shown(
-    Object.keys(fields),
-    (name) => plainValueOf(root[name] as Container | undefined) ?? (fields[name] as PlainValue),
+export function shownDocument(fields: ListQuery['fields'], find: FindField): Shown {
+  return shown(Object.keys(fields), (name) =>
+    name.startsWith(WHOLE_TEXT) ? searchedTextOf(find, name.slice(1)) : (listedValueOf(find, name) ?? fields[name]),
   )
 }
 
-export function isSameRow(a: Shown | undefined, b: Shown | undefined): boolean {
-  if (a === undefined || b === undefined) return a === b
-  const names = Object.keys(a)
-  return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name])
-}
+export const isSameRow = (a: Shown | undefined, b: Shown | undefined): boolean => isSameJson(a ?? null, b ?? null)
+
+/** Returns the root field of a name that may be a path. */
+export const rootFieldOf = (name: string, root: object): string =>
+  name in root ? name : (name.split('.')[0] as string)

@@ -8,13 +8,13 @@ import type { FieldSpecs } from '@joinery/core'
 import { useSyncExternalStore } from 'react'
 import { heldList, NOTHING, type ShownList } from '../binding/held-list.ts'
 import { never } from '../binding/no-ops.ts'
-import type { CollectionOptions, ListOptions, PlainField } from '../lists/collection-types.ts'
+import type { CollectionOptions, ListField, ListOptions } from '../lists/collection-types.ts'
 import { useClient } from './provider.ts'
 
 export type { ShownList }
 
 /** Options of `useCollection`: the documents to list, their fields, filter and order. */
-export interface UseCollectionOptions<S extends FieldSpecs, K extends PlainField<S>>
+export interface UseCollectionOptions<S extends FieldSpecs, K extends ListField<S>>
   extends CollectionOptions<S, K>,
     ListOptions<S, K> {}
 
@@ -24,7 +24,7 @@ export interface UseCollectionOptions<S extends FieldSpecs, K extends PlainField
  *
  * @param options `schema` must be defined outside of components; the other options may be new on each render.
  */
-export function useCollection<S extends FieldSpecs, K extends PlainField<S>>(
+export function useCollection<S extends FieldSpecs, K extends ListField<S>>(
   prefix: string,
   options: UseCollectionOptions<S, K>,
 ): ShownList<S, K> {

@@ -195,3 +195,19 @@ test.runIf(process.env.JOINERY_SOAK)('lists 500 documents', { timeout: 240_000 }
     await phone.restart()
   }
 })
+
+test('searches whole texts on the device, and sends nothing of the search', async () => {
+  const requests = vi.spyOn(RemoteList.prototype, 'request')
+  onTestFinished(() => requests.mockRestore())
+  const { laptop, phone } = await startTwo()
+  await append(laptop, 'private/a', `${'leek '.repeat(500)} rhubarb`)
+  await append(laptop, 'private/b', 'leek')
+  const list = collection(phone.client, 'private/', { schema, fields: ['title'], searched: ['body'] }).find({
+    search: 'Rhub',
+  })
+  await list.loaded
+  expect([list.items.map(({ id }) => id), list.search?.scope]).toEqual([['private/a'], 'device'])
+  await append(laptop, 'private/b', ' rhubarb')
+  await expect.poll(() => list.search?.total).toBe(2)
+  expect(JSON.stringify(requests.mock.results)).not.toMatch(/rhub/i)
+})

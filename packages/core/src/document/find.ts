@@ -39,6 +39,12 @@ export function findContainer(
   return at
 }
 
+/** Returns a function that finds the containers behind the root handles of a document, without creating any. */
+export function fieldsOfRoot(root: object): (name: string) => Container | undefined {
+  const [struct, schema] = (root as { readonly [$.parts]: readonly [Container, Spec] })[$.parts]
+  return (name) => findContainer(struct, [name], schema)
+}
+
 /** Returns the child at `step`, preferring a non-empty child of type `tag`, which the schema declares. */
 function childOf(parent: Container, step: string | number, tag: number | undefined): Container | undefined {
   const named = tag === undefined ? undefined : parent[$.find]?.(step, tag)

@@ -30,6 +30,11 @@ export function beganWith(migration: ReplicaId, incarnation = ''): boolean {
   return incarnation.includes(incarnationSuffix(migration))
 }
 
+/** Whether a document has been migrated, or was created by a client that had the migration. */
+export function hasMigration(doc: Versioned, migration: ReplicaId): boolean {
+  return beganWith(migration, doc.incarnation) || hasAuthor(doc, migration)
+}
+
 export function hasAuthor(doc: Versioned, replica: ReplicaId): boolean {
   for (const [actor] of doc.version().entries()) if (replicaOf(actor) === replica) return true
   return false

@@ -16,7 +16,14 @@ import * as tags from '../types/tag-numbers.ts'
 import { readableSnapshot } from './bare-doc.ts'
 import { type Change, openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent } from './content-actor.ts'
-import { beganWith, emptyMigration, hasAuthor, incarnationSuffix, type Versioned } from './migration-marks.ts'
+import {
+  beganWith,
+  emptyMigration,
+  hasAuthor,
+  hasMigration,
+  incarnationSuffix,
+  type Versioned,
+} from './migration-marks.ts'
 import { type MigrationPlan, PLAN } from './migration-plan.ts'
 import { absentRecords, loadCopy, migrateDeletedNodes, SCRATCH } from './migration-trees.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
@@ -103,7 +110,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
     const made = openChange(doc.change(migrate, options) as Uint8Array)
     return changeBy(contentActor(made), made, doc.incarnation)
   }
-  const isDone = (doc: Versioned): boolean => beganWith(replica, doc.incarnation) || hasAuthor(doc, replica)
+  const isDone = (doc: Versioned): boolean => hasMigration(doc, replica)
   const plan: MigrationPlan = {
     suffix: incarnationSuffix(replica),
     skip: ({ incarnation }) => emptyMigration(replica, incarnation),

@@ -1,14 +1,13 @@
 /** Packs entries and their indexes into a format that can be loaded without reindexing. */
 import type { Entry } from '../entry.ts'
-import type { QueryLimits } from '../limits.ts'
 import { sortIds } from '../natural-order.ts'
-import { wordsOf } from '../words.ts'
+import type { Analyzer } from '../words.ts'
 import { ColumnWriter } from './column.ts'
 import { type Packed, PackWriter } from './sections.ts'
 import { writeWords } from './word-list.ts'
 
 /** Packs entries, numbering them in natural id order, which is also the tie-breaker for sorting. */
-export function pack(entries: Iterable<Entry>, limits: QueryLimits): Packed {
+export function pack(entries: Iterable<Entry>, wordsOf: Analyzer): Packed {
   const byId = new Map<string, Entry>()
   for (const entry of entries) byId.set(entry.id, entry)
   const ids = sortIds(byId.keys())
@@ -17,7 +16,7 @@ export function pack(entries: Iterable<Entry>, limits: QueryLimits): Packed {
   for (const [n, id] of ids.entries()) {
     const entry = byId.get(id) as Entry
     for (const [field, value] of Object.entries(entry.fields)) obtain(columns, field, newColumn).add(n, value)
-    for (const word of wordsOf(entry, limits)) obtain(entriesOf, word, newList).push(n)
+    for (const word of wordsOf(entry)) obtain(entriesOf, word, newList).push(n)
   }
   const writer = new PackWriter()
   writer.texts(ids)

@@ -1,17 +1,19 @@
 /** Attributes of documents and log entries in the store, as JSON. Only this file reads and writes them. */
 import type { ActorId } from '@joinery/core'
-import type { DocumentHead, LogEntry, PlainValue } from '@joinery/sync'
+import type { DocumentHead, ListedValue, LogEntry } from '@joinery/sync'
 import type { Invitation } from '../permissions/grant.ts'
 import type { Grants } from '../permissions/permissions.ts'
 import type { DocumentState, DocumentType, LoggedOperation, Operation } from '../types.ts'
 import type { Holds } from './holds.ts'
 
-/** The plain values of a document's root fields, keyed by field name. */
-export type ListedFields = Readonly<Record<string, PlainValue>>
+/** The values that lists show of a document, by field name or path. */
+export type ListedFields = Readonly<Record<string, ListedValue>>
 
 /** The field values that document lists display, cached in the document's attributes. */
 export interface Listing {
   readonly fields: ListedFields
+  /** Absent in format 1, which has null for arrays, rich text and paths. */
+  readonly format?: 2
   /**
    * The version that `fields` reflects. Set only on a shared store, where `fields` can become stale: a server that
    * loaded the document before it joined a list may write without updating them.
@@ -57,7 +59,9 @@ export function listingOf({ attributes }: Pick<DocumentHead, 'attributes'>): Lis
 /** Returns the cached list fields, or undefined if they are missing or another server's write left them stale. */
 export function currentListing(head: Pick<DocumentHead, 'attributes' | 'version'>): ListedFields | undefined {
   const listing = listingOf(head)
-  return listing?.at === undefined || listing.at === head.version ? listing?.fields : undefined
+  if (listing === undefined || (listing.at !== undefined && listing.at !== head.version)) return undefined
+  if (listing.format === 2) return listing.fields
+  return Object.fromEntries(Object.entries(listing.fields).filter(([, value]) => value !== null))
 }
 
 /** Removes the listing from serialized attributes. */

@@ -1,13 +1,6 @@
 /** The result of applying a write to a document in memory, before it is committed. */
 import type { ChangeHeader, Doc } from '@joinery/core'
-import {
-  type DocumentHead,
-  type DocumentKey,
-  type LogEntry,
-  type NewEntry,
-  plainValueOf,
-  type Commit as StoreCommit,
-} from '@joinery/sync'
+import type { DocumentHead, DocumentKey, LogEntry, NewEntry, Commit as StoreCommit } from '@joinery/sync'
 import type { AuditEntry } from '../audit/audit.ts'
 import type { Grants } from '../permissions/permissions.ts'
 import type { DocumentType } from '../types.ts'
@@ -18,6 +11,7 @@ import {
   withoutListing,
   writeDocumentAttributes,
 } from './attributes.ts'
+import { listedFieldsOf } from './listed-fields.ts'
 import type { LoadedDocument } from './loaded-document.ts'
 import { predecessorsAfter } from './predecessors.ts'
 
@@ -131,8 +125,9 @@ export function describedHead(head: DocumentHead, doc: Doc, { wanted, changed = 
   const listed = listingOf(head)
   const names = [...Object.keys(listed?.fields ?? {}), ...wanted.fields]
   if (names.length === 0 && Object.keys(changed).length === 0) return head
-  const fields = Object.fromEntries(names.map((name) => [name, plainValueOf(doc.find([name]))]))
-  const listing = names.length === 0 ? undefined : { fields, ...(wanted.isShared && { at: head.version }) }
+  const fields = listedFieldsOf(doc, [...new Set(names)])
+  const listing =
+    names.length === 0 ? undefined : { fields, format: 2 as const, ...(wanted.isShared && { at: head.version }) }
   return { ...head, attributes: writeDocumentAttributes({ ...documentAttributes(head), ...changed }, listing) }
 }
 

@@ -154,6 +154,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
     async review() {
       service.lists?.review()
       service.collections?.review()
+      service.search?.review()
       await reviewSessions(sessions.keys(), service)
     },
     drain() {
@@ -280,12 +281,14 @@ function sessionHost({ service, limits }: SessionsOptions): Omit<SessionHost, 'a
 }
 
 async function openList(
-  { collections }: BaseService,
+  { collections, search }: BaseService,
   principal: Principal,
   { id, query = '' }: Subscribe,
 ): Promise<Opened> {
-  if (collections === undefined) throw new SessionRefusal('malformed', 'document lists are not enabled on this server')
-  return collections.open(principal, { prefix: id, query: readListQuery(query) })
+  const request = { prefix: id, query: readListQuery(query) }
+  const lists = request.query.search === undefined ? collections : search
+  if (lists === undefined) throw new SessionRefusal('malformed', 'this server does not serve such lists')
+  return lists.open(principal, request)
 }
 
 async function principalOf(

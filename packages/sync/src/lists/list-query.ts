@@ -14,6 +14,9 @@ const LOCALE_UNITS_MAX = 128
 /** The value of a field in a document list. */
 export type PlainValue = string | number | boolean | null
 
+/** Also the elements of a set, of an array, or of a path that leads through one. */
+export type ListedValue = PlainValue | readonly PlainValue[]
+
 /** The fields, filter and order of a document list that a client subscribes to. */
 export interface ListQuery {
   /** Root fields to select, each with the default value for an unset field, such as 0 for a counter. */
@@ -31,10 +34,14 @@ export interface ListQuery {
    * server look up the times.
    */
   readonly revisions?: 'dated' | 'undated'
+  /** Whether the client accepts arrays as values. Otherwise it gets null for them. */
+  readonly arrays?: boolean
+  /** Selects and ranks the documents by text that a person has typed. Without `in`, all fields are searched. */
+  readonly search?: { readonly text: string; readonly in?: readonly string[] }
 }
 
 /** Values of one document, in the order of the query's fields. */
-export type ListValues = readonly PlainValue[]
+export type ListValues<Value extends ListedValue = PlainValue> = readonly Value[]
 
 /**
  * Serializes a query. Servers ignore unknown properties, so the locale is nested in `sort`: a server without locale
@@ -56,6 +63,7 @@ export function readListQuery(text: string): ListQuery {
   const order = readOrder(query.sort)
   if (order.sort !== undefined) requireField(known, order.sort.replace(/^-/, ''))
   if (limit !== undefined && !(Number.isSafeInteger(limit) && (limit as number) > 0)) refuse('`limit` must be positive')
+  if (query.search !== undefined) checkSearch(query.search, order)
   const { locale: _, ...others } = query
   return { ...others, fields: known, ...order }
 }
@@ -71,17 +79,30 @@ function readOrder(sort: unknown): Pick<ListQuery, 'sort' | 'locale'> {
   return { sort: by, locale }
 }
 
+function checkSearch(search: unknown, { locale }: Pick<ListQuery, 'locale'>): void {
+  if (!isRecord(search) || typeof search.text !== 'string') refuse('`search` must be an object with a `text`')
+  if (locale !== undefined) refuse('a search cannot be sorted by locale')
+  const { in: names = [] } = search
+  if (!Array.isArray(names) || names.some((name) => typeof name !== 'string')) refuse('`in` must list field names')
+  checkNames(names)
+}
+
+function checkNames(names: readonly string[]): void {
+  const { listFieldsMax, fieldUnitsMax } = listLimits
+  if (names.length > listFieldsMax) refuse(`a list can have at most ${listFieldsMax} fields`)
+  for (const name of names) {
+    if (name === '' || name.length > fieldUnitsMax) refuse(`field names must have 1 to ${fieldUnitsMax} characters`)
+  }
+}
+
 function requireField(fields: ListQuery['fields'], name: string): void {
   if (name !== 'id' && !Object.hasOwn(fields, name)) refuse(`the list has no field "${truncate(name, 64)}"`)
 }
 
 function readFields(fields: unknown): ListQuery['fields'] {
   if (!isRecord(fields)) refuse('`fields` must be an object that maps field names to their default values')
-  const { listFieldsMax, fieldUnitsMax } = listLimits
-  const all = Object.entries(fields)
-  if (all.length > listFieldsMax) refuse(`a list can have at most ${listFieldsMax} fields`)
-  for (const [name, empty] of all) {
-    if (name === '' || name.length > fieldUnitsMax) refuse(`field names must have 1 to ${fieldUnitsMax} characters`)
+  checkNames(Object.keys(fields))
+  for (const [name, empty] of Object.entries(fields)) {
     if (!isPlain(empty)) refuse(`the default value of "${name}" must be a string, number, boolean or null`)
   }
   return fields as ListQuery['fields']

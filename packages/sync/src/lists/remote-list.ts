@@ -4,7 +4,7 @@ import { Receiver, TRANSFER_BYTES_MAX } from '../session/client/receiver.ts'
 import type { DocumentSession, Followed, FollowState } from '../session/client/remote-types.ts'
 import type { Chunk, Subscribe, Subscribed, Update } from '../session/wire/frames.ts'
 import { type RefusalCode, SessionRefusal } from '../session/wire/refusal.ts'
-import { type ListQuery, writeListQuery } from './list-query.ts'
+import { type ListedValue, type ListQuery, type PlainValue, writeListQuery } from './list-query.ts'
 import { decodeListUpdate, type ListUpdate } from './list-update.ts'
 
 /** Selects the documents of a `RemoteList`. */
@@ -18,9 +18,9 @@ export interface RemoteListOptions {
 }
 
 /** The callbacks of a `RemoteList`. */
-export interface RemoteListEvents {
+export interface RemoteListEvents<Value extends ListedValue = PlainValue> {
   /** Called with the whole list, and then with each change to it. */
-  readonly onUpdate: (update: ListUpdate) => void
+  readonly onUpdate: (update: ListUpdate<Value>) => void
   /** Called when `state` or `refusal` changes. */
   readonly onStatus: () => void
 }
@@ -29,18 +29,18 @@ export interface RemoteListEvents {
 const WINDOW_BYTES = 2_097_152
 
 /** A client's subscription to a filtered list of documents, which is renewed on each connection. */
-export class RemoteList implements Followed {
+export class RemoteList<Value extends ListedValue = PlainValue> implements Followed {
   /** Uses this instance as its id, so that several lists with the same prefix can be subscribed to at once. */
   readonly options: Followed['options'] = { id: this }
   readonly #asked: RemoteListOptions
-  readonly #events: RemoteListEvents
+  readonly #events: RemoteListEvents<Value>
   readonly #receiver = new Receiver()
   #session: DocumentSession | undefined
   #handle = 0
   #state: FollowState = 'connecting'
   #refusal: SessionRefusal | undefined
 
-  constructor(options: RemoteListOptions, events: RemoteListEvents) {
+  constructor(options: RemoteListOptions, events: RemoteListEvents<Value>) {
     this.#asked = options
     this.#events = events
   }

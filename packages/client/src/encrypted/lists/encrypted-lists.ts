@@ -29,10 +29,9 @@ export function encryptedLists(
 
   return {
     hides: isEncrypted,
+    covers: (prefix) => typeof selected !== 'string' || prefix.startsWith(selected) || selected.startsWith(prefix),
     find(request) {
-      const isPrefix = typeof selected === 'string'
-      const hasPlain = !isPrefix || !request.prefix.startsWith(selected)
-      if (isPrefix && hasPlain && !selected.startsWith(request.prefix)) return undefined
+      const hasPlain = typeof selected !== 'string' || !request.prefix.startsWith(selected)
       return new DeviceList({ ...request, encryption, hasPlain, source: () => sourceFor(request) })
     },
   }

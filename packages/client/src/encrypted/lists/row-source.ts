@@ -234,7 +234,7 @@ export class RowSource {
   #rowOf({ state, plaintext }: Bridge<FieldSpecs>): Row {
     const { fields } = this.#options.query
     // The application may have the document open with a schema that lacks these fields.
-    const root = Object.fromEntries(Object.keys(fields).map((name) => [name, plaintext.doc.find([name])]))
-    return { state, fields: state === 'ready' ? shownDocument(fields, root) : undefined }
+    const find = (name: string) => plaintext.doc.find([name])
+    return { state, fields: state === 'ready' ? shownDocument(fields, find) : undefined }
   }
 }

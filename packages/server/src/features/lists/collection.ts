@@ -10,6 +10,7 @@ import { describedHead } from '../../documents/outcome.ts'
 import { askAll } from '../../policy/ask-all.ts'
 import type { Directories } from './directories.ts'
 import type { Directory, Known } from './directory.ts'
+import { readUncached } from './read-uncached.ts'
 import { type Row, SharedQuery } from './shared-query.ts'
 
 export interface CollectionOptions
@@ -84,8 +85,8 @@ export class Collection {
 
   /** Resolves to a query's complete result, which stays up to date until `leave`. Throws `SessionRefusal`. */
   async join(query: ListQuery): Promise<Joined> {
-    const { fields, where, sort, locale } = query
-    const name = JSON.stringify([fields, where, sort, locale])
+    const { fields, where, sort, locale, arrays } = query
+    const name = JSON.stringify([fields, where, sort, locale, arrays])
     const shared = this.#queries.get(name) ?? new SharedQuery(query)
     this.#include(Object.keys(fields))
     this.#queries.set(name, shared)
@@ -205,12 +206,8 @@ export class Collection {
 
   /** Backfills list fields for a document last written before the list existed, or by a server unaware of it. */
   #describe(key: DocumentKey): Promise<void> {
-    const { store, registry, loader, directories } = this.#options
-    return registry.locked(key, async () => {
-      const peeked = registry.peek(key)
-      const resident = (await registry.isOutdated(key, peeked)) ? undefined : peeked
-      // Bypass the cache, to avoid evicting documents that are in use.
-      const loaded = resident ?? (await loader.load(key))
+    const { store, registry, directories } = this.#options
+    return readUncached(key, this.#options, async (loaded, resident) => {
       if (loaded?.doc === undefined) return
       const wanted = { fields: [...this.#fields], isShared: store.watch !== undefined }
       const head = describedHead(loaded.head, loaded.doc, { wanted })

@@ -36,13 +36,12 @@ export interface Known extends Pick<DocumentHead, 'version' | 'incarnation' | 'd
 type DirectoryWatcher = (id: string, isListing: boolean) => void
 
 export class Directory {
-  /** Called for a commit that changes only the `latest` version of an entry. */
-  onEdit: ((id: string) => void) | undefined
   readonly #options: DirectoryOptions
   readonly #documents = new Map<string, Known>()
   /** For each grantee, the ids of the documents that grant it a role. */
   readonly #granting = new Map<string, Set<string>>()
   readonly #watchers = new Set<DirectoryWatcher>()
+  readonly #editWatchers = new Set<(id: string) => void>()
   #isLoaded = false
   #loading: Promise<void>
 
@@ -105,7 +104,7 @@ export class Directory {
     if (before === undefined ? deleted && this.#isLoaded : before.version > version) return
     const isSame = before?.deleted === deleted && before.attributes === attributes
     if (isSame && !isOutdated({ version, attributes })) {
-      if (version > before.latest) this.onEdit?.(id)
+      if (version > before.latest) for (const onEdit of this.#editWatchers) onEdit(id)
       before.latest = Math.max(before.latest, version)
       return
     }
@@ -133,6 +132,12 @@ export class Directory {
   watch(onChange: DirectoryWatcher): () => void {
     this.#watchers.add(onChange)
     return () => this.#watchers.delete(onChange)
+  }
+
+  /** Reports the commits that `watch` omits. Returns a function that unsubscribes. */
+  watchEdits(onEdit: (id: string) => void): () => void {
+    this.#editWatchers.add(onEdit)
+    return () => this.#editWatchers.delete(onEdit)
   }
 
   get isWatched(): boolean {

@@ -1,29 +1,23 @@
 /** One client's live document list: the results of a query, filtered to the documents it may read. */
+import { isSameJson } from '@joinery/core'
 import {
-  type CatchUp,
   encodeListUpdate,
-  Feed,
-  type HostedDocument,
+  type ListedValue,
   type ListQuery,
   type ListUpdate,
   type ListValues,
-  PresenceBoard,
   type Principal,
   SessionRefusal,
-  type Verdict,
 } from '@joinery/sync'
 import type { ServiceParts } from '../../api/assemble.ts'
 import type { ListedFields } from '../../documents/attributes.ts'
 import type { ListAnswer } from '../../session-documents.ts'
+import { FollowedList, type FollowedListOptions } from './followed-list.ts'
 import { type ReadableOptions, readable } from './readable.ts'
 import type { QueryListener, SharedQuery } from './shared-query.ts'
 
-export interface LiveListOptions
-  extends ReadableOptions,
-    Pick<ServiceParts, 'scheduler' | 'limits' | 'sessionLimits' | 'presence'> {
+export interface LiveListOptions extends ReadableOptions, FollowedListOptions, Pick<ServiceParts, 'limits'> {
   readonly query: ListQuery
-  readonly principal: Principal
-  readonly handle: number
   readonly release: () => void
 }
 
@@ -33,14 +27,8 @@ type Rows = ReadonlyMap<string, ListedFields>
 const AT_ONCE = 2_000
 /** The minimum batch size for permission checks when there is no policy. */
 const TOGETHER = 100
-const NOTHING = new Uint8Array(0)
 
-export class LiveList implements HostedDocument, QueryListener {
-  readonly handle: number
-  /** Signals updates by version number only. The changed rows are computed when the client is ready for them. */
-  readonly feed: Feed
-  readonly presence: PresenceBoard
-  readonly incarnation = 'list'
+export class LiveList extends FollowedList implements QueryListener {
   readonly #options: LiveListOptions
   readonly #shared: SharedQuery
   /** The rows last sent to the client. */
@@ -56,27 +44,24 @@ export class LiveList implements HostedDocument, QueryListener {
   #principal: Principal
 
   constructor(shared: SharedQuery, options: LiveListOptions) {
-    const { principal, handle, scheduler, sessionLimits: limits, presence } = options
+    super(options)
     this.#shared = shared
     this.#options = options
-    this.#principal = principal
-    this.handle = handle
-    this.feed = new Feed(0, limits, (task) => scheduler.soon(task))
-    this.presence = new PresenceBoard({ limits, scheduler, tenant: principal.tenant, budget: presence })
+    this.#principal = options.principal
     shared.listeners.add(this)
   }
 
   review(principal: Principal = this.#principal): void {
     this.#principal = principal
     this.#isReviewed = true
-    this.feed.jump(this.feed.version + 1)
+    this.signal()
   }
 
   look(id: string): void {
     // Ignore documents that sort past the end of a full list, except during a refresh, when the end is not yet known.
     if (!this.#isBusy && this.#last !== undefined && !this.#told.has(id) && this.#isBehind(id, this.#last)) return
     this.#changed.add(id)
-    this.feed.jump(this.feed.version + 1)
+    this.signal()
   }
 
   /** Whether a document fails to match the query, or sorts after the last document in the list. */
@@ -85,7 +70,7 @@ export class LiveList implements HostedDocument, QueryListener {
   }
 
   /** Reads a page of the current list. Throws `SessionRefusal` if it has too many documents. */
-  async read(cursor?: string): Promise<ListAnswer> {
+  async read(cursor?: string): Promise<ListAnswer<ListedValue>> {
     const from = cursor === undefined ? 0 : this.#shared.countTo(cursor)
     const { limit = Number.POSITIVE_INFINITY } = this.#options.query
     // Read one extra document to detect whether another page follows.
@@ -96,13 +81,12 @@ export class LiveList implements HostedDocument, QueryListener {
   }
 
   /** Returns the cursor for the next page, skipping items that changed or were removed during the read. */
-  #cursorAfter(items: ListAnswer['items']): string | undefined {
+  #cursorAfter(items: ListAnswer<ListedValue>['items']): string | undefined {
     const last = items.findLast(({ id, fields }) => this.#shared.get(id) === fields)
     return last && this.#shared.cursorOf(last.id)
   }
 
-  async catchUp(): Promise<CatchUp> {
-    const { version } = this.feed
+  protected async nextUpdate(): Promise<Uint8Array | undefined> {
     const isWhole = !this.#isTold
     this.#isTold = true
     this.#isBusy = true
@@ -110,12 +94,11 @@ export class LiveList implements HostedDocument, QueryListener {
       this.#isBusy = false
     })
     const isNews = isWhole || rows.length + gone.length > 0
-    const payload = isNews ? encodeListUpdate({ isWhole, rows, gone }) : NOTHING
-    return { payload, version, transfer: '' }
+    return isNews ? encodeListUpdate({ isWhole, rows, gone }) : undefined
   }
 
   /** Returns the rows changed or removed since the last update, and marks them as sent. */
-  async #news(): Promise<Pick<ListUpdate, 'rows' | 'gone'>> {
+  async #news(): Promise<Pick<ListUpdate<ListedValue>, 'rows' | 'gone'>> {
     const changed = this.#changed
     const isPart = this.#options.query.limit === undefined && !this.#isReviewed
     this.#changed = new Set()
@@ -168,15 +151,15 @@ export class LiveList implements HostedDocument, QueryListener {
   }
 
   /** Diffs the documents in `ids` against the rows last sent. `now` holds those that are currently in the list. */
-  #difference(ids: Iterable<string>, now: Rows): Pick<ListUpdate, 'rows' | 'gone'> {
+  #difference(ids: Iterable<string>, now: Rows): Pick<ListUpdate<ListedValue>, 'rows' | 'gone'> {
     const names = Object.keys(this.#options.query.fields)
-    const rows: [string, ListValues][] = []
+    const rows: [string, ListValues<ListedValue>][] = []
     const gone: string[] = []
     for (const id of ids) {
       const [before, after] = [this.#told.get(id), now.get(id)]
       if (after === undefined) {
         if (this.#told.delete(id)) gone.push(id)
-      } else if (before === undefined || names.some((name) => after[name] !== before[name])) {
+      } else if (before === undefined || names.some((name) => !isSameJson(after[name] ?? null, before[name] ?? null))) {
         this.#told.set(id, after)
         rows.push([id, names.map((name) => after[name] ?? null)])
       }
@@ -185,14 +168,9 @@ export class LiveList implements HostedDocument, QueryListener {
     return { rows, gone }
   }
 
-  async submit(): Promise<Verdict> {
-    const refusal = new SessionRefusal('permission_denied', 'a list is read-only: open one of its documents to edit it')
-    return { accepted: 0, version: this.feed.version, refusal }
-  }
-
-  release(): void {
+  override release(): void {
     this.#shared.listeners.delete(this)
     this.#options.release()
-    this.feed.close()
+    super.release()
   }
 }

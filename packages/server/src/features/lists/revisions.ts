@@ -17,18 +17,18 @@ export class Revisions {
   readonly directory: Directory
   readonly #options: CollectionOptions
   readonly #changed = new Set<string>()
-  readonly #unwatch: () => void
+  readonly #unwatch: readonly (() => void)[]
   #cancelBatch: (() => void) | undefined
   #dating: Promise<unknown> = Promise.resolve()
 
   constructor(options: CollectionOptions) {
     this.#options = options
     this.directory = options.directories.of(options.tenant, options.prefix)
-    this.directory.onEdit = (id) => {
+    const onChange = (id: string): void => {
       this.#changed.add(id)
       this.#cancelBatch ??= options.scheduler.after(BATCH_MS, () => this.#flush())
     }
-    this.#unwatch = this.directory.watch(this.directory.onEdit)
+    this.#unwatch = [this.directory.watch(onChange), this.directory.watchEdits(onChange)]
     for (const id of this.directory.within(undefined)) this.#changed.add(id)
   }
 
@@ -47,8 +47,7 @@ export class Revisions {
 
   close(): void {
     this.#cancelBatch?.()
-    this.#unwatch()
-    this.directory.onEdit = undefined
+    for (const unwatch of this.#unwatch) unwatch()
     this.#options.directories.release(this.#options.tenant, this.directory)
   }
 

@@ -1,16 +1,18 @@
 /** The endpoint that lists documents with selected fields: the HTTP equivalent of a live list. */
 
-import { readListQuery, SessionRefusal } from '@joinery/sync'
+import { type ListQuery, readListQuery, SessionRefusal } from '@joinery/sync'
 import * as z from 'zod'
 import { ServerError } from '../../errors.ts'
-import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
+import { type Answer, addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { pageLimit } from '../../http/schemas/requests.ts'
-import type { DocumentCollections } from '../../session-documents.ts'
+import type { DocumentCollections, ListRequest } from '../../session-documents.ts'
 
-const query = {
+type Parameter = 'prefix' | 'fields' | 'where' | 'cursor' | 'sort' | 'locale'
+
+export const listParameters: Readonly<Record<Parameter, z.ZodOptional<z.ZodString>>> = {
   prefix: z.string().optional().meta({ description: 'The document id prefix to match.', example: 'card/' }),
   fields: z.string().optional().meta({
-    description: 'Comma-separated root fields to return. Only text, number and boolean fields are supported.',
+    description: 'Comma-separated root fields or paths to return. Sets and arrays are returned as arrays.',
     example: 'title,status,due',
   }),
   where: z.string().optional().meta({
@@ -32,26 +34,38 @@ export function addListRoute(to: Endpoints, collections: DocumentCollections): v
     operationId: 'listFields',
     summary: 'List documents with some of their fields',
     description: 'Returns the matching documents that the caller may read. Fields without a value are omitted.',
-    query: z.strictObject({ ...query, limit: pageLimit(to.options.limits) }),
+    query: z.strictObject({ ...listParameters, limit: pageLimit(to.options.limits) }),
     answers: { 200: { description: 'One page, in order.', schema: 'fieldList' } },
     refusals: ['LIMIT_EXCEEDED'],
-    async handle({ caller, query: { prefix = '', fields = '', where, sort, locale, limit, cursor } }) {
-      const names = fields === '' ? [] : fields.split(',')
-      const asked = {
-        fields: Object.fromEntries(names.map((name) => [name, null])),
-        where: conditionsOf(where),
-        sort: locale === undefined ? sort : { by: sort ?? 'id', locale },
-        limit,
-      }
-      try {
-        const request = { prefix, query: readListQuery(JSON.stringify(asked)), cursor }
-        return { status: 200, body: await collections.read(caller, request) }
-      } catch (error) {
-        throw error instanceof SessionRefusal ? asServerError(error) : error
-      }
-    },
+    handle: ({ caller, query }) => answerList(query, (request) => collections.read(caller, request)),
   })
 }
+
+type Parameters = { readonly [Name in Parameter]?: string | undefined } & Pick<ListQuery, 'search'> & {
+    readonly limit: number
+  }
+
+/** Converts the parameters of a route to a request, and a refusal of the list to an HTTP error. */
+export async function answerList(
+  { prefix = '', fields = '', where, sort, locale, limit, cursor, search }: Parameters,
+  read: (request: ListRequest) => Promise<object>,
+): Promise<Answer> {
+  const asked = {
+    fields: Object.fromEntries(namesIn(fields).map((name) => [name, null])),
+    where: conditionsOf(where),
+    sort: locale === undefined ? sort : { by: sort ?? 'id', locale },
+    arrays: true,
+    limit,
+    search,
+  }
+  try {
+    return { status: 200, body: await read({ prefix, query: readListQuery(JSON.stringify(asked)), cursor }) }
+  } catch (error) {
+    throw error instanceof SessionRefusal ? asServerError(error) : error
+  }
+}
+
+export const namesIn = (names: string): string[] => (names === '' ? [] : names.split(','))
 
 function conditionsOf(where: string | undefined): unknown {
   if (where === undefined || !/^\s*[[{]/.test(where)) return where

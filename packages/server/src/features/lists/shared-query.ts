@@ -1,7 +1,7 @@
 /** A live query over a collection, shared by all clients that run it. Read access is checked per client. */
 import { truncate } from '@joinery/core/internal'
 import { type LiveItem, LiveQuery, QueryError, type Where } from '@joinery/query'
-import { type ListQuery, type PlainValue, SessionRefusal } from '@joinery/sync'
+import { type ListedValue, type ListQuery, SessionRefusal } from '@joinery/sync'
 import type { ListedFields } from '../../documents/attributes.ts'
 
 /** A document's id and list fields. */
@@ -24,11 +24,13 @@ export class SharedQuery {
   holders = 0
   readonly #asked: ListQuery['fields']
   readonly #live: LiveQuery<ListedFields>
+  readonly #hasArrays: boolean
   /** The serialized filter and sort order. A cursor is valid only for the query that created it. */
   readonly #request: string
 
   /** Throws `SessionRefusal` if the query is invalid. */
-  constructor({ fields, where, sort, locale }: ListQuery) {
+  constructor({ fields, where, sort, locale, arrays = false }: ListQuery) {
+    this.#hasArrays = arrays
     this.#asked = fields
     this.#request = JSON.stringify(locale === undefined ? [where, sort] : [where, sort, locale])
     this.#live = refusing(() => new LiveQuery<ListedFields>({ where: where as Where<ListedFields>, sort, locale }))
@@ -71,17 +73,17 @@ export class SharedQuery {
   /** Selects the requested fields and omits null values, as `LiveQuery` expects. */
   #shown({ fields }: Row): ListedFields {
     const shown = Object.entries(this.#asked).map(([name, empty]) => [name, mended(fields[name] ?? empty)] as const)
-    return Object.fromEntries(shown.filter(([, value]) => value !== null))
+    return Object.fromEntries(shown.filter(([, value]) => value !== null && (this.#hasArrays || !Array.isArray(value))))
   }
 }
 
 /** Removes a trailing lone surrogate, which fields stored by older releases may have. */
-function mended(value: PlainValue): PlainValue {
+function mended(value: ListedValue): ListedValue {
   return typeof value === 'string' ? truncate(value, value.length) : value
 }
 
 /** Runs a query operation, converting a `QueryError` into a `malformed` refusal. */
-function refusing<T>(ask: () => T): T {
+export function refusing<T>(ask: () => T): T {
   try {
     return ask()
   } catch (error) {

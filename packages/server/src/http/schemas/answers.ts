@@ -124,7 +124,9 @@ const plain = z.union([z.string(), z.number(), z.boolean()])
 
 export const fieldList: z.ZodType<unknown> = z
   .strictObject({
-    items: z.array(z.strictObject({ id: z.string(), fields: z.record(z.string(), plain) })),
+    items: z.array(
+      z.strictObject({ id: z.string(), fields: z.record(z.string(), z.union([...plain.options, z.array(plain)])) }),
+    ),
     cursor: z.string().optional().meta({ description: 'The cursor for the next page; absent on the last page.' }),
   })
   .meta(component('FieldList'))

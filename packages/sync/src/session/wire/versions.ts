@@ -10,7 +10,7 @@
  * - 7: one-off events: `broadcast`, `event` and `dropped`. `subscribe` may say whether the client is an owner.
  * - 8: extension channels: `request-extension` and `extension`.
  * - 9: parked connections: `park` and `wake`.
- * - 10: `revisions` in list queries. The extension channel that delivers signed changes.
+ * - 10: `revisions`, `arrays` and `search` in list queries. The extension channel that delivers signed changes.
  */
 export const protocolVersions = {
   oldest: 1,
@@ -28,6 +28,7 @@ export const protocolVersions = {
   extensions: 8,
   parking: 9,
   revisions: 10,
+  search: 10,
   delivery: 10,
 } as const
 

@@ -1,0 +1,110 @@
+/** Finds documents by whatever a person types, with conditions on their fields. */
+import { isSameJson } from '@joinery/core'
+import { pushTo } from '@joinery/core/internal'
+import type { Bitset } from '../bitset.ts'
+import type { EntryFields } from '../entry.ts'
+import { QueryError } from '../errors.ts'
+import { evaluate } from '../evaluate.ts'
+import type { Expression } from '../expression.ts'
+import { queryLimits } from '../limits.ts'
+import { Looks } from '../looks.ts'
+import { firstMatches, type TablePart } from '../search.ts'
+import { expressionOf } from '../where.ts'
+import { fold } from './fold.ts'
+import { byScore, criteriaOf, indexWordsOf, type Texts } from './ranking.ts'
+import { SectionedTable } from './sections.ts'
+import { type Snippet, snippetsOf } from './snippets.ts'
+import { termsOf } from './tokens.ts'
+
+export type { Snippet, Texts }
+
+/** The maximum length of a search, in UTF-16 code units. */
+export const SEARCH_UNITS_MAX = 256
+
+/** A search that has been checked. */
+export interface TextQuery {
+  readonly terms: readonly string[]
+  readonly filter: Expression | undefined
+  /** A field or `id`. By default, the best matches come first. */
+  readonly sort: string | undefined
+}
+
+/** Throws `QUERY_INVALID`. */
+export function textQueryOf(text: string, { where, sort }: { where?: unknown; sort?: string | undefined }): TextQuery {
+  if (text.length > SEARCH_UNITS_MAX) refuse(`a search can have at most ${SEARCH_UNITS_MAX} characters`)
+  if ([where].flat().some((each) => typeof each === 'string')) refuse('with a search, `where` takes only conditions')
+  return { terms: termsOf(fold(text).text), filter: expressionOf(where, queryLimits), sort }
+}
+
+function refuse(message: string): never {
+  throw new QueryError('QUERY_INVALID', message)
+}
+
+export class TextSearch {
+  /** The texts stay outside the table, whose packed columns would sort and index them as values. */
+  readonly #texts = new Map<string, Texts>()
+  readonly #entries = new SectionedTable(({ id }) => indexWordsOf(this.#texts.get(id) as Texts))
+  #units = 0
+
+  /** The total length of the texts. */
+  get units(): number {
+    return this.#units
+  }
+
+  /** Adds or replaces a document. Returns whether that has changed anything. */
+  set(id: string, fields: EntryFields, texts: Texts): boolean {
+    const before = this.#texts.get(id)
+    if (before !== undefined && isSameJson([before, this.fieldsOf(id) ?? {}], [texts, fields])) return false
+    this.delete(id)
+    this.#texts.set(id, texts)
+    this.#units += unitsOf(texts)
+    this.#entries.add(id, fields)
+    return true
+  }
+
+  delete(id: string): boolean {
+    this.#entries.delete(id)
+    this.#units -= unitsOf(this.#texts.get(id) ?? [])
+    return this.#texts.delete(id)
+  }
+
+  fieldsOf(id: string): EntryFields | undefined {
+    return this.#entries.table.get(id)
+  }
+
+  snippetsOf(id: string, { terms }: TextQuery): Snippet[] {
+    return snippetsOf(this.#texts.get(id) ?? [], terms)
+  }
+
+  /** Returns the first `count` matches, and the number of all. Throws `QUERY_INVALID` if that takes too many scans. */
+  find({ terms, filter, sort }: TextQuery, count: number): { readonly ids: string[]; readonly total: number } {
+    const looks = new Looks(queryLimits)
+    const prefixes = terms.map((prefix): Expression => ({ type: 'prefix', prefix }))
+    const expression: Expression = { type: 'and', parts: filter === undefined ? prefixes : [...prefixes, filter] }
+    const criteria = sort === undefined ? terms.flatMap(criteriaOf) : []
+    const ranks = new Map<number, TablePart[]>()
+    let total = 0
+    for (const part of this.#entries.table.parts()) {
+      const matches = evaluate(expression, part, part.all, looks)
+      if (matches.isEmpty) continue
+      total += matches.size
+      const meeting = (condition: Expression): Bitset => evaluate(condition, part, matches, looks)
+      for (const [score, entries] of byScore(matches, criteria, meeting))
+        pushTo(ranks, score, { table: '', part, entries })
+    }
+    const ids: string[] = []
+    for (const [, parts] of [...ranks].sort(([a], [b]) => b - a)) {
+      if (ids.length === count) break
+      const options = { expression: undefined, sort, natural: true, count: count - ids.length, limits: queryLimits }
+      for (const { place } of firstMatches(parts, options)) ids.push(place.id)
+    }
+    return { ids, total }
+  }
+
+  /** Speeds up searches after many changes. The documents may be searched and changed between the steps. */
+  tidy(): Iterable<void> {
+    return this.#entries.tidy()
+  }
+}
+
+const unitsOf = (texts: Texts): number => texts.reduce((sum, [, { length }]) => sum + length, 0)
