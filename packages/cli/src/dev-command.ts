@@ -15,8 +15,9 @@ export function addDev(program: Command, environment: Environment, done: (status
     .argument('<command...>', 'for example: -- vite --open')
     .option('--addr <address>', 'HOST:PORT to listen on', ADDRESS)
     .option('--store <url>', 'where the server keeps its documents; see joinery serve --help', STORE)
+    .option('--schemas <file>', 'a module whose exported "schemas" apply to all tenants')
     .option('--log-level <level>', logLevels.join(', '), logLevel, 'warn')
-    .action(async (command: string[], flags: Pick<ServeOptions, 'addr' | 'store' | 'logLevel'>) => {
+    .action(async (command: string[], flags: Pick<ServeOptions, 'addr' | 'store' | 'schemas' | 'logLevel'>) => {
       const { serve } = await import('./serve.ts')
       done(await serve({ ...flags, command, allowOrigin: [], insecure: false, demo: false }, environment))
     })

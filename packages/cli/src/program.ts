@@ -23,6 +23,7 @@ import { addNatsKv } from './nats-kv/nats-kv-command.ts'
 import { addNode } from './node/node-command.ts'
 import { applyFallbacks } from './options.ts'
 import { printableText } from './printable.ts'
+import { addSchema } from './schemas/schema-command.ts'
 import { addServe } from './serve-command.ts'
 import { addWebhooks } from './webhooks-command.ts'
 
@@ -65,6 +66,7 @@ function buildProgram(environment: Environment, done: (status: number) => void):
   addKeys(program, environment)
   addLimits(program, environment)
   addAccess(program, environment)
+  addSchema(program, environment, done)
   addWebhooks(program, environment)
   addAudit(program, environment, done)
   addDocuments(program, environment)

@@ -24,6 +24,7 @@ export function addServe(program: Command, environment: Environment, done: (stat
       `sqlite:PATH, leveldb:DIR, postgres://USER@HOST/DATABASE or memory: (env STORE, default ${defaultStoreUrl})`,
     )
     .option('--policy <file>', 'a JavaScript module whose exported "policy" function authorizes requests (env POLICY)')
+    .option('--schemas <file>', 'a module whose exported "schemas" apply to all tenants (env SCHEMAS)')
     .option('--audit <file>', 'log all permission changes to this file (env AUDIT)')
     .option('--private-webhooks', 'let webhooks call this machine and private networks (env PRIVATE_WEBHOOKS=true)')
     .option(

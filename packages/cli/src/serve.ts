@@ -1,4 +1,5 @@
 /** `joinery serve`: runs a server configured from the command line. */
+import type { SchemaDescription } from '@joinery/core/json-schema'
 import { tryAddress } from '@joinery/http'
 import {
   type AuditFile,
@@ -58,6 +59,8 @@ export interface ServeOptions
   readonly compactEvery?: number
   /** Path of the module that exports the authorization policy. */
   readonly policy?: string
+  /** Path of the module that exports the schemas of all tenants. */
+  readonly schemas?: string
   /** Path of the audit log, which records all permission changes. */
   readonly audit?: string
   /** Whether to serve the console at `/console`. Default: on. */
@@ -88,6 +91,7 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
   const people = demoPeopleOf(options, environment)
   const tokens = people?.tokens ?? (await readTokenOptions(options))
   const policy = options.policy === undefined ? undefined : await readPolicy(options.policy)
+  const schemas = await readSchemas(options)
   const { random, nowMs, version, stderr, variables } = environment
   const logger = createLog({ level: options.logLevel, output: stderr })
   const traces = traceOptionsOf(options, environment, (message) => logger.warn(message))
@@ -103,6 +107,7 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
     const parts = { store: { url }, files, variables, logger, metrics, random, nowMs, policy, audit, network, traces }
     opened = await openServer({
       ...parts,
+      schemas,
       webrtc,
       ...limitMemory(options, logger),
       sessionLimits: { feedTotalBytesMax: queueBytesMax(options, sessionLimits.feedTotalBytesMax) },
@@ -206,4 +211,10 @@ function announce(
   // Under `joinery dev`, print only the heading, to leave room for the child command's output.
   stdout.write(command === undefined ? heading + details.join('\n') : heading)
   if (command !== undefined && stderr.isTTY) stderr.write(`  console ${server.url}/console\n`)
+}
+
+async function readSchemas({ schemas: path }: ServeOptions): Promise<readonly SchemaDescription[] | undefined> {
+  if (path === undefined) return undefined
+  const { readSchemaModule } = await import('./schemas/schema-module.ts')
+  return (await readSchemaModule(path)).descriptions
 }

@@ -28,7 +28,7 @@ export { below, type Found, fits, isList, isMap, jsonOf } from './document/json/
 export { replaceMember, withTextWriter } from './document/json/write.ts'
 export { type MapWrites, mapWritesIn } from './document/map-writes.ts'
 export { storedMigration } from './document/migration.ts'
-export { hasMigration } from './document/migration-marks.ts'
+export { hasMigration, incarnationSuffix } from './document/migration-marks.ts'
 export { planOf } from './document/migration-plan.ts'
 export { containerSpec } from './document/registry.ts'
 export { rewriteChange } from './document/restamp.ts'

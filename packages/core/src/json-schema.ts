@@ -2,13 +2,21 @@
  * Converts between JSON Schema and document schemas, so that JSON Schema tools can validate, describe and display
  * documents. A separate entry point, so that it is bundled only when used.
  */
+import {
+  descriptionOf,
+  type FieldType,
+  type FieldTypes,
+  type SchemaDescription,
+  type SchemaRegistration,
+  type Schemas,
+} from './json-schema/describe-schemas.ts'
 import { specFrom } from './json-schema/from-schema.ts'
 import type { SchemaFor } from './json-schema/handle-types.ts'
 import type { AnyJsonSchema, JsonSchema } from './json-schema/keywords.ts'
 import { schemaOf } from './json-schema/to-schema.ts'
 import type { Spec } from './kernel/spec.ts'
 
-export type { JsonSchema }
+export type { FieldType, FieldTypes, JsonSchema, SchemaDescription, SchemaRegistration, Schemas }
 
 declare const console: { warn(message: string): void }
 
@@ -37,4 +45,11 @@ export function fromJsonSchema(schema: JsonSchema | AnyJsonSchema, options?: Jso
  */
 export function toJsonSchema(spec: Spec): JsonSchema {
   return schemaOf(spec)
+}
+
+/** Converts schemas to the JSON that `PUT /v1/schemas` takes. Throws `CORE_SCHEMA_INVALID`. */
+export function describeSchemas(schemas: Schemas): SchemaDescription[] {
+  return Object.entries(schemas).map(([prefix, given]) =>
+    descriptionOf(prefix, 'schema' in given ? given : { schema: given }),
+  )
 }

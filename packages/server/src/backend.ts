@@ -1,5 +1,6 @@
 /** The backend on Node.js: all built-in features, and clean-up on timers. */
 import { createDocumentService } from './document-service.ts'
+import { SchemaBook } from './features/schemas/schema-book.ts'
 import { EditTracer } from './features/tracing/edit-tracer.ts'
 import { openCourier } from './features/webhooks/deliver.ts'
 import { type Backend, type BackendOptions, collectFiles, purgeReceipts, startBackend } from './start-backend.ts'
@@ -18,6 +19,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
   const { keys, service, tenantLimits, close } = await startBackend(options, {
     createService: createDocumentService,
     openCourier,
+    openSchemas: SchemaBook.open,
     openTracer: (onFailure) => traces && new EditTracer({ ...traces, instance, nowMs, onFailure }),
   })
   const purge = setInterval(() => void purgeReceipts(options), PURGE_MS).unref()

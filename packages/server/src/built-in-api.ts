@@ -6,6 +6,7 @@ import { addConsoleRoutes } from './console/routes.ts'
 import type { DocumentService } from './document-service.ts'
 import { addFormatRoutes } from './features/formats/routes.ts'
 import { addFeatureRoutes } from './features/routes.ts'
+import { addSchemaRoutes } from './features/schemas/routes.ts'
 import { addSearchRoute } from './features/search/routes.ts'
 import { createApi } from './http/api.ts'
 import type { App, AppParts } from './http/app.ts'
@@ -25,6 +26,7 @@ export function builtInApi(parts: AppParts, { service, console, version }: Serve
       addFeatureRoutes(to, service)
       addFormatRoutes(to)
       if (service.search) addSearchRoute(to, service.search)
+      if (service.schemas) addSchemaRoutes(to, service.schemas)
       if (console) addConsoleRoutes({ ...to, options: { ...to.options, service }, console, version }, console)
     },
   })

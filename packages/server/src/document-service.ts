@@ -25,6 +25,9 @@ import { listsFeature } from './features/lists/feature.ts'
 import { quotasFeature } from './features/quotas/feature.ts'
 import type { Quotas } from './features/quotas/open-quotas.ts'
 import type { TenantQuotas } from './features/quotas/types.ts'
+import { schemasFeature } from './features/schemas/feature.ts'
+import type { SchemaBook } from './features/schemas/schema-book.ts'
+import type { TenantSchemas } from './features/schemas/types.ts'
 import { searchFeature } from './features/search/feature.ts'
 import { sharingFeature } from './features/sharing/feature.ts'
 import type { People } from './features/sharing/people.ts'
@@ -48,6 +51,8 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
   readonly keys?: KeyRing
   /** Per-tenant quotas. By default, there are none. */
   readonly quotas?: Quotas
+  /** The registered schemas. By default, there can be none. @internal */
+  readonly schemas?: SchemaBook | undefined
   /** Sends events about document changes. */
   readonly webhooks?: Webhooks
   /** Whether clients can use `receiveEarly`. Default: true, except on a store that servers can share. */
@@ -94,6 +99,8 @@ export interface DocumentService extends BaseService {
   readonly files?: DocumentFiles | undefined
   /** Absent if the host does not enforce tenant quotas. */
   readonly quotas?: TenantQuotas | undefined
+  /** Registers schemas, and reads and writes their documents as plain JSON. Absent if the host stores none. */
+  readonly schemas?: TenantSchemas | undefined
   /** Absent if the host does not send webhooks. */
   readonly webhooks?: TenantWebhooks | undefined
 }
@@ -104,6 +111,7 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
   recoveryFeature,
   listsFeature,
   searchFeature,
+  schemasFeature,
   sharingFeature,
   encryptionFeature,
   filesFeature,

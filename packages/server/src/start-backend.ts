@@ -1,6 +1,7 @@
 /** The non-HTTP part of a server: a store's keys, settings and documents, on any platform. */
 
 import { HybridClock } from '@joinery/core'
+import type { SchemaDescription } from '@joinery/core/json-schema'
 import { boundedLog, shownFailure } from '@joinery/http'
 import {
   type DamagedRecordError,
@@ -24,6 +25,7 @@ import type { HistoryLimits } from './features/history/limits.ts'
 import { openHistory } from './features/history/open-history.ts'
 import { openQuotas } from './features/quotas/open-quotas.ts'
 import type { LimitAdmin } from './features/quotas/types.ts'
+import type { SchemaBook } from './features/schemas/schema-book.ts'
 import type { WebRtcOptions } from './features/signalling/ice.ts'
 import type { ApplicationTracer } from './features/tracing/application-spans.ts'
 import type { EditTracer, TraceOptions } from './features/tracing/edit-tracer.ts'
@@ -54,6 +56,8 @@ export interface BackendOptions {
   readonly nowMs: () => number
   /** The application's own authorization check for reads and writes. */
   readonly policy?: PreviewingPolicy | undefined
+  /** Replaces the schemas that apply to all tenants. If omitted, the stored ones remain. */
+  readonly schemas?: readonly SchemaDescription[] | undefined
   /** Records permission changes. */
   readonly audit?: AuditLog | undefined
   /** Storage for files attached to documents. If omitted, files are disabled. The caller closes it. */
@@ -107,6 +111,7 @@ export interface Backend {
 export interface Platform {
   readonly createService: (options: DocumentServiceOptions) => DocumentService
   readonly openCourier: OpenCourier
+  readonly openSchemas?: typeof SchemaBook.open
   readonly openTracer?: (onFailure: (cause: unknown) => void) => EditTracer | undefined
 }
 
@@ -156,6 +161,7 @@ async function start(options: StartOptions, platform: Platform, started: Resourc
   const webhooks = started.add(
     await openWebhooks({ ...options, store: watched, onWarning, onDelivery: metrics?.delivered }, platform.openCourier),
   )
+  const schemas = await platform.openSchemas?.({ store: watched, random }, options.schemas)
   const tracer = started.add(platform.openTracer?.((cause) => onWarning('traces were not delivered', cause)))
   const reads = [keys, rules, signOuts].map((each) => () => each.refresh())
   const lease =
@@ -168,6 +174,7 @@ async function start(options: StartOptions, platform: Platform, started: Resourc
     memoryPressure: options.memoryPressure,
     webrtc: options.webrtc,
     quotas,
+    schemas,
     webhooks,
     rules,
     lostDocuments: options.lostDocuments,
@@ -194,6 +201,7 @@ async function start(options: StartOptions, platform: Platform, started: Resourc
   const stopRefresh = refreshShared(options, {
     'keys, rules or sign-outs': async () => lease?.renew(),
     limits: () => quotas.refresh(),
+    schemas: async () => schemas?.refresh(),
     webhooks: () => webhooks.refresh(),
   })
   const close = (): void => {

@@ -21,7 +21,12 @@ interface Versioned<Value = unknown> {
   readonly value: Value
 }
 
-type Written = Pick<Versioned, 'version' | 'storeId'> & { readonly createdIds?: string[] }
+interface Found {
+  readonly total: number
+  readonly items: readonly { readonly id: string; readonly snippets: readonly { field: string; text: string }[] }[]
+}
+
+type Written = Pick<Versioned, 'version' | 'storeId'> & { readonly createdIds?: string[]; readonly warnings?: string[] }
 
 // A URL cannot express these ids: they would select another route.
 const id = z.string().refine((text) => !['', '.', '..'].includes(text), 'is not a document id')
@@ -40,10 +45,14 @@ const routeOf = (document: string): string => `/v1/docs/${encodeURIComponent(doc
 
 export function addTools(server: McpServer, api: HostApi, { mode, author }: ToolOptions): void {
   addListDocuments(server, api)
+  addSearchDocuments(server, api)
+  addListSchemas(server, api)
   addReadDocument(server, api)
   addReadText(server, api)
   if (mode !== 'read') addSuggestEdits(server, api, author)
-  if (mode === 'edit') addEditDocument(server, api)
+  if (mode !== 'edit') return
+  addEditDocument(server, api)
+  addCreateDocument(server, api)
 }
 
 function addListDocuments(server: McpServer, api: HostApi): void {
@@ -56,9 +65,41 @@ function addListDocuments(server: McpServer, api: HostApi): void {
   server.registerTool('list_documents', { description, inputSchema, annotations: readOnly }, list)
 }
 
+function addSearchDocuments(server: McpServer, api: HostApi): void {
+  const description = `Finds the documents that have all words, the best match first, with passages that match.
+Each word matches the beginning of a word. Use few words: there are no synonyms or operators.`
+  const inputSchema = z.strictObject({
+    q: z.string(),
+    prefix: z.string().optional(),
+    offset: z.int().min(0).default(0),
+  })
+  const search = async ({ offset, ...query }: z.output<typeof inputSchema>) => {
+    const { items, total } = await api.get<Found>('/v1/search', { ...query, offset: `${offset}`, limit: '20' })
+    const passagesOf = ({ snippets }: Found['items'][number]) => snippets.map(({ field, text }) => ({ field, text }))
+    return jsonResult({ total, documents: items.map((item) => ({ id: item.id, passages: passagesOf(item) })) })
+  }
+  server.registerTool('search_documents', { description, inputSchema, annotations: readOnly }, search)
+}
+
+function addListSchemas(server: McpServer, api: HostApi): void {
+  const description = 'Lists the kinds of documents by id prefix, with the types of their fields and their constraints.'
+  const list = async () => jsonResult(await api.get('/v1/schemas'))
+  server.registerTool('list_schemas', { description, inputSchema: z.strictObject({}), annotations: readOnly }, list)
+}
+
+function addCreateDocument(server: McpServer, api: HostApi): void {
+  const description = `Creates a document whose id begins with a prefix from list_schemas. Refused if the id is in use.
+The value is plain JSON: rich text is a string of Markdown, and sets and lists are arrays. Fields may be omitted.`
+  const inputSchema = z.strictObject({ id, value: z.looseObject({}) })
+  const annotations = { destructiveHint: false, openWorldHint: false }
+  const create = async ({ id, value }: z.output<typeof inputSchema>) =>
+    storedResult(await api.send('PUT', routeOf(id), { value }, { 'If-None-Match': '*' }))
+  server.registerTool('create_document', { description, inputSchema, annotations }, create)
+}
+
 function addReadDocument(server: McpServer, api: HostApi): void {
   const description = `Returns the type and version of a document, then its value as JSON. Records in lists have a \`$id\`.
-Rich text appears in its stored form, an object with "text" and usually "formats": read it with read_text instead.`
+Rich text is Markdown if the document has a schema. If it is an object with "text", read it with read_text instead.`
   const inputSchema = z.strictObject({ id, ...paging }).refine(isPinned, UNPINNED)
   const read = async (input: z.output<typeof inputSchema>) => {
     const query = { recordIds: 'true', version: input.version?.toString() }
@@ -96,6 +137,8 @@ To insert, repeat the neighbouring words in both strings. One edit cannot span s
 }
 
 const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and merges them with concurrent edits.
+If list_schemas covers the document, omit "of" and "types", and write a field of any type as read_document shows it:
+{"path":["labels"],"type":"assign","value":["bug"]}. Only its difference from the version that you read is stored.
 Let "path" lead to the innermost record or object that you change: "set" keeps the fields that you omit, but replaces
 each map, list or JSON value that you name as a whole. In "merge", null deletes a key. Examples:
 - Edit a record in a list, map or tree: {"path":["cards",ID],"of":"record","type":"set","values":{"done":true}}
@@ -151,4 +194,4 @@ function write(api: HostApi, id: string, body: object): Promise<Written> {
 }
 
 /** Omits the new version: used as `since`, it would claim concurrent edits that the agent has not read. */
-const storedResult = ({ createdIds }: Written) => jsonResult({ stored: true, createdIds })
+const storedResult = ({ createdIds, warnings }: Written) => jsonResult({ stored: true, createdIds, warnings })

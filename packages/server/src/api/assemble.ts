@@ -60,11 +60,12 @@ export interface ServiceParts extends ServiceContext {
   readonly committer: Committer
   /** Serves reads of documents and their logs. */
   readonly reader: Reader
+  /** Performs the writes of requests. */
+  readonly writer: Writes
 }
 
 interface Parts extends ServiceParts {
   readonly live: ReleasedLiveDocuments
-  readonly writer: Writes
   readonly peers: DocumentPeers | undefined
   /** Ends background work. */
   readonly stop: () => void

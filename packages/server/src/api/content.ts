@@ -1,5 +1,6 @@
 /** The port to everything that knows what is inside a document: records, text, rich text, and how requests merge. */
 import type { Doc, JsonValue } from '@joinery/core'
+import type { JsonObject } from '@joinery/core/internal'
 import type { NewEntry } from '@joinery/sync'
 import type { ServiceContext } from '../documents/context.ts'
 import type { Repairs } from '../documents/inbox.ts'
@@ -10,17 +11,25 @@ import type { Caller, DocumentType, GetOptions, OpsRequest, PutRequest } from '.
 import type { Moment } from './entries.ts'
 
 /** Applies a request's operations to its document. `createdIds` are those of new records and nodes. */
-type ApplyOperations = (moment: Moment) => { readonly entries: NewEntry[]; readonly createdIds: readonly string[] }
+export type ApplyOperations = (moment: Moment) => {
+  readonly entries: NewEntry[]
+  readonly createdIds: readonly string[]
+}
 
 export interface Content {
   /** Reconciles clients' changes with the requests that their authors had not seen. */
   readonly repairs: Repairs
   /** What is kept between requests. */
   readonly cache: Pick<RecentlyUsed<unknown>, 'sweep' | 'evict'>
-  /** Loads what writing a whole value needs. The result must be called inside a change of `doc`. */
-  preparePut(caller: Caller, doc: Doc, request: PutRequest): Promise<(moment: Moment) => void>
+  /** Loads what writing a whole value needs. Call the result in a change of `doc`. `types` come from a schema. */
+  preparePut(caller: Caller, doc: Doc, request: PutRequest, types?: JsonObject): Promise<(moment: Moment) => void>
   /** Loads what a request's operations need, because applying them is synchronous. */
-  prepareOperations(caller: Caller, existing: ExistingDocument, request: OpsRequest): Promise<ApplyOperations>
+  prepareOperations(
+    caller: Caller,
+    existing: ExistingDocument,
+    request: OpsRequest,
+    types?: JsonObject,
+  ): Promise<ApplyOperations>
   /** Adds the ids of its records to a document's value. */
   withRecordIds(doc: Doc, type: DocumentType, value: JsonValue): JsonValue
   richText(doc: Doc, query: NonNullable<GetOptions['richText']>): Promise<JsonValue>

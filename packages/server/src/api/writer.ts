@@ -7,6 +7,7 @@ import { Arrivals } from '../documents/arrivals.ts'
 import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../documents/attributes.ts'
 import type { Committer } from '../documents/commit.ts'
 import type { ServiceContext } from '../documents/context.ts'
+import type { Declared, EditedFields } from '../documents/declared.ts'
 import { excessError } from '../documents/excess.ts'
 import { branchId, type Holds, withHold } from '../documents/holds.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
@@ -22,8 +23,8 @@ import { Rights } from '../permissions/rights.ts'
 import type { Gate } from '../policy/gate.ts'
 import type { WritePreview } from '../policy/policy.ts'
 import { fieldsOf, operating, putting, reading } from '../policy/requests.ts'
-import type { Caller, DocumentState, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
-import type { Content } from './content.ts'
+import type { Caller, DocumentState, DocumentType, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
+import type { ApplyOperations, Content } from './content.ts'
 import { entryAttributes, entryOf, type Moment } from './entries.ts'
 import { recordChanges } from './value-changes.ts'
 
@@ -53,12 +54,12 @@ export class Writer {
     await this.#options.gate.require(putting(caller, id, request), () =>
       this.#options.previews.of(
         { tenant: caller.tenant, id },
-        { type, write: ({ doc }) => this.#put(caller, doc, request) },
+        { type, write: ({ doc }) => this.#put(caller, id, doc, request) },
       ),
     )
     const again = async (before: ShortAnswer): Promise<PutAnswer> => {
-      const doc = this.#newDocument()
-      await this.#put(caller, doc, request)
+      const doc = this.#newDocument(caller, id)
+      await this.#put(caller, id, doc, request)
       return { created: false, ...before, value: documentValue(doc, type) }
     }
     const write = { caller, id, idempotency, again, input: request.value }
@@ -73,8 +74,10 @@ export class Writer {
         checkType(loaded, type)
       }
       await this.#requireRoom(caller, id, created)
-      const doc = loaded?.doc ?? this.#newDocument()
-      const entries = [await this.#put(caller, doc, request)]
+      const doc = loaded?.doc ?? this.#newDocument(caller, id)
+      const requireValid = this.#validation(caller, id, doc, () => 'all')
+      const entries = [await this.#put(caller, id, doc, request)]
+      requireValid()
       this.#options.hooks.checkContent(doc)
       this.#options.hooks.sizeGuard?.checkEdited({ tenant: caller.tenant, id }, doc, entries)
       await this.#requireRoom(caller, id, created, entries)
@@ -84,9 +87,11 @@ export class Writer {
     })
   }
 
-  async #put(caller: Caller, doc: Doc, request: PutRequest): Promise<NewEntry> {
-    const { value, format, message } = request
-    const put = await this.#options.content.preparePut(caller, doc, request)
+  async #put(caller: Caller, id: string, doc: Doc, request: PutRequest): Promise<NewEntry> {
+    const { type, format, message } = request
+    const declared = this.#declared(caller, id, doc, type)
+    const value = declared ? declared.fields(request.value) : request.value
+    const put = await this.#options.content.preparePut(caller, doc, { ...request, value }, declared?.types)
     const moment = this.#moment({ message })
     return entryOf(caller, doc, { type: 'put', value }, moment, () => {
       if (format === 2) upgradeInChange(doc)
@@ -101,7 +106,7 @@ export class Writer {
   ): Promise<DocumentState> {
     await this.#options.gate.require({ action: 'delete', principal: caller, document: id, door: 'http' })
     const again = async (before: ShortAnswer): Promise<DocumentState> => before
-    const standIn = (): Doc => this.#newDocument()
+    const standIn = (): Doc => this.#newDocument(caller, id)
     return this.#options.committer.commitRequest({ caller, id, idempotency, again, standIn }, async (loaded) => {
       requireNone(denial(this.#rights(id, loaded).of(caller), 'owner'))
       const { head, doc } = requireExisting(loaded, id, this.#storeId)
@@ -145,19 +150,21 @@ export class Writer {
       const rights = this.#rights(id, loaded)
       requireNone(writeDenial(rights.of(caller), fieldsOf(request)))
       rights.applied(caller)
-      const existing = this.#forOps(loaded, id, request)
+      const existing = this.#forOps(loaded, caller, id, request)
       request.precondition?.(loaded && this.#state(existing.head))
       const { doc } = existing
       await this.#requireRoom(caller, id, loaded === undefined)
       const others =
         loaded === undefined ? { ops: [], truncated: false } : await this.#others(caller, existing, since.version)
-      const apply = await this.#options.content.prepareOperations(caller, existing, request)
+      const apply = await this.#prepare(caller, id, existing, request)
+      const requireValid = this.#validation(caller, id, doc, () => fieldsOf(request))
       const moment = this.#moment(request)
       const from = request.changesFrom
       const { result, changes } =
         loaded !== undefined && from === existing.head.version
           ? recordChanges(doc, type, () => apply(moment))
           : { result: apply(moment), changes: undefined }
+      requireValid()
       const { entries, createdIds } = result
       const known = from === undefined || changes === undefined ? undefined : { changes: { from, steps: changes } }
       if (since.version < existing.head.version && since.version > 0) {
@@ -187,16 +194,40 @@ export class Writer {
   #previewOps(caller: Caller, id: string, request: OpsRequest): Promise<WritePreview> {
     const { type } = request
     const write = async (copy: ExistingDocument): Promise<void> => {
-      const apply = await this.#options.content.prepareOperations(caller, copy, request)
+      const apply = await this.#prepare(caller, id, copy, request)
       apply(this.#moment(request))
     }
     return this.#options.previews.of({ tenant: caller.tenant, id }, { type, write })
   }
 
+  #prepare(caller: Caller, id: string, existing: ExistingDocument, request: OpsRequest): Promise<ApplyOperations> {
+    const declared = this.#declared(caller, id, existing.doc, request.type)
+    const completed = declared ? { ...request, ops: request.ops.map((op) => declared.operation(op)) } : request
+    return this.#options.content.prepareOperations(caller, existing, completed, declared?.types)
+  }
+
+  #declared({ tenant }: Caller, id: string, doc: Doc, type: DocumentType): Declared | undefined {
+    return type === 'doc' ? this.#options.hooks.schemas?.declared({ tenant, id }, doc) : undefined
+  }
+
+  /** Call the result after the edit. It throws `VALUE_INVALID` if the edit has broken a constraint. */
+  #validation({ tenant }: Caller, id: string, doc: Doc, fields: EditedFields): () => void {
+    const check = this.#options.hooks.schemas?.checkEdit({ tenant, id }, doc, fields, 'http')
+    return () => {
+      const reason = check?.()
+      if (reason !== undefined) throw new ServerError('VALUE_INVALID', reason)
+    }
+  }
+
   /** Returns the document to change. Creates one if none exists and `since` is 0. */
-  #forOps(loaded: LoadedDocument | undefined, id: string, { type, since }: OpsRequest): ExistingDocument {
+  #forOps(
+    loaded: LoadedDocument | undefined,
+    caller: Caller,
+    id: string,
+    { type, since }: OpsRequest,
+  ): ExistingDocument {
     if (loaded === undefined && since.version === 0) {
-      const doc = this.#newDocument()
+      const doc = this.#newDocument(caller, id)
       const head = newHead({ tenant: '', id }, doc, { type, base: 0 })
       return { head, doc, arrivals: new Arrivals(), bytes: 0 }
     }
@@ -250,9 +281,10 @@ export class Writer {
     return { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax, message, madeAtMs }
   }
 
-  #newDocument(): Doc {
-    const { actor, newIncarnation } = this.#options
-    return new Doc({ actor, incarnation: newIncarnation(), ...RESIDENT })
+  #newDocument({ tenant }: Caller, id: string): Doc {
+    const { actor, newIncarnation, hooks } = this.#options
+    const incarnation = newIncarnation() + (hooks.schemas?.incarnationSuffix({ tenant, id }) ?? '')
+    return new Doc({ actor, incarnation, ...RESIDENT })
   }
 }
 

@@ -6,6 +6,7 @@ import { contextOf, entriesOf } from './entries.ts'
 import { ForwardedEdits } from './format-1/forwarded-edits.ts'
 import { LateChanges } from './late/late-changes.ts'
 import { convertersFor, prepare } from './prepare.ts'
+import { Examples } from './records/examples.ts'
 import { put } from './records/operations.ts'
 import { withRecordIds } from './records/record-ids.ts'
 import type { ConverterSource } from './rich-text/convert.ts'
@@ -19,13 +20,14 @@ export function openContent(given: ContentSources, { loadConverters }: Converter
   return {
     repairs: new ForwardedEdits(new LateChanges(given), given),
     cache,
-    async preparePut(caller, doc, { type, value }) {
+    async preparePut(caller, doc, { type, value }, types) {
       const converters = await convertersFor(sources, value)
-      return (moment) => put(doc, type, value, contextOf(caller, doc, moment, { converters }))
+      return (moment) =>
+        put(doc, type, value, contextOf(caller, doc, moment, { converters, examples: new Examples(doc, types) }))
     },
-    async prepareOperations(caller, existing, request) {
+    async prepareOperations(caller, existing, request, types) {
       const { type, ops } = request
-      const view = await prepare(sources, existing, request)
+      const view = await prepare(sources, existing, request, types)
       return (moment) => {
         const createdIds: string[] = []
         const onCreated = (id: string) => createdIds.push(id)

@@ -1,5 +1,6 @@
 /** Preloads the data that a request's operations need, because `doc.change()` is synchronous. */
 import type { Doc, JsonValue } from '@joinery/core'
+import type { JsonObject } from '@joinery/core/internal'
 import { documentAt } from '../api/earlier-version.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import type { ExistingDocument } from '../documents/loaded-document.ts'
@@ -25,13 +26,18 @@ interface Sources extends Pick<ServiceContext, 'hooks'>, ConverterSource {
   readonly branches: Branches
 }
 
-export async function prepare(sources: Sources, existing: ExistingDocument, request: OpsRequest): Promise<Prepared> {
+export async function prepare(
+  sources: Sources,
+  existing: ExistingDocument,
+  request: OpsRequest,
+  types?: JsonObject,
+): Promise<Prepared> {
   const { ops, since } = request
   return {
     ...(await authorView(sources, existing, since.version, request)),
     converters: await convertersForOperations(sources, ops),
     branch: request.branch,
-    examples: new Examples(existing.doc),
+    examples: new Examples(existing.doc, types),
     earlier: await restoredVersion(sources, existing, request),
   }
 }

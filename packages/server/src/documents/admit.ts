@@ -44,7 +44,9 @@ import {
   writeEntryAttributes,
 } from './attributes.ts'
 import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
+import type { EditCheck } from './declared.ts'
 import type { Hooks } from './hooks.ts'
+import { LateRefusal, lateRefusalOf } from './late-refusal.ts'
 import { type LoadedDocument, RESIDENT } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
 import { hasWritten, isServerActor, type RecoveryTurn, recover } from './recovery.ts'
@@ -251,7 +253,10 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules & Target): Applie
     checkMigration(change, doc)
     // Checked after the duplicate test, so that a previously admitted change is never refused.
     checkNew(doc, change, rules)
+    const check = editCheckOf(doc, bytes, change, rules)
     if (!guarded(doc, bytes, rules, () => applyRecords(doc, [change], { timeMaxMicros })).changed) return undefined
+    const reason = check?.()
+    if (reason !== undefined) throw new LateRefusal(bytes, new SessionRefusal('permission_denied', reason))
     // Bind the actor immediately, because the next batch in this commit may come from someone else.
     bindAuthor(change, rules.principal, rules.arrivals)
     return header
@@ -259,6 +264,13 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules & Target): Applie
     if (error instanceof CoreError && error.code === 'CORE_TIME_AHEAD') tooFarAhead(rules)
     throw error instanceof CoreError ? refusalOf(error) : error
   }
+}
+
+function editCheckOf(doc: Doc, bytes: Uint8Array, change: Change, rules: Rules & Target): EditCheck | undefined {
+  const refusal = lateRefusalOf(bytes)
+  if (refusal !== undefined) throw refusal
+  const key = { tenant: rules.principal.tenant, id: rules.document }
+  return rules.hooks.schemas?.checkEdit(key, doc, () => changedFields(change).map(({ name }) => name), 'session')
 }
 
 function guarded<A>(doc: Doc, bytes: Uint8Array, { hooks, principal, document }: Rules & Target, apply: () => A): A {

@@ -25,6 +25,7 @@ import type { Compactor } from './compactor.ts'
 import type { ServiceContext } from './context.ts'
 import { unlist } from './describe.ts'
 import { labelOf } from './document-name.ts'
+import { LateRefusal } from './late-refusal.ts'
 import { type LoadedDocument, noteArrival } from './loaded-document.ts'
 import { canFollow, isConflict, reach, takeIn } from './other-servers.ts'
 import { headAfter, type Outcome, type WriteTask } from './outcome.ts'
@@ -162,6 +163,7 @@ export class Committer {
           registry.useStoredActor(key)
           continue
         }
+        if (error instanceof LateRefusal) continue
         if (!isConflict(error)) throw error
         observer?.conflict()
         if (made?.isWhole !== true) made = undefined

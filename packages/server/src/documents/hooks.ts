@@ -10,6 +10,8 @@ import type {
   StoredUse,
   Verdict,
 } from '@joinery/sync'
+import type { Caller, Operation } from '../types.ts'
+import type { Declared, EditCheck, EditedFields } from './declared.ts'
 import type { Excess } from './excess.ts'
 import type { KeptVersions } from './kept-versions.ts'
 import type { Losses } from './losses.ts'
@@ -49,7 +51,19 @@ export interface Incoming {
   readonly isRecovery: boolean
 }
 
+/** The hooks of the one feature that knows the schemas of documents. */
+interface SchemaHooks {
+  declared(key: DocumentKey, doc: Doc): Declared | undefined
+  /** Returns what a request appends to the incarnation of a new document. */
+  incarnationSuffix(key: DocumentKey): string | undefined
+  /** Runs before an edit of root fields. */
+  checkEdit(key: DocumentKey, doc: Doc, fields: EditedFields, door: 'http' | 'session'): EditCheck | undefined
+  /** Returns warnings about operations that have been stored. */
+  warningsOf(caller: Caller, id: string, ops: readonly Operation[]): Promise<readonly string[]>
+}
+
 export interface DocumentHooks extends Listeners {
+  readonly schemas?: SchemaHooks
   /** Runs before a request reads a document's value, and before and after it edits the value. Throws to refuse. */
   checkContent?(doc: Doc): void
   /** Runs before a client's change or snapshot is applied. Throws `SessionRefusal` to refuse. */
@@ -86,6 +100,7 @@ export interface DocumentHooks extends Listeners {
 export class Hooks {
   sizeGuard: SizeGuard | undefined
   losses: Losses | undefined
+  schemas: SchemaHooks | undefined
   readonly #all: DocumentHooks[] = []
   readonly #onWarning: ((message: string, cause: unknown) => void) | undefined
 
@@ -97,6 +112,7 @@ export class Hooks {
     this.#all.push(hooks)
     this.sizeGuard ??= hooks.sizeGuard
     this.losses ??= hooks.losses
+    this.schemas ??= hooks.schemas
   }
 
   get keptVersions(): KeptVersions | undefined {

@@ -21,6 +21,7 @@ const types: Readonly<Record<keyof SyncServerOptions, string | object>> = {
   webhookGone: 'string',
   authenticate: 'function',
   policy: 'function',
+  schemas: 'object',
   tokens: 'object',
   audit: 'object',
   logger: 'object',

@@ -1,4 +1,5 @@
 /** The public interface of an embedded sync server. */
+import type { Schemas } from '@joinery/core/json-schema'
 import type { FileStore, SessionLimits, Store } from '@joinery/sync'
 import type { OpenWebSocket } from '@joinery/transport/websocket'
 import type { Logger } from 'pino'
@@ -65,6 +66,8 @@ export interface SyncServerOptions {
   readonly tokens?: TokenOptions
   /** Decides what a client may do. By default, it may do anything within its tenant. */
   readonly policy?: PreviewingPolicy
+  /** The schemas of all tenants, by id prefix. They replace those of an earlier start. */
+  readonly schemas?: Schemas
   /** Records permission changes. `openAuditFile` provides an implementation. */
   readonly audit?: AuditLog
   /**

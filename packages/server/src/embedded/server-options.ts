@@ -1,5 +1,6 @@
 /** Translates the options of `createSyncServer` into those of `openServer`. */
 import { randomBytes } from 'node:crypto'
+import { describeSchemas } from '@joinery/core/json-schema'
 import { parseFilesUrl } from '@joinery/storage/files'
 import { defaultStoreUrl, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import { nodeScheduler } from '@joinery/transport/scheduler'
@@ -27,6 +28,7 @@ export async function serverOptionsOf(
     files: typeof files === 'string' ? { url: parseFilesUrl(files) } : files && { open: files },
     network: peers && networkOf(peers, store),
     tracer,
+    schemas: options.schemas && describeSchemas(options.schemas),
     earlyRelay: options.earlyRelay === undefined ? undefined : isEnabled(options.earlyRelay),
     webrtc: webRtcOf(options),
     lostDocuments: choiceOf('lostDocuments', options.lostDocuments, ['closed', 'open']),

@@ -69,7 +69,7 @@ export function placeholderKey(name: string, nowMs: number): Entry {
 }
 
 export const settingKinds: Readonly<
-  Record<'keys' | 'rules' | 'signOuts' | 'limits' | 'webhooks', SharedKind> &
+  Record<'keys' | 'rules' | 'signOuts' | 'limits' | 'schemas' | 'webhooks', SharedKind> &
     Record<'futureTokens' | 'identities' | 'unnamedDocuments' | 'lostGrants' | 'fileList' | 'own', SettingKind>
 > = {
   keys: {
@@ -115,6 +115,13 @@ export const settingKinds: Readonly<
     // The lost limits may have blocked the tenant. A restore names them before it is served, so it blocks nobody.
     replace: ({ lost, isBackup }) => (isBackup ? [] : allAs(BLOCKED, lost.filter(Boolean))),
     repaired: 'the tenant is blocked, or the limits for all tenants are removed; set them again with joinery limits',
+  },
+  // The empty name holds the schemas for all tenants.
+  schemas: {
+    prefix: 'schemas/',
+    marker: 'schemas-changed',
+    tenantOf: (name) => name || undefined,
+    repaired: 'the schemas were removed, and their constraints no longer apply; run joinery schema push',
   },
   futureTokens: {
     prefix: 'future-token/',

@@ -29,7 +29,7 @@ import { requireFieldOfNode, requireShown } from './require-shown.ts'
 import { Shape } from './shape.ts'
 import { checkStrict } from './strict.ts'
 import { type ContentType, contentType, specFor, storedType, typeOf } from './types.ts'
-import { clear, write, writeRecord } from './write.ts'
+import { clear, write, writeField, writeRecord } from './write.ts'
 import { writeText } from './write-text.ts'
 
 /** Runs the writes of a request. Throws `OperationError`. */
@@ -64,11 +64,14 @@ function meansRecord(parent: Container, step: JsonValue, context: WriteContext):
 export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: WriteContext): Operation {
   return writing(() => {
     if (type === 'doc') {
+      if (op.of === undefined) refuse('OP_INVALID', '"of" is required, because the document has no registered schema')
       const target = openPath(doc, op, context, pathTypes(context))
       const { strict, ...rest } = op
       const named = contentType(Array.isArray(op.of) ? op.of.at(-1) : op.of)
-      if (strict !== true) return apply(target, named, rest, context)
-      checkStrict(target, named, op, context)
+      if (context.examples.schema === undefined) {
+        if (strict !== true) return apply(target, named, rest, context)
+        checkStrict(target, named, op, context)
+      }
       // A JSON Patch also reads `strict`, to refuse missing parents.
       const edit = () => apply(target, named, op.type === 'patch' ? op : rest, { ...context, isStrict: true })
       return keepingRemoved(target, op, context, edit)
@@ -80,8 +83,10 @@ export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: Wr
 
 function apply(target: Container, type: ContentType, op: Operation, context: WriteContext): Operation {
   const makesRecords = kindOf(op) === 'create' && target instanceof Rga
-  if (context.isStrict || makesRecords || target instanceof Struct) requireShown(target, type, makesRecords)
+  const isChecked = context.isStrict || makesRecords || target instanceof Struct
+  if (isChecked && context.examples.schema === undefined) requireShown(target, type, makesRecords)
   context.examples.add(target)
+  if (op.type === 'assign' && context.examples.schema) return assign(target, op, context)
   if (type === 'richtext' && op.type === 'suggest') return applySuggestion(target, op, context)
   if (type === 'record' || type === 'richtext') return applyToStruct(target, type, op, context)
   if (target instanceof Struct && type === 'ormap' && (op.type === 'set' || op.type === 'merge')) {
@@ -97,6 +102,14 @@ function apply(target: Container, type: ContentType, op: Operation, context: Wri
     (target instanceof OrMap && applyToKeys(target, op, context)) ||
     (target instanceof Tree && applyToTree(target, op, context))
   return effective || applyOperation(target, op, context)
+}
+
+/** Writes a whole value of any type, or clears it. */
+function assign(target: Container, op: Operation, context: WriteContext): Operation {
+  onlyMembers(op, 'value')
+  if (op.value === undefined) clear(target, context)
+  else writeField(target, op.value, Shape.of(target, context), context)
+  return op
 }
 
 function wrongType(target: Container, type: ContentType): never {
@@ -161,7 +174,9 @@ export function put(doc: Doc, type: DocumentType, value: JsonValue, context: Wri
 
 /** Clears a root field that PUT omitted. A register is set to null, which existing clients expect. */
 function omit(field: Container, context: WriteContext): void {
-  if (typeOf(field) !== 'lww') clear(field, context)
+  if (context.examples.schema) {
+    if (context.examples.declared(field) !== undefined) clear(field, context)
+  } else if (typeOf(field) !== 'lww') clear(field, context)
   else if (field.toJSON() !== null) writeValue(field, null, context)
 }
 
@@ -170,7 +185,7 @@ function putField(doc: Doc, name: string, { type: named, value, types }: JsonObj
   const isRecord = type === 'ormap' && meansRecord(doc.find([]) as Struct, name, context)
   const target = doc.field(name, specFor(isRecord ? 'record' : type))
   // PUT may change the type of any field except a record.
-  if (target instanceof Struct) requireShown(target, type)
+  if (target instanceof Struct && !context.examples.schema) requireShown(target, type)
   const fields = types === undefined ? undefined : fieldsIn(types)
   const declared = type === 'richtext' ? type : type === 'record' || isRecord ? fields : fields && [type, fields]
   putValue(target, value as JsonValue, declared, context)

@@ -1,16 +1,25 @@
 /**
- * Infers the schema type at a position in a document. The server has no schema, so it uses the request's `types`, or
- * else the values at the same position in other records.
+ * The type at a position in a document. It comes from the registered schema, or from the request's `types`, or else is
+ * inferred from the values at the same position in other records.
  */
-import { type Container, type JsonValue, OrMap, Struct } from '@joinery/core'
-import { below, childOf, type Found, isArray, isObject, isUnwritten, placeOf } from '@joinery/core/internal'
+import { type Container, isSameJson, type JsonValue, OrMap, Struct } from '@joinery/core'
+import {
+  below,
+  childOf,
+  type Found,
+  isArray,
+  isObject,
+  isUnwritten,
+  type JsonObject,
+  placeOf,
+} from '@joinery/core/internal'
 import { isContent } from '../rich-text/content.ts'
 import { isStoredForm } from '../rich-text/stored.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { type Examples, examplesIn } from './examples.ts'
 import { contentOf, fieldNamesOf, fieldPlace, innerPlace, isContainer, placeName } from './places.ts'
 import { type Kind, kindOf } from './removed-types.ts'
-import { type ContentType, contentType, JSON_TYPES, migratedType } from './types.ts'
+import { type ContentType, contentType, initialValueOf, JSON_TYPES, migratedType } from './types.ts'
 
 /** The number of values sampled to infer a type. */
 const SAMPLE_SIZE = 32
@@ -50,9 +59,13 @@ export class Shape {
     this.#declared = declared
   }
 
-  /** Returns the inferred shape of a container. */
+  /** Returns the shape of a container. */
   static of(container: Container, { examples }: Pick<WriteContext, 'examples'>, declared?: JsonValue): Shape {
-    return Shape.#of({ examples, origin: collectionOf(container), isPartial: false }, container, declared)
+    return Shape.#of(
+      { examples, origin: collectionOf(container), isPartial: false },
+      container,
+      examples.declared(container) ?? declared,
+    )
   }
 
   static #of(search: Search, container: Container, declared?: JsonValue): Shape {
@@ -140,7 +153,7 @@ export class Shape {
     if (declared === 'json') return 'ormap'
     if (!isArray(declared)) return contentType(declared)
     const [type] = declared
-    if (declared.length === 2 && (type === 'rga' || type === 'ormap' || type === 'tree')) return type
+    if (declared.length === 2 && (type === 'rga' || type === 'ormap' || type === 'tree' || type === 'lww')) return type
     return refuse('OP_INVALID', 'expected ["rga", T], ["ormap", T] or ["tree", T] as the type of a collection')
   }
 
@@ -149,6 +162,24 @@ export class Shape {
     const { examples, origin } = this.#search
     const infer = (): ContentType => this.#types.find((type) => type !== 'lww') ?? this.#migratedType ?? 'lww'
     return this.declaredType ?? examples.fieldTypes.get(this.#place, origin, infer)
+  }
+
+  /** Whether a schema shows this value for the field while it is unwritten. */
+  isInitial(value: JsonValue): boolean {
+    if (this.#search.examples.schema === undefined || this.#declared === undefined) return false
+    if (isObject(this.#declared)) {
+      return isObject(value) && Object.entries(value).every(([name, inner]) => this.field(name).isInitial(inner))
+    }
+    return isSameJson(
+      initialValueOf(this.#declared),
+      isContent(value) ? ((value as JsonObject).markdown ?? value) : value,
+    )
+  }
+
+  /** Whether this is a record of a schema that lacks the field. Such fields belong to other releases. */
+  lacks(name: string): boolean {
+    const types = this.#declared
+    return this.#search.examples.schema !== undefined && isObject(types) && !Object.hasOwn(types, name)
   }
 
   /** Whether any stored value shows the type. */

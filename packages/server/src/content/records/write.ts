@@ -114,10 +114,13 @@ export function writeRecord(
   context: WriteContext,
   isLenient = false,
 ): void {
-  for (const [name, field] of fieldsOf(record)) if (!Object.hasOwn(values, name)) clear(field, context)
+  for (const [name, field] of fieldsOf(record))
+    if (!Object.hasOwn(values, name) && !shape.lacks(name)) clear(field, context)
   for (const [name, value] of fieldValues(values)) {
     const present = childOf(record, name)
     if (present !== undefined && !context.lineage?.has(present) && holds(present, value)) continue
+    // Writing a default that the author was merely shown would replace a concurrent write.
+    if (present === undefined && shape.field(name).isInitial(value)) continue
     const type = fieldTypeIn(record, name, shape)
     const mayDiffer = isLenient && !context.isStrict && present === undefined && !shape.field(name).declaredType
     if (mayDiffer) addField(record, name, { type, value, shape: shape.field(name) }, context)
@@ -206,7 +209,7 @@ export function insertElement(list: Rga, index: number, { type, value, shape }: 
 function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteContext): void {
   const removed = map.keys().filter((key) => !Object.hasOwn(members, key))
   // Infer storage only for maps in records or lists. Existing clients read other maps with `getLww` after PUT.
-  const storage = isInElement(map) ? shape.storage : 'unknown'
+  const storage = isInElement(map) || context.examples.schema ? shape.storage : 'unknown'
   for (const [key, value] of Object.entries(members)) {
     const found = below(map, key)
     if (!(isContainer(found) && takes(typeOf(found), value))) requireFit(map, value, shape.inner, context)

@@ -20,10 +20,10 @@ function typeNamedBy(op: Operation): JsonValue | undefined {
   return isArray(of) ? of.at(-1) : of
 }
 
-/** Whether an operation sets a record or a rich text. */
+/** Whether an operation sets a record or a rich text, or assigns a whole value. */
 export function setsRecord(op: Operation): boolean {
   const type = typeNamedBy(op)
-  return type === 'record' || (type === 'richtext' && innermost(op).type !== 'suggest')
+  return op.type === 'assign' || type === 'record' || (type === 'richtext' && innermost(op).type !== 'suggest')
 }
 
 export const isPatch = (op: Operation): boolean => ['merge', 'patch'].includes(`${innermost(op).type}`)
@@ -43,7 +43,7 @@ export function stepsOf(type: DocumentType, op: Operation): JsonValue[] {
 
 /** Whether an operation is written as a diff against the stored value. `root` is the document's shape. */
 export function writesDifference(doc: Doc, type: DocumentType, outer: Operation, root: Shape): boolean {
-  if (typeNamedBy(outer) === 'record') return true
+  if (typeNamedBy(outer) === 'record' || outer.type === 'assign') return true
   const op = innermost(outer)
   if (typeNamedBy(outer) === 'richtext' || !['set', 'merge', 'patch'].includes(`${op.type}`)) return false
   const target = targetOf(doc, type, outer)

@@ -68,7 +68,7 @@ function decimal(max: number): z.ZodType<number> {
     .meta({ type: 'integer', minimum: 0, maximum: max }) as unknown as z.ZodType<number>
 }
 
-const flag = z.enum(['true', 'false']).transform((text) => text === 'true')
+export const flag: z.ZodType<boolean> = z.enum(['true', 'false']).transform((text) => text === 'true')
 
 export const noQuery: z.ZodType<object> = z.strictObject({})
 

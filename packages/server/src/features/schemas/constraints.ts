@@ -1,0 +1,113 @@
+/** Validates values against a JSON Schema, in bounded time. Import it only on demand. */
+import { type JsonValue, normalizeJson } from '@joinery/core'
+import { isArray, isObject } from '@joinery/core/internal'
+import { Ajv } from 'ajv'
+import { Ajv2020, type Options } from 'ajv/dist/2020.js'
+import { RE2JS } from 're2js'
+import { schemaLimits } from './limits.ts'
+
+export interface Violation {
+  /** A JSON Pointer. */
+  readonly at: string
+  readonly keyword: string
+  readonly message: string
+  /** Set if the value was not checked completely. */
+  readonly isUndecided?: true
+}
+
+export type Validate = (value: JsonValue) => readonly Violation[]
+
+/** A keyword that is added to every subschema, to count the steps. */
+const STEP = 'x-step'
+/** The keywords whose values are data, and those that map names to subschemas. */
+const DATA = ['const', 'enum', 'default', 'examples', 'dependentRequired']
+const NAMED = ['properties', 'patternProperties', '$defs', 'definitions', 'dependentSchemas', 'dependencies']
+/** The number of characters or members that take as long as a step. */
+const UNITS_PER_STEP = 64
+
+class TooComplex extends Error {}
+
+/** Throws if the schema is invalid, or has a pattern that RE2 does not support. */
+export function validatorOf(schema: JsonValue): Validate {
+  let left = 0
+  const spend = (units: number): true => {
+    left -= 1 + units / UNITS_PER_STEP
+    if (left < 0) throw new TooComplex()
+    return true
+  }
+  const { $schema, $async: _, ...counted } = withSteps(schema) as Record<string, JsonValue>
+  const options: Options = {
+    allErrors: true,
+    strict: false,
+    validateFormats: false,
+    validateSchema: false,
+    meta: false,
+    inlineRefs: false,
+    ownProperties: true,
+    code: { optimize: false, regExp: Object.assign((source: string) => patternOf(source, spend), { code: 'RE2' }) },
+  }
+  const ajv = /draft-0\d/.test(`${$schema}`) ? new Ajv(options) : new Ajv2020(options)
+  ajv.addKeyword({
+    keyword: STEP,
+    before: '$ref',
+    validate: (own: number, data: JsonValue) => spend(own + sizeOf(data)),
+  })
+  // The built-in check compares all pairs of objects.
+  ajv.removeKeyword('uniqueItems').addKeyword({
+    keyword: 'uniqueItems',
+    type: 'array',
+    error: { message: 'must not have duplicate items' },
+    errors: false,
+    validate(isUnique: boolean, items: JsonValue[]) {
+      const texts = isUnique ? items.map((item) => JSON.stringify(normalizeJson(item))) : []
+      return spend(texts.reduce((sum, { length }) => sum + length, 0)) && new Set(texts).size === texts.length
+    },
+  })
+  const validate = ajv.compile(counted)
+  return (value) => {
+    left = schemaLimits.stepsMax
+    try {
+      const errors = validate(value) ? [] : (validate.errors ?? [])
+      return errors.map(({ instancePath: at, keyword, message = 'is invalid' }) => ({ at, keyword, message }))
+    } catch (error) {
+      // A reference to itself overflows the stack.
+      if (!(error instanceof TooComplex || error instanceof RangeError)) throw error
+      return [{ at: '', keyword: STEP, message: 'is too large to check against the constraints', isUndecided: true }]
+    }
+  }
+}
+
+function patternOf(source: string, spend: (units: number) => true): { test(text: string): boolean } {
+  const refuse = (reason: string, cause?: unknown): never => {
+    throw new Error(`the pattern ${JSON.stringify(source.slice(0, 80))} ${reason}`, { cause })
+  }
+  if (source.length > schemaLimits.patternUnitsMax) refuse('is too long')
+  let pattern: RE2JS
+  try {
+    pattern = RE2JS.compile(RE2JS.translateRegExp(source))
+  } catch (cause) {
+    return refuse('is not valid in RE2, which has no lookarounds or backreferences', cause)
+  }
+  const size = pattern.programSize()
+  if (size > schemaLimits.patternProgramMax) refuse('repeats too much')
+  const test = (text: string): boolean => spend(text.length * size * 8) && pattern.matcher(text).find()
+  // Ajv tells patterns apart by their string form.
+  return Object.assign({ test }, { toString: () => source })
+}
+
+function withSteps(schema: JsonValue): JsonValue {
+  if (isArray(schema)) return schema.map(withSteps)
+  if (!isObject(schema)) return schema
+  const keywords = Object.entries(schema).map(([keyword, value]) => {
+    if (DATA.includes(keyword)) return [keyword, value]
+    if (!NAMED.includes(keyword) || !isObject(value)) return [keyword, withSteps(value)]
+    return [keyword, Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withSteps(each)]))]
+  })
+  const own = Object.values(schema).reduce<number>((sum, value) => sum + sizeOf(value), 0)
+  return { ...Object.fromEntries(keywords), [STEP]: own }
+}
+
+function sizeOf(value: JsonValue): number {
+  if (typeof value === 'string') return value.length
+  return typeof value === 'object' && value !== null ? Object.keys(value).length * 8 : 0
+}

@@ -1,0 +1,35 @@
+/** Registered schemas. */
+import type { Feature } from '../../feature.ts'
+import { invisibleWrites } from './invisible-writes.ts'
+import { PlainDocuments } from './plain-documents.ts'
+import type { SchemaBook } from './schema-book.ts'
+import { SchemaEditor } from './schema-editor.ts'
+import type { TenantSchemas } from './types.ts'
+
+export const schemasFeature: Feature<{ schemas?: SchemaBook | undefined }, { schemas?: TenantSchemas | undefined }> = {
+  attach(parts, { schemas: book }) {
+    if (book === undefined) return undefined
+    const [editor, documents] = [new SchemaEditor(parts, book), new PlainDocuments(parts, book)]
+    const schemas: TenantSchemas = {
+      list: ({ tenant }) => book.all(tenant).map(({ description }) => description),
+      push: (caller, given, { dryRun = false } = {}) => editor.push(caller, given, dryRun),
+      remove: (caller, prefix) => editor.remove(caller, prefix),
+      covers: ({ tenant }, id) => book.of({ tenant, id }) !== undefined,
+      get: (caller, id, { version } = {}) => documents.get(caller, id, version),
+      put: (caller, id, request) => documents.put(caller, id, request),
+    }
+    return {
+      api: { schemas },
+      schemas: {
+        declared(key, doc) {
+          const schema = book.of(key)
+          return schema?.missingMigration(doc) === undefined ? schema?.declared : undefined
+        },
+        incarnationSuffix: (key) => book.of(key)?.incarnationSuffix,
+        checkEdit: (key, doc, fields, door) => book.of(key)?.checkEdit(doc, fields, door),
+        warningsOf: async (caller, id, ops) =>
+          schemas.covers(caller, id) ? [] : invisibleWrites(parts, caller, id, ops),
+      },
+    }
+  },
+}

@@ -1,0 +1,78 @@
+/** Reads and writes documents as plain JSON. */
+import { type Doc, isSameJson, type JsonValue, type Struct } from '@joinery/core'
+import { isObject, type JsonObject } from '@joinery/core/internal'
+import type { ServiceParts } from '../../api/assemble.ts'
+import type { PlainPutRequest } from '../../api/plain-documents.ts'
+import { loadConverters } from '../../content/rich-text/load.ts'
+import { ServerError } from '../../errors.ts'
+import type { Caller, DocumentState, DocumentValue, Operation, PutAnswer } from '../../types.ts'
+import { plainRecord } from './plain-value.ts'
+import type { RegisteredSchema } from './registered-schema.ts'
+import type { SchemaBook } from './schema-book.ts'
+
+export class PlainDocuments {
+  readonly #parts: ServiceParts
+  readonly #book: SchemaBook
+
+  constructor(parts: ServiceParts, book: SchemaBook) {
+    this.#parts = parts
+    this.#book = book
+  }
+
+  async get(caller: Caller, id: string, version?: number): Promise<DocumentValue> {
+    const schema = this.#schemaOf(caller, id)
+    const { readRichText } = await loadConverters()
+    const rendering = { richText: (stored: Struct) => readRichText(stored, 'markdown'), hasIds: true }
+    const render = async (doc: Doc, state: DocumentState): Promise<JsonValue> => {
+      requireFitting(doc, state, schema)
+      return plainRecord(doc.find([]), schema.description.types, rendering)
+    }
+    return await this.#parts.reader.get(caller, id, { version, render })
+  }
+
+  async put(caller: Caller, id: string, request: PlainPutRequest): Promise<PutAnswer> {
+    const { value, version, storeId, incarnation, ...others } = request
+    if (!isObject(value)) throw new ServerError('VALUE_INVALID', 'expected an object with the fields of the document')
+    const { writer } = this.#parts
+    const read = await this.get(caller, id, version).catch((error: unknown) => {
+      if (version === undefined && error instanceof ServerError && ['NOT_FOUND', 'GONE'].includes(error.code)) return
+      throw error
+    })
+    if (read === undefined) {
+      const given = Object.entries(value).filter(([, field]) => field !== null)
+      const fields = Object.fromEntries(given.map(([name, field]) => [name, { value: field }]))
+      const format = others.format ?? this.#schemaOf(caller, id).description.format
+      const { created } = await writer.put(caller, id, { ...others, type: 'doc', value: fields, format })
+      return { ...(await this.get(caller, id)), created }
+    }
+    const since = { version: read.version, storeId, incarnation: incarnation ?? read.incarnation }
+    const ops = assignmentsOf(read.value as JsonObject, value)
+    await writer.ops(caller, id, { ...others, type: 'doc', since, ops, withoutSnapshot: true })
+    return { ...(await this.get(caller, id)), created: false }
+  }
+
+  #schemaOf({ tenant }: Caller, id: string): RegisteredSchema {
+    const schema = this.#book.of({ tenant, id })
+    if (schema === undefined) throw new ServerError('BODY_INVALID', `no schema is registered for "${id}"`)
+    return schema
+  }
+}
+
+function requireFitting(doc: Doc, { id, type }: DocumentState, schema: RegisteredSchema): void {
+  if (type !== 'doc') {
+    const message = `the document is of type "${type}", which has no schema: read it with ?stored=true`
+    throw new ServerError('TYPE_MISMATCH', message, { extra: { documentType: type } })
+  }
+  const missing = schema.missingMigration(doc)
+  if (missing === undefined) return
+  throw new ServerError('PRECONDITION_FAILED', `"${id}" lacks the migration "${missing}": run joinery schema migrate`)
+}
+
+function assignmentsOf(before: JsonObject, after: JsonObject): Operation[] {
+  const changed = Object.entries(after).filter(([name, value]) => !isSameJson(before[name], value))
+  const removed = Object.keys(before).filter((name) => !Object.hasOwn(after, name))
+  return [
+    ...changed.map(([name, value]) => ({ path: [name], type: 'assign', value })),
+    ...removed.map((name) => ({ path: [name], type: 'assign' })),
+  ]
+}

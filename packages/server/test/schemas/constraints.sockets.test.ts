@@ -1,0 +1,64 @@
+// Integration test: starts servers for many scenarios.
+import { describeSchemas } from '@joinery/core/json-schema'
+import { expect, test } from 'vitest'
+import { validatorOf } from '../../src/features/schemas/constraints.ts'
+import { startPeople } from '../live/people.ts'
+import { DOC, issue, openIssue, read, startIssues } from './support.ts'
+
+const constraints = {
+  properties: { status: { type: 'string', enum: ['open', 'done'] }, title: { maxLength: 10 }, body: { maxLength: 5 } },
+}
+
+test('only types are checked unless the constraints are enforced', async () => {
+  const at = await startIssues({ schema: issue, constraints })
+  const put = (status: unknown) => at.call('backend', 'PUT', DOC, { value: { status } })
+  expect((await put(5)).json.detail).toBe('the value at /status must be string')
+  expect((await put('lost')).status).toBe(201)
+})
+
+test('an edit that breaks a constraint is refused, over HTTP and from the SDK', async () => {
+  const at = await startIssues({ schema: issue, constraints, enforce: true })
+  await at.call('backend', 'PUT', DOC, { value: { status: 'open', body: '**Hello**' } })
+  const refused = await at.call('backend', 'PUT', DOC, { value: { status: 'lost' } })
+  expect(refused.json).toMatchObject({ code: 'VALUE_INVALID', detail: expect.stringContaining('/status') })
+  const [doc, other] = [await openIssue(at), await openIssue(at)]
+  doc.change(({ title }) => title.set('Short'))
+  doc.change(({ title }) => title.append(' and too long'))
+  other.change(({ status }) => status.set('done'))
+  await expect(doc.saved()).rejects.toThrow('the value at /title must NOT have more than 10 characters')
+  await other.saved()
+  expect((await read(at)).value).toMatchObject({ title: 'Short', status: 'done' })
+  await expect.poll(() => `${other.root.title}`).toBe('Short')
+})
+
+test('a document that is already invalid can still be edited', async () => {
+  const at = await startIssues()
+  await at.call('backend', 'PUT', DOC, { value: { status: 'lost' } })
+  const schemas = describeSchemas({ 'issue/': { schema: issue, constraints, enforce: true } })
+  await at.call('backend', 'PUT', 'schemas', { schemas })
+  expect((await at.call('backend', 'PUT', DOC, { value: { status: 'lost', title: 'Login' } })).status).toBe(200)
+})
+
+test.each([
+  [{ constraints: { pattern: '(?=a)' } }, 'no lookarounds'],
+  [{ constraints: { pattern: '(ab{999}){999}' } }, 'the pattern'],
+  [{ constraints: { $ref: 'other.json' } }, "can't resolve reference"],
+  [{ constraints: { description: 'x'.repeat(70_000) } }, 'more than 65536 characters'],
+  [{ types: { a: 'float' } }, 'no valid "types"'],
+  [{ enforce: true }, 'no constraints to enforce'],
+])('refuses the schema %#', async (members, detail) => {
+  const at = await startPeople()
+  const { json } = await at.call('backend', 'PUT', 'schemas', { schemas: [{ prefix: '', types: {}, ...members }] })
+  expect(json.detail).toContain(detail)
+  expect((await at.call('backend', 'GET', 'schemas')).json.schemas).toEqual([])
+})
+
+test('schemas that take exponential or quadratic time in other validators end', () => {
+  expect(validatorOf({ pattern: '^(a+)+$' })(`${'a'.repeat(5_000)}!`)).toMatchObject([{ keyword: 'pattern' }])
+  const twice = (n: number) => ({ allOf: [1, 2].map(() => ({ $ref: `#/$defs/${n + 1}` })) })
+  const $defs = { ...Array.from({ length: 60 }, (_, n) => twice(n)), 60: {} }
+  expect(validatorOf({ $defs, $ref: '#/$defs/0' })(1)).toMatchObject([{ isUndecided: true }])
+  expect(validatorOf({ $ref: '#' })(1)).toMatchObject([{ isUndecided: true }])
+  const items = Array.from({ length: 100_000 }, (_, n) => ({ n }))
+  expect(validatorOf({ uniqueItems: true })([{ n: 1 }, ...items])).toMatchObject([{ keyword: 'uniqueItems' }])
+})

@@ -1,0 +1,173 @@
+// Integration test: starts servers for many scenarios.
+/** Documents with a registered schema, as plain JSON. */
+import { defineMigration, defineSchema, lww, text } from '@joinery/core'
+import { describeSchemas } from '@joinery/core/json-schema'
+import { memoryStore } from '@joinery/storage/memory'
+import { expect, test } from 'vitest'
+import { startPeople } from '../live/people.ts'
+import { DOC, issue, openIssue, read, startIssues } from './support.ts'
+
+const EMPTY = { title: '', body: '', labels: [], votes: 0, steps: [], people: {}, outline: [], extra: {} }
+const FULL = {
+  title: 'Login',
+  status: 'open',
+  body: '1. Open **login**\n2. Submit\n',
+  labels: ['bug'],
+  votes: 2,
+  steps: [{ text: 'Fix', done: true, notes: 'Soon\n' }],
+  people: { ann: { name: 'Ann' } },
+  outline: [{ title: 'A', children: [{ title: 'B', children: [] }] }],
+  extra: { seen: [{ on: 'Safari' }] },
+}
+
+test('creates a document that the application reads with its own types', async () => {
+  const at = await startIssues()
+  expect(await at.call('backend', 'PUT', DOC, { value: FULL })).toMatchObject({ status: 201, json: { value: FULL } })
+  const { root } = await openIssue(at)
+  expect([`${root.title}`, root.votes.value, root.steps.get(0)?.done.value]).toEqual(['Login', 2, true])
+  expect([root.people.get('ann')?.name.value, root.extra.get(['seen', 0, 'on'])]).toEqual(['Ann', 'Safari'])
+  expect(JSON.stringify(root.body)).toMatch(/orderedList.*bold/)
+})
+
+test('shows unwritten fields as empty, and stores nothing for an unchanged value', async () => {
+  const at = await startIssues()
+  expect((await at.call('backend', 'PUT', DOC, { value: {} })).json.value).toEqual(EMPTY)
+  await at.call('backend', 'PUT', DOC, { value: FULL })
+  const before = await read(at)
+  expect((await at.call('backend', 'PUT', DOC, before)).json).toEqual(before)
+  expect((await at.call('backend', 'PUT', DOC, { ...before, value: {} })).json.value).toEqual(EMPTY)
+})
+
+test('merges the difference from the version that was read', async () => {
+  const at = await startIssues()
+  await at.call('backend', 'PUT', DOC, { value: { ...FULL, steps: [{ text: 'Fix' }] } })
+  const [doc, sent] = [await openIssue(at), await read(at)]
+  doc.change(({ title, body, labels, votes, steps, extra }) => {
+    title.append(' fails')
+    body.insert(0, 'Now ')
+    labels.add('ui')
+    votes.increment(1)
+    steps.get(0)?.done.enable()
+    steps.push({ text: 'Theirs' })
+    extra.set(['theirs'], 1)
+  })
+  await doc.saved()
+  const { value } = sent
+  Object.assign(value, { title: 'P1: Login', body: `${value.body}3. Wait\n`, labels: [], votes: 12, status: undefined })
+  value.steps[0].text = 'Fix it'
+  value.extra.ours = 2
+  const merged = (await at.call('backend', 'PUT', DOC, sent)).json.value
+  expect(merged).toMatchObject({
+    title: 'P1: Login fails',
+    body: '1. Now Open **login**\n2. Submit\n3. Wait\n',
+    labels: ['ui'],
+    votes: 13,
+    steps: [{ text: 'Fix it', done: true }, { text: 'Theirs' }],
+    extra: { theirs: 1, ours: 2 },
+  })
+  expect(merged).not.toHaveProperty('status')
+})
+
+test.each([
+  [{ votes: 'many' }, 'expected an integer (type "pncounter") at ["votes"]'],
+  [{ steps: [{ done: 1 }] }, 'at ["steps",0,"done"]'],
+  [{ people: { ann: { nome: 'Ann' } } }, 'no field at ["people","ann","nome"]'],
+  [{ titel: 'Login' }, 'no field at ["titel"]'],
+  [{ body: 7 }, 'expected a string of Markdown at ["body"]'],
+])('refuses %j with its path', async (value, detail) => {
+  const at = await startIssues()
+  expect((await at.call('backend', 'PUT', DOC, { value })).json.detail).toContain(detail)
+  const { json: before } = await at.call('backend', 'PUT', DOC, { value: FULL })
+  expect((await at.call('backend', 'PUT', DOC, { value: { ...FULL, title: 'x', ...value } })).json.detail).toContain(
+    detail,
+  )
+  expect(await read(at)).toEqual(before)
+})
+
+test('operations need no types, and cannot contradict the schema', async () => {
+  const at = await startIssues()
+  const apply = (...ops: object[]) => at.call('backend', 'POST', `${DOC}/ops`, { type: 'doc', ops })
+  await apply(
+    { path: ['labels'], type: 'add', elem: 'bug' },
+    { path: ['steps'], type: 'create', values: { text: 'Fix', notes: '*soon*' } },
+    { path: ['steps', 0, 'done'], type: 'assign', value: true },
+    { path: ['people'], type: 'set', key: 'ann', value: { name: 'Ann' } },
+    { path: ['extra'], type: 'merge', value: { a: [1] } },
+    { path: ['extra', 'a'], type: 'insert', index: 1, values: [2] },
+  )
+  expect((await openIssue(at)).root.toJSON()).toMatchObject({
+    labels: ['bug'],
+    steps: [{ text: 'Fix', done: true, notes: { content: [{ content: [{ marks: [{ type: 'italic' }] }] }] } }],
+    people: { ann: { name: 'Ann' } },
+    extra: { a: [1, 2] },
+  })
+  const detail = 'the schema has the type "text" at ["title"], not "lww"'
+  expect((await apply({ path: ['title'], of: 'lww', set: 'x' })).json.detail).toBe(detail)
+  const typed = { type: 'doc', value: { title: { type: 'lww', value: 'x' } } }
+  expect((await at.call('backend', 'PUT', DOC, typed)).json.detail).toBe(detail)
+})
+
+test('keeps the fields of other releases, and respects the roles of fields', async () => {
+  const at = await startIssues()
+  const newer = at.client('backend').open('issue/1', defineSchema({ title: text(), due: lww<string>() }))
+  await newer.loaded
+  newer.change(({ due }) => due.set('May'))
+  await newer.saved()
+  await at.call('backend', 'PUT', 'access/rules', {
+    documents: '*',
+    who: '*',
+    role: 'writer',
+    fields: { status: 'owner' },
+  })
+  expect((await at.call('ben', 'PUT', DOC, { value: { title: 'Mine' } })).status).toBe(200)
+  expect((await at.call('ben', 'PUT', DOC, { value: { status: 'done' } })).status).toBe(403)
+  await at.call('backend', 'PUT', DOC, { type: 'doc', value: {} })
+  expect((await at.call('ben', 'GET', `${DOC}?stored=true`)).json.value.due).toBe('May')
+})
+
+test('a push is for administrators, reports hidden values, and survives a restart', async () => {
+  const store = memoryStore()
+  const at = await startPeople({ store })
+  const push = (who: string, schema: typeof issue | object, query = '') =>
+    at.call(who, 'PUT', `schemas${query}`, { schemas: describeSchemas({ 'issue/': schema as typeof issue }) })
+  expect((await push('ben', issue)).status).toBe(403)
+  await push('backend', issue)
+  await at.call('backend', 'PUT', DOC, { value: FULL })
+  const changed = defineSchema({ ...issue.fields, title: lww<string>() })
+  expect((await push('backend', changed, '?dryRun=true')).json.reports).toMatchObject([
+    { examined: 1, hidden: [{ path: 'title', storedAs: 'text', documents: 1, example: 'issue/1' }] },
+  ])
+  await at.sync.close()
+  const again = await startPeople({ store })
+  expect((await read(again)).value).toMatchObject(FULL)
+  expect((await again.call('other:backend', 'GET', 'schemas')).json.schemas).toEqual([])
+  const { components } = (await again.call('ben', 'GET', 'schemas/openapi.json')).json
+  expect(components.schemas.Issue.properties.steps.items.properties.done).toEqual({ type: 'boolean' })
+  await again.call('backend', 'DELETE', 'schemas?prefix=issue/')
+  expect((await again.call('backend', 'PUT', DOC, { value: FULL })).json.detail).toContain('no registered schema')
+})
+
+test('a new document needs no migration, and an old one is not shown as empty', async () => {
+  const [from, schema] = [defineSchema({ done: lww<boolean>() }), defineSchema({ status: lww<string>() })]
+  const migrations = [defineMigration({ name: 'status', from, to: schema }, (root) => root.status.set('migrated'))]
+  const at = await startPeople()
+  await at.call('backend', 'PUT', DOC, { type: 'doc', value: { done: { type: 'lww', value: true } } })
+  const schemas = describeSchemas({ 'issue/': { schema, migrations } })
+  expect((await at.call('backend', 'PUT', 'schemas', { schemas })).json.reports[0].unmigrated).toBe(1)
+  expect((await read(at)).detail).toContain('lacks the migration "status"')
+  await at.call('backend', 'PUT', 'docs/issue%2F2', { value: { status: 'new' } })
+  const docs = ['issue/1', 'issue/2'].map((id) => at.client('anna').open(id, schema, { migrations }))
+  await Promise.all(docs.map(({ loaded }) => loaded))
+  expect(docs.map(({ root }) => root.status.value)).toEqual(['migrated', 'new'])
+  expect((await read(at)).value).toEqual({ status: 'migrated' })
+})
+
+test('without a schema, warns of a write whose type differs from the stored one', async () => {
+  const at = await startPeople()
+  const apply = async (id: string, op: object) =>
+    (await at.call('backend', 'POST', `docs/issue%2F${id}/ops`, { type: 'doc', ops: [{ path: ['title'], ...op }] }))
+      .json
+  expect(await apply('1', { of: 'text', type: 'insert', index: 0, text: 'A' })).not.toHaveProperty('warnings')
+  expect((await apply('2', { of: 'lww', set: 'B', strict: true })).warnings[0]).toContain('"text" in "issue/1"')
+  expect((await apply('1', { of: 'lww', set: 'B' })).warnings[0]).toContain('"text" in this document')
+})
