@@ -24,6 +24,8 @@ declare const console: { warn(message: string): void }
 export interface JsonSchemaOptions {
   /** Called once per field that reads as empty because its value has another type. Default: a console warning. */
   readonly onWarning?: (message: string) => void
+  /** Whether properties that become registers read as their `default` until they are written. Default false. */
+  readonly defaults?: boolean
 }
 
 /**
@@ -36,7 +38,8 @@ export function fromJsonSchema<const J extends JsonSchema>(schema: J, options?: 
 /** Overload for a JSON Schema that uses boolean schemas or draft 7 tuples. */
 export function fromJsonSchema<const J extends AnyJsonSchema>(schema: J, options?: JsonSchemaOptions): SchemaFor<J>
 export function fromJsonSchema(schema: JsonSchema | AnyJsonSchema, options?: JsonSchemaOptions): Spec {
-  return specFrom(schema as JsonSchema, options?.onWarning ?? ((message) => console.warn(`Joinery: ${message}`)))
+  const warn = options?.onWarning ?? ((message: string) => console.warn(`Joinery: ${message}`))
+  return specFrom(schema as JsonSchema, warn, options?.defaults === true)
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Maps a JSON Schema to container types. */
+import { withDefaults } from '../defaults/record.ts'
 import { json } from '../document/json-values.ts'
 import * as types from '../document/schema.ts'
 import { refuse } from '../errors.ts'
@@ -28,7 +29,7 @@ const plainTypes = {
   json,
 } as const satisfies Partial<Record<TypedField, () => Spec>>
 
-export function specFrom(schema: JsonSchema, warn: Warn): Spec {
+export function specFrom(schema: JsonSchema, warn: Warn, readsDefaults: boolean): Spec {
   const outlines = new Outlines(new References(schema))
   const root = outlines.root(schema)
   const isObject = root.schema.type === undefined ? root.fields?.size : [root.schema.type].flat().includes('object')
@@ -37,7 +38,7 @@ export function specFrom(schema: JsonSchema, warn: Warn): Spec {
       schema.$ref?.startsWith('#') === false ? `pass the schema at "${schema.$ref}"` : 'wrap it in an object'
     refuse('CORE_SCHEMA_INVALID', `#: expected type "object" (a document is an object): ${advice}`)
   }
-  const builder = new Builder(outlines, warn)
+  const builder = new Builder(outlines, warn, readsDefaults)
   const spec = withPlainValues(builder.specFor(root))
   sources.set(spec, { schema, optional: builder.optional })
   return spec
@@ -48,10 +49,12 @@ class Builder {
   readonly optional = new Map<JsonSchema, Set<string>>()
   readonly #outlines: Outlines
   readonly #warn: Warn
+  readonly #readsDefaults: boolean
   readonly #specs = new Map<Outline, Spec>()
   readonly #building = new Set<Outline>()
 
-  constructor(outlines: Outlines, warn: Warn) {
+  constructor(outlines: Outlines, warn: Warn, readsDefaults: boolean) {
+    this.#readsDefaults = readsDefaults
     this.#warn = warn
     this.#outlines = outlines
   }
@@ -112,9 +115,10 @@ class Builder {
     for (const source of outline.sources) {
       this.optional.set(source, new Set([...(this.optional.get(source) ?? []), ...containers]))
     }
-    const record = types.struct(fields, {
+    const struct = types.struct(fields, {
       required: Array.isArray(required) ? required.filter(isOwn).filter(isValue) : [],
     })
+    const record = this.#readsDefaults ? withDefaultsOf(outline, struct) : struct
     const isClosed = additionalProperties === false && patternProperties === undefined
     return openRecord(withWarnings(record, schemaOf, this.#warn), isClosed, schemaOf)
   }
@@ -127,4 +131,12 @@ class Builder {
     const content = [...inner.outline.fields].filter(([name]) => name !== 'id' && name !== 'children')
     return types.tree(this.#record(inner.outline, new Map(content)) as types.StructSpec)
   }
+}
+
+/** Gives a record's own registers the `default` of their property, or else that of its `$ref` target. */
+function withDefaultsOf({ schema, fields }: Outline, record: types.StructSpec): types.StructSpec {
+  const defaults = Object.entries(schema.properties ?? {})
+    .filter(([name]) => record.fields[name]?.tag === tags.lww)
+    .map(([name, own]) => [name, own.default === undefined ? fields?.get(name)?.outline.schema.default : own.default])
+  return withDefaults(record, Object.fromEntries(defaults)) as Spec as types.StructSpec
 }

@@ -2,7 +2,8 @@
  * A field's type is derived from the JSON Schema, so a small edit of the schema can change it unnoticed. The field then
  * reads as empty, although the document still has the value under its former type.
  */
-import { type StructFields, type StructSpec, viewOf } from '../document/schema.ts'
+import { viewWithDefaults } from '../defaults/record.ts'
+import type { StructFields, StructSpec } from '../document/schema.ts'
 import * as $ from '../kernel/members.ts'
 import type { Spec } from '../kernel/spec.ts'
 import type { Struct } from '../types/struct.ts'
@@ -17,7 +18,7 @@ export function withWarnings(
   schemaOf: (name: string) => JsonSchema | undefined,
   warn: Warn,
 ): StructSpec {
-  const View = viewOf(record.fields)
+  const View = viewWithDefaults(record.fields)
   class CheckedView extends View {}
   for (const [name, spec] of Object.entries(record.fields)) {
     const schema = schemaOf(name)

@@ -47,6 +47,7 @@ const names: Readonly<Partial<Record<number, JsonSchema>>> = {
 
 function describe({ tag, fields, inner = [], ...spec }: Spec): JsonSchema {
   if ('jsonSchema' in spec) return spec.jsonSchema as JsonSchema
+  if ('default' in spec) return { default: spec.default }
   const [first] = inner
   const known = names[tag]
   if (known !== undefined) return known
