@@ -1,10 +1,12 @@
 /** Displays an earlier version of a text and highlights its differences from the current one. */
+
 import type { RichDocument } from '@joinery/core'
 import { fromTree } from '@joinery/core/internal'
 import { ChangeSet, simplifyChanges } from 'prosemirror-changeset'
 import type { Node, Schema } from 'prosemirror-model'
 import { EditorState, Plugin } from 'prosemirror-state'
 import { Decoration, DecorationSet, EditorView } from 'prosemirror-view'
+import { nodeTypeFor } from '../names/equivalents.ts'
 import { project } from '../render/project.ts'
 
 interface PastTextOptions {
@@ -36,7 +38,7 @@ export function showPastText(element: HTMLElement, { past, now, schema, plugins 
 
 /** Converts a rich text to an editor document, tolerating content that the schema does not know or allow. */
 export function documentOf(schema: Schema, { content }: RichDocument): Node {
-  const isInline = (type: string): boolean => schema.nodes[type]?.isInline === true
+  const isInline = (type: string): boolean => nodeTypeFor(schema, type)?.isInline === true
   return project(
     schema.topNodeType.create(),
     fromTree(content, isInline, () => true),

@@ -1,17 +1,8 @@
 /** Converts nodes and marks to and from those of Milkdown's `commonmark` and `gfm` presets. */
 import type { RichNode } from '@joinery/core'
+import { MILKDOWN } from '../names/tables.ts'
 import { inverted, renamed } from './names.ts'
 import { mapTree, node, stringOf } from './nodes.ts'
-
-const MILKDOWN: Readonly<Record<string, string>> = {
-  em: 'emphasis',
-  code: 'inlineCode',
-  strike: 'strike_through',
-  hard_break: 'hardbreak',
-  horizontal_rule: 'hr',
-  params: 'language',
-  align: 'alignment',
-}
 
 export const fromMilkdown = (nodes: readonly RichNode[]): RichNode[] =>
   renamed(mapTree(nodes, basicNode), inverted(MILKDOWN))

@@ -1,31 +1,21 @@
 /** Maps node, mark and attribute names between `prosemirror-schema-basic`, used in this folder, and TipTap. */
 import type { RichNode } from '@joinery/core'
+import { type NameTable, TIPTAP } from '../names/tables.ts'
 
-const TIPTAP: Readonly<Record<string, string>> = {
-  strong: 'bold',
-  em: 'italic',
-  bullet_list: 'bulletList',
-  ordered_list: 'orderedList',
-  list_item: 'listItem',
-  task_list: 'taskList',
-  task_item: 'taskItem',
-  code_block: 'codeBlock',
-  hard_break: 'hardBreak',
-  horizontal_rule: 'horizontalRule',
-  table_row: 'tableRow',
-  table_header: 'tableHeader',
-  table_cell: 'tableCell',
-  order: 'start',
-  params: 'language',
-}
+type Names = NameTable['types']
 
-export const inverted = (names: Readonly<Record<string, string>>): Record<string, string> =>
-  Object.fromEntries(Object.entries(names).map(([from, to]) => [to, from]))
+const swapped = (names: Names): Names => Object.fromEntries(Object.entries(names).map(([from, to]) => [to, from]))
+
+export const inverted = ({ types, attributes }: NameTable): NameTable => ({
+  types: swapped(types),
+  attributes: swapped(attributes),
+})
 
 export const toTiptap = (nodes: readonly RichNode[]): RichNode[] => renamed(nodes, TIPTAP)
 export const fromTiptap = (nodes: readonly RichNode[]): RichNode[] => renamed(nodes, inverted(TIPTAP))
 
-export function renamed(nodes: readonly RichNode[], names: Readonly<Record<string, string>>): RichNode[] {
+export function renamed(nodes: readonly RichNode[], { types, attributes }: NameTable): RichNode[] {
+  const names = { ...types, ...attributes }
   const nameOf = (name: string): string => (Object.hasOwn(names, name) ? (names[name] as string) : name)
   const rename = ({ type, attrs, marks, content, ...rest }: RichNode): RichNode => ({
     ...rest,

@@ -1,4 +1,5 @@
 /** Finds the siblings that must be re-rendered after blocks were added, removed or moved between containers. */
+
 import type { Block, Wrapper } from '@joinery/core'
 import { type BlockView, difference, isSameHead } from '@joinery/core/internal'
 import { type ContentMatch, Fragment } from 'prosemirror-model'
@@ -13,6 +14,7 @@ import {
   offsetOf,
   type Span,
 } from '../layout/leaves.ts'
+import { nodeTypeFor, shows } from '../names/equivalents.ts'
 import { DEPTH_MAX, project } from './project.ts'
 import { repeatingMatch, type Update } from './render.ts'
 import { areIndependent, isTable } from './tables.ts'
@@ -37,7 +39,7 @@ export function updateAround(layout: Layout, text: BlockView, change: BlockChang
   const leaves = listLeaves(layout.doc, { first: layout.leafOf(first), end: layout.leafOf(end - 1) + 1 })
   const parents: Located[] = [{ node: layout.doc, pos: -1 }]
   for (const [depth, parent] of leaves[0]?.parents.entries() ?? []) {
-    if (parent !== leaves.at(-1)?.parents[depth] || parent.node.type.name !== path[depth]?.type) break
+    if (parent !== leaves.at(-1)?.parents[depth] || !shows(parent.node, path[depth])) break
     parents.push(parent)
   }
   for (const [depth, parent] of [...parents.entries()].reverse()) {
@@ -90,7 +92,7 @@ function updateChildren(layout: Layout, text: BlockView, change: BlockChange, pa
 function beginsChild([previous, block]: readonly Block[], { node, path }: Parent, match: ContentMatch): boolean {
   if (block === undefined) return false
   const outer = block.inside[path.length]
-  const type = node.type.schema.nodes[(outer ?? block).type]
+  const type = nodeTypeFor(node.type.schema, (outer ?? block).type)
   if (type === undefined || match.matchType(type) === null) return false
   return outer === undefined || outer.ref !== previous?.inside[path.length]?.ref
 }

@@ -1,14 +1,17 @@
 /** Converts stored nodes and marks to editor ones. Types missing from the schema are dropped or get placeholders. */
+
 import type { Attributes, NodeHead, RichNode, Run } from '@joinery/core'
 import { inlineNodeOf, nodeOfHead } from '@joinery/core/internal'
 import { Fragment, Mark, type Node, type NodeType, type Schema } from 'prosemirror-model'
 import { EMBED } from '../layout/units.ts'
+import { markTypeFor, nodeTypeFor, shownAttributes } from '../names/equivalents.ts'
 
 /** Creates an empty node. Returns undefined if the schema lacks the type or rejects the attributes. */
 export const emptyNode = (schema: Schema, head: NodeHead): Node | undefined => withMarkup(schema, nodeOfHead(head))
 
 function withMarkup(schema: Schema, { type, attrs, marks }: RichNode): Node | undefined {
-  return created(schema.nodes[type], attrs)?.mark(marksOf(schema, marks))
+  const known = nodeTypeFor(schema, type)
+  return created(known, shownAttributes(known, attrs ?? {}))?.mark(marksOf(schema, marks))
 }
 
 function created<T>(type: { create(attrs: Attributes): T } | undefined, attrs: Attributes = {}): T | undefined {
@@ -22,7 +25,7 @@ function created<T>(type: { create(attrs: Attributes): T } | undefined, attrs: A
 
 function marksOf(schema: Schema, marks: RichNode['marks']): readonly Mark[] {
   let set = Mark.none
-  for (const mark of listOf(marks)) set = created(schema.marks[mark.type], mark.attrs)?.addToSet(set) ?? set
+  for (const mark of listOf(marks)) set = created(markTypeFor(schema, mark.type), mark.attrs)?.addToSet(set) ?? set
   return set
 }
 

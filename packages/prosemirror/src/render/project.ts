@@ -2,11 +2,13 @@
  * Projects stored blocks into an editor schema. Concurrent edits and other application versions can store structures
  * that the schema forbids. These are rendered as the closest valid structure, without losing text.
  */
+
 import type { Block, Wrapper } from '@joinery/core'
 import { difference } from '@joinery/core/internal'
 import type { ContentMatch, Node, Schema } from 'prosemirror-model'
 import { FILLER, type LeafStart } from '../layout/layout.ts'
 import { countLeaves, listLeaves } from '../layout/leaves.ts'
+import { nodeTypeFor } from '../names/equivalents.ts'
 import { Builder } from './builder.ts'
 import { contentFor, emptyNode, nodeOfRun } from './nodes.ts'
 
@@ -31,7 +33,7 @@ export function project(top: Node, blocks: readonly Block[], match: ContentMatch
 /** Restores an image-only container. `set()` has no schema, so it stores such containers as text blocks. */
 export function outsideOwnContainer(schema: Schema, block: Block): Block {
   const { type, attrs = {}, inside, runs } = block
-  const known = schema.nodes[type]
+  const known = nodeTypeFor(schema, type)
   if (runs.length === 0 || known === undefined || known.isLeaf || known.inlineContent) return block
   return { type: 'paragraph', inside: [...inside, { type, attrs, ref: runs }], runs }
 }
@@ -75,7 +77,7 @@ function leafFor({ head, inline }: Omit<Piece, 'start'>): Node | undefined {
 export function singleLeaf(schema: Schema, block: Block): Node | undefined {
   const pieces = piecesOf(schema, block)
   const leaf = pieces.length === 1 ? leafFor(pieces[0] as Piece) : undefined
-  return leaf?.type.name === block.type ? leaf : undefined
+  return leaf?.type === nodeTypeFor(schema, block.type) ? leaf : undefined
 }
 
 class Projector {

@@ -1,8 +1,10 @@
 /** Renders suggestions as decorations, so that they work with any schema. */
+
 import type { SuggestedPart, Suggestion } from '@joinery/core/suggestions'
 import type { Mark, Node, Schema } from 'prosemirror-model'
 import { Decoration, type DecorationAttrs } from 'prosemirror-view'
 import { widgetSide } from '../editor/widgets.ts'
+import { markTypeFor } from '../names/equivalents.ts'
 import { isTable } from '../render/tables.ts'
 import { describe, formattingName } from './names.ts'
 
@@ -126,7 +128,7 @@ function blockDecorations(
 function elementFor(schema: Schema, { kind, mark = '', value = null }: SuggestedPart): { readonly nodeName?: string } {
   if (kind === 'insertion') return { nodeName: 'ins' }
   if (kind === 'deletion') return { nodeName: 'del' }
-  const type = schema.marks[mark]
+  const type = markTypeFor(schema, mark)
   if (type === undefined || value === null) return {}
   try {
     const made: Mark = type.create(typeof value === 'object' && !Array.isArray(value) ? value : null)

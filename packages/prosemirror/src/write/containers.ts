@@ -1,7 +1,9 @@
 /** Computes the containers to store for edited leaves, including stored ones that the editor cannot show. */
+
 import type { Block, Wrapper } from '@joinery/core'
 import { difference } from '@joinery/core/internal'
 import type { Leaf, Located } from '../layout/leaves.ts'
+import { shows } from '../names/equivalents.ts'
 import { mergeHead } from './merge.ts'
 import type { Origins } from './origins.ts'
 import { headOf } from './stored-form.ts'
@@ -16,7 +18,7 @@ export interface Link {
 export function chainOf({ parents }: Leaf, { inside }: Block): Link[] {
   let next = 0
   return inside.map((stored) => {
-    const depth = parents.findIndex(({ node }, at) => at >= next && node.type.name === stored.type)
+    const depth = parents.findIndex(({ node }, at) => at >= next && shows(node, stored))
     if (depth >= 0) next = depth + 1
     return { stored, shown: parents[depth] }
   })

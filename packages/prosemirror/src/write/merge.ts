@@ -2,9 +2,11 @@
  * Three-way merges of what is `stored`, what the editor showed `before` an edit, and what it shows `after` it. Only the
  * difference between the last two is applied, so whatever the editor cannot show is kept.
  */
+
 import { type Attributes, isSameJson, type JsonValue, type NodeHead, type Run, textDifference } from '@joinery/core'
 import { isObject, nodeOfHead, sliceRuns } from '@joinery/core/internal'
 import type { Node, Schema } from 'prosemirror-model'
+import { markTypeFor, nodeTypeFor, shownAttributes, shows, withStoredNames } from '../names/equivalents.ts'
 import { headOf } from './stored-form.ts'
 
 type Value = JsonValue | undefined
@@ -35,6 +37,23 @@ const mergeMark: Merge = (stored, before, after) => {
 
 const typeOf = (name: string): string => name.split('/')[0] as string
 
+/** Returns the editor's name for the type of a stored mark, or the stored name if the schema lacks it. */
+const shownTypeOf = (schema: Schema, name: string): string => markTypeFor(schema, typeOf(name))?.name ?? typeOf(name)
+
+/** Drops the marks that are stored under another editor's name if the user has changed the mark that shows them. */
+function withoutChangedEquivalents(
+  schema: Schema,
+  stored: Attributes,
+  before: Attributes,
+  after: Attributes,
+): Attributes {
+  const isKept = ([name]: [string, JsonValue]): boolean => {
+    const shown = shownTypeOf(schema, name)
+    return shown === typeOf(name) || isSame(before[shown], after[shown])
+  }
+  return Object.fromEntries(Object.entries(stored).filter(isKept))
+}
+
 /** Merges marks. Another program may have stored an overlapping mark under a key other than `type/id`. */
 function mergeMarks(stored: Attributes, before: Attributes, after: Attributes): Attributes {
   const renamed = Object.keys(before).filter((name) => !(name in stored) && !isSame(before[name], after[name]))
@@ -49,12 +68,14 @@ function mergeMarks(stored: Attributes, before: Attributes, after: Attributes): 
 /** Merges a node's type and attributes. Includes values that a plugin assigned to unset attributes, such as ids. */
 export function mergeHead(stored: NodeHead, before: Node, after: Node): NodeHead {
   const [old, next] = [headOf(before), headOf(after)]
-  const isKnown = nodeOfHead(stored).type in after.type.schema.nodes
-  const type = isKnown && old.type !== next.type ? next.type : stored.type
+  const known = nodeTypeFor(after.type.schema, nodeOfHead(stored).type)
+  const attrs = shownAttributes(known, stored.attrs)
+  const type = known && old.type !== next.type ? next.type : stored.type
   const isFilledIn = ([name]: [string, JsonValue]): boolean =>
-    type === next.type && (stored.attrs?.[name] ?? after.type.spec.attrs?.[name]?.default) === null
+    (type === next.type || shows(after, { type })) && (attrs[name] ?? after.type.spec.attrs?.[name]?.default) === null
   const filledIn = Object.entries(next.attrs ?? {}).filter(isFilledIn)
-  return { type, attrs: { ...mergeMembers(stored.attrs, old.attrs, next.attrs), ...Object.fromEntries(filledIn) } }
+  const merged = { ...mergeMembers(attrs, old.attrs, next.attrs), ...Object.fromEntries(filledIn) }
+  return { type, attrs: type === stored.type ? withStoredNames(merged, known, stored.attrs) : merged }
 }
 
 function mergeEmbed(stored?: NodeHead, before?: NodeHead, after?: NodeHead): NodeHead | undefined {
@@ -90,16 +111,18 @@ export function mergeRuns(
   const around = Object.entries(excludedMarks(schema, head, start - 1)).filter(([name, value]) =>
     isSame(behind[name], value),
   )
-  const inserted = sliceRuns(after, start, text.length - end).map((run) => withHiddenAttributes(run, head, start))
+  const inserted = sliceRuns(after, start, text.length - end).map((run) =>
+    asStored(schema, run, marksAt(head, start - 1)),
+  )
   return [
-    ...mergeKept(sliceRuns(after, 0, start), head, 0),
+    ...mergeKept(schema, sliceRuns(after, 0, start), head, 0),
     ...inserted.map((run) => ({ ...run, marks: { ...Object.fromEntries(around), ...run.marks } })),
-    ...mergeKept(sliceRuns(after, text.length - end), tail, last.length - end),
+    ...mergeKept(schema, sliceRuns(after, text.length - end), tail, last.length - end),
   ]
 }
 
 /** Merges the formatting of unchanged text, starting at offset `from` in the old leaf. */
-function mergeKept(after: readonly Run[], former: FormerRuns | undefined, from: number): Run[] {
+function mergeKept(schema: Schema, after: readonly Run[], former: FormerRuns | undefined, from: number): Run[] {
   const stacks = [sliceRuns(former?.stored ?? [], from), sliceRuns(former?.shown ?? [], from), [...after]]
   for (const stack of stacks) stack.reverse()
   const merged: Run[] = []
@@ -107,7 +130,8 @@ function mergeKept(after: readonly Run[], former: FormerRuns | undefined, from: 
     const length = Math.min(...stacks.map((stack) => (stack.at(-1) as Run).text.length))
     const [stored, before, next] = stacks.map((stack) => take(stack, length)) as [Run, Run, Run]
     const embed = mergeEmbed(stored.embed, before.embed, next.embed)
-    const marks = mergeMarks(stored.marks, before.marks, next.marks)
+    const kept = withoutChangedEquivalents(schema, stored.marks, before.marks, next.marks)
+    const marks = mergeMarks(kept, before.marks, next.marks)
     merged.push({ text: next.text, marks, ...(embed && { embed }) })
   }
   return merged
@@ -126,15 +150,15 @@ const marksAt = (former: FormerRuns | undefined, at: number): (Attributes | unde
 function excludedMarks(schema: Schema, former: FormerRuns | undefined, at: number): Attributes {
   const [stored = {}, shown = {}] = marksAt(former, at)
   const isExcluded = (type: string): boolean => type in schema.marks && !Object.keys(shown).map(typeOf).includes(type)
-  return Object.fromEntries(Object.entries(stored).filter(([name]) => isExcluded(typeOf(name))))
+  return Object.fromEntries(Object.entries(stored).filter(([name]) => isExcluded(shownTypeOf(schema, name))))
 }
 
-/** When new text continues a mark, copies the mark's stored attributes that the editor does not know. */
-function withHiddenAttributes(run: Run, former: FormerRuns | undefined, at: number): Run {
-  const [stored, shown] = marksAt(former, at - 1)
-  const marks = Object.entries(run.marks).map(([name, value]) => [
-    name,
-    isSame(shown?.[name], value) ? (stored?.[name] ?? value) : value,
-  ])
+/** When new text continues a mark, keeps the mark's stored name, and its attributes that the editor does not know. */
+function asStored(schema: Schema, run: Run, [stored = {}, shown = {}]: readonly (Attributes | undefined)[]): Run {
+  const marks = Object.entries(run.marks).flatMap(([name, value]): [string, JsonValue][] => {
+    if (!isSame(shown[name], value)) return [[name, value]]
+    const continued = Object.entries(stored).filter(([key]) => (markTypeFor(schema, key)?.name ?? key) === name)
+    return continued.length > 0 ? continued : [[name, value]]
+  })
   return { ...run, marks: Object.fromEntries(marks) }
 }

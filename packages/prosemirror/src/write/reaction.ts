@@ -2,6 +2,7 @@
  * Handles steps that plugins append to a remote change, such as a trailing paragraph or a table repair. They are shown
  * but not stored, or every editor would store a duplicate. Only values for unset attributes, such as ids, are stored.
  */
+
 import type { Block, NodeHead } from '@joinery/core'
 import { type BlockView, isSameHead } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
@@ -9,6 +10,7 @@ import type { Transform } from 'prosemirror-transform'
 import { FILLER, Layout } from '../layout/layout.ts'
 import type { Leaf } from '../layout/leaves.ts'
 import { unitsOf } from '../layout/units.ts'
+import { shows } from '../names/equivalents.ts'
 import { chainOf } from './containers.ts'
 import { asOneEdit, Comparison, type Edit, type Replacement } from './edit.ts'
 import { mergeHead } from './merge.ts'
@@ -44,7 +46,7 @@ function withEmbeds(block: Block, start: number, leaf: Node, update: (head: Node
     const { text, embed } = run
     end += text.length
     const node = embed && end > start ? nodes.shift() : undefined
-    if (!node || embed?.type !== node.type.name) return run
+    if (!embed || !node || !shows(node, embed)) return run
     const head = update(embed, node.mark([]))
     return isSameHead(embed, head) ? run : { ...run, embed: { ...embed, ...head } }
   })

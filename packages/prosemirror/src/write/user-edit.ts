@@ -6,6 +6,7 @@ import { ReplaceStep } from 'prosemirror-transform'
 import type { Layout, LeafStart } from '../layout/layout.ts'
 import type { Leaf } from '../layout/leaves.ts'
 import { unitsBefore } from '../layout/units.ts'
+import { markTypeFor, shows } from '../names/equivalents.ts'
 import { isTable } from '../render/tables.ts'
 import { Containers, chainOf, type Link } from './containers.ts'
 import { Comparison, type Edit, type Replacement } from './edit.ts'
@@ -79,9 +80,11 @@ export class UserEdit {
 
   /** Returns a predicate that is false for marks the editor cannot show. Their ranges follow the stored text. */
   knownTypes(): (type: string) => boolean {
-    const known = this.#comparison.layout.doc.type.schema.marks
+    const { schema } = this.#comparison.layout.doc.type
     const names = [...this.#stored.values()].flatMap(({ runs }) => runs.flatMap(({ marks }) => Object.keys(marks)))
-    const unknown = new Set(names.map((name) => name.split('/')[0] as string).filter((type) => !(type in known)))
+    const unknown = new Set(
+      names.map((name) => name.split('/')[0] as string).filter((type) => !markTypeFor(schema, type)),
+    )
     return (type) => !unknown.has(type)
   }
 
@@ -110,8 +113,7 @@ export class UserEdit {
     const stored = this.#stored.get(origin)
     if (origin === undefined || stored === undefined) return headOf(leaf.node)
     if (this.#isEmbed(leaf, origin)) return { type: stored.type, attrs: stored.attrs ?? {} }
-    if (stored.runs.length > 0 || stored.type === origin.node.type.name)
-      return mergeHead(stored, origin.node, leaf.node)
+    if (stored.runs.length > 0 || shows(origin.node, stored)) return mergeHead(stored, origin.node, leaf.node)
     // The leaf was an empty placeholder for another stored type. Store the editor's type instead in two cases: for a
     // new document's paragraph, and after a split, which would otherwise duplicate a node such as an unknown image.
     const isNew = stored.type === 'paragraph' || head === undefined
