@@ -4,7 +4,7 @@ import { Plugin } from 'prosemirror-state'
 import { Attachment, attached, type Source } from './editor/attachment.ts'
 import { beginComposition, endComposition, ignoreExit } from './editor/composition.ts'
 import { isAbsent, isRemoteTransaction, key, syncState, unhandled } from './editor/transactions.ts'
-import { handleNativeUndo } from './undo.ts'
+import { handleNativeUndo, type UndoSteps } from './undo.ts'
 import { keepsText } from './write/reaction.ts'
 
 /** The document interface that the plugin requires. `R` is the type of its root. */
@@ -38,6 +38,8 @@ export interface RichTextPluginOptions {
    * begins with a line feed, which editors, `toString()` and exports leave out.
    */
   readonly separateStarts?: boolean
+  /** Handles the browser's Undo and Redo menu commands instead of `doc.undo`, such as a result of `limitUndo`. */
+  readonly undo?: UndoSteps | undefined
 }
 
 /**
@@ -51,7 +53,7 @@ export interface RichTextPluginOptions {
 export function richTextPlugin<R>(
   doc: BoundDocument<R>,
   select: (root: R) => RichText | undefined,
-  { onError = reportLater, checkAccess = false, separateStarts = false }: RichTextPluginOptions = {},
+  { onError = reportLater, checkAccess = false, separateStarts = false, undo }: RichTextPluginOptions = {},
 ): Plugin {
   let isLoaded = doc.loaded === undefined
   const source: Source = {
@@ -111,7 +113,7 @@ export function richTextPlugin<R>(
       editable: (state) => !isAbsent(state),
       handleDOMEvents: {
         beforeinput: (view, event) =>
-          handleNativeUndo(event, doc.undo, view.editable && (!checkAccess || source.mayWrite)),
+          handleNativeUndo(event, undo ?? doc.undo, view.editable && (!checkAccess || source.mayWrite)),
         compositionstart: (view) => beginComposition(view, () => attached.get(view)?.writeWaiting()),
         compositionend: (view) => endComposition(view, () => attached.get(view)?.show()),
       },

@@ -31,6 +31,8 @@ export interface CollaborationOptions<Absent extends undefined = never> {
   readonly suggestions: Partial<SuggestionsOptions>
   /** The name of a `commentThreads()` field, or a function that returns one. Without it, comments are disabled. */
   readonly comments: string | (() => CommentThreads | Absent) | undefined
+  /** What the undo commands and keys use instead of the document's undo, such as a result of `limitUndo`. */
+  readonly undo?: UndoSteps | undefined
   /** Called when an edit cannot be stored. By default the error is thrown in a microtask. */
   readonly onError: (error: unknown) => void
 }

@@ -9,7 +9,7 @@ export function undoCommands(options: CollaborationOptions): Extension {
     // If several extensions define a command, TipTap uses the one with the lowest priority.
     priority: 1,
     addCommands() {
-      const { undo: steps } = documentOf(options)
+      const steps = options.undo ?? documentOf(options).undo
       return {
         undo: () => (props) =>
           mayEdit(props.editor, options) && steps.canUndo && afterDispatch(props, () => steps.undo()),

@@ -7,12 +7,12 @@
  */
 
 import type { JsonValue } from '../codec/json.ts'
-import type { Container, Effect } from '../kernel/container.ts'
+import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
 import { laterFormat } from '../kernel/later-format.ts'
 import { noteDeleted } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { type Address, SharedEdits } from '../kernel/shared-edits.ts'
-import { SELF, type Site } from '../kernel/site.ts'
+import { SELF } from '../kernel/site.ts'
 import { anchoringIn, type Spec } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import { type AddressedEffect, addressed, renewed, revert, sparedBy } from './address.ts'
@@ -66,7 +66,7 @@ export class UndoManager {
   readonly #root: Container
   readonly #schema: Spec | undefined
   readonly #sharedEdits: SharedEdits
-  readonly #site: Site
+  readonly #site: ContainerSite
   readonly #groupMicros: number
   readonly #manner: UndoOptions['manner']
   #done: Step[] = []
@@ -97,6 +97,7 @@ export class UndoManager {
     this.#schema = schema
     site.anchoring = anchoringIn(schema)
     site.noteDeleted = noteDeleted as typeof site.noteDeleted
+    site.steps = () => [this.#done, this.#undone]
     site.joint ??= new SharedEdits()
     site.joint.isProvisional = isProvisional
     this.#sharedEdits = site.joint
@@ -104,10 +105,7 @@ export class UndoManager {
     this.#groupMicros = groupMs * 1000
     this.#manner = manner
     beforeReload.push(() => this.#renew())
-    if (steps === undefined) return
-    const { done, undone } = readSteps(steps, site)
-    this.#done = done
-    this.#undone = undone
+    if (steps !== undefined) [this.#done, this.#undone] = readSteps(steps, site)
   }
 
   /** Whether there is a step to undo. */
@@ -166,7 +164,7 @@ export class UndoManager {
    * that were restored twice. Call in a separate change, which is not undoable. @internal
    */
   repair(): void {
-    const { site } = this.#root[$.place]
+    const site = this.#site
     site.inverses = undefined
     // Like a migration, a repair must not restore concurrently deleted content.
     site.migration = { deleted: new Set() }
@@ -195,7 +193,7 @@ export class UndoManager {
   steps(most: number = limits.undoStepsMax): JsonValue {
     this.#renew()
     const youngest = (steps: readonly Step[]): readonly Step[] => steps.slice(Math.max(0, steps.length - most))
-    return writeSteps({ done: youngest(this.#done), undone: youngest(this.#undone) }, this.#site)
+    return writeSteps([youngest(this.#done), youngest(this.#undone)], this.#site)
   }
 
   /** Copies remote edits to deleted content into the undo steps, because a reload would discard those edits. */

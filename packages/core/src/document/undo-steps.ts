@@ -21,10 +21,7 @@ export interface Step {
 /** A range of dots of one actor. */
 export type OwnDots = readonly [actor: ActorId, first: number, last: number]
 
-export interface Steps {
-  readonly done: readonly Step[]
-  readonly undone: readonly Step[]
-}
+type Steps = readonly [done: readonly Step[], undone: readonly Step[]]
 
 /** The format version. Versions 2 and 3, which lack some inverse kinds and value timestamps, are also readable. */
 const FORMAT = 4
@@ -50,7 +47,7 @@ interface Written {
   readonly actors: readonly ActorId[]
 }
 
-export function writeSteps({ done, undone }: Steps, site: Site): JsonValue {
+export function writeSteps([done, undone]: Steps, site: Site): JsonValue {
   const write = ({ timeMicros, effects, dots }: Step): WrittenStep => {
     const written = effects.map(({ address, inverse }) => [address, inverse] as const)
     return dots ? [timeMicros, written, dots] : [timeMicros, written]
@@ -76,14 +73,14 @@ function writeCopies(site: Site, steps: readonly Step[]): WrittenCopies[] {
 }
 
 /** Loads stored undo steps. If they are malformed, throws `CORE_VALUE_INVALID` and leaves the document unchanged. */
-export function readSteps(steps: JsonValue, site: Site): { done: Step[]; undone: Step[] } {
+export function readSteps(steps: JsonValue, site: Site): [done: Step[], undone: Step[]] {
   const { done, undone, copies, joint, actors, restored } = checked(steps)
   const read = ([timeMicros, effects, dots]: WrittenStep): Step => ({
     timeMicros,
     dots,
     effects: effects.map(([address, inverse]) => ({ address, inverse })),
   })
-  const found = { done: done.map(read), undone: undone.map(read) }
+  const found: [Step[], Step[]] = [done.map(read), undone.map(read)]
   for (const id of actors) {
     const actor = site.actors.find(id)
     if (actor !== undefined) site.selves.add(actor)

@@ -126,6 +126,8 @@ export class ContainerSite extends Site {
   declare migration: { readonly deleted: Set<Container> } | undefined
   /** The undo records of the current change. Only set if there is an undo manager. */
   inverses: Effect[] | undefined
+  /** Returns the undo and redo stacks, for `limitUndo`. Set by the undo manager. @internal */
+  declare steps: (() => readonly object[][]) | undefined
   /** Records how to undo a deletion from a list or text. Set by the undo manager. @internal */
   noteDeleted: ((list: Container, position: number, count: number) => void) | undefined
   /** See `markOthers`. Set by lists, maps and trees, because only their undo reads these marks. @internal */

@@ -30,6 +30,8 @@ export interface UseRichTextOptions {
   readonly label?: string
   /** Prevents the user from editing. Remote changes still appear. */
   readonly readOnly?: boolean
+  /** Replaces `doc.undo` in this editor, such as a result of `limitUndo`. Read when the editor is created. */
+  readonly undo?: UndoSteps | undefined
 }
 
 /** The editor that `useRichText` manages. */
@@ -59,16 +61,16 @@ export function useRichText<R>(
   const { name, color } = options.user ?? {}
   useEffect(() => {
     if (!ref.current) return
-    const { label = 'Text', plugins = [] } = latest.current.options
+    const { label = 'Text', plugins = [], undo = doc.undo } = latest.current.options
     const follow = new Plugin({ view: () => ({ update: (view) => setShown({ view, state: view.state }) }) })
     const view = new EditorView(ref.current, {
       state: EditorState.create({
         schema,
         plugins: [
-          richTextPlugin(doc, (root) => latest.current.select(root)),
+          richTextPlugin(doc, (root) => latest.current.select(root), { undo }),
           ...(name !== undefined && color !== undefined ? [cursorsPlugin(doc.presence, { name, color })] : []),
           ...plugins,
-          ...editingPlugins(schema, doc.undo),
+          ...editingPlugins(schema, undo),
           follow,
         ],
       }),
