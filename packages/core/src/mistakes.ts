@@ -14,3 +14,9 @@ type Verdict<T, Wrong> = [T] extends [never]
     : [T] extends [Wrong]
       ? 'wrong'
       : 'right'
+
+/** Rejects a literal that is not among the `Known` names. Computed names, such as a `string`, are accepted. */
+export type KnownField<Name, Known> = Unless<Literal<Exclude<Name, Known>>, string, 'the schema has no such field'>
+
+/** The members of `Name` that are string literals. */
+type Literal<Name> = Name extends string ? (Record<never, never> extends Record<Name, true> ? never : Name) : never

@@ -6,7 +6,7 @@ import { commentCommands } from './comments/commands.ts'
 import { CommentMark } from './comments/mark.ts'
 import { commentsPlugin } from './comments/plugin.ts'
 import { runEffects } from './effects.ts'
-import { ANONYMOUS, type CollaborationOptions, documentOf, textOf, threadsOf } from './options.ts'
+import { ANONYMOUS, type CheckedOptions, type CollaborationOptions, documentOf, textOf, threadsOf } from './options.ts'
 import { suggestionCommands } from './suggestions.ts'
 import { undoCommands, undoKeys } from './undo.ts'
 
@@ -50,15 +50,20 @@ interface CollaborationStorage {
   readonly user: CaretUser | undefined
 }
 
+/** The extension, with a `configure` that checks field names. */
+interface CollaborationExtension extends Extension<CollaborationOptions, CollaborationStorage> {
+  /** Returns a copy of the extension with these options. */
+  configure<R extends object = object, Field extends string = string, Comments extends string = string>(
+    options?: CheckedOptions<R, Field, Comments>,
+  ): Extension<CollaborationOptions, CollaborationStorage>
+}
+
 /**
  * Binds an editor to a rich-text field, with carets, undo, suggestions and comments.
  *
  *     new Editor({ extensions: [StarterKit, Collaboration.configure({ document: doc, field: 'body', user })] })
  */
-export const Collaboration: Extension<CollaborationOptions, CollaborationStorage> & {
-  /** Also accepts a `field` or `comments` function that returns undefined. */
-  configure(options: Partial<CollaborationOptions<undefined>>): Extension<CollaborationOptions, CollaborationStorage>
-} = Extension.create<CollaborationOptions, CollaborationStorage>({
+export const Collaboration: CollaborationExtension = Extension.create<CollaborationOptions, CollaborationStorage>({
   // Not "collaboration": other extensions assume that an extension of that name uses Yjs.
   name: 'joinery',
   priority: 1000,
@@ -118,4 +123,4 @@ export const Collaboration: Extension<CollaborationOptions, CollaborationStorage
   onTransaction({ transaction }) {
     runEffects(transaction, this.options)
   },
-}) as typeof Collaboration
+}) as CollaborationExtension

@@ -1,5 +1,6 @@
 /** The extension's options, and accessors for the document fields that they name. */
 import { type Path, RichText, Tree } from '@joinery/core'
+import type { KnownField } from '@joinery/core/internal'
 import type { BoundDocument, CaretPresence, CaretUser, UndoSteps } from '@joinery/prosemirror'
 import type { SuggestionsOptions } from '@joinery/prosemirror/suggestions'
 import type { Editor } from '@tiptap/core'
@@ -35,6 +36,23 @@ export interface CollaborationOptions<Absent extends undefined = never> {
   readonly undo?: UndoSteps | undefined
   /** Called when an edit cannot be stored. By default the error is thrown in a microtask. */
   readonly onError: (error: unknown) => void
+}
+
+/** A root field of `R`, or any name if it is computed or the fields are unknown. */
+type FieldName<R, Name> = Name & KnownField<Name, [keyof R] extends [never] ? string : keyof R>
+
+/**
+ * The options of `configure`, in which literal field names are checked against the document's schema.
+ * @typeParam R the type of the document's root.
+ */
+export interface CheckedOptions<R extends object, Field extends string, Comments extends string>
+  extends Partial<Omit<CollaborationOptions, 'document' | 'field' | 'comments'>> {
+  /** The open document. Required. */
+  readonly document?: (CollaborationDocument & { readonly root: R }) | undefined
+  /** See `CollaborationOptions.field`. */
+  readonly field?: FieldName<NoInfer<R>, Field> | (() => RichText | undefined)
+  /** See `CollaborationOptions.comments`. */
+  readonly comments?: FieldName<NoInfer<R>, Comments> | (() => CommentThreads | undefined) | undefined
 }
 
 /** The author of suggestions and comments in an editor without a user. */

@@ -66,7 +66,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   readonly facade: OpenDoc<S>
   readonly ready: Promise<void>
   readonly refused: RefusedEdits
-  readonly access: DocAccess
+  readonly access: DocAccess<S>
   readonly options: LiveDocumentOptions<S>
   readonly context: ClientContext
   readonly replicas: Replicas<S>

@@ -12,6 +12,7 @@ import type {
   Seed,
   TypeTable,
 } from '@joinery/core'
+import type { KnownField } from '@joinery/core/internal'
 import type { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { RefusalCode, Role } from '@joinery/sync'
@@ -177,7 +178,7 @@ export interface OpenDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue 
   select(path: Path, listener: (value: JsonValue | undefined) => void): () => void
   select<T>(selector: (root: RootFields<S>) => T, listener: (value: T) => void): () => void
   /** The user's role, and which fields they may write. */
-  readonly access: DocAccess
+  readonly access: DocAccess<S>
   /** Shares temporary state, such as a cursor, with the other clients that have the document open. */
   readonly presence: DocPresence
   /**
@@ -205,13 +206,16 @@ export interface EditOptions {
 export type DocOf<S extends Schema> = OpenDoc<S['fields']>
 
 /** The permissions last reported by the server, also available offline. Unrestricted until the first report. */
-export interface DocAccess {
+export interface DocAccess<S extends FieldSpecs = FieldSpecs> {
   /** The user's effective role in the document. */
   readonly role: Role
   /** Where the role comes from, or why there is none. */
   readonly reason: string
-  /** Returns whether `path` is writable or, if `path` is omitted, whether anything is. */
-  mayWrite(path?: Path): boolean
+  /**
+   * Returns whether `path` is writable or, if `path` is omitted, whether anything is. Permissions apply to root fields,
+   * so only the first step counts. If it is a literal, it must be a field of the schema.
+   */
+  mayWrite<const P extends Path = Path>(path?: P & KnownField<P[0], keyof S>): boolean
   /** Calls `listener` when the permissions change. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
 }
