@@ -1,4 +1,4 @@
-/** Times searches beside SQLite's FTS5, both in this process. Each returns 50 ranked results with snippets and a count. */
+/** Times searches beside SQLite's FTS5 in one process. Each returns 50 ranked results with snippets and a count. */
 import { createRequire } from 'node:module'
 import { percentile } from '../lib/statistics.mjs'
 import { issueOf, searches } from './corpus.mjs'

@@ -30,6 +30,9 @@ export const PREFIX = 'page-'
 /** Private pages are encrypted, and form a tree of their own. Each has the same id as its document. */
 export const PRIVATE = 'private-'
 
+/** The ids of both kinds begin with it. */
+export const ALL_PAGES = 'p'
+
 export const isPrivate = (id: string): boolean => id.startsWith(PRIVATE)
 export const documentOf = (page: string): string => (isPrivate(page) ? page : PREFIX + page)
 export const pageOf = (document: string): string => (isPrivate(document) ? document : document.slice(PREFIX.length))

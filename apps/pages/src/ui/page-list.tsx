@@ -11,7 +11,6 @@ import { PageTree } from './page-tree.tsx'
 export interface ListProps {
   /** The open page. */
   readonly page: string | undefined
-  /** The search, in lower case. */
   readonly words: string
 }
 

@@ -23,7 +23,7 @@ export function Sidebar({ outline, refusal, page, PrivateList, isOpen, onClose }
   const ref = useDrawer(isOpen)
   const createPage = useCreatePage(outline)
   const [search, setSearch] = useState('')
-  const words = search.trim().toLowerCase()
+  const words = search.trim()
   return (
     <>
       {isOpen && <button type="button" className="scrim" tabIndex={-1} aria-label="Hide pages" onClick={onClose} />}

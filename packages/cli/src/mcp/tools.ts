@@ -51,8 +51,8 @@ export function addTools(server: McpServer, api: HostApi, { mode, author }: Tool
   addReadText(server, api)
   if (mode !== 'read') addSuggestEdits(server, api, author)
   if (mode !== 'edit') return
-  addEditDocument(server, api)
   addCreateDocument(server, api)
+  addEditDocument(server, api)
 }
 
 function addListDocuments(server: McpServer, api: HostApi): void {

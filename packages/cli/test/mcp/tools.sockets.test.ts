@@ -19,6 +19,8 @@ async function connect(url: string, options: Partial<ToolOptions> = {}) {
   return connectAgent(near)
 }
 
+const READING = ['list_documents', 'search_documents', 'list_schemas', 'read_document', 'read_text']
+
 test('an agent edits a record without reverting a concurrent edit', async () => {
   const { url, write } = await startServer()
   const { call } = await connect(url)
@@ -70,7 +72,7 @@ test('an agent cannot edit one version twice, nor a record that was removed from
 
 test('in suggest mode, an agent proposes all of its changes or none, and cannot edit', async () => {
   const { call, tools } = await connect((await startServer()).url, { mode: 'suggest', author: 'Proofreader' })
-  expect(await tools()).toEqual(['list_documents', 'read_document', 'read_text', 'suggest_edits'])
+  expect(await tools()).toEqual([...READING, 'suggest_edits'])
   const [body, edit] = [
     { id, path: ['body'] },
     { find: 'leafs', replace: 'leaves' },
@@ -92,7 +94,7 @@ test('the pages of a long text belong to one version, and do not split character
   const markdown = `a${'😀'.repeat(25_000)}\n`
   const { url, write } = await startServer(markdown)
   const { call, tools } = await connect(url, { mode: 'read' })
-  expect(await tools()).toEqual(['list_documents', 'read_document', 'read_text'])
+  expect(await tools()).toEqual(READING)
   const { text, version, storeId, nextOffset: offset } = await call('read_text', { id, path: ['body'] })
   expect(text).toBe(markdown.slice(0, 39_999))
   await write(id, { path: ['body'], of: 'richtext', type: 'set', markdown: 'Other' })
@@ -264,4 +266,28 @@ test('a value is stored with the type that a device reads, or refused with a rem
   await edit(set('scores', 'b', 2), set('lists', 'b', ['y']), merge('maps', { b: { x: [1] } }))
   const expected = { scores: { a: 1, b: 2 }, lists: { a: ['x'], b: ['y'] }, maps: { b: { x: [1] } } }
   await expect.poll(() => doc.toJSON()).toMatchObject(expected)
+})
+
+test('with a schema, an agent creates, finds and edits a document without naming types', async () => {
+  const { url } = await startServer()
+  const schemas = [{ prefix: 'issue/', types: { title: 'text', body: 'richtext' } }]
+  const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'admin', 'Content-Type': 'application/json' }
+  await fetch(`${url}/v1/schemas`, { method: 'PUT', headers, body: JSON.stringify({ schemas }) })
+  const { call } = await connect(url)
+  expect(await call('list_schemas')).toEqual({ schemas })
+  const issue = { id: 'issue/1', value: { body: 'The **login** fails.' } }
+  await call('create_document', issue)
+  await expect(call('create_document', issue)).rejects.toThrow('CONDITION_FAILED')
+  expect((await call('search_documents', { q: 'login' })).documents).toEqual([
+    { id: issue.id, passages: [{ field: 'body', text: 'The login fails.' }] },
+  ])
+  const { version: since, storeId } = await call('read_document', { id: issue.id })
+  await call('edit_document', {
+    id: issue.id,
+    since,
+    storeId,
+    ops: [{ path: ['title'], type: 'assign', value: 'Login' }],
+  })
+  const { text } = await call('read_document', { id: issue.id })
+  expect(JSON.parse(text)).toEqual({ title: 'Login', body: 'The **login** fails.\n' })
 })

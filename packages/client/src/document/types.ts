@@ -211,11 +211,10 @@ export interface DocAccess<S extends FieldSpecs = FieldSpecs> {
   readonly role: Role
   /** Where the role comes from, or why there is none. */
   readonly reason: string
-  /**
-   * Returns whether `path` is writable or, if `path` is omitted, whether anything is. Permissions apply to root fields,
-   * so only the first step counts. If it is a literal, it must be a field of the schema.
-   */
+  /** Returns whether `path` is writable or, if `path` is omitted, whether anything is. Only its first step counts. */
   mayWrite<const P extends Path = Path>(path?: P & KnownField<P[0], keyof S>): boolean
+  /** @deprecated The schema has no such field. If that is intended, pass its name as a `string`. */
+  mayWrite(path?: Path): boolean
   /** Calls `listener` when the permissions change. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
 }

@@ -1,6 +1,6 @@
 /**
  * Merges edits from a stale or never-loaded copy into the server's row. Plain values overwrite the row's values.
- * Counters, texts and sets cannot be overwritten, because their local values omit changes that the copy has not received.
+ * Counters, texts and sets cannot be overwritten, because their local values omit what the copy has not received.
  */
 
 import { CoreError, isSameJson, isSeedActor, tags } from '@joinery/core'

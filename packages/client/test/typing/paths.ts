@@ -12,10 +12,8 @@ doc.access.mayWrite()
 doc.access.mayWrite([])
 doc.access.mayWrite(['title'])
 doc.access.mayWrite(['steps', 0])
-// @ts-expect-error not a field
+// Released programs can name other fields, so this is only marked as deprecated.
 doc.access.mayWrite(['titel'])
-// @ts-expect-error not a field
-doc.access.mayWrite(['step', name])
 
 doc.access.mayWrite([name])
 doc.access.mayWrite([`step-${name}`])

@@ -71,10 +71,7 @@ function typeOf(spec: Spec): FieldType {
   const name = Object.entries(tags).find(([, tag]) => tag === spec.tag)?.[0] as string
   const [inner, another] = spec.inner ?? []
   if (name === 'struct') return 'anchoring' in spec ? 'richtext' : 'jsonSchema' in spec ? 'record' : typesOf(spec)
-  if (name === 'lww') {
-    const { default: initial } = schemaOf(spec)
-    return initial === undefined || sources.has(spec) ? name : [name, initial as JsonValue]
-  }
+  if ('default' in spec) return ['lww', spec.default as JsonValue]
   // Only `json()` has values of several types.
   if (another !== undefined) return 'json'
   return inner === undefined ? name : [name as 'rga' | 'ormap' | 'tree', typeOf(inner)]

@@ -6,8 +6,9 @@ export const schemaLimits = {
   unitsMax: 65_536,
   /** Maximum nesting of types, as in documents. */
   depthMax: 32,
-  /** Maximum length of a pattern in constraints, and of the program that it compiles to. */
+  /** Maximum length of a pattern in constraints. */
   patternUnitsMax: 512,
+  /** Maximum number of instructions that a pattern compiles to. */
   patternProgramMax: 2_000,
   /** Maximum work for one validation. A step is one subschema applied to one value. */
   stepsMax: 500_000,

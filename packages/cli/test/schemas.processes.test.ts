@@ -1,0 +1,76 @@
+/** `joinery schema`, and the programs of docs/guides/registered-schemas.md. */
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createClient } from '@joinery/client'
+import { openSocket } from '@joinery/client/node'
+import { defineSchema, orSet, richText } from '@joinery/core'
+import { expect, onTestFinished, test } from 'vitest'
+import { codeBlocks } from '../../../scripts/vitest/guides.ts'
+import { command, joinery } from './joinery.ts'
+import { serveHere } from './start-here.ts'
+
+const GUIDE = 'docs/guides/registered-schemas.md'
+const [MODULE = ''] = codeBlocks(GUIDE, 'ts')
+
+/** Writes a module into a project that has Joinery installed. */
+function moduleWith(source: string): string {
+  const project = mkdtempSync(join(tmpdir(), 'joinery-schemas-'))
+  onTestFinished(() => rmSync(project, { recursive: true }))
+  mkdirSync(join(project, 'node_modules'))
+  symlinkSync(process.cwd(), join(project, 'node_modules/joinery'))
+  writeFileSync(join(project, 'schemas.ts'), source)
+  return join(project, 'schemas.ts')
+}
+
+async function call(url: string, method: string, body?: object) {
+  const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'test', 'Content-Type': 'application/json' }
+  const response = await fetch(`${url}/v1/docs/issue%2F1`, { method, headers, body: JSON.stringify(body) })
+  return (await response.json()) as { readonly value: object }
+}
+
+test('the Python script changes an issue while somebody types in it', async () => {
+  const { url } = await serveHere(['--store', 'memory:', '--schemas', moduleWith(MODULE)])
+  await call(url, 'PUT', { value: { body: 'It fails' } })
+  const client = createClient({ url, tenant: 'acme', nodeId: 'ann', openSocket })
+  onTestFinished(() => client.close())
+  const doc = client.open('issue/1', defineSchema({ body: richText(), labels: orSet() }))
+  await doc.loaded
+  const [script = ''] = codeBlocks(GUIDE, 'python')
+  expect(script.trim().split('\n').length).toBeLessThan(15)
+  // The script waits for a key between reading and writing.
+  const waiting = 'while call("GET")["version"] == issue["version"]: pass\ncall("PUT"'
+  let typed = ''
+  const typing = setInterval(() => {
+    doc.change(({ body }) => body.insert(3, 'x'))
+    typed += 'x'
+  }, 20)
+  const program = script.replace(/http:\/\/[^/]+/, url).replace('call("PUT"', waiting)
+  const { stderr } = await command('python3', ['-c', program]).finally(() => clearInterval(typing))
+  await doc.saved()
+  expect((await call(url, 'GET')).value, stderr).toMatchObject({
+    body: `It ${typed}fails\n\nFixed in **2.1**.\n`,
+    labels: ['triaged'],
+  })
+})
+
+test('reports a change that hides values, and migrates the documents', async () => {
+  const { url } = await serveHere(['--store', 'memory:'])
+  const schema = (...args: string[]) => joinery(['schema', ...args, '--url', url, '--tenant', 'acme'])
+  expect(await schema('push', moduleWith(MODULE))).toMatchObject({ code: 0, stderr: '' })
+  await call(url, 'PUT', { value: { status: 'done' } })
+  const next = (migrations: string) => `
+    import { defineMigration, defineSchema, ewFlag, lww } from 'joinery'
+    const [from, to] = [defineSchema({ status: lww<string>() }), defineSchema({ done: ewFlag() })]
+    const done = defineMigration({ name: 'done', from, to }, (root, old) => {
+      if (old.status.value === 'done') root.done.enable()
+    })
+    export const schemas = { 'issue/': { schema: to, migrations: [${migrations}] } }`
+  const hiding = await schema('push', moduleWith(next('')), '--dry-run')
+  expect(hiding).toMatchObject({ code: 1, stdout: expect.stringContaining('hides "status"') })
+  const migrating = moduleWith(next('done'))
+  expect((await schema('push', migrating)).stdout).toContain('missing from 1 of them')
+  expect(await schema('migrate', migrating)).toMatchObject({ code: 0, stdout: 'Documents of "issue/" migrated: 1.\n' })
+  expect((await call(url, 'GET')).value).toEqual({ done: true })
+  expect((await schema('ls')).stdout).toBe('issue/\tdone\n')
+})
