@@ -1,5 +1,6 @@
 /** Pages with the words of a search in their title or text. */
 import { useCollection } from '@joinery/client/react/collection'
+import { enableDeviceSearch } from '@joinery/client/search'
 import type { ReactElement } from 'react'
 import { ALL_PAGES, pageOf, pageSchema } from '../model.ts'
 import type { Outline } from '../tree/outline.ts'
@@ -10,6 +11,8 @@ interface FoundPagesProps {
   readonly page: string | undefined
   readonly words: string
 }
+
+enableDeviceSearch()
 
 const searched = { schema: pageSchema, fields: ['title'], searched: ['title', 'body'] } as const
 

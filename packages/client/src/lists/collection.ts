@@ -21,6 +21,7 @@ import { KeptDocuments } from './kept-documents.ts'
 import { ListSource, type ListSourceOptions } from './list-source.ts'
 import { LiveList, queryOf } from './live-list.ts'
 import { SearchList } from './search/search-list.ts'
+import { warnOfUnmigrated } from './unmigrated.ts'
 
 /** Creates a collection for an id prefix, such as `card/`. Throws `CLIENT_ARGUMENT` for an invalid client. */
 export function collection<S extends FieldSpecs, K extends ListField<S>>(
@@ -91,9 +92,9 @@ function sourceFor<S extends FieldSpecs>(
   sources.set(client, all.set(key, { schema, source }))
   const migration = migrations.at(-1)
   if (migration !== undefined) {
-    import('./unmigrated.ts')
-      .then(({ warnOfUnmigrated }) => warnOfUnmigrated(client, prefix, migration.name))
-      .catch((error) => console.warn(`Joinery: cannot tell whether the documents of "${prefix}" are migrated`, error))
+    warnOfUnmigrated(client, prefix, migration.name).catch((error) =>
+      console.warn(`Joinery: cannot tell whether the documents of "${prefix}" are migrated`, error),
+    )
   }
   // Lists learn of edits from handles, so those of an earlier run are shown by loading their documents once.
   Promise.resolve(outbox.loaded)

@@ -3,6 +3,7 @@ import type { FieldSpecs, Migration, Schema } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { Client } from '../client/types.ts'
 import type { OpenOptions } from '../document/types.ts'
+import { unmigratedIds } from './unmigrated.ts'
 
 /** The outcome of `migrateDocuments`. */
 export interface MigrationProgress {
@@ -24,7 +25,6 @@ export async function migrateDocuments<S extends FieldSpecs>(
   prefix: string,
   { schema, ...options }: OpenOptions & { readonly schema: Schema<S>; readonly migrations: readonly Migration[] },
 ): Promise<MigrationProgress> {
-  const { unmigratedIds } = await import('./unmigrated.ts')
   const { name: migration } = options.migrations.at(-1) ?? refuse('CLIENT_ARGUMENT', '`migrations` is empty')
   const failed = new Map<string, string>()
   let migrated = 0

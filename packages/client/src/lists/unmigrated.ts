@@ -1,4 +1,4 @@
-/** Asks the server which documents have not had a migration. Loaded only by collections that have migrations. */
+/** Asks the server which documents have not had a migration. */
 import { refuse } from '@joinery/http-client/common'
 import { type ListUpdate, RemoteList } from '@joinery/sync'
 import { migrationField, supports } from '@joinery/sync/internal'

@@ -7,6 +7,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { partsOf } from '../../src/client/parts.ts'
 import { documentEncryption, openEncryption } from '../../src/encrypted.ts'
 import { type Client, collection } from '../../src/index.ts'
+import { enableDeviceSearch } from '../../src/search.ts'
 import { startProxy } from '../support/proxy.ts'
 import { addDevice, ID, schema, startDevice, startPeople, startShared, until, write } from './support.ts'
 
@@ -197,6 +198,7 @@ test.runIf(process.env.JOINERY_SOAK)('lists 500 documents', { timeout: 240_000 }
 })
 
 test('searches whole texts on the device, and sends nothing of the search', async () => {
+  enableDeviceSearch()
   const requests = vi.spyOn(RemoteList.prototype, 'request')
   onTestFinished(() => requests.mockRestore())
   const { laptop, phone } = await startTwo()

@@ -1,5 +1,6 @@
 // Integration test: starts servers for many scenarios.
 import { collection, migrateDocuments } from '@joinery/client'
+import { enableDeviceSearch } from '@joinery/client/search'
 import { defineMigration, defineSchema, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -99,6 +100,7 @@ test('asks the policy about each result', async () => {
 })
 
 test('searches the device while offline, and says so', async () => {
+  enableDeviceSearch()
   const at = await startPeople()
   const line = await startProxy(Number(new URL(at.url).port))
   onTestFinished(() => line.close())

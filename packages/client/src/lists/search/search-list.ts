@@ -1,30 +1,59 @@
-/** A list with `search`. All of its work is in code that loads on demand. */
+/** A list with `search`. It shows the server's results while it sends them, and otherwise those of the device. */
+import { isSameJson, type JsonValue } from '@joinery/core'
+import { type ListedValue, type ListUpdate, RemoteList } from '@joinery/sync'
+import { supports } from '@joinery/sync/internal'
 import { Watched } from '../../client/listeners.ts'
-import type { AnyList } from '../device-lists.ts'
-import type { SearchRequest, SearchState } from './types.ts'
+import { partsOf } from '../../client/parts.ts'
+import type { SearchStatus } from '../collection-types.ts'
+import { type AnyList, deviceLists } from '../device-lists.ts'
+import { shownRow } from '../shown-fields.ts'
+import type { DeviceSearch, SearchRequest } from './types.ts'
+
+type State = Required<Pick<AnyList, 'items' | 'isLive' | 'refusal' | 'search'>>
+
+const LIMIT_DEFAULT = 50
+
+/** Filled by `enableDeviceSearch`, so that other pages need not include the index. */
+export const deviceSearch: { start: DeviceSearch } = {
+  start() {
+    throw new Error('the server cannot search now: call enableDeviceSearch() of joinery/client/search')
+  },
+}
 
 export class SearchList implements AnyList {
   readonly loaded: Promise<void>
-  #state: SearchState = { items: [], isLive: false, refusal: undefined, search: undefined }
+  #resolve = (): void => {}
+  #state: State = { items: [], isLive: false, refusal: undefined, search: undefined }
   readonly #watched = new Watched(() => this.#state)
-  #run: { close(): void } | 'loading' | 'closed' = 'loading'
+  readonly #request: SearchRequest
+  /** Undefined if the server cannot read the documents. */
+  readonly #remote: RemoteList<ListedValue> | undefined
+  readonly #unwatch: () => void
+  /** Defined while the device's results are shown. They are final unless the server's are expected. */
+  #device: { readonly stop: () => void; readonly isFinal: boolean } | undefined
 
   constructor(request: SearchRequest) {
+    const { client, prefix, source, text, schema } = request
+    const { session } = source.context
+    const searched = request.searched.length > 0 ? request.searched : Object.keys(schema.fields)
+    const query = { ...request.query, limit: request.query.limit ?? LIMIT_DEFAULT, arrays: true }
+    this.#request = { ...request, query, searched }
     this.loaded = new Promise((resolve) => {
-      const show = (changes: Partial<SearchState>, isLoaded?: boolean): void => {
-        this.#state = { ...this.#state, ...changes }
-        this.#watched.touch()
-        if (isLoaded) resolve()
-      }
-      import('./search-run.ts')
-        .then(({ SearchRun }) => {
-          if (this.#run === 'loading') this.#run = new SearchRun(request, show)
-        })
-        .catch(({ message }: Error) => show({ refusal: message }, true))
+      this.#resolve = resolve
     })
+    if (!deviceLists.get(partsOf(client).documents)?.covers(prefix)) {
+      const isServed = (): boolean => supports(session.welcome, 'search')
+      this.#remote = new RemoteList<ListedValue>(
+        { prefix, query: { ...query, search: { text, in: searched } }, isServed },
+        { onUpdate: (update) => this.#take(update), onStatus: () => this.#choose() },
+      )
+      session.add(this.#remote)
+    }
+    this.#unwatch = client.onStatus(() => this.#choose())
+    this.#choose()
   }
 
-  get items(): SearchState['items'] {
+  get items(): State['items'] {
     return this.#state.items
   }
 
@@ -36,15 +65,82 @@ export class SearchList implements AnyList {
     return this.#state.refusal
   }
 
-  get search(): SearchState['search'] {
+  get search(): State['search'] {
     return this.#state.search
   }
 
   readonly subscribe = (listener: () => void): (() => void) => this.#watched.listen(listener)
 
   close(): void {
-    if (typeof this.#run === 'object') this.#run.close()
-    this.#run = 'closed'
+    this.#unwatch()
+    this.#leaveDevice()
+    if (this.#remote) this.#request.source.context.session.unfollow(this.#remote)
+    this.#request.kept?.keep([])
     this.#watched.clear()
   }
+
+  /** Whether the server is connected, but does not search. It also refuses an invalid query like this. */
+  get #isUnserved(): boolean {
+    const { welcome } = this.#request.source.context.session
+    return (welcome !== undefined && !supports(welcome, 'search')) || this.#remote?.refusal?.code === 'malformed'
+  }
+
+  #choose(): void {
+    const remote = this.#remote
+    const isOffline = remote?.state === 'connecting' && this.#request.source.context.session.welcome === undefined
+    const isFinal = remote === undefined || this.#isUnserved
+    if (isFinal || isOffline) {
+      if (this.#device?.isFinal !== isFinal) this.#leaveDevice()
+      this.#device ??= { stop: this.#startDevice(isFinal), isFinal }
+    } else if (remote.state !== 'connecting') {
+      this.#leaveDevice()
+      if (remote.refusal) this.#publish([], undefined)
+      this.#show({ isLive: remote.state === 'live', refusal: remote.refusal?.message }, true)
+    }
+  }
+
+  #startDevice(isFinal: boolean): () => void {
+    try {
+      return deviceSearch.start(this.#request, ({ items, status, isLive }) => {
+        this.#publish(items, status)
+        this.#show({ isLive, refusal: undefined }, status.isTotalExact && (this.#remote ? isFinal : isLive))
+      })
+    } catch (error) {
+      const refusal = isFinal ? (this.#remote?.refusal ?? (error as Error)).message : undefined
+      this.#show({ isLive: false, refusal }, isFinal)
+      return () => {}
+    }
+  }
+
+  #leaveDevice(): void {
+    this.#device?.stop()
+    this.#device = undefined
+  }
+
+  #take({ rows, found }: ListUpdate<ListedValue>): void {
+    if (found === undefined) return
+    const { snippets, ...counts } = found
+    const names = Object.keys(this.#request.query.fields)
+    const items = rows.map(([id, values], i) => ({ id, fields: shownRow(names, values), snippets: snippets[i] ?? [] }))
+    this.#leaveDevice()
+    this.#publish(items, { scope: 'server', ...counts })
+  }
+
+  /** Unchanged items keep their identity. */
+  #publish(found: State['items'], status: SearchStatus | undefined): void {
+    const known = new Map(this.items.map((item) => [item.id, item]))
+    const items = found.map((item) => unlessSame(known.get(item.id), item))
+    this.#request.kept?.keep(items.map(({ id }) => id))
+    this.#show({ items: unlessSame(this.items, items), search: unlessSame(this.search, status) }, false)
+  }
+
+  #show(changes: Partial<State>, isLoaded: boolean): void {
+    this.#state = { ...this.#state, ...changes }
+    this.#watched.touch()
+    if (isLoaded) this.#resolve()
+  }
+}
+
+function unlessSame<T>(before: T | undefined, now: T): T {
+  return before !== undefined && isSameJson(before as JsonValue, (now ?? null) as JsonValue) ? before : now
 }

@@ -1,5 +1,6 @@
 import type { Schema } from '@joinery/core'
 import type { Client } from '../../client/types.ts'
+import type { SearchStatus } from '../collection-types.ts'
 import type { AnyList, ListRequest } from '../device-lists.ts'
 import type { ListSource } from '../list-source.ts'
 
@@ -11,7 +12,13 @@ export interface SearchRequest extends ListRequest {
   readonly searched: readonly string[]
 }
 
-export type SearchState = Required<Pick<AnyList, 'items' | 'isLive' | 'refusal' | 'search'>>
+export interface DeviceResults {
+  readonly items: AnyList['items']
+  /** `isTotalExact` is false until the stored copies have been read. */
+  readonly status: SearchStatus
+  /** Whether encrypted documents are being kept up to date. */
+  readonly isLive: boolean
+}
 
-/** Publishes a part of the state. `isLoaded` tells that it has the first results that count. */
-export type Show = (changes: Partial<SearchState>, isLoaded?: boolean) => void
+/** Reports results now and after each change, until the returned function is called. Throws for an invalid query. */
+export type DeviceSearch = (request: SearchRequest, onResults: (results: DeviceResults) => void) => () => void
