@@ -48,11 +48,12 @@ async function share(client: Client, { id, parent }: NewPage): Promise<void> {
   const doc = openPage(client, id)
   // The server knows a document from its first change on.
   await doc.saved().finally(() => doc.close())
-  const roles = parent === undefined ? {} : await rolesOf(parent)
-  for (const [who, role] of Object.entries(roles)) if (who !== account?.id) await giveRole(documentOf(id), who, role)
+  const roles = parent === undefined ? {} : await rolesOf(client, parent)
+  for (const [who, role] of Object.entries(roles))
+    if (who !== account?.id) await giveRole(client, documentOf(id), who, role)
   waiting.set(waiting.get().filter((other) => other.id !== id))
 }
 
-async function rolesOf(page: string): ReturnType<typeof rolesIn> {
-  return isForAll(page) ? { [EVERYBODY]: 'writer' } : rolesIn(documentOf(page))
+async function rolesOf(client: Client, page: string): ReturnType<typeof rolesIn> {
+  return isForAll(page) ? { [EVERYBODY]: 'writer' } : rolesIn(client, documentOf(page))
 }

@@ -1,8 +1,9 @@
 /** Who may do what in a document. Owners give roles, take them back, and invite people by a link. */
-import type { OpenDoc } from '@joinery/client'
+import type { Client, OpenDoc } from '@joinery/client'
+import { useClient } from '@joinery/client/react'
 import { type ReactElement, type ReactNode, useCallback, useEffect, useState } from 'react'
 import { type Account, account, readPeople } from '../account.ts'
-import { EVERYBODY, giveRole, invite, roleNames, rolesIn, type SharedRole, sharedRoles } from '../sharing.ts'
+import { EVERYBODY, giveRole, invite, reasonOf, roleNames, rolesIn, type SharedRole, sharedRoles } from '../sharing.ts'
 import { Avatar } from './avatar.tsx'
 import { Dialog } from './dialog.tsx'
 import { ShareLink } from './share-dialog.tsx'
@@ -29,6 +30,8 @@ const everybody = { id: EVERYBODY, name: 'Everybody here' }
 const offered = sharedRoles.slice(0, -1)
 
 export function RolesDialog({ doc, below = [], thing, name, role, onClose, children }: RolesDialogProps): ReactElement {
+  // The dialog is never rendered on a server.
+  const client = useClient() as Client
   const [shared, setShared] = useState<Shared>()
   const [note, setNote] = useState('')
   const isOwner = role === 'owner'
@@ -42,10 +45,10 @@ export function RolesDialog({ doc, below = [], thing, name, role, onClose, child
   const load = useCallback(async () => {
     // The server knows a document from its first change on.
     if (doc.status.pending > 0 && doc.status.connection !== 'offline') await doc.saved()
-    const [people, roles] = await Promise.all([readPeople(), rolesIn(doc.id)])
+    const [people, roles] = await Promise.all([readPeople(), rolesIn(client, doc.id)])
     setShared({ people, roles })
     return ''
-  }, [doc])
+  }, [client, doc])
   const hasRoles = role !== 'everybody'
   useEffect(() => {
     if (hasRoles) void run(load)
@@ -53,13 +56,13 @@ export function RolesDialog({ doc, below = [], thing, name, role, onClose, child
   const documents = [doc.id, ...below]
   const give = (person: Pick<Account, 'id' | 'name'>, given: SharedRole | 'none') =>
     run(async () => {
-      await Promise.all(documents.map((document) => giveRole(document, person.id, given)))
+      await Promise.all(documents.map((document) => giveRole(client, document, person.id, given)))
       await load()
       return `${person.name}: ${roleNames[given].toLowerCase()}`
     })
   const copyInvitation = (given: SharedRole) =>
     run(async () => {
-      const link = await invite(documents, given)
+      const link = await invite(client, documents, given)
       await navigator.clipboard.writeText(link)
       return 'Copied. The first person who opens the link gets in.'
     })
@@ -115,11 +118,6 @@ export function RolesDialog({ doc, below = [], thing, name, role, onClose, child
       </p>
     </Dialog>
   )
-}
-
-/** A request that never got to the server fails with an error of the browser. */
-function reasonOf({ name, message }: Error): string {
-  return name === 'Error' ? message : 'the server cannot be reached, and sharing needs it'
 }
 
 interface RoleChoiceProps<Role> {

@@ -1,6 +1,7 @@
+import { useClient } from '@joinery/client/react'
 import { useEffect, useState } from 'react'
 import { account } from '../account.ts'
-import { acceptInvitation } from '../sharing.ts'
+import { acceptLink, reasonOf } from '../sharing.ts'
 
 interface Invitation {
   /** What it is for cannot be opened before it is over. */
@@ -10,13 +11,14 @@ interface Invitation {
 
 /** Accepts the invitation in the address of the page. */
 export function useInvitation(): Invitation {
+  const client = useClient()
   const [isPending, setPending] = useState(() => account !== undefined && location.hash.startsWith('#invitation='))
   const [problem, setProblem] = useState<string>()
   useEffect(() => {
-    if (!isPending) return
-    acceptInvitation()
-      .catch(({ message }: Error) => setProblem(message))
+    if (!isPending || client === undefined) return
+    acceptLink(client)
+      .catch((error: Error) => setProblem(reasonOf(error)))
       .finally(() => setPending(false))
-  }, [isPending])
+  }, [client, isPending])
   return { isPending, problem }
 }

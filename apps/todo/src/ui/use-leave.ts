@@ -26,10 +26,10 @@ export function useLeave({ doc, act, canEdit, onLeave }: LeaveOptions): () => vo
     if (isDeleting && !confirm('Delete this list for everybody?')) return
     if (!isDeleting && canEdit) act((root) => leave(root, userId))
     if (isDeleting) client?.delete(doc.id).catch(fail)
-    else if (account !== undefined) {
+    else if (account !== undefined && client !== undefined) {
       // After the last edit, which still needs the role.
       const saved = doc.status.pending > 0 ? doc.saved() : Promise.resolve()
-      saved.then(() => giveRole(doc.id, userId, 'none')).catch(fail)
+      saved.then(() => giveRole(client, doc.id, userId, 'none')).catch(fail)
     }
     onLeave()
   }

@@ -12,7 +12,7 @@ import { approveDevice, createRecoveryCode, recover, removeDevice, requestApprov
 import type { Keyring } from './identity/keyring.ts'
 import { pinOf } from './identity/pins.ts'
 import { encryptedLists } from './lists/encrypted-lists.ts'
-import { isOffline } from './requests.ts'
+import { isOffline } from './request-failures.ts'
 import { watchStatus } from './stable.ts'
 import type { Encryption, EncryptionOptions, IdentityStatus } from './types.ts'
 import { until } from './waiting.ts'

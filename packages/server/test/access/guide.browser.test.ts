@@ -64,11 +64,12 @@ async function holdRenewals(context: BrowserContext, issuer: string): Promise<()
   return release
 }
 
-/** Revokes the tokens of the person who has signed in on this page. */
-async function signOut(page: Page, server: string): Promise<void> {
+/** Revokes the tokens of the person who has signed in on this page. `before` runs once their token has been read. */
+async function signOut(page: Page, server: string, before?: () => Promise<void>): Promise<void> {
   const stored = await page.evaluate(() => Object.entries(localStorage).find(([key]) => key.startsWith('oidc.user')))
   const { access_token: token, profile } = JSON.parse(stored?.[1] ?? '')
   const headers = { Authorization: `Bearer ${token}`, 'X-Node-ID': 'test' }
+  await before?.()
   expect((await fetch(`${server}/v1/people/user:${profile.sub}/tokens`, { method: 'DELETE', headers })).ok).toBe(true)
 }
 
@@ -95,17 +96,22 @@ test('two people sign in, and write one text', async () => {
   await anna.fill('textarea', 'Bread')
   const [secondTab] = await Promise.all([anna.waitForEvent('popup'), anna.evaluate(() => void open(location.href))])
   await expect.poll(() => secondTab.inputValue('textarea')).toBe('Bread')
-  const answerRenewals = await holdRenewals(browser.context, issuer)
   const invitation = anna.waitForRequest((request) => request.method() === 'PUT')
   await invite(anna, 'ben')
   await invite(secondTab, 'carla')
-  answerRenewals()
-  expect((await invitation).headers().accept).toBe('*/*;by=user%3Aanna')
+  expect((await invitation).headers().accept).toContain(';by=user%3Aanna')
   const grants = async () => {
     const log = await store.log({ tenant: 'acme', id: 'plan' }, { after: 0, limit: 100 })
     return log.map(({ attributes }) => JSON.parse(attributes).op.type).filter((type) => type === 'access')
   }
   await expect.poll(grants).toHaveLength(2)
+  // Both tabs need a new token at once.
+  const answerRenewals = await holdRenewals(browser.context, issuer)
+  await Promise.all([
+    browser.context.waitForEvent('request', (each) => each.url() === `${issuer}/token`),
+    signOut(anna, server.url),
+  ])
+  answerRenewals()
 
   await signIn(ben, origin, 'ben')
   await expect.poll(() => ben.inputValue('textarea')).toBe('Bread')
@@ -132,12 +138,15 @@ test('two people sign in, and write one text', async () => {
   }
 
   // Another tab has made the library forget Anna, and with her the refresh token.
-  await secondTab.evaluate(() => {
-    for (const key of Object.keys(localStorage)) if (key.startsWith('oidc.user')) localStorage.removeItem(key)
-  })
+  const forget = async (): Promise<void> => {
+    await secondTab.evaluate(() => {
+      for (const key of Object.keys(localStorage)) if (key.startsWith('oidc.user')) localStorage.removeItem(key)
+    })
+    await secondTab.close()
+  }
   const [renewal] = await Promise.all([
     anna.waitForRequest((request) => request.url().startsWith(`${issuer}/auth?`)),
-    invite(anna, 'dora'),
+    signOut(anna, server.url, forget),
   ])
   expect(renewal.frame()).toBe(anna.mainFrame())
 

@@ -3,6 +3,8 @@ import type { FieldSpecs } from '@joinery/core'
 import { ClientError, quotaError, refuse } from '@joinery/http-client/common'
 import { randomBytes } from '@noble/hashes/utils.js'
 import { refusedError } from '../../refusals/refused-error.ts'
+import { request } from '../../requests/request.ts'
+import { deleteGrant, putGrant, readGrants } from '../../sharing/grant-requests.ts'
 import { KEYS } from '../content/carrier.ts'
 import { toText } from '../crypto/base64url.ts'
 import { oneOf, optional, shape } from '../crypto/shapes.ts'
@@ -16,7 +18,7 @@ import { pinOf } from '../identity/pins.ts'
 import { descendsFrom, headsOf, type Member } from '../keys/key-log.ts'
 import { Membership } from '../keys/membership.ts'
 import { type MemberChange, type NamedMember, nextKeyEntry } from '../keys/next-entry.ts'
-import { request, retryConflicts } from '../requests.ts'
+import { retryConflicts } from '../request-failures.ts'
 import type { DocumentEncryption, ShareOptions } from '../types.ts'
 import { Serial } from '../waiting.ts'
 import type { Bridge } from './bridge.ts'
@@ -82,7 +84,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     const membership = await this.#online()
     if (carrier.doc.version().size === 0) return []
     await this.#saved()
-    const { grants } = await request<{ grants: { who: string }[] }>(options.context, 'GET', `${this.#path}/access`)
+    const grants = await readGrants(options.context, options.id)
     const people = grants.map(({ who }) => who).filter((who) => /^(user|node):/.test(who))
     return people.filter((who) => who !== keyring.device?.who && !membership.memberNamed(who))
   }
@@ -277,8 +279,8 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
   }
 
   async #grant(who: string, role: Member['role'] | undefined): Promise<void> {
-    const path = `${this.#path}/access/${encodeURIComponent(who)}`
-    await request(this.#bridge.options.context, role ? 'PUT' : 'DELETE', path, role && { role })
+    const { context, id } = this.#bridge.options
+    await (role ? putGrant(context, id, who, role) : deleteGrant(context, id, who))
   }
 
   #envelopesBy(member: string): string[] {

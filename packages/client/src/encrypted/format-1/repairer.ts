@@ -9,7 +9,7 @@ import { INCARNATION } from '../content/parts.ts'
 import { replay, type Step } from '../content/replay.ts'
 import type { Bridge, Repairs } from '../document/bridge.ts'
 import { envelopeMigration } from '../document/migrate.ts'
-import { isOffline } from '../requests.ts'
+import { isOffline } from '../request-failures.ts'
 import { Serial } from '../waiting.ts'
 
 const ACTOR_EPOCH_BYTES = 12

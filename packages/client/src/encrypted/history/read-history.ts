@@ -4,8 +4,8 @@ import { idRangesOf, joinPatches } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import { fetchVersion } from '@joinery/http-client/internal'
+import { request } from '../../requests/request.ts'
 import type { EncryptedReplica } from '../document/replica.ts'
-import { request } from '../requests.ts'
 import { type Edit, Past } from './past.ts'
 
 type Replica = EncryptedReplica<FieldSpecs>

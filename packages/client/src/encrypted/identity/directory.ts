@@ -1,7 +1,7 @@
 /** The server's append-only lists of identity entries, one per person. */
 import { refuse } from '@joinery/http-client/common'
 import type { ClientContext } from '../../client/context.ts'
-import { request } from '../requests.ts'
+import { request } from '../../requests/request.ts'
 import { type Identity, readIdentities } from './identity-log.ts'
 
 export interface Listing {

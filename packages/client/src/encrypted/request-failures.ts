@@ -1,21 +1,7 @@
-/** The HTTP requests for identities, key logs and roles. */
+/** Handles failures of the requests for identities and key logs. */
 import { ClientError } from '@joinery/http-client/common'
-import type { WireRequest } from '@joinery/http-client/internal'
-import { send } from '@joinery/http-client/internal/send'
-import type { ClientContext } from '../client/context.ts'
-import { withCredentials } from '../requests/with-credentials.ts'
 
 const CONFLICTS_MAX = 20
-
-export function request<Answer>(
-  context: ClientContext,
-  method: WireRequest['method'],
-  path: string,
-  body?: object,
-): Promise<Answer> {
-  const wire = { method, path, ...(body && { body: JSON.stringify(body) }) }
-  return withCredentials(context, (options) => send(wire, options)) as Promise<Answer>
-}
 
 /** Repeats an append to a log if another device was faster. */
 export async function retryConflicts(append: () => Promise<void>): Promise<void> {
