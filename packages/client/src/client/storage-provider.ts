@@ -112,8 +112,8 @@ export interface DocReplica<S extends FieldSpecs> {
   /** The incarnation id. Undefined if the document has not reached the server. */
   readonly incarnation?: string | undefined
   readonly doc: BareDoc<S, JsonValue>
-  /** The document and its unsent changes. @internal */
-  readonly state?: Pick<ReplicaState<S>, 'doc' | 'pending'>
+  /** The document, its unsent changes and its subscription. @internal */
+  readonly state?: Pick<ReplicaState<S>, 'doc' | 'pending' | 'remote'>
   readonly pending: number
   /** Like `pending`, but consecutive edits to the same text or value count as one. */
   readonly unsaved?: number

@@ -1,0 +1,72 @@
+/**
+ * A live subscription may lag, so this asks the server for the end of the document's log and compares the replica's
+ * position with it. A position does not advance over the replica's own changes. If it is behind, the version vector of
+ * the server's snapshot decides. Subscribing again would also do, but others would see the user leave and return.
+ */
+import { openSnapshot } from '@joinery/core'
+import { fromBase64 } from '@joinery/core/base64'
+import { refuse } from '@joinery/http-client/common'
+import { contentCipherOf } from '../client/context.ts'
+import type { Document } from '../document/documents.ts'
+import { partsOfDocument } from '../document/parts.ts'
+import type { LiveDoc } from '../document/types.ts'
+import { refusedError } from '../refusals/refused-error.ts'
+import { type Head, readHead, readSnapshot } from '../requests/stored-document.ts'
+import { withCredentials } from '../requests/with-credentials.ts'
+import { DocumentWatch } from './watch.ts'
+
+/** Options of `upToDate`. */
+export interface UpToDateOptions {
+  /** Ends the wait, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined
+}
+
+/**
+ * Resolves when a document has every change that the server had at the time of the call. Waits while the client is
+ * offline, and does not wait for local edits to be saved.
+ *
+ * Rejects with `CLIENT_REFUSED` if the server refuses the document, `CLIENT_CLOSED` if it is closed, `CLIENT_OFFLINE`
+ * if an HTTP request fails although the client is connected, and `CLIENT_ARGUMENT` if it is encrypted.
+ */
+export async function upToDate(doc: Pick<LiveDoc, 'id' | 'status'>, { signal }: UpToDateOptions = {}): Promise<void> {
+  const document = partsOfDocument(doc)
+  if (contentCipherOf(document.context, document.id)) {
+    refuse('CLIENT_ARGUMENT', `"${document.id}" is encrypted, so it cannot be compared with the server's copy`)
+  }
+  const watch = new DocumentWatch(document, signal)
+  try {
+    do await watch.until(() => document.replica.isLive)
+    while (!(await catchUp(document, watch)))
+    // `loaded` also covers migrations.
+    await watch.race(document.loaded)
+  } finally {
+    watch.stop()
+  }
+}
+
+/** Returns false if the subscription ended first: the next one may be to a restored server, or for another user. */
+async function catchUp(document: Document, watch: DocumentWatch): Promise<boolean> {
+  const { id, context, replica } = document
+  const head = await watch.race(withCredentials(context, (options) => readHead(id, options)))
+  if (head !== undefined && hasReached(document, head)) return true
+  const snapshot = head && (await watch.race(withCredentials(context, (options) => readSnapshot(id, options))))
+  if (snapshot === undefined) return acceptAbsence(document)
+  const { incarnation, version } = openSnapshot(fromBase64(snapshot))
+  const hasAll = (): boolean => {
+    const { doc } = document.replica
+    return doc.incarnation === incarnation && [...version.entries()].every(([actor, last]) => doc.known(actor) >= last)
+  }
+  await watch.until(() => hasAll() || document.replica !== replica || !replica.isLive)
+  return hasAll()
+}
+
+/** Throws if the replica has a document that the server has deleted or lost. */
+function acceptAbsence({ replica }: Document): true {
+  if (replica.incarnation === undefined) return true
+  throw refusedError({ code: 'deleted', message: 'the server no longer has the document' })
+}
+
+function hasReached({ replica }: Document, { storeId, incarnation, version }: Head): boolean {
+  const position = replica.state?.remote?.position
+  return position?.storeId === storeId && position.incarnation === incarnation && position.version >= version
+}
