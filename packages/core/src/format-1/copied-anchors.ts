@@ -50,7 +50,7 @@ export const anchoring: Anchoring = {
 }
 
 /** Returns the text that a `formats` map belongs to, or undefined for other containers. */
-function textOf(formats: Container | undefined): Text | undefined {
+export function textOf(formats: Container | undefined): Text | undefined {
   const place = formats?.[$.place]
   return place?.step === 'formats' ? (place.parent?.[$.find]?.('text', tags.text) as Text | undefined) : undefined
 }
@@ -60,7 +60,7 @@ function rewritten(text: Text, key: string, format: JsonValue): JsonValue {
   return withAnchors(format, (anchor) => anchorOfCopy(text, key, anchor))
 }
 
-function withAnchors(format: JsonValue, replace: (anchor: JsonValue) => string | undefined): JsonValue {
+export function withAnchors(format: JsonValue, replace: (anchor: JsonValue) => string | undefined): JsonValue {
   if (!Array.isArray(format)) return format
   const firstAnchor = format[0] === PLACE ? 1 : 2
   const now = format.map((part, i) => (i < firstAnchor ? part : (replace(part) ?? part)))

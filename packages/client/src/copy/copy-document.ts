@@ -1,0 +1,94 @@
+/**
+ * The order of the steps matters. Files are read before anything is created, because that is the likeliest failure. The
+ * copy is created empty and gets its owner before any content, because a document without grants may be open to the
+ * whole tenant. The content comes last, so that nobody sees a reference to a missing file.
+ */
+import type { FieldSpecs } from '@joinery/core'
+import { CopiedContent } from '@joinery/core/internal/copy-content'
+import { refuse } from '@joinery/http-client/common'
+import { partsOf } from '../client/parts.ts'
+import type { Client } from '../client/types.ts'
+import type { Document } from '../document/documents.ts'
+import { partsOfDocument } from '../document/parts.ts'
+import type { OpenDoc, OpenOptions } from '../document/types.ts'
+import { putGrant } from '../sharing/grant-requests.ts'
+import { upToDate } from '../up-to-date/up-to-date.ts'
+import { DocumentWatch } from '../up-to-date/watch.ts'
+import { readFiles, writeFiles } from './copy-files.ts'
+
+/** Options of `copyDocument`. */
+export interface CopyOptions extends Pick<OpenOptions, 'migrations'> {
+  /** Who owns the copy, such as `user:ann`. Default: the client's user. A client with an ordinary API key has none. */
+  readonly owner?: string
+  /** Ends the call, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined
+}
+
+/**
+ * Copies the current content and the files of an open document to an unused id, without history or roles. Resolves to
+ * the open copy once the server has stored it. After a failure, the copy may exist without content.
+ *
+ * Rejects as `upToDate` does, with `CLIENT_ARGUMENT` if the id is in use or `migrations` are not those of the original,
+ * and with `CORE_LIMIT_EXCEEDED` if the content does not fit in one change.
+ */
+export async function copyDocument<S extends FieldSpecs>(
+  client: Client,
+  original: OpenDoc<S>,
+  id: string,
+  options: CopyOptions = {},
+): Promise<OpenDoc<S>> {
+  const source = partsOfDocument(original)
+  if (partsOf(client).context !== source.context) refuse('CLIENT_ARGUMENT', 'the original belongs to another client')
+  if (partsOf(client).documents.isOpen(id)) refuseId(id)
+  const { schema, type, types } = source.options
+  const { migrations } = options
+  const copy = client.open(id, schema, { type, ...(types && { types }), ...(migrations && { migrations }) })
+  try {
+    await fill(client, source, partsOfDocument(copy), options)
+    return copy as unknown as OpenDoc<S>
+  } catch (error) {
+    await copy.close()
+    throw error
+  }
+}
+
+async function fill(client: Client, source: Document, target: Document, options: CopyOptions): Promise<void> {
+  const { signal } = options
+  // Otherwise the migrations would later run on content that they have already converted.
+  if (target.options.incarnationSuffix !== source.options.incarnationSuffix) {
+    refuse('CLIENT_ARGUMENT', 'pass the `migrations` with which the original was opened')
+  }
+  await Promise.all([upToDate(source.facade, { signal }), upToDate(target.facade, { signal })])
+  if (source.status.needsMigration) refuse('CLIENT_NOT_READY', `"${source.id}" has not been migrated yet`)
+  // The original may change while its files are transferred.
+  const { doc } = source.replica
+  const content = new CopiedContent(doc, { id: source.context.drawActorId(), clock: doc.actor.clock })
+  const watch = new DocumentWatch(target, signal)
+  try {
+    const files = await watch.race(readFiles(client, source.id, content.toJSON(), signal))
+    await watch.race(create(target))
+    const { context } = target
+    const owner = options.owner ?? (context.identity.subject || undefined)
+    if (owner !== undefined) await watch.race(putGrant(context, target.id, owner, 'owner'))
+    await writeFiles(client, target.id, files, watch)
+    target.replica.requireWritable()
+    content.writeTo(target.replica.doc)
+    await watch.race(target.saved())
+  } finally {
+    watch.stop()
+  }
+}
+
+/** Stores an empty change. If another client creates the document at the same time, the replica adopts that one. */
+async function create(target: Document): Promise<void> {
+  const { doc } = target.replica
+  if (doc.version().size > 0) refuseId(target.id)
+  target.replica.requireWritable()
+  doc.change(() => {}, { evenIfEmpty: true })
+  await target.saved()
+  if (target.replica.doc.incarnation !== doc.incarnation) refuseId(target.id)
+}
+
+function refuseId(id: string): never {
+  return refuse('CLIENT_ARGUMENT', `cannot copy to "${id}": the id is in use`)
+}
