@@ -62,6 +62,22 @@ async function worksWithoutStorage(url: string, items: readonly string[]): Promi
   await context.close()
 }
 
+async function rendersOnServer(url: string, item: string): Promise<void> {
+  expect(await (await fetch(url)).text()).toContain(`value="${item}"`)
+  const context = await browser.browser.newContext()
+  const errors: string[] = []
+  context.on('console', (message) => message.type() === 'error' && errors.push(message.text()))
+  context.on('weberror', (error) => errors.push(error.error().message))
+  await context.addInitScript(`new MutationObserver((records) => {
+    globalThis.hasFlashed ||= records.some(({ target, removedNodes }) => removedNodes.length > 0 && target.matches('.items'))
+  }).observe(document, { childList: true, subtree: true })`)
+  const page = await open(url, context)
+  await statusIs(page, 'Saved')
+  await showsItems(page, [item])
+  expect([errors, await page.evaluate('globalThis.hasFlashed')]).toEqual([[], false])
+  await context.close()
+}
+
 async function checkAndBuild(application: Application): Promise<void> {
   await application.run('npm', 'test')
   await application.run('npm', 'run', 'build')
@@ -134,7 +150,8 @@ test.each(['react', 'vue', 'svelte', ...(isSoak ? ['next', 'vanilla'] : [])])(
     await statusIs(bo, 'Saved')
     expect(await warningIn(bo)).toBe('')
 
-    if (template !== 'next') await editSchema(application, [ann, annToo, bo])
+    if (template === 'next') await rendersOnServer(url, 'oat milk, please')
+    else await editSchema(application, [ann, annToo, bo])
     await tryInspector(bo)
     await interrupt(first)
     await statusIs(bo, 'Offline')

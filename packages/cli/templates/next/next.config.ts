@@ -4,6 +4,7 @@ import type { NextConfig } from 'next'
 const server = process.env.JOINERY_URL ?? 'http://127.0.0.1:8080'
 
 const config: NextConfig = {
+  env: { JOINERY_URL: server },
   rewrites: async () => [{ source: '/v1/:path*', destination: `${server}/v1/:path*` }],
 }
 

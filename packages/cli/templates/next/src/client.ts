@@ -1,0 +1,23 @@
+import { browserStorage, createClient, deviceId, outbox, presence, recovery, undo } from 'joinery/client/lite'
+
+// The server also loads this module, but never calls `openClient`.
+const isBrowser = typeof window !== 'undefined'
+const nodeId = isBrowser ? await deviceId() : ''
+
+// A debugging panel in the corner of the page. Production builds omit it.
+const inspector =
+  process.env.NODE_ENV === 'development' && isBrowser ? await import('joinery/client/inspector') : undefined
+
+/** Stores documents in the browser for offline use, and syncs them with the server that hosts this page. */
+export function openClient() {
+  const client = createClient({
+    url: location.origin,
+    tenant: 'my-app',
+    nodeId,
+    storage: browserStorage({ name: 'my-app' }),
+    // The page carries only these. Add others as you need them, such as `seeds`, `migrations`, `history` or `removal`.
+    features: [outbox, presence, recovery, undo],
+  })
+  inspector?.inspect(client)
+  return client
+}
