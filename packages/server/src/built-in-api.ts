@@ -6,6 +6,7 @@ import { addConsoleRoutes } from './console/routes.ts'
 import type { DocumentService } from './document-service.ts'
 import { addFormatRoutes } from './features/formats/routes.ts'
 import { addFeatureRoutes } from './features/routes.ts'
+import { withPlainDocuments } from './features/schemas/document-routes.ts'
 import { addSchemaRoutes } from './features/schemas/routes.ts'
 import { addSearchRoute } from './features/search/routes.ts'
 import { createApi } from './http/api.ts'
@@ -22,10 +23,11 @@ export function builtInApi(parts: AppParts, { service, console, version }: Serve
   return createApi(parts, {
     host: describedHost(version),
     gated: console ? [`${CONSOLE_PATH}/api/*`] : [],
+    extend: (to) => (service.schemas ? withPlainDocuments(to, service.schemas) : to),
     routes(to) {
       addFeatureRoutes(to, service)
       addFormatRoutes(to)
-      if (service.search) addSearchRoute(to, service.search)
+      if (service.search) addSearchRoute(to, service.search, service.schemas)
       if (service.schemas) addSchemaRoutes(to, service.schemas)
       if (console) addConsoleRoutes({ ...to, options: { ...to.options, service }, console, version }, console)
     },

@@ -27,7 +27,7 @@ const ownErrors = {
   VALUE_INVALID: {
     status: 422,
     title: 'A value cannot be replicated',
-    advice: 'Send JSON with finite numbers and well-formed strings.',
+    advice: 'Send JSON that fits the schema, with finite numbers and well-formed strings.',
   },
   CLOCK_SKEW: {
     status: 422,

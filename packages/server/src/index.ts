@@ -7,7 +7,6 @@ export type { TokenOptions } from './access/token-options.ts'
 export type { ControlClient } from './admin/admin.ts'
 export { type KeyAdmin, keyAdmin } from './admin/key-admin.ts'
 export { documentShown } from './api/document-shown.ts'
-export type { PlainDocumentApi, PlainPutRequest } from './api/plain-documents.ts'
 export type { AppOptions } from './app.ts'
 export { createApp } from './app.ts'
 export type { AuditEntry, AuditedCaller, AuditLog, PermissionEvent } from './audit/audit.ts'
@@ -82,7 +81,7 @@ export {
   type TenantSettings,
   type TenantUse,
 } from './features/quotas/types.ts'
-export type { SchemaReport, TenantSchemas } from './features/schemas/types.ts'
+export type { PlainPutRequest, SchemaReport, TenantSchemas } from './features/schemas/types.ts'
 export type { WebRtcOptions } from './features/signalling/ice.ts'
 export type { TraceOptions } from './features/tracing/edit-tracer.ts'
 export { type WebhookLimits, webhookLimits } from './features/webhooks/limits.ts'

@@ -21,6 +21,7 @@ import { KeptDocuments } from './kept-documents.ts'
 import { ListSource, type ListSourceOptions } from './list-source.ts'
 import { LiveList, queryOf } from './live-list.ts'
 import { SearchList } from './search/search-list.ts'
+import { rowReader } from './shown-fields.ts'
 import { warnOfUnmigrated } from './unmigrated.ts'
 
 /** Creates a collection for an id prefix, such as `card/`. Throws `CLIENT_ARGUMENT` for an invalid client. */
@@ -88,7 +89,8 @@ function sourceFor<S extends FieldSpecs>(
   if (known?.schema === schema) return known.source
   const { context, documents } = partsOf(client)
   const outbox = outboxOf(partsOf(client))
-  const source = new ListSource({ context, documents, outbox, prefix, fields, name: key })
+  const rowOf = rowReader(fields, migrations.length > 0 ? schema.fields : {})
+  const source = new ListSource({ context, documents, outbox, prefix, fields, rowOf, name: key })
   sources.set(client, all.set(key, { schema, source }))
   const migration = migrations.at(-1)
   if (migration !== undefined) {

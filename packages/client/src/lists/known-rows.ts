@@ -5,7 +5,7 @@ import type { ClientContext } from '../client/context.ts'
 import { listName } from '../local/records.ts'
 import { usableStorage } from '../local/storage-error.ts'
 import { fetchedRows } from './fetched-rows.ts'
-import { type Shown, shownRow } from './shown-fields.ts'
+import type { RowReader, Shown } from './shown-fields.ts'
 
 export interface KnownRowsOptions {
   readonly context: ClientContext
@@ -13,6 +13,7 @@ export interface KnownRowsOptions {
   readonly name: string
   readonly prefix: string
   readonly fields: ListQuery['fields']
+  readonly rowOf: RowReader
 }
 
 interface Known {
@@ -78,7 +79,7 @@ export class KnownRows {
     for (const [id, all, atMs] of fetched) {
       const values = names.map((name) => all[name] ?? fields[name] ?? null)
       const known = rows.get(id)
-      if (atMs > (known?.atMs ?? 0)) rows.set(id, { row: shownRow(names, values), atMs, isFetched: !known?.row })
+      if (atMs > (known?.atMs ?? 0)) rows.set(id, { row: this.#options.rowOf(values), atMs, isFetched: !known?.row })
     }
   }
 

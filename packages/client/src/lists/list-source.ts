@@ -2,7 +2,7 @@
 import type { ClientContext } from '../client/context.ts'
 import { KnownRows } from './known-rows.ts'
 import { OwnRows, type OwnRowsOptions } from './own-rows.ts'
-import { isSameRow, type Shown } from './shown-fields.ts'
+import { isSameRow, type RowReader, type Shown } from './shown-fields.ts'
 
 /** The interface through which a `ListSource` accesses an open list. */
 export interface OpenList {
@@ -18,11 +18,13 @@ export interface ListSourceOptions extends Pick<OwnRowsOptions, 'documents' | 'o
   readonly context: ClientContext
   /** The collection's name in the storage. */
   readonly name: string
+  readonly rowOf: RowReader
 }
 
 export class ListSource {
   readonly context: ClientContext
   readonly prefix: string
+  readonly rowOf: RowReader
   readonly known: KnownRows
   readonly own: OwnRows
   readonly lists: Set<OpenList> = new Set()
@@ -33,6 +35,7 @@ export class ListSource {
     const { context, prefix, documents } = options
     this.context = context
     this.prefix = prefix
+    this.rowOf = options.rowOf
     this.known = new KnownRows(options)
     this.own = new OwnRows({
       ...options,

@@ -10,7 +10,7 @@ import { storeCode } from '../local/storage-error.ts'
 import type { DocumentList, ListField, ListItem } from './collection-types.ts'
 import type { KeptDocuments } from './kept-documents.ts'
 import type { ListSource, OpenList } from './list-source.ts'
-import { isSameRow, type Shown, shownRow } from './shown-fields.ts'
+import { isSameRow, type Shown } from './shown-fields.ts'
 
 interface State<S extends FieldSpecs, K extends ListField<S>> {
   readonly items: readonly ListItem<S, K>[]
@@ -190,11 +190,10 @@ export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements D
   }
 
   #take({ isWhole, rows, gone }: ListUpdate<ListedValue>): void {
-    const { known } = this.#source
-    const names = Object.keys(this.#asked.fields)
+    const { known, rowOf } = this.#source
     if (isWhole || this.#rows === undefined) this.#rows = new Map()
     for (const [id, values] of rows) {
-      const row = shownRow(names, values)
+      const row = rowOf(values)
       this.#settle(id)
       this.#rows.set(id, row)
       known.set(id, row)

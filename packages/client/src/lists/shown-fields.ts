@@ -1,5 +1,5 @@
 /** The row that a list shows for a document: values by field name or path. Unset fields are omitted. */
-import { isSameJson } from '@joinery/core'
+import { type FieldSpecs, isSameJson, tags } from '@joinery/core'
 import type { ListedValue, ListQuery, ListValues } from '@joinery/sync'
 import { type FindField, listedValueOf, searchedTextOf } from '@joinery/sync/internal'
 
@@ -14,8 +14,16 @@ function shown(names: readonly string[], valueAt: (name: string, i: number) => L
 }
 
 /** Builds a row from the values that the server sent. */
-export function shownRow(names: readonly string[], values: ListValues<ListedValue>): Shown {
-  return shown(names, (_, i) => values[i])
+export type RowReader = (values: ListValues<ListedValue>) => Shown
+
+/** Omits the values that do not fit their field in the schema, as those of a document before its migration. */
+export function rowReader(fields: ListQuery['fields'], specs: FieldSpecs): RowReader {
+  const fits = (name: string, value: ListedValue | undefined): boolean => {
+    const { tag = tags.lww } = specs[name] ?? {}
+    if (tag === tags.lww || tag === tags.struct) return true
+    return fields[name] === null ? Array.isArray(value) : typeof value === typeof fields[name]
+  }
+  return (values) => shown(Object.keys(fields), (name, i) => (fits(name, values[i]) ? values[i] : fields[name]))
 }
 
 export function shownDocument(fields: ListQuery['fields'], find: FindField): Shown {

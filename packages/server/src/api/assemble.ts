@@ -23,18 +23,15 @@ import { Turns } from '../documents/turns.ts'
 import { watchedStore } from '../documents/watched-store.ts'
 import { observedStore } from '../metrics/observed-store.ts'
 import type { DocumentPeers } from '../peers/document-peers.ts'
-import { forwarded } from '../peers/forwarded-writes.ts'
 import { Permissions } from '../permissions/permissions.ts'
 import { Gate } from '../policy/gate.ts'
 import type { Content, ContentSources } from './content.ts'
 import { Reader } from './reader.ts'
 import type { BaseServiceOptions } from './service-options.ts'
-import { Writer } from './writer.ts'
+import { Writer, type Writes } from './writer.ts'
 
 /** The number of sweeps for idle documents per `residentIdleMsMax`. */
 const SWEEPS = 3
-
-type Writes = Pick<Writer, 'put' | 'ops' | 'remove'>
 
 /** The core components of the document service that features build on. */
 export interface ServiceParts extends ServiceContext {
@@ -144,7 +141,7 @@ export function assemble(options: BaseServiceOptions, { openContent, snapshotBui
   }
   const resources = { ...context, unobservedStore: watched, scheduler, sessionLimits: sessions, presence, gate }
   const documents = { loader, previews, registry, compactor, committer, reader, live }
-  return { ...resources, ...documents, writer: writesOf(writer, peers), stop }
+  return { ...resources, ...documents, writer: peers?.forwarding(writer) ?? writer, stop }
 }
 
 function compactorOf(
@@ -192,17 +189,6 @@ function peersOf(
     writes: () => parts().writer,
     isDraining: () => parts().live.draining,
   })
-}
-
-/** Wraps the write methods so that each write is forwarded to the server responsible for the document. */
-function writesOf(writer: Writer, peers: DocumentPeers | undefined): Writes {
-  if (peers === undefined) return writer
-  const { forwarding } = peers
-  return {
-    put: forwarded('put', (...asked) => writer.put(...asked), forwarding),
-    ops: forwarded('ops', (...asked) => writer.ops(...asked), forwarding),
-    remove: forwarded('remove', (...asked) => writer.remove(...asked), forwarding),
-  }
 }
 
 /** Drops idle entries periodically. Returns a function that stops the timer. */

@@ -1,8 +1,8 @@
 /** The port to everything that knows what is inside a document: records, text, rich text, and how requests merge. */
 import type { Doc, JsonValue } from '@joinery/core'
-import type { JsonObject } from '@joinery/core/internal'
 import type { NewEntry } from '@joinery/sync'
 import type { ServiceContext } from '../documents/context.ts'
+import type { Declared } from '../documents/declared.ts'
 import type { Repairs } from '../documents/inbox.ts'
 import type { ExistingDocument } from '../documents/loaded-document.ts'
 import type { PastStates } from '../documents/past-states.ts'
@@ -21,14 +21,14 @@ export interface Content {
   readonly repairs: Repairs
   /** What is kept between requests. */
   readonly cache: Pick<RecentlyUsed<unknown>, 'sweep' | 'evict'>
-  /** Loads what writing a whole value needs. Call the result in a change of `doc`. `types` come from a schema. */
-  preparePut(caller: Caller, doc: Doc, request: PutRequest, types?: JsonObject): Promise<(moment: Moment) => void>
+  /** Loads what writing a whole value needs. The result must be called inside a change of `doc`. */
+  preparePut(caller: Caller, doc: Doc, request: PutRequest, declared?: Declared): Promise<(moment: Moment) => void>
   /** Loads what a request's operations need, because applying them is synchronous. */
   prepareOperations(
     caller: Caller,
     existing: ExistingDocument,
     request: OpsRequest,
-    types?: JsonObject,
+    declared?: Declared,
   ): Promise<ApplyOperations>
   /** Adds the ids of its records to a document's value. */
   withRecordIds(doc: Doc, type: DocumentType, value: JsonValue): JsonValue

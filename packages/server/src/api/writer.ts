@@ -38,6 +38,8 @@ export interface WriterOptions extends ServiceContext {
   readonly newIncarnation: () => string
 }
 
+export type Writes = Pick<Writer, 'put' | 'ops' | 'remove'>
+
 export class Writer {
   readonly #options: WriterOptions
 
@@ -91,7 +93,7 @@ export class Writer {
     const { type, format, message } = request
     const declared = this.#declared(caller, id, doc, type)
     const value = declared ? declared.fields(request.value) : request.value
-    const put = await this.#options.content.preparePut(caller, doc, { ...request, value }, declared?.types)
+    const put = await this.#options.content.preparePut(caller, doc, { ...request, value }, declared)
     const moment = this.#moment({ message })
     return entryOf(caller, doc, { type: 'put', value }, moment, () => {
       if (format === 2) upgradeInChange(doc)
@@ -203,7 +205,7 @@ export class Writer {
   #prepare(caller: Caller, id: string, existing: ExistingDocument, request: OpsRequest): Promise<ApplyOperations> {
     const declared = this.#declared(caller, id, existing.doc, request.type)
     const completed = declared ? { ...request, ops: request.ops.map((op) => declared.operation(op)) } : request
-    return this.#options.content.prepareOperations(caller, existing, completed, declared?.types)
+    return this.#options.content.prepareOperations(caller, existing, completed, declared)
   }
 
   #declared({ tenant }: Caller, id: string, doc: Doc, type: DocumentType): Declared | undefined {

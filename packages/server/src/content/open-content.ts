@@ -20,14 +20,14 @@ export function openContent(given: ContentSources, { loadConverters }: Converter
   return {
     repairs: new ForwardedEdits(new LateChanges(given), given),
     cache,
-    async preparePut(caller, doc, { type, value }, types) {
+    async preparePut(caller, doc, { type, value }, declared) {
       const converters = await convertersFor(sources, value)
       return (moment) =>
-        put(doc, type, value, contextOf(caller, doc, moment, { converters, examples: new Examples(doc, types) }))
+        put(doc, type, value, contextOf(caller, doc, moment, { converters, examples: new Examples(doc, declared) }))
     },
-    async prepareOperations(caller, existing, request, types) {
+    async prepareOperations(caller, existing, request, declared) {
       const { type, ops } = request
-      const view = await prepare(sources, existing, request, types)
+      const view = await prepare(sources, existing, request, declared)
       return (moment) => {
         const createdIds: string[] = []
         const onCreated = (id: string) => createdIds.push(id)

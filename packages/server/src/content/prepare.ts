@@ -1,8 +1,8 @@
 /** Preloads the data that a request's operations need, because `doc.change()` is synchronous. */
 import type { Doc, JsonValue } from '@joinery/core'
-import type { JsonObject } from '@joinery/core/internal'
 import { documentAt } from '../api/earlier-version.ts'
 import type { ServiceContext } from '../documents/context.ts'
+import type { Declared } from '../documents/declared.ts'
 import type { ExistingDocument } from '../documents/loaded-document.ts'
 import type { PastStates } from '../documents/past-states.ts'
 import type { OpsRequest } from '../types.ts'
@@ -30,14 +30,14 @@ export async function prepare(
   sources: Sources,
   existing: ExistingDocument,
   request: OpsRequest,
-  types?: JsonObject,
+  declared?: Declared,
 ): Promise<Prepared> {
   const { ops, since } = request
   return {
     ...(await authorView(sources, existing, since.version, request)),
     converters: await convertersForOperations(sources, ops),
     branch: request.branch,
-    examples: new Examples(existing.doc, types),
+    examples: new Examples(existing.doc, declared),
     earlier: await restoredVersion(sources, existing, request),
   }
 }

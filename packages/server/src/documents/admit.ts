@@ -44,9 +44,8 @@ import {
   writeEntryAttributes,
 } from './attributes.ts'
 import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
-import type { EditCheck } from './declared.ts'
 import type { Hooks } from './hooks.ts'
-import { LateRefusal, lateRefusalOf } from './late-refusal.ts'
+import { BatchChecks } from './late-refusal.ts'
 import { type LoadedDocument, RESIDENT } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
 import { hasWritten, isServerActor, type RecoveryTurn, recover } from './recovery.ts'
@@ -208,18 +207,21 @@ function admitBatch(
   onApplied: (change: Uint8Array, applied: Applied) => void,
 ): Decision {
   let accepted = 0
+  const checks = new BatchChecks()
   try {
     if (doc === undefined) throw new SessionRefusal('deleted', 'the document does not exist')
     for (const [i, change] of changes.entries()) {
-      const applied = admit(doc, change, judgement[i] ? { denied: judgement[i], ...rules } : rules)
+      const applied = admit(doc, change, judgement[i] ? { denied: judgement[i], ...rules } : rules, checks)
       if (applied !== undefined) onApplied(change, applied)
       accepted += 1
     }
-    return { accepted }
   } catch (refusal) {
-    if (refusal instanceof SessionRefusal) return { accepted, refusal }
-    throw refusal
+    if (!(refusal instanceof SessionRefusal)) throw refusal
+    checks.end()
+    return { accepted, refusal }
   }
+  checks.end()
+  return { accepted }
 }
 
 interface ChangeRules extends Rules {
@@ -228,7 +230,7 @@ interface ChangeRules extends Rules {
 }
 
 /** Applies a permitted change. Returns undefined for a duplicate. Throws `SessionRefusal` without side effects. */
-function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules & Target): Applied | undefined {
+function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules & Target, checks: BatchChecks): Applied | undefined {
   const timeMaxMicros = timeMaxOf(rules)
   try {
     if (isSnapshot(bytes)) {
@@ -253,10 +255,11 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules & Target): Applie
     checkMigration(change, doc)
     // Checked after the duplicate test, so that a previously admitted change is never refused.
     checkNew(doc, change, rules)
-    const check = editCheckOf(doc, bytes, change, rules)
+    const key = { tenant: rules.principal.tenant, id: rules.document }
+    const fields = () => changedFields(change).map(({ name }) => name)
+    checks.before(bytes, () => rules.hooks.schemas?.checkEdit(key, doc, fields, 'session'))
     if (!guarded(doc, bytes, rules, () => applyRecords(doc, [change], { timeMaxMicros })).changed) return undefined
-    const reason = check?.()
-    if (reason !== undefined) throw new LateRefusal(bytes, new SessionRefusal('permission_denied', reason))
+    checks.after(bytes)
     // Bind the actor immediately, because the next batch in this commit may come from someone else.
     bindAuthor(change, rules.principal, rules.arrivals)
     return header
@@ -264,13 +267,6 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules & Target): Applie
     if (error instanceof CoreError && error.code === 'CORE_TIME_AHEAD') tooFarAhead(rules)
     throw error instanceof CoreError ? refusalOf(error) : error
   }
-}
-
-function editCheckOf(doc: Doc, bytes: Uint8Array, change: Change, rules: Rules & Target): EditCheck | undefined {
-  const refusal = lateRefusalOf(bytes)
-  if (refusal !== undefined) throw refusal
-  const key = { tenant: rules.principal.tenant, id: rules.document }
-  return rules.hooks.schemas?.checkEdit(key, doc, () => changedFields(change).map(({ name }) => name), 'session')
 }
 
 function guarded<A>(doc: Doc, bytes: Uint8Array, { hooks, principal, document }: Rules & Target, apply: () => A): A {

@@ -1,11 +1,12 @@
 /** What a registered schema contributes to the writes of one document. */
-import type { JsonValue } from '@joinery/core'
-import type { JsonObject } from '@joinery/core/internal'
+import type { Container, JsonValue } from '@joinery/core'
 import type { Operation } from '../types.ts'
 
 export interface Declared {
-  /** The types of the root fields, in the form of a request's `types`. */
-  readonly types: JsonObject
+  /** Returns the type of a container, in the form of a request's `types`. */
+  typeOf(container: Container): JsonValue | undefined
+  /** Whether the schema shows this value for an unwritten field of that type. */
+  isInitial(type: JsonValue | undefined, value: JsonValue): boolean
   /** Adds the types that an operation omits. Throws `OperationError` if it contradicts the schema. */
   operation(op: Operation): Operation
   /** Does the same for the fields of a whole document. */

@@ -21,7 +21,7 @@ export function addFeatureRoutes(to: Endpoints, service: DocumentService): void 
   const { identities, keyLogs, files, webhooks, quotas } = service
   if (history) addHistoryRoute(to, history)
   if (versions) addVersionRoutes(to, versions)
-  if (collections) addListRoute(to, collections)
+  if (collections) addListRoute(to, collections, service.schemas)
   if (access) addAccessRoutes(to, access)
   if (invitations) addInvitationRoutes(to, invitations, access)
   if (rules) addRuleRoutes(to, rules)

@@ -6,6 +6,7 @@ import type { App, AppParts } from './app.ts'
 import type { ResolvedOptions } from './context.ts'
 import type { AddedEndpoint, Endpoints } from './endpoint.ts'
 import { readinessFailure } from './readiness.ts'
+import type { DocumentRoutes } from './routes/document-routes.ts'
 import { addDocumentRoutes } from './routes/documents.ts'
 import { addEventRoutes } from './routes/events.ts'
 import { addLinkRoutes, LINK_PATH } from './routes/links.ts'
@@ -42,13 +43,15 @@ interface ApiOptions<Routed extends RoutedApp> {
   readonly host: AppHost<Routed>
   /** Adds the routes of the features. */
   readonly routes: (to: Endpoints) => void
+  /** Lets a feature extend the routes of documents. */
+  readonly extend?: (to: DocumentRoutes) => DocumentRoutes
   /** Paths outside `/v1` that, like the API, reject requests while the server is overloaded or stopping. */
   readonly gated?: readonly string[]
 }
 
 export function createApi<Routed extends RoutedApp>(
   { options, hooks, gate, sessions, grants, streams, links }: AppParts,
-  { host, routes, gated = [] }: ApiOptions<Routed>,
+  { host, routes, extend, gated = [] }: ApiOptions<Routed>,
 ): App['fetch'] {
   const { limits, metrics, access } = options
   const required = (): boolean => !access.isOpen()
@@ -72,7 +75,7 @@ export function createApi<Routed extends RoutedApp>(
   const endpoints = { app, added: [], options, hooks, sessions, errors: {}, load, grants, streams, bodies }
   const documents = documentRoutes(endpoints)
   describeOperations(app)
-  addDocumentRoutes(documents)
+  addDocumentRoutes(extend?.(documents) ?? documents)
   addOperationRoute(documents)
   addLogRoutes(endpoints)
   addRichTextRoute(documents)

@@ -3,6 +3,7 @@
 import { isSnapshot } from '@joinery/core'
 import type { DocumentHead, DocumentKey, LogEntry, Submission, Verdict } from '@joinery/sync'
 import type { AccessLease } from '../access/lease.ts'
+import type { Writes } from '../api/writer.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { labelOf, nameOf } from '../documents/document-name.ts'
 import { reach, type StoredNews, takeNews } from '../documents/other-servers.ts'
@@ -11,7 +12,7 @@ import type { DocumentRegistry } from '../documents/registry.ts'
 import { TooLong } from './calls.ts'
 import { EditRoute } from './edit-route.ts'
 import { FollowedDocuments } from './followed-documents.ts'
-import { carryOut, type ForwardedWritesOptions } from './forwarded-writes.ts'
+import { carryOut, type ForwardedWritesOptions, forwarded } from './forwarded-writes.ts'
 import { Guest, GuestChanges, verdictOf } from './guest-changes.ts'
 import { homeOf } from './home.ts'
 import { LateNews } from './late-news.ts'
@@ -132,8 +133,17 @@ export class DocumentPeers implements Peers, PeerEvents {
     }
   }
 
-  /** The options for forwarding HTTP writes to the server responsible for a document. */
-  get forwarding(): ForwardedWritesOptions {
+  /** Wraps the write methods so that each write is forwarded to the server responsible for the document. */
+  forwarding(writer: Writes): Writes {
+    const options = this.#forwardingOptions()
+    return {
+      put: forwarded('put', (...asked) => writer.put(...asked), options),
+      ops: forwarded('ops', (...asked) => writer.ops(...asked), options),
+      remove: forwarded('remove', (...asked) => writer.remove(...asked), options),
+    }
+  }
+
+  #forwardingOptions(): ForwardedWritesOptions {
     return {
       newKey: this.#options.newKey,
       homeOf: (tenant, id) => this.#homeOf({ tenant, id }),

@@ -29,6 +29,10 @@ test('an edit that breaks a constraint is refused, over HTTP and from the SDK', 
   await other.saved()
   expect((await read(at)).value).toMatchObject({ title: 'Short', status: 'done' })
   await expect.poll(() => `${other.root.title}`).toBe('Short')
+  doc.change(({ title }) => title.set('Short one'))
+  doc.refused.retry()
+  await doc.saved()
+  expect((await read(at)).value.title).toBe('Short one')
 })
 
 test('a document that is already invalid can still be edited', async () => {

@@ -1,6 +1,7 @@
 // Integration test: starts servers for many scenarios.
 /** Documents with a registered schema, as plain JSON. */
 import { defineMigration, defineSchema, lww, text } from '@joinery/core'
+import { withDefaults } from '@joinery/core/defaults'
 import { describeSchemas } from '@joinery/core/json-schema'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
@@ -170,4 +171,17 @@ test('without a schema, warns of a write whose type differs from the stored one'
   expect(await apply('1', { of: 'text', type: 'insert', index: 0, text: 'A' })).not.toHaveProperty('warnings')
   expect((await apply('2', { of: 'lww', set: 'B', strict: true })).warnings[0]).toContain('"text" in "issue/1"')
   expect((await apply('1', { of: 'lww', set: 'B' })).warnings[0]).toContain('"text" in this document')
+})
+
+test('reads, lists and searches show defaults, and a PUT does not store them', async () => {
+  const at = await startIssues(withDefaults(issue, { status: 'open' }))
+  const { json: sent } = await at.call('backend', 'PUT', DOC, { value: { title: 'Login' } })
+  const query = new URLSearchParams({ prefix: 'issue/', fields: 'status,votes', where: '{"status":"open","votes":0}' })
+  for (const route of ['lists?', 'search?q=login&']) {
+    const { items } = (await at.call('backend', 'GET', route + query)).json
+    expect(items).toMatchObject([{ id: 'issue/1', fields: { status: 'open', votes: 0 } }])
+  }
+  await at.call('backend', 'PUT', DOC, { value: { ...sent.value, status: 'done' } })
+  const { json: merged } = await at.call('backend', 'PUT', DOC, { ...sent, value: { ...sent.value, votes: 1 } })
+  expect([sent.value.status, merged.value.status]).toEqual(['open', 'done'])
 })

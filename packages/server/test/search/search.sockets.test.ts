@@ -1,7 +1,7 @@
 // Integration test: starts servers for many scenarios.
 import { collection, migrateDocuments } from '@joinery/client'
 import { enableDeviceSearch } from '@joinery/client/search'
-import { defineMigration, defineSchema, lww } from '@joinery/core'
+import { defineMigration, defineSchema, lww, orSet } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startProxy } from '../../../client/test/support/proxy.ts'
@@ -145,4 +145,16 @@ test('warns of documents that lack a migration, and migrates them without anybod
   expect(await migrateDocuments(at.client('backend'), 'issue/', options)).toEqual({ migrated: 2, failed: [] })
   await expect.poll(() => idsOf(list)).toEqual(['issue/false'])
   expect(await migrateDocuments(at.client('backend'), 'issue/', options)).toEqual({ migrated: 0, failed: [] })
+})
+
+test('a list omits a value that still has the type from before a migration', async () => {
+  const at = await startPeople()
+  const [from, schema] = [defineSchema({ owner: lww<string>() }), defineSchema({ owner: orSet<string>() })]
+  const migrations = [defineMigration({ name: 'owners', from, to: schema }, () => {})]
+  await at.call('anna', 'PUT', 'docs/issue%2F1', { type: 'doc', value: { owner: { type: 'lww', value: 'ann' } } })
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  const list = collection(at.client('ben'), 'issue/', { schema, migrations, fields: ['owner'] }).find()
+  await list.loaded
+  expect(list.items).toEqual([{ id: 'issue/1', fields: {} }])
 })

@@ -6,7 +6,6 @@ import { Watched } from '../../client/listeners.ts'
 import { partsOf } from '../../client/parts.ts'
 import type { SearchStatus } from '../collection-types.ts'
 import { type AnyList, deviceLists } from '../device-lists.ts'
-import { shownRow } from '../shown-fields.ts'
 import type { DeviceSearch, SearchRequest } from './types.ts'
 
 type State = Required<Pick<AnyList, 'items' | 'isLive' | 'refusal' | 'search'>>
@@ -120,8 +119,8 @@ export class SearchList implements AnyList {
   #take({ rows, found }: ListUpdate<ListedValue>): void {
     if (found === undefined) return
     const { snippets, ...counts } = found
-    const names = Object.keys(this.#request.query.fields)
-    const items = rows.map(([id, values], i) => ({ id, fields: shownRow(names, values), snippets: snippets[i] ?? [] }))
+    const { rowOf } = this.#request.source
+    const items = rows.map(([id, values], i) => ({ id, fields: rowOf(values), snippets: snippets[i] ?? [] }))
     this.#leaveDevice()
     this.#publish(items, { scope: 'server', ...counts })
   }

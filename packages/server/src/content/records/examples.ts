@@ -1,15 +1,7 @@
 /** Finds other instances of a field to infer its type from, beyond the siblings of the record being written. */
-import { type Container, counterpart, type Doc, type JsonValue, LwwRegister, OrMap, Struct, Tree } from '@joinery/core'
-import {
-  deletedNodesIn,
-  type Found,
-  fieldsOf,
-  isArray,
-  isObject,
-  type JsonObject,
-  placeOf,
-  removedValuesIn,
-} from '@joinery/core/internal'
+import { type Container, counterpart, type Doc, LwwRegister, OrMap, Struct, Tree } from '@joinery/core'
+import { deletedNodesIn, type Found, fieldsOf, placeOf, removedValuesIn } from '@joinery/core/internal'
+import type { Declared } from '../../documents/declared.ts'
 import { FieldTypes } from './field-types.ts'
 import { contentOf, fieldPlace, innerPlace, placeName } from './places.ts'
 import { RemovedTypes } from './removed-types.ts'
@@ -17,24 +9,15 @@ import { RemovedTypes } from './removed-types.ts'
 export class Examples {
   readonly removed: RemovedTypes = new RemovedTypes()
   readonly fieldTypes: FieldTypes = new FieldTypes()
-  /** The types of the root fields, if a schema is registered. Examples then serve only where it has none. */
-  readonly schema: JsonObject | undefined
+  /** Examples serve only where a registered schema has no type. */
+  readonly schema: Declared | undefined
   readonly #present: Doc
   /** One example per field path. Requires a full document scan, so it is built only when a search hits its limit. */
   #fields: Map<string, Container> | undefined
 
-  constructor(present: Doc, schema?: JsonObject) {
+  constructor(present: Doc, schema?: Declared) {
     this.#present = present
     this.schema = schema
-  }
-
-  /** Returns the type that the schema has for a container. */
-  declared(container: Container): JsonValue | undefined {
-    const { parent, step } = placeOf(container)
-    if (parent === undefined || this.schema === undefined) return this.schema
-    const outer = this.declared(parent)
-    if (isObject(outer)) return Object.hasOwn(outer, step) ? outer[step] : undefined
-    return isArray(outer) ? outer[1] : outer === 'json' && container instanceof OrMap ? outer : undefined
   }
 
   /** Maps a container of an earlier version to its counterpart in the current document. */

@@ -175,7 +175,7 @@ export function put(doc: Doc, type: DocumentType, value: JsonValue, context: Wri
 /** Clears a root field that PUT omitted. A register is set to null, which existing clients expect. */
 function omit(field: Container, context: WriteContext): void {
   if (context.examples.schema) {
-    if (context.examples.declared(field) !== undefined) clear(field, context)
+    if (context.examples.schema.typeOf(field) !== undefined) clear(field, context)
   } else if (typeOf(field) !== 'lww') clear(field, context)
   else if (field.toJSON() !== null) writeValue(field, null, context)
 }

@@ -2,24 +2,15 @@
  * The type at a position in a document. It comes from the registered schema, or from the request's `types`, or else is
  * inferred from the values at the same position in other records.
  */
-import { type Container, isSameJson, type JsonValue, OrMap, Struct } from '@joinery/core'
-import {
-  below,
-  childOf,
-  type Found,
-  isArray,
-  isObject,
-  isUnwritten,
-  type JsonObject,
-  placeOf,
-} from '@joinery/core/internal'
+import { type Container, type JsonValue, OrMap, Struct } from '@joinery/core'
+import { below, childOf, type Found, isArray, isObject, isUnwritten, placeOf } from '@joinery/core/internal'
 import { isContent } from '../rich-text/content.ts'
 import { isStoredForm } from '../rich-text/stored.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { type Examples, examplesIn } from './examples.ts'
 import { contentOf, fieldNamesOf, fieldPlace, innerPlace, isContainer, placeName } from './places.ts'
 import { type Kind, kindOf } from './removed-types.ts'
-import { type ContentType, contentType, initialValueOf, JSON_TYPES, migratedType } from './types.ts'
+import { type ContentType, contentType, JSON_TYPES, migratedType } from './types.ts'
 
 /** The number of values sampled to infer a type. */
 const SAMPLE_SIZE = 32
@@ -64,7 +55,7 @@ export class Shape {
     return Shape.#of(
       { examples, origin: collectionOf(container), isPartial: false },
       container,
-      examples.declared(container) ?? declared,
+      examples.schema?.typeOf(container) ?? declared,
     )
   }
 
@@ -166,14 +157,7 @@ export class Shape {
 
   /** Whether a schema shows this value for the field while it is unwritten. */
   isInitial(value: JsonValue): boolean {
-    if (this.#search.examples.schema === undefined || this.#declared === undefined) return false
-    if (isObject(this.#declared)) {
-      return isObject(value) && Object.entries(value).every(([name, inner]) => this.field(name).isInitial(inner))
-    }
-    return isSameJson(
-      initialValueOf(this.#declared),
-      isContent(value) ? ((value as JsonObject).markdown ?? value) : value,
-    )
+    return this.#search.examples.schema?.isInitial(this.#declared, value) === true
   }
 
   /** Whether this is a record of a schema that lacks the field. Such fields belong to other releases. */

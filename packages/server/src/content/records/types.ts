@@ -66,11 +66,3 @@ export function shows(type: ContentType, value: JsonValue): boolean {
 
 /** Describes the values that a type accepts, for error messages. */
 export const valuesOf = (type: ContentType): string => `${KINDS[type][0]} (type "${type}")`
-
-/** Returns the plain value of an unwritten field. `declared` is its type in a schema, and is not a record. */
-export function initialValueOf(declared: JsonValue): JsonValue | undefined {
-  const [name, initial] = isArray(declared) ? declared : [declared]
-  if (name === 'lww') return initial
-  if (name === 'richtext') return ''
-  return [[], {}, false, 0, ''].find((value) => takes(name === 'json' ? 'ormap' : (name as ContentType), value))
-}

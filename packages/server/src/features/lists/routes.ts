@@ -6,6 +6,11 @@ import { ServerError } from '../../errors.ts'
 import { type Answer, addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { pageLimit } from '../../http/schemas/requests.ts'
 import type { DocumentCollections, ListRequest } from '../../session-documents.ts'
+import type { Caller } from '../../types.ts'
+
+export interface ListDefaults {
+  defaults(caller: Caller, prefix: string): ListQuery['fields']
+}
 
 type Parameter = 'prefix' | 'fields' | 'where' | 'cursor' | 'sort' | 'locale'
 
@@ -27,7 +32,7 @@ export const listParameters: Readonly<Record<Parameter, z.ZodOptional<z.ZodStrin
   }),
 }
 
-export function addListRoute(to: Endpoints, collections: DocumentCollections): void {
+export function addListRoute(to: Endpoints, collections: DocumentCollections, schemas?: ListDefaults): void {
   addEndpoint(to, {
     method: 'get',
     path: '/v1/lists',
@@ -37,7 +42,8 @@ export function addListRoute(to: Endpoints, collections: DocumentCollections): v
     query: z.strictObject({ ...listParameters, limit: pageLimit(to.options.limits) }),
     answers: { 200: { description: 'One page, in order.', schema: 'fieldList' } },
     refusals: ['LIMIT_EXCEEDED'],
-    handle: ({ caller, query }) => answerList(query, (request) => collections.read(caller, request)),
+    handle: ({ caller, query }) =>
+      answerList(query, schemas?.defaults(caller, query.prefix ?? ''), (request) => collections.read(caller, request)),
   })
 }
 
@@ -48,10 +54,11 @@ type Parameters = { readonly [Name in Parameter]?: string | undefined } & Pick<L
 /** Converts the parameters of a route to a request, and a refusal of the list to an HTTP error. */
 export async function answerList(
   { prefix = '', fields = '', where, sort, locale, limit, cursor, search }: Parameters,
+  defaults: ListQuery['fields'] | undefined,
   read: (request: ListRequest) => Promise<object>,
 ): Promise<Answer> {
   const asked = {
-    fields: Object.fromEntries(namesIn(fields).map((name) => [name, null])),
+    fields: Object.fromEntries(namesIn(fields).map((name) => [name, defaults?.[name] ?? null])),
     where: conditionsOf(where),
     sort: locale === undefined ? sort : { by: sort ?? 'id', locale },
     arrays: true,

@@ -2,7 +2,7 @@
 import { type JsonValue, normalizeJson } from '@joinery/core'
 import { isArray, isObject } from '@joinery/core/internal'
 import { Ajv } from 'ajv'
-import { Ajv2020, type Options } from 'ajv/dist/2020.js'
+import { Ajv2020, type ErrorObject, type Options } from 'ajv/dist/2020.js'
 import { RE2JS } from 're2js'
 import { schemaLimits } from './limits.ts'
 
@@ -68,13 +68,18 @@ export function validatorOf(schema: JsonValue): Validate {
     left = schemaLimits.stepsMax
     try {
       const errors = validate(value) ? [] : (validate.errors ?? [])
-      return errors.map(({ instancePath: at, keyword, message = 'is invalid' }) => ({ at, keyword, message }))
+      return errors.map(violationOf)
     } catch (error) {
       // A reference to itself overflows the stack.
       if (!(error instanceof TooComplex || error instanceof RangeError)) throw error
       return [{ at: '', keyword: STEP, message: 'is too large to check against the constraints', isUndecided: true }]
     }
   }
+}
+
+function violationOf({ instancePath: at, keyword, message = 'is invalid', params }: ErrorObject): Violation {
+  const allowed = keyword === 'enum' ? `: ${JSON.stringify(params.allowedValues.slice(0, 20)).slice(0, 200)}` : ''
+  return { at, keyword, message: message + allowed }
 }
 
 function patternOf(source: string, spend: (units: number) => true): { test(text: string): boolean } {

@@ -1,6 +1,6 @@
 /** Completes the requests to a document with the types of its schema, and refuses those that contradict it. */
-import type { JsonValue } from '@joinery/core'
-import { isArray, isObject, type JsonObject } from '@joinery/core/internal'
+import { type Container, isSameJson, type JsonValue, OrMap } from '@joinery/core'
+import { isArray, isObject, type JsonObject, placeOf } from '@joinery/core/internal'
 import type { FieldType, FieldTypes, SchemaDescription } from '@joinery/core/json-schema'
 import { refuse } from '../../content/records/context.ts'
 import { tokensOf } from '../../content/records/pointers.ts'
@@ -9,7 +9,7 @@ import { takes, valuesOf } from '../../content/records/types.ts'
 import { isContent } from '../../content/rich-text/content.ts'
 import type { Declared } from '../../documents/declared.ts'
 import type { Operation } from '../../types.ts'
-import { elementsOf, fieldIn, isRecord, nameOf } from './field-types.ts'
+import { elementsOf, fieldIn, initialValueOf, isRecord, nameOf } from './field-types.ts'
 
 type Path = readonly JsonValue[]
 
@@ -17,14 +17,28 @@ type Path = readonly JsonValue[]
 const OPEN = ['json', 'ormap', 'rga', 'record']
 
 export class DeclaredTypes implements Declared {
-  readonly types: JsonObject
   readonly #root: FieldTypes
   readonly #names: JsonObject
 
   constructor({ types, editor }: SchemaDescription) {
-    this.types = types as JsonObject
     this.#root = types
     this.#names = editor === undefined ? {} : { names: editor }
+  }
+
+  typeOf(container: Container): JsonValue | undefined {
+    const { parent, step } = placeOf(container)
+    if (parent === undefined) return this.#root as JsonValue
+    const outer = this.typeOf(parent) as FieldType | undefined
+    if (outer === 'json') return container instanceof OrMap ? outer : undefined
+    return (isRecord(outer) ? fieldIn(outer, `${step}`) : outer && elementsOf(outer)) as JsonValue | undefined
+  }
+
+  isInitial(given: JsonValue | undefined, value: JsonValue): boolean {
+    const type = given as FieldType | undefined
+    if (type === undefined) return false
+    if (!isRecord(type)) return isSameJson(initialValueOf(type), type === 'richtext' ? markdownIn(value) : value)
+    const isInitial = ([name, inner]: [string, JsonValue]) => this.isInitial(fieldIn(type, name) as JsonValue, inner)
+    return isObject(value) && Object.entries(value).every(isInitial)
   }
 
   fields(value: JsonValue): JsonValue {
@@ -122,6 +136,8 @@ export class DeclaredTypes implements Declared {
     }))
   }
 }
+
+const markdownIn = (content: JsonValue): JsonValue => (isObject(content) ? (content.markdown ?? content) : content)
 
 /** Inside plain JSON, the operation tells the type of its target. */
 function untypedTarget({ type, key, text }: Operation): string {

@@ -14,6 +14,7 @@ export const schemasFeature: Feature<{ schemas?: SchemaBook | undefined }, { sch
       list: ({ tenant }) => book.all(tenant).map(({ description }) => description),
       push: (caller, given, { dryRun = false } = {}) => editor.push(caller, given, dryRun),
       remove: (caller, prefix) => editor.remove(caller, prefix),
+      defaults: ({ tenant }, id) => book.of({ tenant, id })?.listDefaults ?? Object.create(null),
       covers: ({ tenant }, id) => book.of({ tenant, id }) !== undefined,
       get: (caller, id, { version } = {}) => documents.get(caller, id, version),
       put: (caller, id, request) => documents.put(caller, id, request),

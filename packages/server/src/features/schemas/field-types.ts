@@ -1,8 +1,8 @@
 /** Takes the types of a schema apart. */
-import { type Container, Struct } from '@joinery/core'
+import { type Container, type JsonValue, Struct } from '@joinery/core'
 import { fieldsOf, isUnwritten } from '@joinery/core/internal'
 import type { FieldType, FieldTypes } from '@joinery/core/json-schema'
-import { type ContentType, storedType, typeOf } from '../../content/records/types.ts'
+import { type ContentType, storedType, takes, typeOf } from '../../content/records/types.ts'
 
 export const isRecord = (type: FieldType | undefined): type is FieldTypes =>
   typeof type === 'object' && !Array.isArray(type)
@@ -26,4 +26,11 @@ export const hasType = (container: Container, type: FieldType): boolean =>
 
 export function writtenFields(record: Container | undefined): [name: string, field: Container][] {
   return record instanceof Struct ? fieldsOf(record).filter(([, field]) => !isUnwritten(field)) : []
+}
+
+/** Returns the plain value of an unwritten field that is not a record. */
+export function initialValueOf(type: FieldType): JsonValue | undefined {
+  const name = nameOf(type)
+  if (name === 'lww') return Array.isArray(type) ? type[1] : undefined
+  return name === 'richtext' ? '' : [[], {}, false, 0, ''].find((value) => takes(name, value))
 }

@@ -3,8 +3,7 @@ import type { JsonValue } from '@joinery/core'
 import { isObject, type JsonObject } from '@joinery/core/internal'
 import type { FieldType, SchemaDescription } from '@joinery/core/json-schema'
 import { ID } from '../../content/records/record-ids.ts'
-import { initialValueOf } from '../../content/records/types.ts'
-import { elementsOf, isRecord, nameOf } from './field-types.ts'
+import { elementsOf, initialValueOf, isRecord, nameOf } from './field-types.ts'
 
 const STRING = { type: 'string' }
 /** The keywords that are copied from constraints. Others could refer to definitions that are not copied. */
@@ -44,6 +43,8 @@ function nameFor(prefix: string): string {
   return words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('')
 }
 
+const optionalHeader = (name: string, description: string) => ({ name, in: 'header', description, schema: STRING })
+
 function pathOf(name: string): JsonObject {
   const content = { 'application/json': { schema: { $ref: `#/components/schemas/${name}Document` } } }
   const parameter = (text: string, place: string) => ({ name: text, in: place, required: true, schema: STRING })
@@ -54,6 +55,10 @@ function pathOf(name: string): JsonObject {
     put: {
       operationId: `put${name}`,
       description: 'With `version`, writes only what differs from that version, and merges it with concurrent edits.',
+      parameters: [
+        optionalHeader('Idempotency-Key', 'Makes a retry safe. Use a new key for each change.'),
+        optionalHeader('If-None-Match', '`*` if the document must not exist yet.'),
+      ],
       requestBody: { required: true, content },
       responses: {
         200: { description: 'Merged.', content },
@@ -83,9 +88,10 @@ class Describer {
     if (isRecord(type)) {
       const known = isObject(constraints.properties) ? constraints.properties : {}
       const fields = Object.entries(type).map(([name, field]) => [name, this.#typed(field, known[name])])
-      return { type: 'object', properties: { ...extra, ...Object.fromEntries(fields) } }
+      const { required } = constraints
+      return { type: 'object', properties: { ...extra, ...Object.fromEntries(fields) }, ...(required && { required }) }
     }
-    const [name, inner, initial] = [nameOf(type), elementsOf(type), initialValueOf(type as JsonValue)]
+    const [name, inner, initial] = [nameOf(type), elementsOf(type), initialValueOf(type)]
     if (name === 'richtext') return { type: 'string', contentMediaType: 'text/markdown' }
     if (name === 'lww') return { ...this.#plain(constraints, 0), ...(initial !== undefined && { default: initial }) }
     if (inner === undefined) return { ...kindOf(initial), ...this.#plain(constraints, 0) }

@@ -2,13 +2,13 @@
 import { type Doc, isSameJson, type JsonValue, type Struct } from '@joinery/core'
 import { isObject, type JsonObject } from '@joinery/core/internal'
 import type { ServiceParts } from '../../api/assemble.ts'
-import type { PlainPutRequest } from '../../api/plain-documents.ts'
 import { loadConverters } from '../../content/rich-text/load.ts'
 import { ServerError } from '../../errors.ts'
 import type { Caller, DocumentState, DocumentValue, Operation, PutAnswer } from '../../types.ts'
 import { plainRecord } from './plain-value.ts'
 import type { RegisteredSchema } from './registered-schema.ts'
 import type { SchemaBook } from './schema-book.ts'
+import type { PlainPutRequest } from './types.ts'
 
 export class PlainDocuments {
   readonly #parts: ServiceParts
@@ -24,7 +24,12 @@ export class PlainDocuments {
     const { readRichText } = await loadConverters()
     const rendering = { richText: (stored: Struct) => readRichText(stored, 'markdown'), hasIds: true }
     const render = async (doc: Doc, state: DocumentState): Promise<JsonValue> => {
-      requireFitting(doc, state, schema)
+      requireFitting(
+        doc,
+        state,
+        schema,
+        version === undefined ? 'run joinery schema migrate' : 'read the current version',
+      )
       return plainRecord(doc.find([]), schema.description.types, rendering)
     }
     return await this.#parts.reader.get(caller, id, { version, render })
@@ -58,14 +63,22 @@ export class PlainDocuments {
   }
 }
 
-function requireFitting(doc: Doc, { id, type }: DocumentState, schema: RegisteredSchema): void {
+function requireFitting(
+  doc: Doc,
+  { id, type, version }: DocumentState,
+  schema: RegisteredSchema,
+  advice: string,
+): void {
   if (type !== 'doc') {
     const message = `the document is of type "${type}", which has no schema: read it with ?stored=true`
     throw new ServerError('TYPE_MISMATCH', message, { extra: { documentType: type } })
   }
   const missing = schema.missingMigration(doc)
   if (missing === undefined) return
-  throw new ServerError('PRECONDITION_FAILED', `"${id}" lacks the migration "${missing}": run joinery schema migrate`)
+  throw new ServerError(
+    'PRECONDITION_FAILED',
+    `version ${version} of "${id}" lacks the migration "${missing}": ${advice}`,
+  )
 }
 
 function assignmentsOf(before: JsonObject, after: JsonObject): Operation[] {

@@ -3,8 +3,7 @@ import { type Container, type JsonValue, LwwRegister, OrMap, Rga, Struct, Tree }
 import { childOf, type JsonObject } from '@joinery/core/internal'
 import type { FieldType, FieldTypes } from '@joinery/core/json-schema'
 import { ID } from '../../content/records/record-ids.ts'
-import { initialValueOf } from '../../content/records/types.ts'
-import { elementsOf, hasType, isRecord, writtenFields } from './field-types.ts'
+import { elementsOf, hasType, initialValueOf, isRecord, writtenFields } from './field-types.ts'
 
 export interface Rendering {
   readonly richText: (stored: Struct) => JsonValue
@@ -26,7 +25,7 @@ export function plainRecord(record: Container | undefined, types: FieldTypes, re
 function plainValue(stored: Container | undefined, type: FieldType, rendering: Rendering): JsonValue | undefined {
   if (isRecord(type)) return plainRecord(stored, type, rendering)
   if (stored === undefined || (stored instanceof LwwRegister && stored.value === undefined)) {
-    return initialValueOf(type as JsonValue)
+    return initialValueOf(type)
   }
   if (type === 'richtext') return rendering.richText(stored as Struct)
   const inner = elementsOf(type)

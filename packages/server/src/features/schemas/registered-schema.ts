@@ -2,6 +2,7 @@
 import type { Doc, JsonValue } from '@joinery/core'
 import { hasMigration, incarnationSuffix, isObject, migrationReplica } from '@joinery/core/internal'
 import type { FieldTypes, SchemaDescription } from '@joinery/core/json-schema'
+import type { ListQuery } from '@joinery/sync'
 import { richTextOf } from '../../content/rich-text/stored.ts'
 import type { EditCheck, EditedFields } from '../../documents/declared.ts'
 import { ServerError } from '../../errors.ts'
@@ -18,6 +19,8 @@ export class RegisteredSchema {
   readonly declared: DeclaredTypes
   /** Shows that a new document needs none of the migrations. */
   readonly incarnationSuffix: string
+  /** The initial values of the root fields that lists can show. */
+  readonly listDefaults: ListQuery['fields']
   readonly #validate: Validate | undefined
   /** The root fields that the constraints depend on. */
   readonly #constrained: FieldTypes
@@ -39,6 +42,9 @@ export class RegisteredSchema {
     this.description = description
     this.declared = new DeclaredTypes(description)
     this.incarnationSuffix = migrations.map((name) => incarnationSuffix(migrationReplica(name))).join('')
+    const initial = Object.entries(plainRecord(undefined, description.types, FOR_CONSTRAINTS))
+    const listed = initial.filter(([, value]) => typeof value !== 'object')
+    this.listDefaults = Object.assign(Object.create(null), Object.fromEntries(listed))
     this.#validate = validate
     this.#constrained = constrainedTypes(description)
   }

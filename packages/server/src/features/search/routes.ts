@@ -4,7 +4,7 @@ import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { pageLimit, since } from '../../http/schemas/requests.ts'
 import type { DocumentSearch } from '../../session-documents.ts'
-import { answerList, listParameters, namesIn } from '../lists/routes.ts'
+import { answerList, type ListDefaults, listParameters, namesIn } from '../lists/routes.ts'
 
 const snippet = z.strictObject({
   field: z.string(),
@@ -22,7 +22,7 @@ const results = z
   })
   .meta(component('SearchResults'))
 
-export function addSearchRoute(to: Endpoints, search: DocumentSearch): void {
+export function addSearchRoute(to: Endpoints, search: DocumentSearch, schemas?: ListDefaults): void {
   const { prefix, fields, sort } = listParameters
   addEndpoint(to, {
     method: 'get',
@@ -49,8 +49,10 @@ export function addSearchRoute(to: Endpoints, search: DocumentSearch): void {
     answers: { 200: { description: 'One page, in order.', schema: results } },
     refusals: ['LIMIT_EXCEEDED'],
     handle: ({ caller, query: { q: text, in: names, offset, ...rest } }) =>
-      answerList({ ...rest, search: { text, ...(names && { in: namesIn(names) }) } }, (request) =>
-        search.read(caller, request, offset),
+      answerList(
+        { ...rest, search: { text, ...(names && { in: namesIn(names) }) } },
+        schemas?.defaults(caller, rest.prefix ?? ''),
+        (request) => search.read(caller, request, offset),
       ),
   })
 }

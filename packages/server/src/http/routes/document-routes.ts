@@ -1,15 +1,12 @@
 /** The routes that a node serves too. They depend on neither tenants, sessions nor a store. */
 import type { Load } from '@joinery/http'
 import type { Scheduler } from '@joinery/sync'
-import type { PlainDocumentApi } from '../../api/plain-documents.ts'
 import type { BaseService } from '../../base-service.ts'
 import type { ServerLimits } from '../../limits.ts'
 import type { Answer, Endpoint, Input } from '../endpoint.ts'
 import type { OpenStream } from '../streams.ts'
 
-export type DocumentApi = Pick<BaseService, 'put' | 'get' | 'remove' | 'list' | 'ops' | 'watch'> & {
-  readonly schemas?: PlainDocumentApi | undefined
-}
+export type DocumentApi = Pick<BaseService, 'put' | 'get' | 'remove' | 'list' | 'ops' | 'watch'>
 
 export type DocumentInput<Query, Body> = Omit<Input<Query, Body>, 'who' | 'hash' | 'content' | 'once'>
 

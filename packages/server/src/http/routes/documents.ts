@@ -1,28 +1,13 @@
 /** Endpoints that write, read, delete and list documents. */
 import { component } from '@joinery/http'
 import * as z from 'zod'
-import type { PlainPutRequest } from '../../api/plain-documents.ts'
 import { entityTag, isKnown, preconditionOf } from '../../entity-tag.ts'
-import { ServerError } from '../../errors.ts'
-import type { Caller, DocumentType, PutAnswer } from '../../types.ts'
 import { pageOf } from '../page-of.ts'
 import { documentType, jsonValue } from '../schemas/operations.ts'
-import { atVersion, bytes, flag, format, ids, message, noQuery, pageLimit, recordIds } from '../schemas/requests.ts'
-import type { DocumentApi, DocumentRoutes } from './document-routes.ts'
-
-type SentPut = PlainPutRequest & { readonly type?: DocumentType | undefined; readonly id?: string | undefined }
+import { atVersion, bytes, format, ids, message, noQuery, pageLimit, recordIds } from '../schemas/requests.ts'
+import type { DocumentRoutes } from './document-routes.ts'
 
 const DOCUMENT = '/v1/docs/{docID}'
-
-/** The other members of the response to GET, which a plain PUT accepts. */
-const versionRead = {
-  id: z.string().optional(),
-  version: z.int().min(1).optional().meta({ description: 'With a registered schema, the version that was read.' }),
-  storeId: z.string().optional(),
-  incarnation: z.string().optional(),
-}
-
-const stored = flag.optional().meta({ type: 'boolean', description: 'Ignore a registered schema.' })
 
 export function addDocumentRoutes(to: DocumentRoutes): void {
   addPut(to)
@@ -39,9 +24,9 @@ function addPut(to: DocumentRoutes): void {
     operationId: 'putDocument',
     summary: 'Create or overwrite a document',
     description:
-      'An existing document is reset and the new value is written in a single change. Records are preserved, matched by `$id` or by content. With a registered schema, `value` is plain JSON, and only its difference from `version` is written.',
+      'An existing document is reset and the new value is written in a single change. Records are preserved, matched by `$id` or by content.',
     query: noQuery,
-    body: z.strictObject({ type: documentType.optional(), value: jsonValue, format, message, ...versionRead }).meta(
+    body: z.strictObject({ type: documentType, value: jsonValue, format, message }).meta(
       component('PutRequest', {
         description: `\`value\` is the JSON value of the type; for \`doc\` an object of \`{ "type": T, "value": any }\` by field. T may also be \`record\` or \`richtext\`, and a field with records may have \`types\` (RecordTypes).`,
         example: { type: 'orset', value: ['buy-milk'] },
@@ -54,14 +39,6 @@ function addPut(to: DocumentRoutes): void {
     refusals: [
       'DOCUMENT_ENCRYPTED',
       'CONDITION_FAILED',
-      'PRECONDITION_FAILED',
-      'NOT_FOUND',
-      'GONE',
-      'VERSION_UNKNOWN',
-      'VERSION_GONE',
-      'SINCE_COMPACTED',
-      'STORE_MISMATCH',
-      'INCARNATION_MISMATCH',
       'TYPE_UNKNOWN',
       'VALUE_INVALID',
       'TYPE_MISMATCH',
@@ -73,24 +50,11 @@ function addPut(to: DocumentRoutes): void {
     ],
     async handle({ caller, document, body, idempotency, conditions }, service) {
       const precondition = preconditionOf(conditions)
-      const { created, ...answer } = await put(service, caller, document, { ...body, idempotency, precondition })
+      const { created, ...answer } = await service.put(caller, document, { ...body, idempotency, precondition })
       const location = created ? { Location: `${mountPath}/v1/docs/${encodeURIComponent(document)}` } : {}
       return { status: created ? 201 : 200, body: answer, headers: { ETag: entityTag(answer), ...location } }
     },
   })
-}
-
-function put(service: DocumentApi, caller: Caller, id: string, request: SentPut): Promise<PutAnswer> {
-  const { type, id: readFrom = id, version, storeId, incarnation, ...rest } = request
-  if (type !== undefined && version === undefined) return service.put(caller, id, { type, ...rest })
-  if (!service.schemas?.covers(caller, id)) {
-    throw new ServerError(
-      'BODY_INVALID',
-      'expected "type" and no "version", because the document has no registered schema',
-    )
-  }
-  // The version of another document says nothing about this one.
-  return service.schemas.put(caller, id, { ...rest, ...(readFrom === id && { version, storeId, incarnation }) })
 }
 
 function addGet(to: DocumentRoutes): void {
@@ -99,25 +63,12 @@ function addGet(to: DocumentRoutes): void {
     path: DOCUMENT,
     operationId: 'getDocument',
     summary: 'Read a document',
-    description:
-      'Returns the current value, or the value at an earlier version. With a registered schema, it is plain JSON.',
-    query: z.strictObject({ ids, recordIds, bytes, version: atVersion, stored }),
+    description: 'Returns the current value, or the value at an earlier version.',
+    query: z.strictObject({ ids, recordIds, bytes, version: atVersion }),
     answers: { 200: { description: 'The document.', schema: 'documentValue' } },
-    refusals: [
-      'DOCUMENT_ENCRYPTED',
-      'NOT_FOUND',
-      'GONE',
-      'VERSION_UNKNOWN',
-      'VERSION_GONE',
-      'CONDITION_FAILED',
-      'PRECONDITION_FAILED',
-      'TYPE_MISMATCH',
-    ],
-    async handle({ caller, document, query, conditions, accepted }, service) {
-      // The SDK asks for ids as runs. It combines this value with later changes, which have the stored form.
-      const isStored = query.stored || query.ids || query.bytes || accepted.idRuns
-      const source = !isStored && service.schemas?.covers(caller, document) ? service.schemas : service
-      const found = await source.get(caller, document, query)
+    refusals: ['DOCUMENT_ENCRYPTED', 'NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'CONDITION_FAILED'],
+    async handle({ caller, document, query, conditions }, service) {
+      const found = await service.get(caller, document, query)
       const headers = { ETag: entityTag(found) }
       return isKnown(conditions, found)
         ? { status: 304, body: undefined, headers }

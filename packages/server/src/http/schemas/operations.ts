@@ -377,7 +377,7 @@ export const pathOperation: z.ZodType<Operation> = z
   .meta(
     component('PathOperation', {
       description:
-        'An operation on the value at `path`, with additional members. `path` is the field, followed by keys, indices or element ids. `of` is the type at the path, or the types of all its steps (omitted types default to the existing type, then to the type in other records, then to `ormap`). The type `record` supports SetFieldsOperation, and `richtext` supports SetRichTextOperation and SuggestOperation. With a registered schema, omit `of`; the type `assign` then writes a whole `value`.',
+        'An operation on the value at `path`, with additional members. `path` is the field, followed by keys, indices or element ids. `of` is the type at the path, or the types of all its steps (omitted types default to the existing type, then to the type in other records, then to `ormap`). The type `record` supports SetFieldsOperation, and `richtext` supports SetRichTextOperation and SuggestOperation. A registered schema makes `of` optional.',
       example: { path: ['tags'], of: 'orset', type: 'add', elem: 'home' },
     }),
   ) as unknown as z.ZodType<Operation>
