@@ -41,6 +41,7 @@ import { webhooksFeature } from './features/webhooks/feature.ts'
 import type { Webhooks } from './features/webhooks/open-webhooks.ts'
 import type { TenantWebhooks } from './features/webhooks/types.ts'
 import type { KeyRing } from './keys.ts'
+import { observedStore } from './metrics/observed-store.ts'
 import { DocumentPeers } from './peers/document-peers.ts'
 import type { DAMAGE, DamageControl } from './recovery/control.ts'
 import { recoveryFeature } from './recovery/feature.ts'
@@ -132,6 +133,7 @@ export function createDocumentService(
   return createService(options, builtInFeatures, {
     openContent: (sources) => openContent(sources, { loadConverters }),
     snapshotBuilder,
+    observe: observedStore,
     Peers: DocumentPeers,
   })
 }

@@ -21,7 +21,7 @@ import { ReleasedLiveDocuments } from '../documents/released-live.ts'
 import { TransferCache } from '../documents/transfer-cache.ts'
 import { Turns } from '../documents/turns.ts'
 import { watchedStore } from '../documents/watched-store.ts'
-import { observedStore } from '../metrics/observed-store.ts'
+import type { observedStore } from '../metrics/observed-store.ts'
 import type { DocumentPeers } from '../peers/document-peers.ts'
 import { Permissions } from '../permissions/permissions.ts'
 import { Gate } from '../policy/gate.ts'
@@ -72,17 +72,22 @@ interface Parts extends ServiceParts {
 export interface Runtime {
   readonly openContent: (sources: ContentSources) => Content
   readonly snapshotBuilder?: SnapshotBuilder
+  /** Required for measurements of the store. */
+  readonly observe?: typeof observedStore
   /** Required for the option `network`. */
   readonly Peers?: typeof DocumentPeers
 }
 
-export function assemble(options: BaseServiceOptions, { openContent, snapshotBuilder, Peers }: Runtime): Parts {
+export function assemble(
+  options: BaseServiceOptions,
+  { openContent, snapshotBuilder, observe, Peers }: Runtime,
+): Parts {
   const { actor, newIncarnation, nowMs, observer, onWarning, audit, lease } = options
   const { scheduler = nodeScheduler(nowMs) } = options
   const limits = { ...serviceLimits, ...options.limits }
   const sessions = { ...sessionLimits, ...options.sessionLimits }
   const watched = watchedStore(options.store, (error) => hooks.notify('afterDamagedRead', error))
-  const store = observer === undefined ? watched : observedStore(watched, { observer, nowMs })
+  const store = observer && observe ? observe(watched, { observer, nowMs }) : watched
   const mutex = new KeyedMutex()
   const permissions = new Permissions(options.rules, options.lostDocuments)
   const hooks = new Hooks(onWarning)

@@ -53,6 +53,7 @@ export interface Incoming {
 
 /** The hooks of the one feature that knows the schemas of documents. */
 interface SchemaHooks {
+  /** Returns the schema that applies to a document, if any. */
   declared(key: DocumentKey, doc: Doc): Declared | undefined
   /** Returns what a request appends to the incarnation of a new document. */
   incarnationSuffix(key: DocumentKey): string | undefined
@@ -63,6 +64,7 @@ interface SchemaHooks {
 }
 
 export interface DocumentHooks extends Listeners {
+  /** Supplies the types and constraints of documents. */
   readonly schemas?: SchemaHooks
   /** Runs before a request reads a document's value, and before and after it edits the value. Throws to refuse. */
   checkContent?(doc: Doc): void
