@@ -23,8 +23,15 @@ export class SectionedTable {
     this.table = new IndexedTable({ sectionOf: (id) => this.#sectionOf.get(id) ?? this.#open }, analyzer)
   }
 
-  /** Adds an entry that is not in the table. */
-  add(id: string, fields: EntryFields): void {
+  set(id: string, fields: EntryFields): void {
+    if (this.#sectionOf.get(id) === this.#open) this.table.set(id, fields)
+    else {
+      this.delete(id)
+      this.#add(id, fields)
+    }
+  }
+
+  #add(id: string, fields: EntryFields): void {
     this.#sectionOf.set(id, this.#open)
     this.table.set(id, fields)
     this.#openSize += 1
@@ -50,7 +57,7 @@ export class SectionedTable {
     const rest = [...this.table.entries(sparse)]
     this.table.fill([], sparse)
     this.#packed.delete(sparse)
-    for (const { id, fields } of rest) this.add(id, fields)
+    for (const { id, fields } of rest) this.#add(id, fields)
   }
 
   /** Combines the indexes of the sections if that is worthwhile, in steps of about a millisecond. */

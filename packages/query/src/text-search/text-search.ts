@@ -43,7 +43,13 @@ function refuse(message: string): never {
 export class TextSearch {
   /** The texts stay outside the table, whose packed columns would sort and index them as values. */
   readonly #texts = new Map<string, Texts>()
-  readonly #entries = new SectionedTable(({ id }) => indexWordsOf(this.#texts.get(id) as Texts))
+  /** The words of each entry until it is packed, so that the next edit changes only the differences in the index. */
+  readonly #words = new WeakMap<EntryFields, ReadonlySet<string>>()
+  readonly #entries = new SectionedTable(({ id, fields }) => {
+    const words = this.#words.get(fields) ?? indexWordsOf(this.#texts.get(id) as Texts)
+    this.#words.set(fields, words)
+    return words
+  })
   #units = 0
 
   /** The total length of the texts. */
@@ -55,10 +61,9 @@ export class TextSearch {
   set(id: string, fields: EntryFields, texts: Texts): boolean {
     const before = this.#texts.get(id)
     if (before !== undefined && isSameJson([before, this.fieldsOf(id) ?? {}], [texts, fields])) return false
-    this.delete(id)
     this.#texts.set(id, texts)
-    this.#units += unitsOf(texts)
-    this.#entries.add(id, fields)
+    this.#units += unitsOf(texts) - unitsOf(before ?? [])
+    this.#entries.set(id, { ...fields })
     return true
   }
 
