@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createClient } from '@joinery/client'
 import { openSocket } from '@joinery/client/node'
-import { defineSchema, orSet, richText } from '@joinery/core'
+import { defineSchema, ewFlag, lww, orSet, richText } from '@joinery/core'
 import { expect, onTestFinished, test } from 'vitest'
 import { codeBlocks } from '../../../scripts/vitest/guides.ts'
-import { command, joinery } from './joinery.ts'
+import { command, joinery, spawnJoinery } from './joinery.ts'
 import { serveHere } from './start-here.ts'
 
 const GUIDE = 'docs/guides/registered-schemas.md'
@@ -73,4 +73,16 @@ test('reports a change that hides values, and migrates the documents', async () 
   expect(await schema('migrate', migrating)).toMatchObject({ code: 0, stdout: 'Documents of "issue/" migrated: 1.\n' })
   expect((await call(url, 'GET')).value).toEqual({ done: true })
   expect((await schema('ls')).stdout).toBe('issue/\tdone\n')
+
+  const running = spawnJoinery(['schema', 'migrate', migrating, '--every', '1', '--url', url, '--tenant', 'acme'])
+  const old = createClient({ url, tenant: 'acme', nodeId: 'old', openSocket })
+  onTestFinished(() => old.close())
+  for (const id of ['issue/2', 'issue/3']) {
+    const doc = old.open(id, defineSchema({ status: lww(), done: ewFlag() }))
+    await doc.loaded
+    doc.change(({ status }) => status.set('done'))
+    await expect.poll(() => doc.root.done.value, { timeout: 30_000 }).toBe(true)
+  }
+  running.child.kill('SIGTERM')
+  expect(await running.exited).toMatchObject({ code: 0 })
 })

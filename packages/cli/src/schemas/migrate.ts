@@ -1,7 +1,9 @@
 /** `joinery schema migrate`: runs an application's migrations as a client. */
-import type { createClient, migrateDocuments } from '@joinery/client'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Client, createClient, MigrationProgress, migrateDocuments } from '@joinery/client'
 import { openSocket } from '@joinery/client/node'
 import type { Schema } from '@joinery/core'
+import type { Schemas } from '@joinery/core/json-schema'
 import type { AccessOptions } from '../access.ts'
 import type { Environment } from '../environment.ts'
 import { printLine } from '../output.ts'
@@ -9,34 +11,54 @@ import { printable } from '../printable.ts'
 import { readSchemaModule } from './schema-module.ts'
 import { apiOf } from './schemas.ts'
 
+type Outcome = MigrationProgress & { readonly prefix: string }
+
 interface Sdk {
   readonly createClient: typeof createClient
   readonly migrateDocuments: typeof migrateDocuments
 }
 
 /** Returns the exit status. */
-export async function migrateAll(path: string, options: AccessOptions, { stdout }: Environment): Promise<number> {
-  const { url, tenant, key, json } = options
+export async function migrateAll(
+  path: string,
+  options: AccessOptions & { readonly every: number | undefined },
+  { stdout, onSignal }: Environment,
+): Promise<number> {
+  const { url, tenant, key, json, every } = options
   const { schemas, importOwn } = await readSchemaModule(path)
   // A client would wait for an unreachable server.
   await apiOf(options).get('/v1/docs', { limit: '1' })
   const sdk = await importOwn<Sdk>('joinery/client')
   const client = sdk.createClient({ url, tenant, nodeId: 'joinery-schema', ...(key && { auth: key }), openSocket })
-  let status = 0
+  const stopping = new AbortController()
+  if (every !== undefined) onSignal(() => stopping.abort())
   try {
-    for (const [prefix, given] of Object.entries(schemas)) {
-      if (!('schema' in given) || !given.migrations?.length) continue
-      const { schema, migrations } = given
-      const { migrated, failed } = await sdk.migrateDocuments(client, prefix, { schema: schema as Schema, migrations })
-      const lines = [
-        `Documents of "${prefix}" migrated: ${migrated}.`,
-        ...failed.map(({ id, reason }) => `"${id}" was not migrated: ${reason}`),
-      ]
-      for (const line of json ? [{ prefix, migrated, failed }] : lines.map(printable)) printLine(stdout, line)
-      if (failed.length > 0) status = 1
+    for (;;) {
+      const outcomes = await migrateEach(sdk, client, schemas)
+      const shown = outcomes.filter(({ migrated, failed }) => every === undefined || migrated + failed.length > 0)
+      for (const line of json ? shown : shown.flatMap(linesOf)) printLine(stdout, line)
+      if (every === undefined) return outcomes.some(({ failed }) => failed.length > 0) ? 1 : 0
+      await delay(every, undefined, { signal: stopping.signal })
     }
+  } catch (error) {
+    if (stopping.signal.aborted) return 0
+    throw error
   } finally {
     await client.close()
   }
-  return status
+}
+
+async function migrateEach(sdk: Sdk, client: Client, schemas: Schemas): Promise<Outcome[]> {
+  const outcomes: Outcome[] = []
+  for (const [prefix, given] of Object.entries(schemas)) {
+    if (!('schema' in given) || !given.migrations?.length) continue
+    const options = { schema: given.schema as Schema, migrations: given.migrations }
+    outcomes.push({ prefix, ...(await sdk.migrateDocuments(client, prefix, options)) })
+  }
+  return outcomes
+}
+
+function linesOf({ prefix, migrated, failed }: Outcome): string[] {
+  const failures = failed.map(({ id, reason }) => `"${id}" was not migrated: ${reason}`)
+  return [`Documents of "${prefix}" migrated: ${migrated}.`, ...failures].map(printable)
 }

@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
 import { type TenantFlags, tenantCommand, tenantOptions } from '../tenant-flags.ts'
+import { milliseconds } from '../timeouts.ts'
 
 const MODULE = 'a JavaScript or TypeScript module that exports "schemas"'
 
@@ -25,7 +26,10 @@ export function addSchema(program: Command, environment: Environment, done: (sta
     )
   tenantCommand(schema, 'migrate', 'migrate all documents that lack the last migration of their schema')
     .argument('<module>', MODULE)
-    .action(async (path: string, flags: TenantFlags) =>
-      done(await (await import('./migrate.ts')).migrateAll(path, optionsOf(flags), environment)),
+    .option('--every <seconds>', 'keep running, for documents that older clients create', milliseconds('--every'))
+    .action(async (path: string, flags: TenantFlags & { readonly every?: number }) =>
+      done(
+        await (await import('./migrate.ts')).migrateAll(path, { ...optionsOf(flags), every: flags.every }, environment),
+      ),
     )
 }

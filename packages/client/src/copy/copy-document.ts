@@ -59,6 +59,7 @@ async function fill(client: Client, source: Document, target: Document, options:
     refuse('CLIENT_ARGUMENT', 'pass the `migrations` with which the original was opened')
   }
   await Promise.all([upToDate(source.facade, { signal }), upToDate(target.facade, { signal })])
+  if (source.replica.doc.version().size === 0) refuse('CLIENT_ARGUMENT', `"${source.id}" does not exist`)
   if (source.status.needsMigration) refuse('CLIENT_NOT_READY', `"${source.id}" has not been migrated yet`)
   // The original may change while its files are transferred.
   const { doc } = source.replica

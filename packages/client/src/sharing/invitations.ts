@@ -1,6 +1,10 @@
+import { ClientError } from '@joinery/http-client/common'
+import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import type { Document } from '../document/documents.ts'
 import { documentPath } from '../requests/document-path.ts'
 import { request } from '../requests/request.ts'
+import { DocumentWatch } from '../up-to-date/watch.ts'
 import { targetOf } from './target.ts'
 import type { DocumentOrId, Grant, Invitation, InvitationOptions, NewInvitation } from './types.ts'
 
@@ -43,7 +47,26 @@ export async function revokeInvitation(client: Client, document: DocumentOrId, i
 export async function acceptInvitation(client: Client, document: DocumentOrId, token: string): Promise<Grant> {
   const { context, id } = await targetOf(client, document)
   const { who, role } = await request<Grant>(context, 'POST', `${documentPath(id)}/access`, { invitation: token })
+  const refused = [...partsOf(client).documents.living].filter((each) => each.id === id && isShutOut(each))
+  await Promise.all(refused.map(readmitted))
   return { who, role }
+}
+
+const isShutOut = ({ access, isClosed }: Document): boolean => access.role === 'none' && !isClosed
+
+/** Subscribes again, and waits for the outcome. If the server still refuses, the document's status says so. */
+async function readmitted(document: Document): Promise<void> {
+  const watch = new DocumentWatch(document, undefined)
+  try {
+    await document.replica.retry()
+    await watch.until(
+      () => document.status.connection === 'offline' || (document.replica.isLive && !isShutOut(document)),
+    )
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error
+  } finally {
+    watch.stop()
+  }
 }
 
 function fromWire({ id, role, uses, expiresAt, by }: WireInvitation): Invitation {

@@ -77,6 +77,7 @@ test('a back end names the owner, or leaves the copy without grants', async () =
 test('an id that is in use is refused, and its document stays as it is', async () => {
   const { at, ann, doc } = await start()
   const before = await at.call('cy', 'PUT', 'docs/taken', { type: 'doc', value: { a: { type: 'lww', value: 1 } } })
+  await expect(copyDocument(ann, ann.open('absent', schema), 'free')).rejects.toThrow('does not exist')
   for (const id of ['taken', 'plan']) {
     await expect(copyDocument(ann, doc, id)).rejects.toMatchObject({ code: 'CLIENT_ARGUMENT' })
   }

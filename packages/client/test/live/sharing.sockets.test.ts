@@ -87,3 +87,14 @@ test('mistakes are rejected', async () => {
   const misspelled = { role: 'reader', expiresMs: 1000 } as const
   await expect(createInvitation(ann, ID, misspelled)).rejects.toMatchObject(refused('BODY_INVALID'))
 })
+
+test('a document that was refused is loaded once an invitation has been accepted', async () => {
+  const { at, ann } = await start()
+  const { token } = await createInvitation(ann, ID, { role: 'writer' })
+  const ben = at.client('ben')
+  await expect(ben.open(ID, schema).loaded).rejects.toThrow('no access')
+  await acceptInvitation(ben, ID, token)
+  const doc = ben.open(ID, schema)
+  await doc.loaded
+  expect([doc.access.role, `${doc.root.title}`]).toEqual(['writer', 'Plan'])
+})

@@ -50,6 +50,8 @@ export class TextSearch {
     this.#words.set(fields, words)
     return words
   })
+  /** A live search shows mostly the same documents again. */
+  readonly #snippets = new WeakMap<TextQuery, WeakMap<Texts, Snippet[]>>()
   #units = 0
 
   /** The total length of the texts. */
@@ -77,8 +79,12 @@ export class TextSearch {
     return this.#entries.table.get(id)
   }
 
-  snippetsOf(id: string, { terms }: TextQuery): Snippet[] {
-    return snippetsOf(this.#texts.get(id) ?? [], terms)
+  snippetsOf(id: string, query: TextQuery): Snippet[] {
+    const texts = this.#texts.get(id) ?? []
+    const known = this.#snippets.get(query) ?? new WeakMap<Texts, Snippet[]>()
+    const snippets = known.get(texts) ?? snippetsOf(texts, query.terms)
+    this.#snippets.set(query, known.set(texts, snippets))
+    return snippets
   }
 
   /** Returns the first `count` matches, and the number of all. Throws `QUERY_INVALID` if that takes too many scans. */

@@ -1,4 +1,6 @@
 // Integration test: starts servers for many scenarios.
+import { migrateDocuments } from '@joinery/client'
+import { defineMigration, defineSchema, lww } from '@joinery/core'
 import { describeSchemas } from '@joinery/core/json-schema'
 import { expect, test } from 'vitest'
 import { validatorOf } from '../../src/features/schemas/constraints.ts'
@@ -65,4 +67,17 @@ test('schemas that take exponential or quadratic time in other validators end', 
   expect(validatorOf({ $ref: '#' })(1)).toMatchObject([{ isUndecided: true }])
   const items = Array.from({ length: 100_000 }, (_, n) => ({ n }))
   expect(validatorOf({ uniqueItems: true })([{ n: 1 }, ...items])).toMatchObject([{ keyword: 'uniqueItems' }])
+})
+
+test('only a registered migration may break a constraint', async () => {
+  const [from, schema] = [defineSchema({ done: lww<boolean>() }), defineSchema({ status: lww<string>() })]
+  const named = (name: string) => [defineMigration({ name, from, to: schema }, (root) => root.status.set('lost'))]
+  const at = await startPeople()
+  await at.call('backend', 'PUT', DOC, { type: 'doc', value: { done: { type: 'lww', value: true } } })
+  const schemas = describeSchemas({ 'issue/': { schema, migrations: named('status'), constraints, enforce: true } })
+  await at.call('backend', 'PUT', 'schemas', { schemas })
+  const migrate = (name: string) =>
+    migrateDocuments(at.client('backend'), 'issue/', { schema, migrations: named(name) })
+  expect((await migrate('other')).failed).toMatchObject([{ reason: expect.stringContaining('/status') }])
+  expect(await migrate('status')).toEqual({ migrated: 1, failed: [] })
 })

@@ -36,6 +36,7 @@ test('shows unwritten fields as empty, and stores nothing for an unchanged value
   await at.call('backend', 'PUT', DOC, { value: FULL })
   const before = await read(at)
   expect((await at.call('backend', 'PUT', DOC, before)).json).toEqual(before)
+  expect((await at.call('backend', 'PUT', 'docs/issue%2F2', before)).json.detail).toContain('another document')
   expect((await at.call('backend', 'PUT', DOC, { ...before, value: {} })).json.value).toEqual(EMPTY)
 })
 

@@ -158,3 +158,15 @@ test('a list omits a value that still has the type from before a migration', asy
   await list.loaded
   expect(list.items).toEqual([{ id: 'issue/1', fields: {} }])
 })
+
+test('the results of a search stay when the device goes offline', async () => {
+  enableDeviceSearch()
+  const at = await startPeople()
+  const line = await startProxy(Number(new URL(at.url).port))
+  onTestFinished(() => line.close())
+  await write(at.client('anna'), '1', 'Invoice')
+  const list = issuesOf(at.client('ben', { url: line.url })).find({ search: 'invoice' })
+  await list.loaded
+  line.cut()
+  await expect.poll(() => list.search).toEqual({ scope: 'device', total: 1, isTotalExact: true })
+})

@@ -38,6 +38,7 @@ export class DeviceIndex {
   /** The documents that a stored copy or an open handle has supplied. A list's row has less of their text. */
   readonly #whole = new Set<string>()
   readonly #encrypted: AnyList | undefined
+  #rows = new Map<string, Shown>()
   #cancelBatch: (() => void) | undefined
   #cancelEnd: (() => void) | undefined
   #holders = 0
@@ -47,7 +48,9 @@ export class DeviceIndex {
     const { source, searched } = request
     const all = indexes.get(source) ?? new Map<string, DeviceIndex>()
     const name = JSON.stringify([source.context.scope, searched])
-    const index = all.get(name) ?? new DeviceIndex(request, () => all.delete(name))
+    const known = all.get(name)
+    if (known) known.#readRows()
+    const index = known ?? new DeviceIndex(request, () => all.delete(name))
     indexes.set(source, all.set(name, index))
     return index
   }
@@ -55,7 +58,7 @@ export class DeviceIndex {
   /** Keeps the index until the returned function is called. */
   static hold(request: SearchRequest, onChange: (index: DeviceIndex) => void): () => void {
     const index = DeviceIndex.of(request)
-    const unlisten = index.#changed.add(() => onChange(DeviceIndex.of(request)))
+    const unlisten = index.#changed.add(() => onChange(index.#isEnded ? DeviceIndex.of(request) : index))
     index.#cancelEnd?.()
     index.#holders += 1
     return () => {
@@ -104,8 +107,8 @@ export class DeviceIndex {
     let before = new Map<string, Shown>()
     const take = (): void => {
       const rows = new Map(list.items.flatMap(({ id, fields, unreadable }) => (unreadable ? [] : [[id, fields]])))
-      for (const id of before.keys()) if (!rows.has(id)) this.text.delete(id)
-      for (const [id, row] of rows) if (row !== before.get(id) && !this.#whole.has(id)) this.#set(id, row)
+      for (const id of before.keys()) if (!rows.has(id)) this.#whole.delete(id)
+      this.#replaceRows(before, rows)
       before = rows
       this.#changed.emit()
     }
@@ -119,7 +122,7 @@ export class DeviceIndex {
     const { context, known } = source
     try {
       await known.addFetched()
-      for (const [id, row] of known.entries()) if (!this.#whole.has(id)) this.#set(id, row)
+      this.#readRows()
       this.#changed.emit()
       const storage = await usableStorage(context)
       if (storage === undefined) return
@@ -143,6 +146,18 @@ export class DeviceIndex {
       this.isLoaded = true
       this.#changed.emit()
     }
+  }
+
+  /** Lists change the cached rows without notice, but only while the server answers and this index is idle. */
+  #readRows(): void {
+    const rows = new Map(this.#request.source.known.entries())
+    this.#replaceRows(this.#rows, rows)
+    this.#rows = rows
+  }
+
+  #replaceRows(before: ReadonlyMap<string, Shown>, rows: ReadonlyMap<string, Shown>): void {
+    for (const id of before.keys()) if (!rows.has(id) && !this.#whole.has(id)) this.text.delete(id)
+    for (const [id, row] of rows) if (row !== before.get(id) && !this.#whole.has(id)) this.#set(id, row)
   }
 
   #warn(what: string, error: unknown): void {

@@ -6,6 +6,7 @@ import { Watched } from '../../client/listeners.ts'
 import { partsOf } from '../../client/parts.ts'
 import type { SearchStatus } from '../collection-types.ts'
 import { type AnyList, deviceLists } from '../device-lists.ts'
+import { isSameRow } from '../shown-fields.ts'
 import type { DeviceSearch, SearchRequest } from './types.ts'
 
 type State = Required<Pick<AnyList, 'items' | 'isLive' | 'refusal' | 'search'>>
@@ -75,6 +76,7 @@ export class SearchList implements AnyList {
     this.#leaveDevice()
     if (this.#remote) this.#request.source.context.session.unfollow(this.#remote)
     this.#request.kept?.keep([])
+    this.#request.source.known.flush()
     this.#watched.clear()
   }
 
@@ -119,9 +121,14 @@ export class SearchList implements AnyList {
   #take({ rows, found }: ListUpdate<ListedValue>): void {
     if (found === undefined) return
     const { snippets, ...counts } = found
-    const { rowOf } = this.#request.source
+    const { rowOf, known } = this.#request.source
     const items = rows.map(([id, values], i) => ({ id, fields: rowOf(values), snippets: snippets[i] ?? [] }))
     this.#leaveDevice()
+    // The device searches the cached rows once it is offline. A row that has left the results may have been deleted.
+    for (const { id, fields } of this.search?.scope === 'server' ? this.items : []) {
+      if (isSameRow(known.get(id), fields)) known.set(id, this.#request.source.sent(id))
+    }
+    for (const { id, fields } of items) known.set(id, fields)
     this.#publish(items, { scope: 'server', ...counts })
   }
 

@@ -58,8 +58,9 @@ function plainPut(typed: Put, schemas: TenantSchemas): Put {
         const message = 'expected "type" and no "version", because the document has no registered schema'
         throw new ServerError('BODY_INVALID', message)
       }
-      // The version of another document says nothing about this one.
-      const plain = { ...rest, ...(id === document && { version, storeId, incarnation }) }
+      if (id !== document)
+        throw new ServerError('BODY_INVALID', '"id" names another document: to copy it, send only "value"')
+      const plain = { ...rest, version, storeId, incarnation }
       return typed.handle({ ...input, body: plain }, { ...service, put: schemas.put })
     },
   }

@@ -57,7 +57,7 @@ export class RegisteredSchema {
 
   /** Call it before an edit. The check refuses violations that the document did not have. */
   checkEdit(doc: Doc, edited: EditedFields, door: 'http' | 'session'): EditCheck | undefined {
-    const [validate, { enforce }] = [this.#validate, this.description]
+    const [validate, { enforce, migrations = [] }] = [this.#validate, this.description]
     if (validate === undefined || (!enforce && door === 'session')) return undefined
     const fields = edited()
     if (fields !== 'all' && !fields.some((name) => Object.hasOwn(this.#constrained, name))) return undefined
@@ -68,7 +68,10 @@ export class RegisteredSchema {
     // A request creates a document whole. A client may fill it in several edits.
     const isNew = door === 'http' && [...doc.version().entries()].length === 0
     const before = isNew ? [] : violations()
+    const pending = migrations.map(migrationReplica).filter((each) => !hasMigration(doc, each))
     return () => {
+      // Refusing a migration would keep the document from the requests that could correct it.
+      if (pending.some((each) => hasMigration(doc, each))) return undefined
       const added = firstAdded(before, violations())
       return added && `${added.at === '' ? 'the document' : `the value at ${added.at}`} ${added.message}`
     }

@@ -14,7 +14,7 @@ import type { Directory } from '../lists/directory.ts'
 import { readUncached } from '../lists/read-uncached.ts'
 
 /** Edits are collected for this long while a search is open, so that typing does not index a document per key. */
-const LIVE_MS = 1_200
+const LIVE_MS = 1_600
 /** Otherwise they wait for the next search, but not until their documents have left memory. */
 const IDLE_MS = 20_000
 /** Other work gets a turn after this time. */
