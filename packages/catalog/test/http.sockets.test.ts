@@ -266,6 +266,7 @@ test('returns status, metrics and description', async () => {
     '/catalog/placement',
     '/catalog/query',
     '/catalog/roster',
+    '/catalog/roster/accept-loss',
     '/catalog/roster/{member}',
     '/catalog/status',
     '/crdt/delta',

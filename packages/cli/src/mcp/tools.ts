@@ -138,7 +138,7 @@ To insert, repeat the neighbouring words in both strings. One edit cannot span s
 
 const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and merges them with concurrent edits.
 If list_schemas covers the document, omit "of" and "types", and write a field of any type as read_document shows it:
-{"path":["labels"],"type":"assign","value":["bug"]}. Only its difference from the version that you read is stored.
+{"path":["state"],"type":"assign","value":"done"}. Only its difference from the version that you read is stored.
 Let "path" lead to the innermost record or object that you change: "set" keeps the fields that you omit, but replaces
 each map, list or JSON value that you name as a whole. In "merge", null deletes a key. Examples:
 - Edit a record in a list, map or tree: {"path":["cards",ID],"of":"record","type":"set","values":{"done":true}}

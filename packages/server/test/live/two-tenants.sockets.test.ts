@@ -40,6 +40,7 @@ const bodies = ({ title }: Tenant): Readonly<Record<string, object>> => ({
   [`put ${FILE}`]: { drawing: title },
   'post /v1/docs/{docID}/keys': { previous: '', hash: 'a'.repeat(43), entry: title },
   'post /v1/identities/{who}': { at: 0, entries: [title] },
+  'put /v1/schemas': { schemas: [{ prefix: 'typed/', types: { [title]: 'text' } }] },
   'put /v1/limits': { documents: 1000 },
   'post /v1/webhooks': { url: 'no address' },
   'put /v1/access/rules': { documents: 'plan*', who: '*', role: 'writer' },
@@ -60,6 +61,8 @@ const queries: Readonly<Record<string, string>> = {
   'post /v1/webhooks/replay': '?id=none',
   'get /v1/webhooks/refused': '?id=none',
   'get /v1/lists': '?prefix=pl&fields=title',
+  'get /v1/search': '?q=&fields=title',
+  'delete /v1/schemas': '?prefix=typed/',
   'get /v1/access/explain': '?document=plan&action=write',
 }
 
