@@ -81,7 +81,7 @@ test('reports a change that hides values, and migrates the documents', async () 
     const doc = old.open(id, defineSchema({ status: lww(), done: ewFlag() }))
     await doc.loaded
     doc.change(({ status }) => status.set('done'))
-    await expect.poll(() => doc.root.done.value, { timeout: 30_000 }).toBe(true)
+    await expect.poll(() => doc.root.done.value).toBe(true)
   }
   running.child.kill('SIGTERM')
   expect(await running.exited).toMatchObject({ code: 0 })

@@ -8,8 +8,6 @@ import { startProxy } from '../../../client/test/support/proxy.ts'
 import { startPeople } from '../live/people.ts'
 import { edit, idsOf, issuesOf, search, write } from './support.ts'
 
-const SLOW = { timeout: 10_000 }
-
 test('takes whatever a person types, and marks the matches by position', async () => {
   const at = await startPeople()
   const anna = at.client('anna')
@@ -80,12 +78,12 @@ test('follows edits, deletions and roles', async () => {
   await list.loaded
   expect([list.items, list.search?.total]).toEqual([[], 0])
   await write(anna, '2', 'Salad')
-  await expect.poll(() => idsOf(list), SLOW).toEqual(['issue/2'])
+  await expect.poll(() => idsOf(list)).toEqual(['issue/2'])
   await at.call('anna', 'PUT', 'docs/issue%2F1/access/user:ben', { role: 'reader' })
-  await expect.poll(() => list.search?.total, SLOW).toBe(2)
+  await expect.poll(() => list.search?.total).toBe(2)
   await at.call('anna', 'DELETE', 'docs/issue%2F1/access/user:ben')
   await anna.delete('issue/2')
-  await expect.poll(() => [list.items, list.search?.total], SLOW).toEqual([[], 0])
+  await expect.poll(() => [list.items, list.search?.total]).toEqual([[], 0])
 })
 
 test('asks the policy about each result', async () => {
@@ -113,7 +111,7 @@ test('searches the device while offline, and says so', async () => {
   await expect.poll(() => list.search).toEqual({ scope: 'device', total: 1, isTotalExact: true })
   expect(list.items[0]?.snippets).toEqual([{ field: 'body', text: 'The invoice has no date.', ranges: [[4, 11]] }])
   line.restore()
-  await expect.poll(() => [list.search?.scope, idsOf(list)], SLOW).toEqual(['server', ['issue/2', 'issue/1']])
+  await expect.poll(() => [list.search?.scope, idsOf(list)]).toEqual(['server', ['issue/2', 'issue/1']])
 })
 
 test('refuses an oversized search', async () => {

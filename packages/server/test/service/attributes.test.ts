@@ -20,9 +20,14 @@ test('are the same with and without what lists show', () => {
 })
 
 test('show fields of the present version only, where several servers write', () => {
-  const attributes = writeDocumentAttributes(plain, { fields, at: 7 })
+  const attributes = writeDocumentAttributes(plain, { fields, format: 2, at: 7 })
   expect(currentListing({ attributes, version: 7 })).toEqual(fields)
   expect(currentListing({ attributes, version: 8 })).toBeUndefined()
+})
+
+test('lack the empty fields of format 1, which may be arrays or paths', () => {
+  const attributes = writeDocumentAttributes(plain, { fields })
+  expect(currentListing({ attributes, version: 7 })).toEqual({ title: fields.title, size: 3 })
 })
 
 test('keep what a server of an earlier release has added', () => {
