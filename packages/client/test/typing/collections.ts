@@ -33,11 +33,9 @@ cards.find({ where: [{ pinned: true }, 'bank'] })
 export const useOpen = (): readonly ListItem<typeof schema.fields, 'title'>[] =>
   useCollection('card/', { schema, fields: ['title', 'status'], where: { status: 'open' }, sort: 'title' }).items
 
-// @ts-expect-error: a set has no plain value.
-collection(client, 'card/', { schema, fields: ['title', 'tags'] })
-// @ts-expect-error: nor has a list.
-collection(client, 'card/', { schema, fields: ['steps'] })
-// @ts-expect-error: nor has an object.
+const tagged = collection(client, 'card/', { schema, fields: ['tags', 'steps'] }).find({ where: { tags: 'bug' } })
+export const tags: readonly string[] | undefined = tagged.items[0]?.fields.tags
+// @ts-expect-error: an object has no plain value.
 collection(client, 'card/', { schema, fields: ['place'] })
 // @ts-expect-error: not in the schema.
 collection(client, 'card/', { schema, fields: ['subtitle'] })
