@@ -60,7 +60,7 @@ export interface ListAnswer<Value extends ListedValue = PlainValue> {
 /** Serves filtered and sorted lists of documents, with the values of selected fields. */
 export interface DocumentCollections {
   /** Reads a page of the current list. Values are arrays only if the query has `arrays`. Throws `SessionRefusal`. */
-  read<Value extends ListedValue = PlainValue>(caller: Caller, request: ListRequest): Promise<ListAnswer<Value>>
+  read(caller: Caller, request: ListRequest): Promise<ListAnswer>
   /** Resolves once the list can be sent. Throws `SessionRefusal`. */
   open(principal: Principal, request: ListRequest): Promise<Opened>
   /** Re-evaluates the policy for all open lists. */

@@ -29,6 +29,9 @@ type Listed<J> = J extends PlainValue
       ? string
       : never
 
+/** The JSON type of the field `F` when it is set. */
+type PlainValueOf<S extends FieldSpecs, F> = NonNullable<JsonOf<S>[F & keyof JsonOf<S>]>
+
 /** The type of the field or path `F` when it is set. */
 type ValueOf<S extends FieldSpecs, F> = F extends keyof S
   ? Listed<NonNullable<JsonOf<S>[F & keyof JsonOf<S>]>>
@@ -48,7 +51,7 @@ type ConditionOn<V> =
 
 /** Conditions on the listed fields and the id, all of which must hold. */
 type ConditionsOn<S extends FieldSpecs, K extends string> = {
-  readonly [F in K]?: ConditionOn<ElementOf<ValueOf<S, F>>>
+  readonly [F in K]?: ConditionOn<ElementOf<ValueOf<S, F>>> | ConditionOn<PlainValueOf<S, F>>
 } & { readonly id?: ConditionOn<string> }
 
 /** A filter: conditions on fields that must all hold, search words, or an array of both. */

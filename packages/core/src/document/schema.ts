@@ -25,7 +25,7 @@ import { EnableWinsFlag } from '../types/enable-wins-flag.ts'
 import { fill, fillNodes } from '../types/fill.ts'
 import { GCounter } from '../types/g-counter.ts'
 import { GSet } from '../types/g-set.ts'
-import type { MemberJson, PlainJson, ValueJson, Written } from '../types/json-of.ts'
+import type { MemberJson, PlainJson, ValueJson } from '../types/json-of.ts'
 import { LwwRegister } from '../types/lww-register.ts'
 import { MvRegister } from '../types/mv-register.ts'
 import { OrMap } from '../types/or-map.ts'
@@ -63,8 +63,7 @@ export type StructFields<S extends FieldSpecs> = RootFields<S> & RecordId<S>
 type RecordId<S extends FieldSpecs> = 'id' extends keyof S ? unknown : { readonly id: string }
 
 /**
- * The plain data that `toJSON()` returns for a schema, or for any type in it. Fields never written are omitted,
- * unless they have a default.
+ * The plain data that `toJSON()` returns for a schema, or for any type in it. Fields never written are omitted.
  *
  *     const item = struct({ name: lww<string>(), tags: orSet<string>() })
  *     type Item = JsonOf<typeof item> // { name?: string; tags?: string[] }
@@ -75,19 +74,9 @@ export type JsonOf<S extends Spec | FieldSpecs> = S extends Spec
     : MemberJson<HandleOf<S>>
   : string extends keyof S
     ? JsonValue
-    : Present<{ -readonly [K in keyof S]?: MemberJson<HandleOf<S[K]>> }, Defaulted<S>> extends infer J extends JsonValue
+    : { -readonly [K in keyof S]?: MemberJson<HandleOf<S[K]>> } extends infer J extends JsonValue
       ? J
       : never
-
-/** The names of the fields that have a default. */
-type Defaulted<S> = { [K in keyof S]: S[K] extends { readonly default: unknown } ? K : never }[keyof S]
-
-/** `J`, in which the members `K` are not optional. */
-type Present<J, K> = [K] extends [never]
-  ? J
-  : J & Required<Pick<J, K & keyof J>> extends infer P
-    ? { [N in keyof P]: P[N] }
-    : never
 
 /** Creates the spec for a container type that has no nested specs. */
 function specBy<C extends Container>(tag: number, Type: new (place: Place) => C): Spec<C> {
@@ -199,7 +188,7 @@ export function orMap<H = unknown>(values?: Spec<H> & Removable<H>): Spec<OrMap<
 
 /** A list: of JSON values (`list<string>()`), or of containers of one type (`list(struct({…}))`). */
 export function list<E extends Storable<E> = JsonValue>(): Spec<Rga<E, E>>
-export function list<H>(elements: Spec<H>): Spec<Rga<H, Written<H, MemberJson<H>>>>
+export function list<H>(elements: Spec<H>): Spec<Rga<H, MemberJson<H>>>
 export function list<E>(elements?: Spec<E>): Spec<Rga<E>> {
   return {
     tag: tags.rga,

@@ -19,7 +19,7 @@ export type MemberJson<H> = H extends LwwRegister<infer T> ? T : ElementJson<H>
 export type MapValue<H> = H extends LwwRegister<infer T> ? T : LwwRegister extends H ? unknown : H
 
 /** The type that a map accepts for a key: a plain value, or a container's plain data. */
-export type MapInput<H, V> = object extends H ? V : Written<H, MemberJson<H>>
+export type MapInput<H, V> = object extends H ? V : MemberJson<H>
 
 /** An element of a list in `toJSON({ ids: true })`. */
 export type ElementWithId<E> = object extends E
@@ -57,7 +57,4 @@ type NestedIds<H, J> = H extends { idAt: unknown; get(index: number): infer E | 
 export type PlainJson<H> = H extends LwwRegister<infer T> ? T : JsonValue
 
 /** The initial values of a new element: some or all of its plain data. */
-export type InitialValues<E> = E extends { toJSON(): infer J extends object } ? Written<E, J> : never
-
-/** The plain data `J` of the handle `H`, for writing: a record's fields may be omitted even if they have defaults. */
-export type Written<H, J> = object extends J ? J : H extends RecordHandle ? Extract<Partial<J>, JsonValue> : J
+export type InitialValues<E> = E extends { toJSON(): infer J extends object } ? J : never

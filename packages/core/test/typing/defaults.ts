@@ -1,6 +1,6 @@
-/** Fields with defaults are never undefined when read, and remain optional when written. */
+/** The handles of fields with defaults always have a value. The fields remain optional when written. */
 
-import { type Doc, defineSchema, type JsonOf, list, lww, orMap, struct, text, tree } from '@joinery/core'
+import { type Doc, defineSchema, list, lww, orMap, struct, text, tree } from '@joinery/core'
 import { unset, withDefaults } from '@joinery/core/defaults'
 
 type Status = 'open' | 'closed'
@@ -10,11 +10,8 @@ const fields = { size: lww<number>(), list: list(card), map: orMap(card), tree: 
 const schema = withDefaults(defineSchema(fields), { size: 1 })
 declare const doc: Doc<typeof schema.fields>
 
-export const least: JsonOf<typeof card> = { status: 'open' }
-export const status: Status = least.status
-export const sizes: number[] = [doc.root.size.value, doc.root.size.toJSON(), doc.toJSON().size]
-// @ts-expect-error a field without a default stays optional
-export const owner: string = least.owner
+export const status: Status | undefined = doc.root.list.get(0)?.status.value
+export const sizes: number[] = [doc.root.size.value, doc.root.size.toJSON()]
 
 doc.change((root) => {
   unset(root.list.create({ title: 'a' }).status)

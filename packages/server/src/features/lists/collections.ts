@@ -2,7 +2,7 @@
  * Tracks which fields of which documents appear in lists. When a client first lists a prefix, the requested fields are
  * copied into the documents' attributes, and every later commit keeps them up to date.
  */
-import { type DocumentKey, type ListedValue, type Opened, type Principal, SessionRefusal } from '@joinery/sync'
+import { type DocumentKey, type Opened, type Principal, SessionRefusal } from '@joinery/sync'
 import { asSessionRefusal } from '../../documents/session-refusal.ts'
 import type { DocumentCollections, ListAnswer, ListRequest } from '../../session-documents.ts'
 import type { PolicyDoor } from '../../types.ts'
@@ -47,9 +47,9 @@ export class Collections implements DocumentCollections {
     }
   }
 
-  async read<Value extends ListedValue>(caller: Principal, request: ListRequest): Promise<ListAnswer<Value>> {
+  async read(caller: Principal, request: ListRequest): Promise<ListAnswer> {
     const list = await this.#list(caller, request, 'http')
-    return list.read(request.cursor).finally(() => list.release()) as Promise<ListAnswer<Value>>
+    return list.read(request.cursor).finally(() => list.release()) as Promise<ListAnswer>
   }
 
   async #list(principal: Principal, { prefix, query }: ListRequest, door: PolicyDoor): Promise<LiveList> {
