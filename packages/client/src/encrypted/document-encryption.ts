@@ -6,8 +6,8 @@ import type { LiveDoc } from '../document/types.ts'
 import { replicaOfDocument } from './client-encryption.ts'
 import type { EncryptedReplica } from './document/replica.ts'
 import { statusOf } from './document/status.ts'
+import type { DocumentEncryption, DocumentEncryptionStatus } from './members/types.ts'
 import { watchStatus } from './stable.ts'
-import type { DocumentEncryption, DocumentEncryptionStatus } from './types.ts'
 
 /** Any open document, whatever its schema. */
 type Document = Pick<LiveDoc, 'id' | 'subscribe' | 'ready'>

@@ -11,10 +11,11 @@ import { lookUp } from './identity/contacts.ts'
 import { approveDevice, createRecoveryCode, recover, removeDevice, requestApproval } from './identity/devices.ts'
 import type { Keyring } from './identity/keyring.ts'
 import { pinOf } from './identity/pins.ts'
+import type { Encryption, IdentityStatus } from './identity/types.ts'
 import { encryptedLists } from './lists/encrypted-lists.ts'
 import { isOffline } from './request-failures.ts'
 import { watchStatus } from './stable.ts'
-import type { Encryption, EncryptionOptions, IdentityStatus } from './types.ts'
+import type { EncryptionOptions } from './types.ts'
 import { until } from './waiting.ts'
 
 const opened = new WeakMap<Client, Encryption>()

@@ -2,7 +2,8 @@
 import type { FieldSpecs } from '@joinery/core'
 import { fingerprintOf } from '../crypto/codes.ts'
 import { contactOf } from '../keys/trust.ts'
-import type { DocumentEncryptionStatus, DocumentMember, EncryptionProblem, EncryptionState } from '../types.ts'
+import type { DocumentEncryptionStatus, DocumentMember } from '../members/types.ts'
+import type { EncryptionProblem, EncryptionState } from '../types.ts'
 import type { Bridge } from './bridge.ts'
 
 /** Why a document cannot be used. */

@@ -7,11 +7,12 @@ import { derive, KEY_BYTES } from '../crypto/symmetric.ts'
 import { fail } from '../errors.ts'
 import type { EncryptionLimits } from '../limits.ts'
 import { retryConflicts } from '../request-failures.ts'
-import type { EncryptionOptions, IdentityStatus } from '../types.ts'
+import type { EncryptionOptions } from '../types.ts'
 import { Serial, until } from '../waiting.ts'
 import { Directory, type Listing } from './directory.ts'
 import { holderOf, type Identity, nextIdentityEntry, readIdentities, supersedes, unlock } from './identity-log.ts'
 import { confirmedPins } from './pins.ts'
+import type { IdentityStatus } from './types.ts'
 import { Vault } from './vault.ts'
 
 export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom'> {

@@ -4,7 +4,7 @@ import { arrayOf, isText, oneOf, shape } from '../crypto/shapes.ts'
 import { hashOfRecord, isSignedBy, parseRecord } from '../crypto/signed.ts'
 import { label } from '../crypto/symmetric.ts'
 import type { Wrap } from '../identity/identity-log.ts'
-import type { MemberRole } from '../types.ts'
+import type { MemberRole } from '../members/types.ts'
 
 export interface Member extends PublicKeys {
   /** Random, because a signed log cannot be rewritten when a person is erased. */
