@@ -1,44 +1,35 @@
 /** Changes the members of a document: in the key log, which devices enforce, and in the server's roles. */
 import type { FieldSpecs } from '@joinery/core'
-import { ClientError, quotaError, refuse } from '@joinery/http-client/common'
-import { randomBytes } from '@noble/hashes/utils.js'
-import { refusedError } from '../../refusals/refused-error.ts'
-import { request } from '../../requests/request.ts'
+import { refuse } from '@joinery/http-client/common'
 import { deleteGrant, putGrant, readGrants } from '../../sharing/grant-requests.ts'
-import { KEYS } from '../content/carrier.ts'
-import { toText } from '../crypto/base64url.ts'
 import { oneOf, optional, shape } from '../crypto/shapes.ts'
-import { hashOfRecord } from '../crypto/signed.ts'
-import { digest } from '../crypto/symmetric.ts'
+import type { Bridge } from '../document/bridge.ts'
+import { REASONS } from '../document/status.ts'
 import { fail } from '../errors.ts'
 import { advancePin, checkIdentity, continues, lookUp, pinContact } from '../identity/contacts.ts'
 import { checkPerson } from '../identity/directory.ts'
-import type { Identity } from '../identity/identity-log.ts'
 import { pinOf } from '../identity/pins.ts'
 import { descendsFrom, headsOf, type Member } from '../keys/key-log.ts'
 import { Membership } from '../keys/membership.ts'
-import { type MemberChange, type NamedMember, nextKeyEntry } from '../keys/next-entry.ts'
-import type { DocumentEncryption, ShareOptions } from '../members/types.ts'
+import type { MemberChange, NamedMember } from '../keys/next-entry.ts'
 import { retryConflicts } from '../request-failures.ts'
 import { Serial } from '../waiting.ts'
-import type { Bridge } from './bridge.ts'
+import { accept } from './accept.ts'
+import { online, refuseState, reread, saved, send } from './connection.ts'
 import { abandon, mayFollow } from './forks.ts'
-import { REASONS } from './status.ts'
+import { memberOf, newMemberId, postEntry } from './post-entry.ts'
+import type { DocumentEncryption, ShareOptions } from './types.ts'
 
-const MEMBER_ID_BYTES = 9
-const OFFLINE = 'managing members needs a connection'
 const isOptions = shape({ role: optional(oneOf('reader', 'writer', 'owner')), history: optional(oneOf(true, false)) })
 
 export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, 'status' | 'subscribe'> {
   /** The identities of members that are no longer the current ones. */
   readonly outdated: Set<string> = new Set()
   readonly #bridge: Bridge<S>
-  readonly #path: string
   readonly #serial = new Serial()
 
   constructor(bridge: Bridge<S>) {
     this.#bridge = bridge
-    this.#path = `/docs/${encodeURIComponent(bridge.options.id)}`
   }
 
   share(who: string, options: ShareOptions = {}): Promise<void> {
@@ -63,7 +54,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
         const id = present?.id ?? now.idOf(who) ?? newMemberId()
         const next = memberOf(identity, { id, role, history: present?.history || (history ?? !present) })
         if (present?.role === role && present.sign === next.sign && present.history === next.history) return undefined
-        return { set: [next], kept: role === 'reader' ? this.#envelopesBy(id) : [] }
+        return { set: [next] }
       })
       await this.#grant(who, role)
     })
@@ -74,52 +65,29 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
       await this.#stopWriting(who, undefined)
       await this.#append((now) => {
         const id = now.memberNamed(who)?.id
-        return id === undefined ? undefined : { remove: [id], kept: this.#envelopesBy(id) }
+        return id === undefined ? undefined : { remove: [id] }
       })
     })
   }
 
   async waiting(): Promise<readonly string[]> {
     const { options, keyring, carrier } = this.#bridge
-    const membership = await this.#online()
+    const membership = await online(this.#bridge)
     if (carrier.doc.version().size === 0) return []
-    await this.#saved()
+    await saved(this.#bridge)
     const grants = await readGrants(options.context, options.id)
     const people = grants.map(({ who }) => who).filter((who) => /^(user|node):/.test(who))
     return people.filter((who) => who !== keyring.device?.who && !membership.memberNamed(who))
   }
 
-  async accept({ privateEdits }: Parameters<DocumentEncryption['accept']>[0] = {}): Promise<void> {
-    const { inbox, outbox, keyring, carrier } = this.#bridge
-    const shown = inbox.decision?.offer
-    await this.#online()
-    // The invitation may still be on its way.
-    await this.#bridge.expect(() => {
-      const isEmpty = inbox.state === 'ready' && inbox.envelopes.size === 0 && !this.#bridge.membership?.head
-      return !!carrier.refusal || (inbox.state !== 'waiting-for-key' && !isEmpty)
-    })
-    await this.#online()
-    if (inbox.state === 'ready') return
-    // Accept what the person has seen, even if the server has sent another log since.
-    const { membership, inviter } = shown ?? inbox.decision?.offer ?? this.#refuseState()
-    if (inbox.state === 'conflict') {
-      const edits = inbox.accepted.filter(({ sender }) => membership.outside.has(sender.epoch))
-      if (privateEdits === 'discard') outbox.remove(edits)
-      else if (privateEdits !== 'share') fail('ENCRYPTION_STATE', 'pass `privateEdits` to share or discard your edits')
-      else if (membership.self?.role === 'reader') fail('ENCRYPTION_STATE', 'a reader cannot share private edits')
-      else for (const envelope of edits) outbox.write(envelope.part, [envelope], membership.sealer)
-    }
-    // A changed identity is accepted for this document only: replacing a pin takes a fingerprint.
-    const pin = inviter && pinOf(keyring, inviter.who)
-    if (inviter && (!pin || (!pin.isConfirmed && continues(inviter, pin)))) await pinContact(keyring, inviter)
-    inbox.trust.follow(membership.head, carrier.doc.incarnation)
-    await this.#reread()
+  accept(options?: Parameters<DocumentEncryption['accept']>[0]): Promise<void> {
+    return accept(this.#bridge, options)
   }
 
   resolveFork(): Promise<void> {
     const { inbox, carrier } = this.#bridge
     return this.#serial.run(async () => {
-      const { held, head } = await this.#online()
+      const { held, head } = await online(this.#bridge)
       if (inbox.state !== 'forked') return
       const heads = headsOf(held.log)
       // Parents come first, so this is the end of the device's branch, even if another branch has abandoned it.
@@ -129,9 +97,9 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
       if (heads.length > 1 || (tip && !others.every((each) => mayFollow(each, own)))) {
         if (tip === undefined) fail('ENCRYPTION_STATE', 'resolve the fork on a device that had the document before')
         const change = await abandon(others, own, [...inbox.envelopes.values()])
-        await this.#post(own, { ...change, set: await this.#renewed(own) })
+        await postEntry(this.#bridge, own, { ...change, set: await this.#renewed(own) })
       } else inbox.trust.follow(tip && heads[0], carrier.doc.incarnation)
-      await this.#reread()
+      await reread(this.#bridge)
       await this.#bridge.compact()
     })
   }
@@ -142,7 +110,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
       outbox.remove(
         [...inbox.envelopes.values()].filter(({ verdict }) => verdict === 'invalid' || verdict === 'unauthorized'),
       )
-      await this.#saved()
+      await saved(this.#bridge)
     })
   }
 
@@ -180,7 +148,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
   #asOwner(who: string | undefined, task: (membership: Membership) => Promise<void>): Promise<void> {
     return this.#serial.run(async () => {
       if (who !== undefined) checkPerson(who)
-      const membership = this.#requireOwner(await this.#online())
+      const membership = this.#requireOwner(await online(this.#bridge))
       if (who === this.#bridge.keyring.identity.who)
         refuse('CLIENT_ARGUMENT', 'only another owner can change your own role')
       await task(membership)
@@ -188,14 +156,10 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
   }
 
   #requireOwner(membership: Membership): Membership {
-    if (this.#bridge.state !== 'ready') this.#refuseState()
+    if (this.#bridge.state !== 'ready') refuseState(this.#bridge)
     if (membership.head && membership.self?.role !== 'owner')
       fail('ENCRYPTION_NOT_OWNER', 'you are not an owner of this document')
     return membership
-  }
-
-  #refuseState(): never {
-    return fail('ENCRYPTION_STATE', REASONS[this.#bridge.state] ?? 'the document is not loaded')
   }
 
   /** Appends the entry that `plan` derives from the latest log, and then moves the content to its key. */
@@ -203,69 +167,12 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     plan: (now: Membership) => MemberChange | undefined | Promise<MemberChange | undefined>,
   ): Promise<void> {
     await retryConflicts(async () => {
-      const now = this.#requireOwner(await this.#send())
+      const now = this.#requireOwner(await send(this.#bridge))
       const change = await plan(now)
-      if (change !== undefined) await this.#post(now, change)
+      if (change !== undefined) await postEntry(this.#bridge, now, change)
     })
     await this.#bridge.compact()
-    await this.#saved()
-    await this.#bridge.savePin()
-  }
-
-  async #post(now: Membership, change: MemberChange): Promise<void> {
-    const { keyring, options, carrier } = this.#bridge
-    const founder = now.head
-      ? undefined
-      : memberOf(keyring.identity, { id: newMemberId(), role: 'owner', history: true })
-    const self = founder ?? now.self
-    const pair = self?.role === 'owner' && now.pairOf(self)
-    if (!pair) fail('ENCRYPTION_NOT_OWNER', 'you are not an owner of this document')
-    const set = [...(founder ? [founder] : []), ...(change.set ?? [])]
-    const entry = await nextKeyEntry(now, { ...change, set }, { id: self.id, pair })
-    const [previous, hash] = [now.head?.hash ?? '', hashOfRecord(entry)]
-    await request(options.context, 'POST', `${this.#path}/keys`, { previous, hash, entry })
-    await this.#online(() => carrier.doc.root[KEYS].has(`${previous}.${hash}`))
-  }
-
-  /** Sends local edits, and creates the document on the server if it is new. */
-  async #send(): Promise<Membership> {
-    await this.#bridge.flush()
-    this.#bridge.outbox.touch()
-    return this.#saved()
-  }
-
-  /** Like `doc.saved()`, but rejects when the connection is lost or a quota is exhausted. */
-  async #saved(): Promise<Membership> {
-    const { carrier } = this.#bridge
-    let failure: Error | undefined
-    await this.#bridge.waitFor(carrier.saved(), () => {
-      if (this.#bridge.isOffline) failure = new ClientError('CLIENT_OFFLINE', OFFLINE)
-      else if (carrier.held) failure = quotaError(carrier.held)
-      return failure !== undefined
-    })
-    if (failure) throw failure
-    return this.#online()
-  }
-
-  /** Waits until the document is live and `condition` holds. Rejects if the device is offline or has no access. */
-  async #online(condition: () => boolean = () => true): Promise<Membership> {
-    const bridge = this.#bridge
-    const { carrier } = bridge
-    const isOffline = (): boolean => bridge.isOffline
-    // A role may just have been granted.
-    const isDenied = carrier.contact === 'refused' || carrier.access?.role === 'none'
-    if (isDenied && !isOffline() && !bridge.isClosed) await bridge.waitFor(carrier.retry(), isOffline)
-    await bridge.until(() => isOffline() || !!carrier.refusal || (carrier.isLive && condition()))
-    if (bridge.isClosed) refuse('CLIENT_CLOSED', 'the document was closed')
-    if (isOffline()) refuse('CLIENT_OFFLINE', OFFLINE)
-    if (carrier.refusal) throw refusedError(carrier.refusal)
-    await bridge.read()
-    return bridge.membership ?? this.#refuseState()
-  }
-
-  async #reread(): Promise<void> {
-    this.#bridge.inbox.invalidate()
-    await this.#bridge.read()
+    await saved(this.#bridge)
     await this.#bridge.savePin()
   }
 
@@ -282,10 +189,6 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     const { context, id } = this.#bridge.options
     await (role ? putGrant(context, id, who, role) : deleteGrant(context, id, who))
   }
-
-  #envelopesBy(member: string): string[] {
-    return this.#bridge.inbox.accepted.filter(({ sender }) => sender.member === member).map(({ text }) => digest(text))
-  }
 }
 
 /** Ignoring a mistaken option would give a person more than was meant. */
@@ -296,15 +199,4 @@ function checkOptions(options: ShareOptions): ShareOptions {
     'CLIENT_ARGUMENT',
     'expected the options { role: "reader" | "writer" | "owner", history: boolean, fingerprint }',
   )
-}
-
-function newMemberId(): string {
-  return toText(randomBytes(MEMBER_ID_BYTES))
-}
-
-function memberOf(
-  { who, root, key }: Identity,
-  { id, role, history }: Pick<Member, 'id' | 'role' | 'history'>,
-): NamedMember {
-  return { id, role, history, who, identity: root, sign: key.sign, kem: key.kem }
 }

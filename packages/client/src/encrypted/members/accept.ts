@@ -1,0 +1,38 @@
+/** Accepts a key log that the device does not follow by itself. */
+import type { FieldSpecs } from '@joinery/core'
+import type { Bridge } from '../document/bridge.ts'
+import { fail } from '../errors.ts'
+import { continues, pinContact } from '../identity/contacts.ts'
+import { pinOf } from '../identity/pins.ts'
+import { online, refuseState, reread } from './connection.ts'
+import type { DocumentEncryption } from './types.ts'
+
+export async function accept<S extends FieldSpecs>(
+  bridge: Bridge<S>,
+  { privateEdits }: Parameters<DocumentEncryption['accept']>[0] = {},
+): Promise<void> {
+  const { inbox, outbox, keyring, carrier } = bridge
+  const shown = inbox.decision?.offer
+  await online(bridge)
+  // The invitation may still be on its way.
+  await bridge.expect(() => {
+    const isEmpty = inbox.state === 'ready' && inbox.envelopes.size === 0 && !bridge.membership?.head
+    return !!carrier.refusal || (inbox.state !== 'waiting-for-key' && !isEmpty)
+  })
+  await online(bridge)
+  if (inbox.state === 'ready') return
+  // Accept what the person has seen, even if the server has sent another log since.
+  const { membership, inviter } = shown ?? inbox.decision?.offer ?? refuseState(bridge)
+  if (inbox.state === 'conflict') {
+    const edits = inbox.accepted.filter(({ sender }) => membership.outside.has(sender.epoch))
+    if (privateEdits === 'discard') outbox.remove(edits)
+    else if (privateEdits !== 'share') fail('ENCRYPTION_STATE', 'pass `privateEdits` to share or discard your edits')
+    else if (membership.self?.role === 'reader') fail('ENCRYPTION_STATE', 'a reader cannot share private edits')
+    else for (const envelope of edits) outbox.write(envelope.part, [envelope], membership.sealer)
+  }
+  // A changed identity is accepted for this document only: replacing a pin takes a fingerprint.
+  const pin = inviter && pinOf(keyring, inviter.who)
+  if (inviter && (!pin || (!pin.isConfirmed && continues(inviter, pin)))) await pinContact(keyring, inviter)
+  inbox.trust.follow(membership.head, carrier.doc.incarnation)
+  await reread(bridge)
+}
