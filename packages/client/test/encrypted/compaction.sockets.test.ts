@@ -1,7 +1,7 @@
 // Integration test: many key exchanges.
 /** Devices keep a carrier small without losing content, and without troubling their user. */
 import { systemHost } from '@joinery/http-client/common'
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { loadDoc } from '../../src/encrypted/document/plaintext.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
 import { bridgeOf, compact, kindsOf, manual, problemsOf, versionOf } from './carriers.ts'
@@ -17,7 +17,6 @@ import {
   write,
 } from './support.ts'
 
-const DAY_MS = 86_400_000
 const packing = { limits: { ...manual, looseEnvelopesMax: 4 } }
 const shrinking = { limits: { ...manual, changeBytesMax: 100 } }
 const inStep = (a: Note, b: Note) => until(() => versionOf(a) === versionOf(b))
@@ -55,29 +54,42 @@ it('packs by itself, and then leaves no timer running', async () => {
   expect(kindsOf(doc).length).toBeLessThanOrEqual(2)
 })
 
-it('deletes history only after another device has checked the snapshot', async () => {
-  const at = await startPeople()
-  const ann = await startDevice(at, 'ann', shrinking)
+it('replaces the history by a snapshot on a single device', async () => {
+  const ann = await startDevice(await startPeople(), 'ann', shrinking)
   const doc = await ann.open()
-  await churn(doc)
-  await compact(doc)
-  expect(kindsOf(doc)).toEqual(['changes', 'snapshot'])
-  await compact(await (await addDevice(at, 'ann', ann, shrinking)).open())
-  await expect.poll(() => kindsOf(doc)).toEqual(['snapshot'])
-  expect([doc.toJSON(), problemsOf(doc)]).toEqual([{ title: 'final' }, []])
-})
-
-it('checks its own snapshot after 30 days, even if it keeps writing', async () => {
-  const doc = await (await startDevice(await startPeople(), 'ann', shrinking)).open()
-  const { inbox, options } = bridgeOf(doc)
-  await churn(doc)
-  const first = inbox.accepted[0]!.id
-  for (const days of [0, 29, 31]) {
-    vi.spyOn(options.context.clock, 'nowMs').mockReturnValue(Date.now() + days * DAY_MS)
+  for (let round = 0; round < 2; round += 1) {
     await churn(doc)
     await compact(doc)
-    expect(inbox.envelopes.has(first)).toBe(days < 30)
+    expect(kindsOf(doc)).toEqual(['snapshot'])
   }
+  await ann.restart()
+  const again = await ann.open()
+  expect([again.toJSON(), problemsOf(again)]).toEqual([{ title: 'final' }, []])
+})
+
+it('keeps the history if its own snapshot does not match it', async () => {
+  const doc = await (await startDevice(await startPeople(), 'ann', shrinking)).open()
+  const { compactor } = bridgeOf(doc)
+  await write(doc, 'one')
+  const stale = compactor.snapshot()!
+  await churn(doc)
+  const wrong = { ...compactor.snapshot()!, bytes: stale.bytes }
+  compactor.snapshot = () => wrong
+  await compact(doc)
+  expect([kindsOf(doc).includes('snapshot'), problemsOf(doc)]).toEqual([false, ['bad-snapshot']])
+})
+
+it('keeps the history until the server has stored its own snapshot', async () => {
+  const doc = await (await startDevice(await startPeople(), 'ann', { limits: manual })).open()
+  const { compactor, outbox } = bridgeOf(doc)
+  await write(doc, 'one')
+  outbox.write(compactor.snapshot()!)
+  compactor.step()
+  await bridgeOf(doc).read()
+  expect(kindsOf(doc)).toEqual(['changes', 'snapshot'])
+  await compact(doc)
+  await compact(doc)
+  expect(kindsOf(doc)).toEqual(['snapshot'])
 })
 
 it('replaces a wrong snapshot, and loses nothing', async () => {
@@ -102,16 +114,18 @@ it('replaces a wrong snapshot, and loses nothing', async () => {
   expect([kindsOf(doc), doc.toJSON().body]).toEqual([['snapshot'], 'one two'])
 })
 
-it('leaves the check to those who can read the history', async () => {
+it('lets a member without history compact what they can read', async () => {
   const { at, anns } = await startShared(shrinking)
   const cat = await startDevice(at, 'cat', { ...shrinking, acceptFrom: () => true })
   await documentEncryption(anns).share('user:cat', { history: false })
-  await churn(anns)
-  bridgeOf(anns).outbox.write(bridgeOf(anns).compactor.snapshot()!)
   const cats = await cat.open()
   await inStep(anns, cats)
+  await churn(cats)
   await compact(cats)
-  expect(kindsOf(cats)).toContain('changes')
+  expect(kindsOf(cats)).toEqual(['snapshot'])
+  await inStep(anns, cats)
+  await compact(anns)
+  expect([kindsOf(anns), anns.toJSON(), problemsOf(anns)]).toEqual([['snapshot'], { title: 'final', body: 'one' }, []])
 })
 
 it('loses nothing if two devices compact at once', async () => {

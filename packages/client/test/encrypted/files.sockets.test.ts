@@ -1,18 +1,22 @@
 /** Files of encrypted documents, with a real server and its collector. */
 import { createHash } from 'node:crypto'
-import { defineSchema, lww, richText } from '@joinery/core'
+import { Doc, defineSchema, list, lww, mvRegister, orMap, orSet, richText, text } from '@joinery/core'
+import { newActor } from '@joinery/core/system'
 import { openFileStore } from '@joinery/storage/files'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { fileServer, namesIn } from '../../../server/test/files/file-server.ts'
 import { partsOf } from '../../src/client/parts.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
+import { FILES } from '../../src/encrypted/content/carrier.ts'
+import { fileReference, filesOf } from '../../src/encrypted/files/references.ts'
 import { documentEncryption, openEncryption } from '../../src/encrypted.ts'
 import { presentOrigin } from '../../src/files/origin.ts'
 import { memoryFileStorage } from '../../src/files/storage.ts'
 import { type FileValue, openFiles } from '../../src/files.ts'
 import { nameVersion, readVersion } from '../../src/history/versions.ts'
 import type { Client } from '../../src/index.ts'
+import { manual } from './carriers.ts'
 import { addDevice, ID, startDevice, startPeople } from './support.ts'
 
 const schema = defineSchema({ cover: lww<FileValue | null>(), other: lww<string>(), body: richText() })
@@ -24,6 +28,8 @@ async function open(client: Client) {
   await doc.ready
   return doc
 }
+
+const listedIn = (doc: object) => JSON.stringify(replicaOfDocument(doc).bridge.carrier.doc.root[FILES])
 
 async function start() {
   const [store, place, storage] = [memoryStore(), await openFileStore({ kind: 'memory' }), memoryFileStorage()]
@@ -59,7 +65,7 @@ test('a member reads a file of which no storage has the content, name, type or k
     expect(seen.join()).not.toContain(secret)
 })
 
-test('the collector keeps files that were ever referenced, and removes the others', async () => {
+test('the collector keeps files of the document and its named versions, and removes the others', async () => {
   const { at, store, place, ann, doc, files, file } = await start()
   const [inText, unused] = [await files.add(doc, photo), await files.add(doc, photo)]
   doc.change(({ body }) => body.insert(0, JSON.stringify(inText)))
@@ -69,8 +75,9 @@ test('the collector keeps files that were ever referenced, and removes the other
   const { version } = await nameVersion(doc, 'with cover')
   const { undo } = doc
   doc.change(({ cover }) => cover.set(null))
-  await doc.saved()
-  const collector = fileServer({ store, files: place, clock: { nowMs: Date.now() } })
+  await expect.poll(() => listedIn(doc)).not.toContain(file.hash)
+  await replicaOfDocument(doc).bridge.carrier.saved()
+  const collector = fileServer({ store, files: place, clock: { nowMs: Date.now() }, keepsVersions: true })
   for (let day = 0; day < 35; day += 1) await collector.pass(1)
   expect((await namesIn(place)).join()).not.toContain(unused.hash)
   expect((await namesIn(place)).join()).toContain(file.hash)
@@ -80,6 +87,80 @@ test('the collector keeps files that were ever referenced, and removes the other
   const named = await readVersion(doc, version)
   for (const each of [doc.root.cover.value, named.cover, inText])
     expect(await (await fresh.read(ID, each!)).text()).toBe(CONTENT)
+})
+
+/** Removes the reference to `file`, and waits until the server has been told. */
+async function release({ doc, file }: Awaited<ReturnType<typeof start>>): Promise<void> {
+  doc.change(({ cover }) => cover.set(null))
+  await expect.poll(() => listedIn(doc)).not.toContain(file.hash)
+  await replicaOfDocument(doc).bridge.carrier.saved()
+}
+
+/** Returns a function that lets days pass, and then tells whether the server has `file`. */
+function collectorOf({ store, place, file }: Awaited<ReturnType<typeof start>>) {
+  const collector = fileServer({ store, files: place, clock: { nowMs: Date.now() } })
+  return async (days: number): Promise<boolean> => {
+    for (let day = 0; day < days; day += 1) await collector.pass(1)
+    return (await namesIn(place)).join().includes(file.hash)
+  }
+}
+
+test('a file is removed 30 days after its last reference, and undo starts that period again', async () => {
+  const world = await start()
+  const [{ doc }, isKeptAfter] = [world, collectorOf(world)]
+  const { undo } = doc
+  await release(world)
+  expect(await isKeptAfter(25)).toBe(true)
+  undo.undo()
+  await doc.saved()
+  expect(await isKeptAfter(35)).toBe(true)
+  await release(world)
+  expect([await isKeptAfter(25), await isKeptAfter(10)]).toEqual([true, false])
+})
+
+test('a reference that an offline device has copied keeps the file', async () => {
+  const world = await start()
+  const phone = await addDevice(world.at, 'ann', world.ann, { limits: manual })
+  const copy = await open(phone.client)
+  await phone.disconnect()
+  copy.change(({ body }) => body.insert(0, JSON.stringify(world.file)))
+  await release(world)
+  await world.doc.close()
+  await phone.connect()
+  await copy.saved()
+  expect(await collectorOf(world)(35)).toBe(true)
+})
+
+test('an entry of an earlier release stays, and a list that one has left behind goes', async () => {
+  const world = await start()
+  const [pinned, left] = ['a'.repeat(64), 'b'.repeat(64)]
+  const { carrier } = replicaOfDocument(world.doc).bridge
+  carrier.change((root) => root[FILES].set(pinned, true).set('x'.repeat(32), [left]))
+  await expect.poll(() => listedIn(world.doc)).not.toContain(left)
+  for (const hash of [pinned, world.file.hash]) expect(listedIn(world.doc)).toContain(hash)
+})
+
+test.each([1, 2] as const)('a snapshot of format %i shows the references in every field type', (format) => {
+  const fields = { map: orMap(), set: orSet(), list: list(), mv: mvRegister(), text: text(), rich: richText() }
+  const doc = new Doc({ schema: defineSchema(fields, { format }), actor: newActor('ann'), incarnation: 'e' })
+  const hashes: string[] = []
+  function next(): string {
+    hashes.push(`${hashes.length}`.padStart(64, '0'))
+    return fileReference(ID, hashes.at(-1)!, new Uint8Array(32))
+  }
+  doc.change((root) => {
+    root.mv.set({ encryption: next() })
+    for (let i = 0; i < 600; i += 1) {
+      root.map.set(next(), { encryption: next() })
+      root.set.add(next())
+      root.list.push({ encryption: next() })
+      for (const each of [root.text, root.rich]) each.insert(0, next())
+    }
+  })
+  doc.change(({ text }) => text.insert(40, 'typo'))
+  doc.change(({ text }) => text.delete(40, 4))
+  const snapshot = { kind: 'snapshot', device: '', madeAtMs: 0, bytes: doc.snapshot(), version: doc.version() } as const
+  expect(filesOf(ID, snapshot).sort()).toEqual(hashes.sort())
 })
 
 test('a file added offline to a closed document is uploaded after a restart', async () => {
@@ -94,7 +175,7 @@ test('a file added offline to a closed document is uploaded after a restart', as
   again.change(({ cover }) => cover.set(file))
   await ann.connect()
   await Promise.all([again.saved(), openFiles(ann.client, { storage }).saved()])
-  expect(replicaOfDocument(again).bridge.carrier.doc.root['joinery:files'].keys()).toContain(file.hash)
+  expect(listedIn(again)).toContain(file.hash)
   const fresh = openFiles((await addDevice(at, 'ann', ann)).client)
   expect(await (await fresh.read(ID, file)).text()).toBe(CONTENT)
 })

@@ -37,7 +37,7 @@ const PIECE_LENGTH = 1_000_000
 const MORE = '.'
 
 export const idOf = (textOrKey: string): string => textOrKey.slice(0, ID_LENGTH)
-const keyOf = (id: string, piece: number): string => (piece === 0 ? id : `${id}.${piece}`)
+export const keyOf = (id: string, piece: number): string => (piece === 0 ? id : `${id}.${piece}`)
 
 /** Returns the map entries for an envelope. The first piece comes last, so a partly written envelope is not seen. */
 export function piecesOf(text: string): [key: string, value: string][] {
@@ -61,9 +61,12 @@ export function envelopeAt(carrier: Carrier, id: string): string | undefined {
   }
 }
 
+/** Also removes the list of its files. */
 export function removeEnvelope(carrier: Carrier, id: string): void {
-  let piece = 0
-  while (carrier[ENVELOPES].remove(keyOf(id, piece))) piece += 1
+  for (const map of [carrier[ENVELOPES], carrier[FILES]]) {
+    let piece = 0
+    while (map.remove(keyOf(id, piece))) piece += 1
+  }
 }
 
 export function envelopeIds(carrier: Carrier): string[] {

@@ -21,7 +21,7 @@ export interface Changes {
 
 export interface Snapshot {
   readonly kind: 'snapshot'
-  /** The device that made the snapshot, and therefore does not check it. */
+  /** The device that made the snapshot. */
   readonly device: string
   readonly madeAtMs: number
   readonly bytes: Uint8Array

@@ -38,7 +38,7 @@ export function versionBefore(version: VersionVector, records: readonly ChangeRe
 }
 
 /** Counts the operations in a snapshot. A snapshot that includes another one has at least as many. */
-export function weightOf({ version }: Snapshot): number {
+export function weightOf({ version }: Pick<Snapshot, 'version'>): number {
   return [...version.entries()].reduce((sum, [, last]) => sum + last, 0)
 }
 

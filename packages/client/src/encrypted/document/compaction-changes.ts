@@ -4,13 +4,13 @@ import { CoreError, type Patch } from '@joinery/core'
 import { diffOf } from '@joinery/core/internal'
 import type { DocReplica } from '../../client/storage-provider.ts'
 import { type Contents, storedVersion } from '../../local/replica-state.ts'
-import { type Carrier, type CarrierFields, ENVELOPES, envelopeAt, idOf, REVISION } from '../content/carrier.ts'
+import { type Carrier, type CarrierFields, ENVELOPES, envelopeAt, FILES, idOf, REVISION } from '../content/carrier.ts'
 import { readHeader } from '../content/envelope.ts'
 
 export function isCompaction(carrier: Carrier, patches: readonly Patch[]): boolean {
   const addsNothing = (patch: Patch): boolean => {
     const [field, key] = patch.path
-    if (field !== ENVELOPES) return field === REVISION
+    if (field !== ENVELOPES) return field === REVISION || field === FILES
     if (!('value' in patch)) return true
     const text = envelopeAt(carrier, idOf(`${key}`)) ?? `${key}${patch.value}`
     return (readHeader(text)?.kind ?? 'changes') !== 'changes'

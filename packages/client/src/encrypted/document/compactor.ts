@@ -1,26 +1,31 @@
 /**
  * Keeps a carrier small, which the server cannot do. Packing loses nothing. A snapshot does, so the envelopes that it
- * replaces stay until another device has computed the same bytes from them.
+ * replaces are removed only by a device that has computed the same bytes from them.
  */
 import { CoreError, type FieldSpecs } from '@joinery/core'
 import { purgeExpired } from '@joinery/core/format-2'
 import { equalBytes } from '@noble/ciphers/utils.js'
+import type { DocReplica } from '../../client/storage-provider.ts'
+import type { CarrierFields } from '../content/carrier.ts'
 import type { Opened } from '../content/inspect.ts'
 import type { Part, Snapshot } from '../content/parts.ts'
 import { includes, includesPart, lastOf, replay, weightOf } from '../content/replay.ts'
+import { UnusedFiles } from '../files/unused-files.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Inbox } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
 import { type DocSettings, loadDoc, type Plaintext } from './plaintext.ts'
 
 interface CompactorParts<S extends FieldSpecs> {
-  readonly options: DocSettings<S>
+  readonly options: DocSettings<S> & { readonly id: string }
   readonly keyring: Keyring
+  readonly carrier: DocReplica<CarrierFields>
   readonly inbox: Inbox
   readonly outbox: Outbox
   readonly plaintext: Plaintext<S>
   readonly repairer: { readonly isDue: boolean }
   readonly unconfirmed: { readonly exists: boolean } | undefined
+  compactSoon(): void
 }
 
 /** Larger envelopes are not packed again, which bounds how often a change is rewritten. */
@@ -30,8 +35,8 @@ const isSnapshot = (envelope: Opened): envelope is Opened<Snapshot> => envelope.
 const partsOf = (envelopes: readonly Opened[]): Part[] => envelopes.map(({ part }) => part)
 const recordsOf = (envelopes: readonly Opened[]) =>
   envelopes.flatMap(({ part }) => (part.kind === 'snapshot' ? [] : part.records))
-const replacedBy = (snapshot: Opened<Snapshot>, all: readonly Opened[]): Opened[] =>
-  all.filter((each) => each !== snapshot && includesPart((actor) => snapshot.part.version.get(actor), each.part))
+const replacedBy = (snapshot: Snapshot, all: readonly Opened[]): Opened[] =>
+  all.filter(({ part }) => part !== snapshot && includesPart((actor) => snapshot.version.get(actor), part))
 
 export class Compactor<S extends FieldSpecs> {
   /** Set if the envelopes of the current epoch may not contain the whole document. */
@@ -39,10 +44,12 @@ export class Compactor<S extends FieldSpecs> {
   /** Whether a snapshot has failed its check. The device then checks no more, or two could alternate forever. */
   hasFoundFault = false
   readonly #parts: CompactorParts<S>
+  readonly #unusedFiles: UnusedFiles
   #snapshotBytes = 0
 
   constructor(parts: CompactorParts<S>) {
     this.#parts = parts
+    this.#unusedFiles = new UnusedFiles(parts, () => this.snapshot())
   }
 
   /** Takes the most urgent step, if any. The inbox must be up to date, and the outbox empty. */
@@ -59,8 +66,7 @@ export class Compactor<S extends FieldSpecs> {
     void (
       this.#complete(all, current) ||
       this.#keepsEnvelopes ||
-      this.#check(all, latest) ||
-      this.#shrink(all, latest) ||
+      (this.#mayDropHistory && (this.#shrink(all, latest) || this.#check(all, latest))) ||
       this.#pack(outbox.savedOf(current))
     )
   }
@@ -92,6 +98,10 @@ export class Compactor<S extends FieldSpecs> {
     return this.#parts.unconfirmed?.exists === true
   }
 
+  get #mayDropHistory(): boolean {
+    return !this.hasFoundFault && !this.#parts.repairer.isDue
+  }
+
   get #device(): string {
     return this.#parts.keyring.device?.pair.sign ?? ''
   }
@@ -102,19 +112,22 @@ export class Compactor<S extends FieldSpecs> {
     // A waiting part may be from an earlier epoch, and can apply at any time.
     this.mayBeIncomplete = this.#parts.plaintext.waiting.length > 0
     if (includes(replay(partsOf(current)).known, this.#parts.plaintext.doc.version())) return false
-    return this.#write(this.snapshot(), all)
+    const snapshot = this.snapshot()
+    if (snapshot === undefined) return false
+    // Earlier snapshots of this device that loading does not need were never checked, and can go.
+    const needed = new Set(replay(partsOf(all)).steps.map(({ part }) => part))
+    const isObsolete = ({ part }: Opened<Snapshot>): boolean => part.device === this.#device && !needed.has(part)
+    this.#parts.outbox.write(snapshot, this.#keepsEnvelopes ? [] : all.filter(isSnapshot).filter(isObsolete))
+    return true
   }
 
   /** Removes the envelopes that the latest snapshot replaces, if they lead to the same bytes. */
   #check(all: readonly Opened[], latest: Opened<Snapshot> | undefined): boolean {
-    const { inbox, keyring, options, outbox } = this.#parts
-    if (latest === undefined || this.hasFoundFault || this.#parts.repairer.isDue) return false
-    const { device, madeAtMs } = latest.part
-    const isOverdue = options.context.clock.nowMs() - madeAtMs >= keyring.options.limits.uncheckedSnapshotMsMax
-    // A member without history would rely on an earlier snapshot that nobody has checked.
-    if ((device === this.#device || inbox.count('withheld') > 0) && !isOverdue) return false
+    const { carrier, outbox } = this.#parts
+    // The server could refuse an unsent snapshot, and then accept the removal.
+    if (latest === undefined || (latest.part.device === this.#device && carrier.pending > 0)) return false
     const others = all.filter((envelope) => envelope !== latest)
-    const replaced = replacedBy(latest, all)
+    const replaced = replacedBy(latest.part, all)
     const own = replaced.length > 0 ? this.snapshot() : undefined
     if (own === undefined) return false
     this.hasFoundFault = !this.#agrees(latest.part, partsOf(others))
@@ -137,26 +150,21 @@ export class Compactor<S extends FieldSpecs> {
     }
   }
 
-  /** Writes a snapshot if the changes since the latest one are much larger than the document. */
+  /** Replaces the history by a snapshot if it is much larger than the document, or keeps an unused file. */
   #shrink(all: readonly Opened[], latest: Opened<Snapshot> | undefined): boolean {
-    // Replacing an unchecked snapshot would postpone its check.
-    if (latest && replacedBy(latest, all).length > 0) return false
+    const { keyring, outbox, plaintext } = this.#parts
     const later = recordsOf(all).filter(({ header }) => lastOf(header) > (latest?.part.version.get(header.actor) ?? 0))
     const bytes = later.reduce((sum, record) => sum + record.bytes.length, 0)
-    const isDue = (): boolean =>
-      bytes > Math.max(this.#parts.keyring.options.limits.changeBytesMax, 2 * this.#snapshotBytes)
+    const isLong = (): boolean => bytes > Math.max(keyring.options.limits.changeBytesMax, 2 * this.#snapshotBytes)
     // The snapshot waits for the next step, when the purge has been sent.
-    if (isDue() && purgeExpired(this.#parts.plaintext.doc).length > 0) return true
-    const snapshot = isDue() ? this.snapshot() : undefined
-    return isDue() && this.#write(snapshot, all)
-  }
-
-  /** Adds a snapshot in place of the unchecked ones, which are those that loading does not need. */
-  #write(snapshot: Snapshot | undefined, all: readonly Opened[]): boolean {
+    if (isLong() && purgeExpired(plaintext.doc).length > 0) return true
+    const saved = outbox.savedOf(all)
+    // Making a snapshot updates the size of the document.
+    const made = isLong() ? this.snapshot() : undefined
+    const snapshot = isLong() ? made : this.#unusedFiles.snapshotThatFrees(saved)
     if (snapshot === undefined) return false
-    const needed = new Set(replay(partsOf(all)).steps.map(({ part }) => part))
-    const isObsolete = ({ part }: Opened<Snapshot>): boolean => part.device === this.#device && !needed.has(part)
-    this.#parts.outbox.write(snapshot, this.#keepsEnvelopes ? [] : all.filter(isSnapshot).filter(isObsolete))
+    this.hasFoundFault = !this.#agrees(snapshot, partsOf(all))
+    if (!this.hasFoundFault) outbox.write(snapshot, replacedBy(snapshot, saved))
     return true
   }
 

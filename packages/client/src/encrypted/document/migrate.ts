@@ -11,11 +11,11 @@ import {
 } from '@joinery/core'
 import { storedMigration } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
-import { type CarrierFields, carrierSchema, ENVELOPES, piecesOf } from '../content/carrier.ts'
+import { type CarrierFields, carrierSchema, ENVELOPES, idOf, piecesOf } from '../content/carrier.ts'
 import type { Sealer } from '../content/envelope.ts'
 import { INCARNATION } from '../content/parts.ts'
 import { digest } from '../crypto/symmetric.ts'
-import { listFiles } from '../files/references.ts'
+import { listFiles } from '../files/listing.ts'
 import type { Bridge } from './bridge.ts'
 import { sealPart, stamp } from './outbox.ts'
 
@@ -45,11 +45,12 @@ export function envelopeMigration(
   key: string | number,
   records: readonly ChangeRecord[],
 ): Migration<CarrierFields> {
-  const pieces = piecesOf(sealPart(sealer, { kind: 'changes', records }))
+  const part = { kind: 'changes', records } as const
+  const text = sealPart(sealer, part)
   const name = digest(JSON.stringify([sealer.document, key]))
   return defineMigration({ name, from: carrierSchema, to: carrierSchema }, (root) => {
-    for (const piece of pieces) root[ENVELOPES].setLww(...piece)
-    listFiles(root, sealer.document, { kind: 'changes', records })
+    for (const piece of piecesOf(text)) root[ENVELOPES].setLww(...piece)
+    listFiles(root, sealer.document, idOf(text), part)
     stamp(root, sealer)
   })
 }

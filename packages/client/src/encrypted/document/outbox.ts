@@ -16,7 +16,7 @@ import { type Sealer, sealEnvelope } from '../content/envelope.ts'
 import { encodePart, type Part } from '../content/parts.ts'
 import { toText } from '../crypto/base64url.ts'
 import { fail } from '../errors.ts'
-import { listFiles } from '../files/references.ts'
+import { listFiles } from '../files/listing.ts'
 import { onlyCompactionIsUnsent } from './compaction-changes.ts'
 
 type CarrierDoc = Pick<SchemaDoc<CarrierFields>, 'change'>
@@ -143,7 +143,7 @@ export class Outbox {
         root[ENVELOPES].setLww(...piece)
         if (!isLast) return
         for (const { id } of replaced) removeEnvelope(root, id)
-        listFiles(root, sealer.document, part)
+        listFiles(root, sealer.document, idOf(text), part)
         stamp(root, sealer)
       }
       // A unique message gives the change its own entry in the server's history.

@@ -2,7 +2,6 @@
  * The `encryption` member of a file value. It repeats the hash, so that it can be recognized in the bytes of a change,
  * whichever field type holds it, and no other content is mistaken for it.
  */
-import { type Carrier, FILES } from '../content/carrier.ts'
 import type { Part } from '../content/parts.ts'
 import { toBytes, toText } from '../crypto/base64url.ts'
 import { digest, KEY_BYTES } from '../crypto/symmetric.ts'
@@ -24,14 +23,11 @@ export function keyIn(reference: unknown, document: string, hash: string): Uint8
   return key.length === KEY_BYTES ? key : undefined
 }
 
-/**
- * Shows the server's collector the files that a part refers to. Hashes are never removed: no device can tell that no
- * other will restore a reference, and one that does so would rely on the entry that it still sees.
- */
-export function listFiles(root: Carrier, document: string, part: Part): void {
-  for (const { bytes } of part.kind === 'snapshot' ? [part] : part.records) {
-    for (const [prefix, hash = ''] of decoder.decode(bytes).matchAll(REFERENCE)) {
-      if (!root[FILES].has(hash) && prefix === prefixOf(document, hash)) root[FILES].setLww(hash, true)
-    }
-  }
+/** Returns the hashes of the files of this document that a part refers to. */
+export function filesOf(document: string, part: Part): string[] {
+  const texts = (part.kind === 'snapshot' ? [part] : part.records).map(({ bytes }) => decoder.decode(bytes))
+  const found = new Map(
+    texts.flatMap((text) => [...text.matchAll(REFERENCE)].map(([prefix, hash = '']) => [prefix, hash])),
+  )
+  return [...found].filter(([prefix, hash]) => prefix === prefixOf(document, hash)).map(([, hash]) => hash)
 }
