@@ -11,7 +11,6 @@ import type { Turn } from '../connection/device-user.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import { migrateDocument, recovery } from '../full/on-demand.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
-import { browserDeviceKey } from './browser-device-key.ts'
 import { carrierSchema } from './content/carrier.ts'
 import { carrierMigration } from './document/migrate.ts'
 import { EncryptedReplica } from './document/replica.ts'
@@ -20,6 +19,7 @@ import { fileCipher } from './files/file-cipher.ts'
 import { Repairer } from './format-1/repairer.ts'
 import { Past } from './history/past.ts'
 import { decryptHistory } from './history/read-history.ts'
+import { deviceKeySource } from './identity/device-key.ts'
 import { Keyring, type KeyringOptions } from './identity/keyring.ts'
 import { defaultEncryptionLimits } from './limits.ts'
 import { encryptedShelf } from './shelf.ts'
@@ -49,7 +49,7 @@ export class ClientEncryption {
     if (early) refuse('CLIENT_ARGUMENT', `call openEncryption() before opening "${early.id}"`)
     this.#options = {
       ...options,
-      deviceKey: deviceKeyOf(options, context),
+      deviceKey: deviceKeySource(options.deviceKey),
       // Only a sealed edit reaches the write-ahead log, and so survives a crash of its page.
       limits: { ...defaultEncryptionLimits, ...(context.writeAhead && { envelopeMsMin: 0 }), ...options.limits },
       isConnecting: () => !context.session.online && client.status.lastError === undefined,
@@ -88,11 +88,11 @@ export class ClientEncryption {
 
   #keyringOf(context: ClientContext): Keyring {
     let keyring = this.#keyrings.get(context.turn)
-    if (keyring === undefined) {
+    if (keyring === undefined || keyring.isErased) {
       keyring = new Keyring({ ...this.#options, context: ofPresentPerson(context) })
       keyring.changed.add(() => this.changed.emit())
       this.#keyrings.set(context.turn, keyring)
-      if (context.turn.isOver) keyring.close()
+      if (context.turn.isOver || this.#parts.closed) keyring.close()
     }
     return keyring
   }
@@ -114,6 +114,7 @@ export class ClientEncryption {
               open,
             )
           : open(options),
+      onStorage: () => this.keyring.check(),
       fileCipher: (id) => (isEncrypted(id) ? fileCipher(id, replicaOfDocument) : undefined),
       contentCipher: (id) => (isEncrypted(id) ? this.#cipherOf(id) : undefined),
     })
@@ -124,7 +125,7 @@ export class ClientEncryption {
       migration: async (change) => carrierMigration(this.replicaOf(id).bridge, change),
       history: async (read, query) => decryptHistory(this.replicaOf(id), read, query),
       snapshot: async (bytes) => (await Past.load(this.replicaOf(id), bytes)).snapshot(),
-      shelf: (plain) => encryptedShelf(plain, this.#options.deviceKey),
+      shelf: (plain) => encryptedShelf(plain, this.keyring),
     }
   }
 }
@@ -135,17 +136,4 @@ function selectorOf(documents: EncryptionOptions['documents']): (id: string) => 
   // Rules use patterns. Taken as a prefix, one would silently encrypt nothing.
   if (documents.includes('*')) refuse('CLIENT_ARGUMENT', '`documents` is a prefix, not a pattern: omit the "*"')
   return (id) => id.startsWith(documents)
-}
-
-function deviceKeyOf(
-  { deviceKey }: EncryptionOptions,
-  { storageName = '' }: ClientContext,
-): KeyringOptions['deviceKey'] {
-  if (deviceKey !== undefined) return () => deviceKey
-  if (!('indexedDB' in globalThis)) refuse('CLIENT_ARGUMENT', 'this platform has no IndexedDB: pass `deviceKey`')
-  let known: Uint8Array | undefined
-  return async () => {
-    known ??= await browserDeviceKey(storageName)
-    return known
-  }
 }

@@ -4,6 +4,7 @@
 const table = {
   ENCRYPTION_LOCKED: 'This device has no keys: approve it on another device, or use the recovery code.',
   ENCRYPTION_WRONG_CODE: 'The code does not match: check it for typing errors.',
+  ENCRYPTION_LAST_DEVICE: 'Only this device has the keys: create a recovery code or approve another device first.',
   ENCRYPTION_NO_IDENTITY: 'The person has no keys yet: they must open the application once.',
   ENCRYPTION_IDENTITY_CHANGED: 'The person has unexpected keys: compare fingerprints, and pass `fingerprint`.',
   ENCRYPTION_NOT_OWNER: 'Only an owner in the key log can change the members.',

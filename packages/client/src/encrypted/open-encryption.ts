@@ -2,7 +2,7 @@
 
 import { refuse } from '@joinery/http-client/common'
 import { unproxied } from '@joinery/http-client/internal'
-import { partsOf } from '../client/parts.ts'
+import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { deviceLists } from '../lists/device-lists.ts'
 import { ClientEncryption } from './client-encryption.ts'
@@ -11,7 +11,9 @@ import { lookUp } from './identity/contacts.ts'
 import { approveDevice, createRecoveryCode, recover, removeDevice, requestApproval } from './identity/devices.ts'
 import type { Keyring } from './identity/keyring.ts'
 import { pinOf } from './identity/pins.ts'
-import type { Encryption, IdentityStatus } from './identity/types.ts'
+import { signOut } from './identity/sign-out.ts'
+import { statusOf } from './identity/status.ts'
+import type { Encryption, SignOutOptions } from './identity/types.ts'
 import { encryptedLists } from './lists/encrypted-lists.ts'
 import { isOffline } from './request-failures.ts'
 import { watchStatus } from './stable.ts'
@@ -35,14 +37,18 @@ export function openEncryption(client: Client, options?: EncryptionOptions): Enc
   const attached = new ClientEncryption(own, options)
   const parts = partsOf(own)
   deviceLists.set(parts.documents, encryptedLists(attached, parts, options.documents))
-  const encryption = facadeOf(attached)
+  const encryption = facadeOf(attached, parts)
   opened.set(own, encryption)
   return encryption
 }
 
-function facadeOf(client: ClientEncryption): Encryption {
+function facadeOf(client: ClientEncryption, parts: ClientParts): Encryption {
   const status = watchStatus(() => statusOf(client.keyring))
   client.changed.add(() => status.touch())
+  async function leave(options?: SignOutOptions): Promise<void> {
+    await signOut({ keyring: client.keyring, parts, isEncrypted: client.isEncrypted }, options)
+    await client.keyring.settled()
+  }
   return {
     get loaded() {
       return until(client.changed, () => isLoaded(client.keyring))
@@ -55,7 +61,9 @@ function facadeOf(client: ClientEncryption): Encryption {
     recover: (code) => client.thenRead(recover(client.keyring, code)),
     requestApproval: () => requestApproval(client.keyring),
     approveDevice: (code) => approveDevice(client.keyring, code),
-    removeDevice: (id) => client.thenRead(removeDevice(client.keyring, id)),
+    removeDevice: (id) =>
+      id === client.keyring.device?.pair.sign ? leave() : client.thenRead(removeDevice(client.keyring, id)),
+    signOut: leave,
     resetIdentity: () => client.thenRead(client.keyring.reset()),
     fingerprintOf: async (who) => fingerprintOf((await lookUp(client.keyring, who)).root),
     knownFingerprintOf(who) {
@@ -70,16 +78,4 @@ function isLoaded({ state, error, isClosed }: Keyring): boolean {
   if (isClosed) refuse('CLIENT_CLOSED', 'the client was closed')
   if (error !== undefined && !isOffline(error)) throw error
   return false
-}
-
-function statusOf({ state, error, listing, device }: Keyring): IdentityStatus {
-  const { root = '', holders = [] } = listing.identities.at(-1) ?? {}
-  const devices = holders.filter(({ kind }) => kind === 'device')
-  return {
-    state,
-    fingerprint: state === 'ready' ? fingerprintOf(root) : undefined,
-    devices: devices.map(({ sign, name }) => ({ id: sign, name, isCurrent: sign === device?.pair.sign })),
-    hasRecoveryCode: devices.length < holders.length,
-    error: state !== 'loading' && isOffline(error) ? undefined : error,
-  }
 }

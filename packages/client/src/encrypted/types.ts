@@ -7,10 +7,13 @@ export interface EncryptionOptions {
   readonly documents: string | ((id: string) => boolean)
   /**
    * This device's secret: 32 random bytes that must be the same on every start. In browsers it is generated and kept in
-   * IndexedDB by default. In Node.js, use `deviceKeyFile` from `@joinery/client/node` or the system's keychain.
+   * the client's storage by default. In Node.js, use `deviceKeyFile` from `@joinery/client/node` or the system's keychain.
    */
   readonly deviceKey?: Uint8Array | Promise<Uint8Array>
-  /** The name in `status.devices`, which the server and the tenant's users can see. Defaults to the `nodeId`. */
+  /**
+   * The name in `status.devices`, which the server and the tenant's users can see. Defaults to the browser and system,
+   * such as `Firefox on Windows`, and elsewhere to the `nodeId`.
+   */
   readonly deviceName?: string
   /** Whose keys to use, such as `user:ann`, if the client's credential names nobody. */
   readonly person?: string

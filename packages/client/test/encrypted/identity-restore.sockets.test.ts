@@ -4,6 +4,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import { expect, it } from 'vitest'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
+import { currentOf } from './records.ts'
 import { addDevice, type Device, expectBody, startDevice, startPeople, write } from './support.ts'
 
 const NAME = `identity/acme/${createHash('sha256').update('user:ann').digest('hex')}`
@@ -48,6 +49,123 @@ it('reports a fork, and keeps the documents through the reset', async () => {
   await laptop.keys.resetIdentity()
   expect([await checkedState(laptop), await checkedState(phone)]).toEqual(['ready', 'locked'])
   await expectBody(await (await addDevice(at, 'ann', laptop)).open(), 'one')
+})
+
+const namesOn = ({ keys }: Device) => keys.status.devices.map(({ name }) => name).sort()
+
+/** Ann has a laptop and a code. After `beforeRestore`, the list is restored, and a tablet joins before any other device. */
+async function branchOff(beforeRestore: (phone: Device, laptop: Device) => Promise<unknown>, isPhoneInBackup: boolean) {
+  const { at, laptop, backUp, restore } = await start()
+  const code = await laptop.keys.createRecoveryCode()
+  const withoutPhone = await backUp()
+  const phone = await addDevice(at, 'ann', laptop, { deviceName: 'phone' })
+  const list = isPhoneInBackup ? await backUp() : withoutPhone
+  await beforeRestore(phone, laptop)
+  await Promise.all([laptop.client.close(), phone.client.close()])
+  await restore(list)
+  const tablet = await startDevice(at, 'ann', { deviceName: 'tablet' })
+  await tablet.keys.recover(code)
+  return { at, laptop, phone, tablet, code, backUp }
+}
+
+const idOf = ({ keys }: Device) => keys.status.devices.find(({ isCurrent }) => isCurrent)?.id ?? ''
+const removePhone = (phone: Device, laptop: Device) => laptop.keys.removeDevice(idOf(phone))
+
+/** Restarts a device, and returns the states that it goes through. */
+async function statesAfterRestart(device: Device): Promise<string[]> {
+  await device.restart()
+  const states = new Set([device.keys.status.state])
+  device.keys.subscribe(() => states.add(device.keys.status.state))
+  return [...states.add(await checkedState(device))]
+}
+
+it('merges branches that add devices, and the recovery code opens what follows', async () => {
+  const { at, laptop, phone, tablet, code } = await branchOff(async () => {}, false)
+  await tablet.client.close()
+  expect(await statesAfterRestart(phone)).toEqual(['ready'])
+  await expect(phone.keys.createRecoveryCode()).rejects.toThrow('the server has lost this device')
+  expect(await statesAfterRestart(laptop)).toEqual(['ready'])
+  await phone.keys.removeDevice(idOf(tablet))
+  await checkedState(laptop)
+  await write(await laptop.open(), 'one')
+  const next = await startDevice(at, 'ann')
+  await next.keys.recover(code)
+  await expectBody(await next.open(), 'one')
+  expect(namesOn(next)).toEqual([expect.any(String), expect.any(String), 'phone'])
+})
+
+it('takes over a device from a branch that it has never followed', async () => {
+  const { phone, tablet } = await branchOff(async () => {}, false)
+  await phone.restart()
+  await checkedState(phone)
+  await checkedState(tablet)
+  expect(tablet.keys.status.devices).toContainEqual({ ...phone.keys.status.devices[1], isCurrent: false })
+})
+
+it.each([true, false])('repeats a lost removal with its key (phone in the backup: %s)', async (isPhoneInBackup) => {
+  const { laptop, phone, tablet } = await branchOff(async (phone, laptop) => {
+    await removePhone(phone, laptop)
+    const doc = await laptop.open()
+    await write(doc, 'one')
+  }, isPhoneInBackup)
+  expect(await statesAfterRestart(laptop)).toEqual(['ready'])
+  await phone.restart()
+  expect([await checkedState(tablet), await checkedState(phone)]).toEqual(['ready', 'locked'])
+  expect(namesOn(tablet)).toEqual([expect.any(String), 'tablet'])
+  expect(namesOn(laptop)).toEqual(namesOn(tablet))
+  await expectBody(await tablet.open(), 'one')
+})
+
+it('does not merge what a removed device has added', async () => {
+  const { at, laptop, phone } = await branchOff((phone, laptop) => {
+    const id = idOf(phone)
+    return phone.client.close().then(() => laptop.keys.removeDevice(id))
+  }, true)
+  await phone.restart()
+  await addDevice(at, 'ann', phone, { deviceName: 'other' })
+  await laptop.restart()
+  expect([await checkedState(laptop), namesOn(laptop).length]).toEqual(['forked', 1])
+})
+
+it('gives a later key to no device of an abandoned branch, until it is approved', async () => {
+  const { laptop, phone, tablet } = await branchOff(async () => {}, false)
+  await tablet.keys.removeDevice(idOf(laptop))
+  await phone.restart()
+  expect([await checkedState(phone), await checkedState(tablet)]).toEqual(['locked', 'ready'])
+  expect(namesOn(tablet)).toEqual(['tablet'])
+  await tablet.keys.approveDevice(await phone.keys.requestApproval())
+  expect(await checkedState(phone)).toBe('ready')
+})
+
+it('keeps the later of two recovery codes, and replaces the key that the other has', async () => {
+  const { at, laptop, backUp, restore } = await start()
+  const phone = await addDevice(at, 'ann', laptop)
+  const list = await backUp()
+  await phone.client.close()
+  const lost = await laptop.keys.createRecoveryCode()
+  await laptop.client.close()
+  await restore(list)
+  await phone.restart()
+  const code = await phone.keys.createRecoveryCode()
+  expect(await statesAfterRestart(laptop)).toEqual(['ready'])
+  expect((await currentOf(await backUp())).generations).toHaveLength(2)
+  await expect(laptop.keys.recover(lost)).rejects.toMatchObject({ code: 'ENCRYPTION_WRONG_CODE' })
+  await laptop.keys.recover(code)
+})
+
+it('says which keys a recovery code from before a reset lacks, until a device brings them', async () => {
+  const { at, laptop } = await start()
+  const code = await laptop.keys.createRecoveryCode()
+  await laptop.keys.resetIdentity()
+  const { fingerprint, missingKeys } = laptop.keys.status
+  expect(missingKeys).toEqual([])
+  await write(await laptop.open(), 'one')
+  const next = await startDevice(at, 'ann')
+  await next.keys.recover(code)
+  expect(next.keys.status.missingKeys).toMatchObject([{ fingerprint, devices: [{ id: idOf(laptop) }] }])
+  await laptop.keys.recover(code)
+  await expectBody(await next.open(), 'one')
+  expect(next.keys.status.missingKeys).toEqual([])
 })
 
 it('returns to an identity that was reset only with its recovery code', async () => {

@@ -6,10 +6,10 @@ import {
   holderOf,
   type Identity,
   type IdentityChange,
-  nextIdentityEntry,
   readIdentities,
   unlock,
 } from '../../src/encrypted/identity/identity-log.ts'
+import { nextIdentityEntry } from '../../src/encrypted/identity/next-entry.ts'
 
 export const ANN = 'user:ann'
 const schema = defineSchema({ body: text() })

@@ -11,14 +11,14 @@ import {
   holderOf,
   type Identity,
   type IdentityChange,
+  includesKey,
   itemsOf,
-  nextIdentityEntry,
   proofOf,
   recoveryKeyOf,
   unlock,
 } from './identity-log.ts'
 import type { Keyring } from './keyring.ts'
-import { confirmedPins } from './pins.ts'
+import { nextIdentityEntry } from './next-entry.ts'
 
 /** A device's request to join. Its `proof` authenticates the other fields. */
 type Request = Omit<Holder, 'kind'>
@@ -32,12 +32,9 @@ function change(
   create: (identity: Identity) => IdentityChange | Promise<IdentityChange>,
 ): Promise<void> {
   return keyring.update(async ({ who, pair }) => {
-    const { identity, keys } = keyring
-    return nextIdentityEntry(who, identity, await create(identity), {
-      signer: pair,
-      keys,
-      pins: confirmedPins(keyring),
-    })
+    const { identity, rival } = keyring
+    if (rival) fail('ENCRYPTION_STATE', 'the server has lost this device: connect another one, or call recover()')
+    return nextIdentityEntry(who, identity, await create(identity), keyring.authorOf(pair))
   })
 }
 
@@ -51,22 +48,24 @@ export async function createRecoveryCode(keyring: Keyring): Promise<string> {
   return code
 }
 
-export function recover(keyring: Keyring, code: string): Promise<void> {
+export async function recover(keyring: Keyring, code: string): Promise<void> {
   const signer = recoveryKeyOf(code)
-  return keyring.update(async ({ who, name, pair }) => {
-    for (const identity of keyring.listing.identities) {
+  await keyring.update(async ({ who, name, pair }) => {
+    // A forked branch may be a removed device's, which must not inherit this device's keys.
+    const rival = keyring.state === 'forked' ? undefined : keyring.rival
+    for (const identity of keyring.listing.identities.map((each) => (each.root === rival?.root ? rival : each))) {
       const keys = await unlock(identity, signer)
       if (keys.length === 0) continue
       const add = await holderOf(pair, 'device', name, identity.root)
       // After a reset, the device has keys that the code lacks. Replacing the device creates a key that inherits both.
       const others = keyring.keys.filter((own) => !keys.some(({ sign }) => sign === own.sign))
-      const remove = others.length > 0 ? pair.sign : undefined
-      const all = [...others, ...keys]
-      const pins = confirmedPins({ listing: keyring.listing, keys: all })
-      return nextIdentityEntry(who, identity, { add, remove }, { signer, keys: all, pins })
+      // A device that returns needs a new key too, because its departure applies to the current one.
+      const remove = others.length > 0 || identity.departed.includes(pair.sign) ? pair.sign : undefined
+      return nextIdentityEntry(who, identity, { add, remove }, keyring.authorOf(signer, [...others, ...keys]))
     }
     return fail('ENCRYPTION_WRONG_CODE', `this is not the current recovery code of ${who}`)
   })
+  keyring.check()
 }
 
 export async function requestApproval(keyring: Keyring): Promise<string> {
@@ -83,21 +82,22 @@ export async function requestApproval(keyring: Keyring): Promise<string> {
 }
 
 export function approveDevice(keyring: Keyring, code: string): Promise<void> {
-  return change(keyring, ({ root }) => {
+  return change(keyring, ({ root, departed }) => {
     const { name, sign, kem } =
       itemsOf(REQUEST, keyring.listing.list)
         .flatMap((json) => parseJson<Request>(json, isRequest) ?? [])
         .findLast(({ name, sign, kem, proof }) => proof === proofOf(code, name, sign, kem)) ??
       fail('ENCRYPTION_WRONG_CODE', 'no device has requested approval with this code')
-    return { add: { kind: 'device', name, sign, kem, proof: proofOf(code, root) } }
+    const add: Holder = { kind: 'device', name, sign, kem, proof: proofOf(code, root) }
+    return { add, remove: departed.includes(sign) ? sign : undefined }
   })
 }
 
 export function removeDevice(keyring: Keyring, id: string): Promise<void> {
   return change(keyring, ({ holders }) => {
     // The device would know the key that it creates for the others.
-    if (id === keyring.device?.pair.sign) refuse('CLIENT_ARGUMENT', 'a device cannot remove itself: use another one')
-    if (!holders.some(({ sign }) => sign === id)) refuse('CLIENT_ARGUMENT', 'expected an id from status.devices')
+    if (id === keyring.device?.pair.sign) refuse('CLIENT_ARGUMENT', 'this is the current device: call signOut()')
+    if (!includesKey(holders, id)) refuse('CLIENT_ARGUMENT', 'expected an id from status.devices')
     return { remove: id }
   })
 }

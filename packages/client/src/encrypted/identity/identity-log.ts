@@ -3,22 +3,24 @@
  * unwrap the person's key, which is replaced whenever a holder is removed. Documents know only the person's key.
  */
 import { encodeUtf8 } from '@joinery/core'
-import { randomBytes } from '@noble/hashes/utils.js'
 import { toBytes, toText } from '../crypto/base64url.ts'
 import { formatCode, normalizeCode } from '../crypto/codes.ts'
-import { isKemKey, KeyPair, type PublicKeys, verify, wrap } from '../crypto/key-pair.ts'
+import { isKemKey, KeyPair, type PublicKeys, verify } from '../crypto/key-pair.ts'
 import { arrayOf, isText, oneOf, optional, shape } from '../crypto/shapes.ts'
-import { hashOfRecord, isSignedBy, parseRecord, signRecord } from '../crypto/signed.ts'
-import { derive, KEY_BYTES, label, openJson, sealJson } from '../crypto/symmetric.ts'
+import { hashOfRecord, isSignedBy, parseRecord } from '../crypto/signed.ts'
+import { derive, label, openJson } from '../crypto/symmetric.ts'
+import { DEPARTURE, readDepartures } from './departures.ts'
 
 export interface Holder extends PublicKeys {
   readonly kind: 'device' | 'recovery'
   readonly name: string
   /** Shows the holder that whoever added it knew its approval code, so that the server cannot invent the identity. */
   readonly proof: string
+  /** When the holder was first added, by the signer's clock. An entry is valid whatever this holds. */
+  readonly addedAtMs?: unknown
 }
 
-interface PersonKey extends PublicKeys {
+export interface PersonKey extends PublicKeys {
   /** The seeds of the person's earlier keys, encrypted under this one. */
   readonly earlier: string
   /** The ids of the pins that this key takes over, encrypted. An entry is valid whatever this holds. */
@@ -27,7 +29,7 @@ interface PersonKey extends PublicKeys {
   readonly signature: string
 }
 
-interface IdentityEntry {
+export interface IdentityEntry {
   readonly previous: string
   readonly by: string
   readonly add?: Holder | undefined
@@ -41,7 +43,8 @@ export interface Wrap {
   readonly data: string
 }
 
-export interface Identity {
+/** The state after one entry. */
+export interface Step {
   readonly who: string
   /** The hash of the first entry. */
   readonly root: string
@@ -57,9 +60,20 @@ export interface Identity {
   readonly generations: readonly string[]
   /** The current key, wrapped for each holder. */
   readonly wraps: readonly Wrap[]
+  readonly entry: IdentityEntry
+  /** The entry as it appears in the list. */
+  readonly item: string
+  readonly before: Step | undefined
 }
 
-const PREFIX = 'entry:'
+export interface Identity extends Step {
+  /** The devices that have signed out. They stay among the `holders` until another device removes them. */
+  readonly departed: readonly string[]
+  /** The last steps of the branches that came later in the list, and so do not count. */
+  readonly branches: readonly Step[]
+}
+
+export const ENTRY = 'entry:'
 const APPROVAL_CODE_LENGTH = 24
 
 const isEntry = shape({
@@ -73,17 +87,46 @@ const isEntry = shape({
 
 /** Returns the identities in a person's list, the current one last. Invalid entries have no effect. */
 export async function readIdentities(who: string, list: readonly string[]): Promise<Identity[]> {
-  const byHead = new Map<string, Identity>()
-  const seen = new Set<string>()
-  for (const record of itemsOf(PREFIX, list)) {
+  const steps = new Map<string, Step>()
+  const [heads, branches] = [new Set<Step>(), new Set<Step>()]
+  for (const record of itemsOf(ENTRY, list)) {
     const entry = parseRecord<IdentityEntry>(record, isEntry)
-    const next = entry && extend(who, byHead.get(entry.previous), entry, hashOfRecord(record))
-    if (!next || seen.has(next.head) || !(await isAuthentic(who, entry, record))) continue
-    seen.add(next.head)
-    byHead.delete(entry.previous)
-    byHead.set(next.head, next)
+    const next = entry && extend(who, steps.get(entry.previous), entry, record)
+    if (!next || steps.has(next.head) || !(await isAuthentic(who, entry, record))) continue
+    steps.set(next.head, next)
+    const { before } = next
+    const ends = before === undefined || heads.has(before) ? heads : branches
+    if (before) ends.delete(before)
+    ends.add(next)
   }
-  return [...byHead.values()]
+  const departures = await readDepartures(who, itemsOf(DEPARTURE, list))
+  return [...heads].map((step) => ({
+    ...step,
+    departed: departures.flatMap(({ by, keys }) => (keysSince(step, by).some((key) => keys.includes(key)) ? by : [])),
+    branches: [...branches].filter(({ root }) => root === step.root),
+  }))
+}
+
+/** Returns the person's keys from the last time that a holder was added. */
+function keysSince(last: Step, holder: string): readonly string[] {
+  const added = stepsOf(last).findLast(({ entry }) => entry.add?.sign === holder)
+  return added ? last.generations.slice(added.generations.length - 1) : []
+}
+
+/** Returns the chain that ends in `last`, oldest first. */
+export function stepsOf(last: Step): Step[] {
+  const steps: Step[] = []
+  for (let step: Step | undefined = last; step; step = step.before) steps.push(step)
+  return steps.reverse()
+}
+
+/** Returns the holders that have not signed out. */
+export function activeHolders({ holders, departed }: Identity): Holder[] {
+  return holders.filter(({ sign }) => !departed.includes(sign))
+}
+
+export function includesKey(keys: readonly Pick<PublicKeys, 'sign'>[], sign: string): boolean {
+  return keys.some((each) => each.sign === sign)
 }
 
 async function isAuthentic(who: string, { previous, by, key }: IdentityEntry, record: string): Promise<boolean> {
@@ -97,13 +140,15 @@ export function itemsOf(prefix: string, list: readonly string[]): string[] {
   return list.filter((item) => item.startsWith(prefix)).map((item) => item.slice(prefix.length))
 }
 
-function extend(who: string, before: Identity | undefined, entry: IdentityEntry, head: string): Identity | undefined {
+function extend(who: string, before: Step | undefined, entry: IdentityEntry, record: string): Step | undefined {
   const { previous, by, add, remove, key, wraps } = entry
+  const link = { head: hashOfRecord(record), entry, item: ENTRY + record, before }
   if (before === undefined) {
     if (previous !== '' || add?.sign !== by || key === undefined) return undefined
-    return { who, root: head, head, founder: by, holders: [add], added: [add], key, generations: [key.sign], wraps }
+    const [root, holders] = [link.head, [add]]
+    return { ...link, who, root, founder: by, holders, added: holders, key, generations: [key.sign], wraps }
   }
-  if (!before.holders.some(({ sign }) => sign === by) || (remove !== undefined && key === undefined)) return undefined
+  if (!includesKey(before.holders, by) || (remove !== undefined && key === undefined)) return undefined
   const [holders, added] = [holdersAfter(before, entry), before.added.concat(add ?? [])]
   // Either would let a stolen device leave a key behind that the list of devices does not show.
   if (added.some(({ sign, kem }) => sign === add?.sign && kem !== add.kem)) return undefined
@@ -111,49 +156,20 @@ function extend(who: string, before: Identity | undefined, entry: IdentityEntry,
   const keys = key
     ? { key, generations: [...before.generations, key.sign], wraps }
     : { wraps: [...wraps, ...before.wraps] }
-  return { ...before, head, holders, added, ...keys }
+  return { ...before, ...link, holders, added, ...keys }
 }
 
-function holdersAfter(before: Identity | undefined, { add, remove }: IdentityChange): Holder[] {
+export function holdersAfter(before: Step | undefined, { add, remove }: IdentityChange): Holder[] {
   const kept = before?.holders.filter(({ sign }) => sign !== remove && sign !== add?.sign) ?? []
   return add ? [...kept, add] : kept
 }
 
 export type IdentityChange = Pick<IdentityEntry, 'add' | 'remove'>
 
-interface Author {
-  readonly signer: KeyPair
-  /** The person's keys, the current one last. */
-  readonly keys: readonly KeyPair[]
-  /** The ids of the pins that a new key takes over. */
-  readonly pins?: readonly string[]
-}
-
-/** Creates the entry after `before`, or the first entry of a new identity. */
-export async function nextIdentityEntry(
-  who: string,
-  before: Identity | undefined,
-  change: IdentityChange,
-  { signer, keys, pins }: Author,
-): Promise<string> {
-  const kept = before && change.remove === undefined ? keys.at(-1) : undefined
-  const pair = kept ?? new KeyPair(randomBytes(KEY_BYTES))
-  const seeds = keys.map(({ seed }) => toText(seed))
-  const [previous, { sign, kem }] = [before?.head ?? '', await pair.publicKeys()]
-  const signature = toText(pair.signature(label('possession', who, previous, signer.sign, kem)))
-  const contacts = pins && sealJson(pair.seed, 'contacts', pins)
-  const key = kept ? undefined : { sign, kem, earlier: sealJson(pair.seed, 'earlier', seeds), contacts, signature }
-  const wraps: Wrap[] = []
-  for (const holder of holdersAfter(kept ? undefined : before, change)) {
-    wraps.push({ to: holder.sign, data: await wrap(pair.seed, holder, label('person key', who, pair.sign)) })
-  }
-  const entry: IdentityEntry = { previous, by: signer.sign, ...change, key, wraps }
-  return PREFIX + signRecord(signer, label('identity', who), entry)
-}
-
 /** Returns the person's keys, the current one last, or none if `holder` does not belong to the identity. */
 export async function unlock(identity: Identity, holder: KeyPair): Promise<KeyPair[]> {
-  const { who, root, founder, holders, key, wraps } = identity
+  const { who, root, founder, holders, key, wraps, departed } = identity
+  if (departed.includes(holder.sign)) return []
   const proof = holders.find(({ sign }) => sign === holder.sign)?.proof
   if (founder !== holder.sign && proof !== proofOf(approvalCodeOf(holder, root), root)) return []
   const wrapped = wraps.find(({ to }) => to === holder.sign)

@@ -2,23 +2,29 @@
 import { refuse } from '@joinery/http-client/common'
 import type { ClientContext } from '../../client/context.ts'
 import { Listeners } from '../../client/listeners.ts'
+import type { OpenStorage, TabChannel } from '../../client/storage-provider.ts'
 import { KeyPair } from '../crypto/key-pair.ts'
-import { derive, KEY_BYTES } from '../crypto/symmetric.ts'
+import { derive } from '../crypto/symmetric.ts'
 import { fail } from '../errors.ts'
 import type { EncryptionLimits } from '../limits.ts'
 import { retryConflicts } from '../request-failures.ts'
 import type { EncryptionOptions } from '../types.ts'
 import { Serial, until } from '../waiting.ts'
+import { type Relation, reconcile } from './branches.ts'
+import type { DeviceKey, DeviceKeySource } from './device-key.ts'
+import { defaultDeviceName } from './device-name.ts'
 import { Directory, type Listing } from './directory.ts'
-import { holderOf, type Identity, nextIdentityEntry, readIdentities, supersedes, unlock } from './identity-log.ts'
+import { holderOf, type Identity, readIdentities, supersedes, unlock } from './identity-log.ts'
+import { type Author, nextIdentityEntry } from './next-entry.ts'
 import { confirmedPins } from './pins.ts'
 import type { IdentityStatus } from './types.ts'
-import { Vault } from './vault.ts'
+import { upkeepEntry } from './upkeep.ts'
+import { IDENTITY_RECORD, Vault } from './vault.ts'
 
 export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom'> {
   /** The context of one person's turn. */
   readonly context: ClientContext
-  readonly deviceKey: () => Uint8Array | Promise<Uint8Array>
+  readonly deviceKey: DeviceKeySource
   readonly limits: EncryptionLimits
   /** Whether the client is still making its first attempt to connect. */
   readonly isConnecting: () => boolean
@@ -27,11 +33,10 @@ export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'devi
 export interface Device {
   readonly who: string
   readonly name: string
+  readonly key: DeviceKey
   readonly pair: KeyPair
   readonly vault: Vault
 }
-
-const RECORD = 'identity'
 
 export class Keyring {
   readonly options: KeyringOptions
@@ -49,12 +54,20 @@ export class Keyring {
   listing: Listing = { list: [], identities: [] }
   /** All keys that the person has had, the current one last. Replaced when they change. */
   keys: readonly KeyPair[] = []
+  /** The server's branch of the current identity, as long as it differs from this device's. */
+  rival: Identity | undefined
   isClosed = false
+  /** Set once the device has signed out. The keyring is then closed, and a new one takes its place. */
+  isErased = false
+  /** Tells the other tabs that the device has signed out. */
+  readonly #tabs: TabChannel<undefined> | undefined
   readonly #serial = new Serial()
   /** The state that follows from the keys alone. */
   #keyState: IdentityStatus['state'] = 'locked'
   /** Whether this device has keys that the current identity lacks. */
   #hasOtherKeys = false
+  /** The storage that has the device's key and records. */
+  #storage: OpenStorage | undefined
   #wasOnline = false
   /** Whether a check is waiting for its turn, which makes another one pointless. */
   #isDue = false
@@ -65,6 +78,7 @@ export class Keyring {
   constructor(options: KeyringOptions) {
     this.options = options
     this.directory = new Directory(options.context)
+    this.#tabs = options.context.tabs?.channel?.('sign-out', () => this.check())
     this.check()
   }
 
@@ -101,13 +115,15 @@ export class Keyring {
     await this.#lastCheck
   }
 
-  /** Reads the identity from the server, then appends the item that `create` returns, if any. */
+  /** Reads the identity from the server and brings it up to date, then appends the item that `create` returns. */
   update(create?: (device: Device) => Promise<string | undefined>): Promise<void> {
     const attempt = async (): Promise<void> => {
       const device = await this.#connect()
-      const listing = await this.#sync(device)
-      const item = await create?.(device)
-      if (item !== undefined) await this.#take(device, await this.directory.append(device.who, listing, [item]))
+      const listing = await this.#keepUp(device, await this.#sync(device))
+      if (create === undefined) return
+      this.#requireOpen()
+      const item = await create(device)
+      if (item !== undefined) await this.#append(device, listing, item)
     }
     return this.#serial.run(() => retryConflicts(attempt))
   }
@@ -116,14 +132,25 @@ export class Keyring {
     return this.update((device) => this.#firstEntry(device))
   }
 
+  /** Removes the device's key and records, and closes the keyring. */
+  erase(): Promise<void> {
+    return this.#serial.run(async () => this.device && this.#erase(this.device))
+  }
+
+  /** Returns what it takes to sign an entry. */
+  authorOf(signer: KeyPair, keys: readonly KeyPair[] = this.keys): Author {
+    const pins = confirmedPins({ listing: this.listing, keys })
+    return { signer, keys, pins, nowMs: Math.round(this.options.context.clock.nowMs()) }
+  }
+
   /** Returns the first entry of a new identity, which inherits the keys that this device has. */
   async #firstEntry({ who, name, pair }: Device): Promise<string> {
-    const add = await holderOf(pair, 'device', name, '')
-    return nextIdentityEntry(who, undefined, { add }, { signer: pair, keys: this.keys, pins: confirmedPins(this) })
+    return nextIdentityEntry(who, undefined, { add: await holderOf(pair, 'device', name, '') }, this.authorOf(pair))
   }
 
   close(): void {
     this.isClosed = true
+    this.#tabs?.close()
     this.#cancel?.()
     this.changed.emit()
   }
@@ -136,7 +163,7 @@ export class Keyring {
       await this.#serial.run(async () => {
         this.#isDue = false
       })
-      await this.update((device) => this.#passOnKeys(device))
+      await this.update()
       this.error = undefined
       this.directory.expire()
       this.checked.emit()
@@ -166,39 +193,63 @@ export class Keyring {
     })
   }
 
-  /** Passes an earlier identity's keys to the current one, by replacing this device and thus the person's key. */
-  async #passOnKeys({ who, name, pair }: Device): Promise<string | undefined> {
-    if (this.state !== 'ready' || !this.#hasOtherKeys) return undefined
-    const add = await holderOf(pair, 'device', name, this.identity.root)
-    const author = { signer: pair, keys: this.keys, pins: confirmedPins(this) }
-    return nextIdentityEntry(who, this.identity, { add, remove: pair.sign }, author)
+  /** Appends the entries that the identity needs without anybody asking. */
+  async #keepUp(device: Device, there: Listing): Promise<Listing> {
+    for (let listing = there; ; ) {
+      const [ours, theirs] = [this.listing.identities.at(-1), listing.identities.at(-1)]
+      if (this.state !== 'ready' || !ours || !theirs) return listing
+      const item = await upkeepEntry({ ours, theirs, hasOtherKeys: this.#hasOtherKeys }, device.pair, this)
+      if (item === undefined) return listing
+      listing = await this.#append(device, listing, item)
+      if (listing.identities.at(-1)?.head === theirs.head) fail('ENCRYPTION_STATE', 'the server has dropped an entry')
+    }
+  }
+
+  async #append(device: Device, after: Listing, item: string): Promise<Listing> {
+    const listing = await this.directory.append(device.who, after, [item])
+    await this.#take(device, listing)
+    return listing
+  }
+
+  #requireOpen(): void {
+    if (this.isClosed) refuse('CLIENT_CLOSED', 'the client was closed, or its user has changed or signed out')
   }
 
   /** Loads the stored keys as soon as the person is known, and then requires a connection. */
   async #connect(): Promise<Device> {
     const { context, isConnecting } = this.options
     await this.#load()
+    await this.#restore()
     await until(this.changed, () => !isConnecting() || this.isClosed)
-    if (this.isClosed) refuse('CLIENT_CLOSED', 'the client was closed, or another user has signed in')
+    this.#requireOpen()
     if (!context.session.online) refuse('CLIENT_OFFLINE', 'managing keys needs a connection')
     await this.#load()
     return this.device ?? refuse('CLIENT_ARGUMENT', 'the credential names no user: pass `person` to openEncryption()')
   }
 
   async #load(): Promise<void> {
-    const { context, person, deviceKey, deviceName: name = context.nodeId } = this.options
+    const { context, person, deviceKey, deviceName: name = defaultDeviceName(context.nodeId) } = this.options
     // Opening the storage identifies the device's last user.
-    const [secret] = await Promise.all([deviceKey(), context.storage()])
+    const storage = await context.storage()
     const who = person ?? context.person
     if (this.device !== undefined || !who) return
-    if (!ArrayBuffer.isView(secret) || secret.length !== KEY_BYTES) {
-      refuse('CLIENT_ARGUMENT', `\`deviceKey\` must be a Uint8Array of ${KEY_BYTES} bytes`)
-    }
-    const pair = new KeyPair(derive(secret, 'device', context.tenant, who))
-    const device = { who, name, pair, vault: new Vault(context, pair) }
-    const list = await device.vault.read<string[]>(RECORD)
-    if (list !== undefined) await this.#adopt(device, { list, identities: await readIdentities(who, list) }, false)
+    const key = await deviceKey(context, who)
+    const pair = new KeyPair(derive(key.secret, 'device', context.tenant, who))
+    const device = { who, name, key, pair, vault: new Vault(context, pair) }
+    const list = await device.vault.read<string[]>(IDENTITY_RECORD)
+    if (list !== undefined) await this.#adopt(device, { list, identities: await readIdentities(who, list) })
     this.device = device
+    this.#storage = storage
+  }
+
+  /** Stores the device's key and records again if the storage has been replaced, for example after an eviction. */
+  async #restore(): Promise<void> {
+    const storage = await this.options.context.storage()
+    if (storage === this.#storage || this.device === undefined || this.isErased) return
+    // Another tab may have drawn a new key meanwhile. That one has no access yet, so it gives way.
+    await this.device.key.store(this.keys.length > 0 ? 'replace' : 'if-absent')
+    await this.device.vault.restore()
+    this.#storage = storage
   }
 
   /** Reads the server's list, adding what it has lost in a restore, or the person's first identity. */
@@ -216,20 +267,32 @@ export class Keyring {
     return listing
   }
 
-  /** Adds the server's items behind the known ones, so that it cannot undo an entry that this device has seen. */
   async #take(device: Device, there: Listing): Promise<void> {
-    const list = [...new Set([...this.listing.list, ...there.list])]
-    const isNew = list.length > this.listing.list.length
-    const isSame = list.every((item, i) => item === there.list[i])
-    const identities = isSame ? there.identities : await readIdentities(device.who, list)
-    const { root, head } = there.identities.at(-1) ?? {}
-    const ordered = identities.toSorted((a, b) => Number(a.root === root) - Number(b.root === root))
-    await this.#adopt(device, { list, identities: ordered }, ordered.at(-1)?.head !== head)
-    if (isNew) await device.vault.write(RECORD, list)
+    const known = this.listing
+    const { listing, relation } = await reconcile(known, there, { who: device.who, sign: device.pair.sign })
+    this.rival = relation === 'same' ? undefined : there.identities.at(-1)
+    await this.#adopt(device, listing, relation)
+    const hasLeft = listing.identities.some(({ departed }) => departed.includes(device.pair.sign))
+    // The list has keys that are wrapped for this device, so one that has left must not store it.
+    if (this.keys.length === 0 && hasLeft) {
+      if (device.vault.knows(IDENTITY_RECORD)) await this.#erase(device)
+    } else if (listing.list.some((item, i) => item !== known.list[i])) {
+      await device.vault.write(IDENTITY_RECORD, listing.list)
+    }
   }
 
-  async #adopt(device: Device, listing: Listing, isForked: boolean): Promise<void> {
-    const headsOf = ({ identities }: Listing): string => identities.map(({ head }) => head).join()
+  /** Removes the key first: the records are then unreadable, even if the rest fails. */
+  async #erase({ key, vault }: Device): Promise<void> {
+    if (this.isErased) return
+    await key.erase(await vault.hasNeighbours())
+    await vault.erase()
+    this.isErased = true
+    this.#tabs?.post(undefined)
+    this.close()
+  }
+
+  async #adopt(device: Device, listing: Listing, relation: Relation = 'same'): Promise<void> {
+    const headsOf = ({ identities }: Listing): string => identities.map(({ head, departed }) => head + departed).join()
     const isUpdated = headsOf(listing) !== headsOf(this.listing)
     if (isUpdated) {
       const unlocked = await Promise.all(
@@ -244,7 +307,7 @@ export class Keyring {
     }
     this.device = device
     this.listing = listing
-    this.state = isForked ? 'forked' : this.#keyState
+    this.state = relation === 'forked' ? 'forked' : relation === 'outdated' ? 'locked' : this.#keyState
     if (isUpdated) this.updated.emit()
     this.changed.emit()
   }

@@ -8,6 +8,26 @@ export interface EncryptionDevice {
   readonly name: string
   /** Whether this is the current device. */
   readonly isCurrent: boolean
+  /** When the device joined, as Unix time. Undefined if an earlier release added it. */
+  readonly addedAtMs?: number | undefined
+}
+
+/** Another identity of the person, whose keys this device lacks. */
+export interface MissingKeys {
+  /** The fingerprint of that identity. */
+  readonly fingerprint: string
+  /** The devices that have its keys. Approving or recovering one of them brings the keys back. */
+  readonly devices: readonly EncryptionDevice[]
+  /** Whether it has a recovery code. Passing that to `recover` brings the keys back. */
+  readonly hasRecoveryCode: boolean
+}
+
+/** Options of `signOut`. */
+export interface SignOutOptions {
+  /** `drop` signs out even if encrypted documents have unsent or refused edits, which are then lost. */
+  readonly unsent?: 'drop'
+  /** `drop` signs out even if no other device or recovery code has the keys. The documents are then lost. */
+  readonly lastKeys?: 'drop'
 }
 
 /** The state of the person's keys on this device. */
@@ -23,6 +43,11 @@ export interface IdentityStatus {
   readonly devices: readonly EncryptionDevice[]
   /** Whether the person has created a recovery code. */
   readonly hasRecoveryCode: boolean
+  /**
+   * The identities whose documents this device cannot open although it is `ready`, for example those from before a
+   * reset, or those created after the recovery code that unlocked it.
+   */
+  readonly missingKeys?: readonly MissingKeys[]
   /** Why the keys could not be loaded or checked. The device keeps trying. */
   readonly error: Error | undefined
 }
@@ -37,14 +62,23 @@ export interface Encryption {
   subscribe(listener: () => void): () => void
   /** Creates a recovery code, which replaces any earlier one. It cannot be shown again. */
   createRecoveryCode(): Promise<string>
-  /** Unlocks this device with a recovery code. Rejects with `ENCRYPTION_WRONG_CODE`. */
+  /**
+   * Unlocks this device with a recovery code. `status.missingKeys` then lists what the code could not open. Rejects
+   * with `ENCRYPTION_WRONG_CODE`.
+   */
   recover(code: string): Promise<void>
   /** On a locked device, returns the code to pass to `approveDevice` on another. The state then becomes `ready`. */
   requestApproval(): Promise<string>
   /** Gives the person's keys to the device that shows `code`. Rejects with `ENCRYPTION_WRONG_CODE`. */
   approveDevice(code: string): Promise<void>
-  /** Removes another device, and replaces the person's key. */
+  /** Removes a device, and replaces the person's key. For the current device, it is the same as `signOut()`. */
   removeDevice(id: string): Promise<void>
+  /**
+   * Closes the encrypted documents, and erases them and the keys from this device, which becomes `locked`. Another
+   * device replaces the person's key later. Rejects with `CLIENT_UNSENT`, with `CLIENT_DOCUMENT_OPEN` if another tab has
+   * such a document open, and with `ENCRYPTION_LAST_DEVICE` if nothing else has the keys.
+   */
+  signOut(options?: SignOutOptions): Promise<void>
   /** Starts a new identity with only this device. Documents that the device cannot decrypt stay unreadable. */
   resetIdentity(): Promise<void>
   /** Returns the fingerprint that the server shows for a person. Rejects with `ENCRYPTION_NO_IDENTITY`. */

@@ -4,10 +4,17 @@ import type { ClientContext } from '../../client/context.ts'
 import type { KeyPair } from '../crypto/key-pair.ts'
 import { openJson, sealJson } from '../crypto/symmetric.ts'
 
+const PREFIX = 'client/encrypted/'
+
+/** The record with the person's list. */
+export const IDENTITY_RECORD = 'identity'
+
 export class Vault {
   readonly #context: ClientContext
   readonly #device: KeyPair
-  readonly #unstored = new Map<string, unknown>()
+  /** The records that were read or written, from which a lost storage is restored. */
+  readonly #known = new Map<string, unknown>()
+  #isErased = false
 
   constructor(context: ClientContext, device: KeyPair) {
     this.#context = context
@@ -17,15 +24,47 @@ export class Vault {
   /** Throws `CLIENT_STORAGE_DAMAGED`. */
   async read<T>(name: string): Promise<T | undefined> {
     const text = await (await this.#context.storage())?.store.value(this.#nameOf(name))
-    if (text === undefined) return this.#unstored.get(name) as T | undefined
-    return this.open<T>(name, text) ?? refuse('CLIENT_STORAGE_DAMAGED', `cannot decrypt the record "${name}"`)
+    if (text === undefined) return this.#known.get(name) as T | undefined
+    const value = this.open<T>(name, text) ?? refuse('CLIENT_STORAGE_DAMAGED', `cannot decrypt the record "${name}"`)
+    this.#known.set(name, value)
+    return value
   }
 
   /** Stores a value, or removes it if it is undefined. */
   async write(name: string, value: unknown): Promise<void> {
     const storage = await this.#context.storage()
-    if (storage === undefined) this.#unstored.set(name, value)
-    else await storage.store.setValue(this.#nameOf(name), value === undefined ? undefined : this.seal(name, value))
+    if (this.#isErased) return
+    this.#known.set(name, value)
+    await storage?.store.setValue(this.#nameOf(name), value === undefined ? undefined : this.seal(name, value))
+  }
+
+  /** Whether a record has been read or written. */
+  knows(name: string): boolean {
+    return this.#known.get(name) !== undefined
+  }
+
+  /** Stores the known records that the storage lacks. */
+  async restore(): Promise<void> {
+    const storage = await this.#context.storage()
+    for (const name of this.#known.keys()) {
+      if ((await storage?.store.value(this.#nameOf(name))) === undefined) await this.write(name, this.#known.get(name))
+    }
+  }
+
+  /** Whether the storage has the records of another person or tenant. */
+  async hasNeighbours(): Promise<boolean> {
+    return (await this.#namesBelow(PREFIX)).some((name) => !name.startsWith(this.#nameOf('')))
+  }
+
+  /** Removes all records, and ignores later writes. The person's list goes last, so that a failure is noticed. */
+  async erase(): Promise<void> {
+    this.#isErased = true
+    const storage = await this.#context.storage()
+    const last = this.#nameOf(IDENTITY_RECORD)
+    const others = (await this.#namesBelow(this.#nameOf(''))).filter((name) => name !== last)
+    await Promise.all(others.map((name) => storage?.store.setValue(name, undefined)))
+    await storage?.store.setValue(last, undefined)
+    this.#known.clear()
   }
 
   /** Encrypts a value that is stored elsewhere on this device. */
@@ -38,6 +77,12 @@ export class Vault {
   }
 
   #nameOf(name: string): string {
-    return `client/encrypted/${this.#device.sign}/${name}`
+    return `${PREFIX}${this.#device.sign}/${name}`
+  }
+
+  async #namesBelow(prefix: string): Promise<string[]> {
+    const damaged: string[] = []
+    const values = await (await this.#context.storage())?.store.values(prefix, ({ record }) => damaged.push(record.id))
+    return [...damaged, ...(values ?? []).map(({ name }) => name)]
   }
 }

@@ -1,0 +1,76 @@
+/** Takes a person's keys and encrypted documents off this device. */
+import { refuse } from '@joinery/http-client/common'
+import type { ClientParts } from '../../client/parts.ts'
+import { documentOf, recordPrefix } from '../../local/record-listing.ts'
+import { undoName } from '../../local/records.ts'
+import { storageError } from '../../local/storage-error.ts'
+import { unsentIn } from '../../outbox/stored-edits.ts'
+import { forget } from '../../removal/removal.ts'
+import { fail } from '../errors.ts'
+import { departureOf } from './departures.ts'
+import { activeHolders, includesKey } from './identity-log.ts'
+import type { Keyring } from './keyring.ts'
+import type { SignOutOptions } from './types.ts'
+
+interface Leaving {
+  readonly keyring: Keyring
+  readonly parts: ClientParts
+  readonly isEncrypted: (id: string) => boolean
+}
+
+/** The departure comes after the documents, so that a device that fails to remove one can still send its edits. */
+export async function signOut(leaving: Leaving, { unsent, lastKeys }: SignOutOptions = {}): Promise<void> {
+  const { keyring } = leaving
+  await keyring.update()
+  if (lastKeys !== 'drop') requireOtherHolder(keyring)
+  if (unsent !== 'drop') await requireSent(leaving)
+  await forgetDocuments(leaving, unsent)
+  await keyring.update(async ({ who, pair }) => {
+    if (lastKeys !== 'drop') requireOtherHolder(keyring)
+    const joined = keyring.listing.identities.filter(
+      ({ added, departed }) => includesKey(added, pair.sign) && !departed.includes(pair.sign),
+    )
+    const keys = joined.map(({ key }) => key.sign)
+    return keys.length > 0 ? departureOf(who, pair, keys) : undefined
+  })
+  await keyring.erase()
+}
+
+/** Only a device that is ready has passed all of its keys on to the current identity. */
+function requireOtherHolder(keyring: Keyring): void {
+  const { keys, state, rival, device } = keyring
+  if (keys.length === 0) return
+  const holders = state === 'ready' ? activeHolders(rival ?? keyring.identity) : []
+  if (holders.some(({ sign }) => sign !== device?.pair.sign)) return
+  fail('ENCRYPTION_LAST_DEVICE', 'no other device or recovery code is known to have the keys')
+}
+
+async function requireSent({ keyring, parts, isEncrypted }: Leaving): Promise<void> {
+  const { context } = keyring.options
+  const open = [...parts.documents.living].filter(({ status }) => status.pending + status.refused > 0)
+  const storage = await context.storage()
+  const stored = storage ? await unsentIn(storage, context).catch(failInStorage) : []
+  // The storage lags behind an open document, whose status is exact.
+  const closed = stored.filter((id) => !parts.documents.isOpen(id))
+  const id = [...open.map((each) => each.id), ...closed].find(isEncrypted)
+  if (id !== undefined) refuse('CLIENT_UNSENT', `"${id}" has unsent or refused edits`)
+  if ([...parts.features].some((feature) => feature.status?.().uploads))
+    refuse('CLIENT_UNSENT', 'files are waiting to be uploaded')
+}
+
+async function forgetDocuments({ keyring, parts, isEncrypted }: Leaving, unsent: 'drop' | undefined): Promise<void> {
+  const { context } = keyring.options
+  const { documents } = parts
+  const living = [...documents.living].filter(({ id }) => isEncrypted(id))
+  for (const document of living) while (!document.isClosed && documents.isOpen(document.id)) await document.close()
+  const stored = await (await context.storage())?.store.values(recordPrefix(context.scope)).catch(failInStorage)
+  const ids = [...living.map(({ id }) => id), ...(stored ?? []).map(({ name }) => documentOf(name))]
+  for (const id of new Set(ids.filter(isEncrypted))) {
+    await forget(parts, id, unsent && { unsent })
+    await context.shelf?.write(undoName(context.scope, id), undefined)
+  }
+}
+
+function failInStorage(error: unknown): never {
+  throw storageError(error)
+}
