@@ -22,6 +22,19 @@ export interface ContentCipher {
   snapshot(stored: Uint8Array): Promise<Uint8Array>
   migration(plain: Uint8Array): Promise<Uint8Array>
   shelf(plain: Shelf): Shelf
+  /** Returns the open document in the form that the server stores. */
+  stored(): StoredForm
+}
+
+export interface StoredForm {
+  /** False for a plain document that is shown under the id of an encrypted one. */
+  readonly isEncrypted: boolean
+  readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'incarnation'> & {
+    readonly doc: Pick<BareDoc, 'incarnation' | 'known'>
+    readonly state?: Pick<NonNullable<DocReplica<FieldSpecs>['state']>, 'remote'> | undefined
+  }
+  /** Resolves when the document shows what `replica` has now. */
+  read(): Promise<void>
 }
 
 /** What features tell each other. */

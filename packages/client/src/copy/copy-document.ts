@@ -12,9 +12,10 @@ import type { Document } from '../document/documents.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
 import { putGrant } from '../sharing/grant-requests.ts'
-import { upToDate } from '../up-to-date/up-to-date.ts'
+import { catchUp, storedFormOf } from '../up-to-date/up-to-date.ts'
 import { DocumentWatch } from '../up-to-date/watch.ts'
-import { readFiles, writeFiles } from './copy-files.ts'
+import { readFiles, referringTo, writeFiles } from './copy-files.ts'
+import { filesIn, mapFiles } from './file-references.ts'
 
 /** Options of `copyDocument`. */
 export interface CopyOptions extends Pick<OpenOptions, 'migrations'> {
@@ -28,14 +29,28 @@ export interface CopyOptions extends Pick<OpenOptions, 'migrations'> {
  * Copies the current content and the files of an open document to an unused id, without history or roles. Resolves to
  * the open copy once the server has stored it. After a failure, the copy may exist without content.
  *
- * Rejects as `upToDate` does, with `CLIENT_ARGUMENT` if the id is in use or `migrations` are not those of the original,
- * and with `CORE_LIMIT_EXCEEDED` if the content does not fit in one change.
+ * Rejects as `upToDate` does, with `CLIENT_ARGUMENT` if the id is in use, `migrations` are not those of the original or
+ * only one of the two is encrypted, and with `CORE_LIMIT_EXCEEDED` if the content does not fit in one change.
  */
-export async function copyDocument<S extends FieldSpecs>(
+export function copyDocument<S extends FieldSpecs>(
   client: Client,
   original: OpenDoc<S>,
   id: string,
   options: CopyOptions = {},
+): Promise<OpenDoc<S>> {
+  return copyAs(client, original, id, { ...options, form: 'same' })
+}
+
+interface CopyPlan extends CopyOptions {
+  /** Whether the copy must be plain or encrypted like the original, or the opposite. */
+  readonly form: 'same' | 'other'
+}
+
+export async function copyAs<S extends FieldSpecs>(
+  client: Client,
+  original: OpenDoc<S>,
+  id: string,
+  options: CopyPlan,
 ): Promise<OpenDoc<S>> {
   const source = partsOfDocument(original)
   if (partsOf(client).context !== source.context) refuse('CLIENT_ARGUMENT', 'the original belongs to another client')
@@ -52,18 +67,20 @@ export async function copyDocument<S extends FieldSpecs>(
   }
 }
 
-async function fill(client: Client, source: Document, target: Document, options: CopyOptions): Promise<void> {
+async function fill(client: Client, source: Document, target: Document, options: CopyPlan): Promise<void> {
   const { signal } = options
   // Otherwise the migrations would later run on content that they have already converted.
   if (target.options.incarnationSuffix !== source.options.incarnationSuffix) {
     refuse('CLIENT_ARGUMENT', 'pass the `migrations` with which the original was opened')
   }
-  await Promise.all([upToDate(source.facade, { signal }), upToDate(target.facade, { signal })])
+  await Promise.all([catchUp(source, signal), catchUp(target, signal)])
   if (source.replica.doc.version().size === 0) refuse('CLIENT_ARGUMENT', `"${source.id}" does not exist`)
   if (source.status.needsMigration) refuse('CLIENT_NOT_READY', `"${source.id}" has not been migrated yet`)
+  const hasKeys = requireForms(source, target, options)
   // The original may change while its files are transferred.
   const { doc } = source.replica
   const content = new CopiedContent(doc, { id: source.context.drawActorId(), clock: doc.actor.clock })
+  if (hasKeys) requireWholeFiles(content, target)
   const watch = new DocumentWatch(target, signal)
   try {
     const files = await watch.race(readFiles(client, source.id, content.toJSON(), signal))
@@ -71,13 +88,37 @@ async function fill(client: Client, source: Document, target: Document, options:
     const { context } = target
     const owner = options.owner ?? (context.identity.subject || undefined)
     if (owner !== undefined) await watch.race(putGrant(context, target.id, owner, 'owner'))
-    await writeFiles(client, target.id, files, watch)
+    const added = await writeFiles(client, target.id, files, watch)
     target.replica.requireWritable()
-    content.writeTo(target.replica.doc)
+    content.writeTo(target.replica.doc, hasKeys && added.size > 0 ? referringTo(added) : undefined)
     await watch.race(target.saved())
   } finally {
     watch.stop()
   }
+}
+
+/** Returns whether either document is encrypted. */
+function requireForms(source: Document, target: Document, { form }: CopyPlan): boolean {
+  if (target.replica.doc.version().size > 0) refuseId(target.id)
+  const [from, to] = [storedFormOf(source).isEncrypted, storedFormOf(target).isEncrypted]
+  if (form === 'same' && from !== to) {
+    refuse('CLIENT_ARGUMENT', `only one of "${source.id}" and "${target.id}" is encrypted: use convertDocument()`)
+  }
+  if (form === 'other' && from === to) {
+    refuse(
+      'CLIENT_ARGUMENT',
+      `"${source.id}" and "${target.id}" are both ${to ? 'encrypted' : 'plain'}: use copyDocument()`,
+    )
+  }
+  return from || to
+}
+
+/** A file whose members are separate fields has no place for a key. */
+function requireWholeFiles(content: CopiedContent, target: Document): void {
+  if (filesIn(content.toJSON()).length === 0) return
+  const [spread] = filesIn(content.preview(target.replica.doc, (value) => mapFiles(value, () => ({}))))
+  if (spread)
+    refuse('CLIENT_ARGUMENT', 'a file is spread over several fields: store the result of files.add as one value')
 }
 
 /** Stores an empty change. If another client creates the document at the same time, the replica adopts that one. */
@@ -87,7 +128,10 @@ async function create(target: Document): Promise<void> {
   target.replica.requireWritable()
   doc.change(() => {}, { evenIfEmpty: true })
   await target.saved()
-  if (target.replica.doc.incarnation !== doc.incarnation) refuseId(target.id)
+  const stored = target.replica.doc
+  // Encrypted documents that are created at the same time merge instead.
+  const isShared = storedFormOf(target).isEncrypted ? stored.version().size > 1 : stored.incarnation !== doc.incarnation
+  if (isShared) refuseId(target.id)
 }
 
 function refuseId(id: string): never {

@@ -13,6 +13,20 @@ export function filesIn(value: JsonValue): FileValue[] {
   return [...files.values()]
 }
 
+/** Returns a value in which each result of `files.add`, and each string, has been passed through a function. */
+export function mapFiles(
+  value: JsonValue,
+  mapFile: (file: FileValue) => object,
+  mapText: (text: string) => string = String,
+): JsonValue {
+  if (typeof value === 'string') return mapText(value)
+  if (typeof value !== 'object' || value === null) return value
+  const map = (member: JsonValue): JsonValue => mapFiles(member, mapFile, mapText)
+  if (Array.isArray(value)) return value.map(map)
+  const members = Object.fromEntries(Object.entries(value).map(([name, member]) => [mapText(name), map(member)]))
+  return (isFile(value) ? mapFile({ ...members, hash: value.hash } as FileValue) : members) as JsonValue
+}
+
 /** Requires all four members, so that an application's own record with a `hash` is not taken for a file. */
 function isFile(value: object): value is FileValue {
   const { hash, size, type, name } = value as Partial<FileValue>

@@ -115,16 +115,27 @@ export class ClientEncryption {
             )
           : open(options),
       onStorage: () => this.keyring.check(),
-      fileCipher: (id) => (isEncrypted(id) ? fileCipher(id, replicaOfDocument) : undefined),
+      fileCipher: (id) =>
+        isEncrypted(id) ? fileCipher(id, replicaOfDocument, () => this.#isShownPlain(id)) : undefined,
       contentCipher: (id) => (isEncrypted(id) ? this.#cipherOf(id) : undefined),
     })
+  }
+
+  #isShownPlain(id: string): boolean {
+    return this.#parts.documents.isOpen(id) && this.replicaOf(id).plain.doc !== undefined
   }
 
   #cipherOf(id: string): ContentCipher {
     return {
       migration: async (change) => carrierMigration(this.replicaOf(id).bridge, change),
-      history: async (read, query) => decryptHistory(this.replicaOf(id), read, query),
-      snapshot: async (bytes) => (await Past.load(this.replicaOf(id), bytes)).snapshot(),
+      history: async (read, query) =>
+        this.#isShownPlain(id) ? read(query) : decryptHistory(this.replicaOf(id), read, query),
+      snapshot: async (bytes) =>
+        this.#isShownPlain(id) ? bytes : (await Past.load(this.replicaOf(id), bytes)).snapshot(),
+      stored: () => {
+        const { bridge, plain } = this.replicaOf(id)
+        return { isEncrypted: plain.doc === undefined, replica: bridge.carrier, read: () => bridge.read() }
+      },
       shelf: (plain) => encryptedShelf(plain, this.keyring),
     }
   }

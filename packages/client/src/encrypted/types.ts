@@ -19,6 +19,11 @@ export interface EncryptionOptions {
   readonly person?: string
   /** Returns whether to accept a document from a stranger without asking. The server can invent strangers. */
   readonly acceptFrom?: (inviter: Contact, document: string) => boolean
+  /**
+   * Shows the content of plain documents among `documents`, read-only and in the state `not-encrypted`. The server
+   * could have written that content. By default, such a document appears empty.
+   */
+  readonly readPlain?: boolean
   /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<EncryptionLimits>
 }
@@ -47,7 +52,7 @@ export type EncryptionState =
   | 'conflict'
   /** The key log has two branches, or lacks an entry that this device has seen. */
   | 'forked'
-  /** The document exists as a plain one. */
+  /** The document exists as a plain one. With `readPlain`, it shows content that nobody has signed. */
   | 'not-encrypted'
   /** The document has field types that are not in the schema. Pass `types` to `client.open`. */
   | 'unsupported'

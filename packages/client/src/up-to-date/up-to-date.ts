@@ -6,7 +6,7 @@
 import { openSnapshot } from '@joinery/core'
 import { fromBase64 } from '@joinery/core/base64'
 import { refuse } from '@joinery/http-client/common'
-import { contentCipherOf } from '../client/context.ts'
+import { contentCipherOf, type StoredForm } from '../client/context.ts'
 import type { Document } from '../document/documents.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { LiveDoc } from '../document/types.ts'
@@ -14,6 +14,8 @@ import { refusedError } from '../refusals/refused-error.ts'
 import { type Head, readHead, readSnapshot } from '../requests/stored-document.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 import { DocumentWatch } from './watch.ts'
+
+type Stored = StoredForm['replica']
 
 /** Options of `upToDate`. */
 export interface UpToDateOptions {
@@ -33,10 +35,16 @@ export async function upToDate(doc: Pick<LiveDoc, 'id' | 'status'>, { signal }: 
   if (contentCipherOf(document.context, document.id)) {
     refuse('CLIENT_ARGUMENT', `"${document.id}" is encrypted, so it cannot be compared with the server's copy`)
   }
+  await catchUp(document, signal)
+}
+
+/** Like `upToDate`, but also for an encrypted document, whose stored form it compares. */
+export async function catchUp(document: Document, signal: AbortSignal | undefined): Promise<void> {
   const watch = new DocumentWatch(document, signal)
   try {
     do await watch.until(() => document.replica.isLive)
-    while (!(await catchUp(document, watch)))
+    while (!(await compare(document, watch)))
+    await watch.race(storedFormOf(document).read())
     // `loaded` also covers migrations.
     await watch.race(document.loaded)
   } finally {
@@ -44,16 +52,21 @@ export async function upToDate(doc: Pick<LiveDoc, 'id' | 'status'>, { signal }: 
   }
 }
 
+export function storedFormOf({ context, id, replica }: Document): StoredForm {
+  return contentCipherOf(context, id)?.stored() ?? { isEncrypted: false, replica, read: async () => {} }
+}
+
 /** Returns false if the subscription ended first: the next one may be to a restored server, or for another user. */
-async function catchUp(document: Document, watch: DocumentWatch): Promise<boolean> {
+async function compare(document: Document, watch: DocumentWatch): Promise<boolean> {
   const { id, context, replica } = document
+  const stored = (): Stored => storedFormOf(document).replica
   const head = await watch.race(withCredentials(context, (options) => readHead(id, options)))
-  if (head !== undefined && hasReached(document, head)) return true
+  if (head !== undefined && hasReached(stored(), head)) return true
   const snapshot = head && (await watch.race(withCredentials(context, (options) => readSnapshot(id, options))))
-  if (snapshot === undefined) return acceptAbsence(document)
+  if (snapshot === undefined) return acceptAbsence(stored())
   const { incarnation, version } = openSnapshot(fromBase64(snapshot))
   const hasAll = (): boolean => {
-    const { doc } = document.replica
+    const { doc } = stored()
     return doc.incarnation === incarnation && [...version.entries()].every(([actor, last]) => doc.known(actor) >= last)
   }
   await watch.until(() => hasAll() || document.replica !== replica || !replica.isLive)
@@ -61,12 +74,12 @@ async function catchUp(document: Document, watch: DocumentWatch): Promise<boolea
 }
 
 /** Throws if the replica has a document that the server has deleted or lost. */
-function acceptAbsence({ replica }: Document): true {
+function acceptAbsence(replica: Stored): true {
   if (replica.incarnation === undefined) return true
   throw refusedError({ code: 'deleted', message: 'the server no longer has the document' })
 }
 
-function hasReached({ replica }: Document, { storeId, incarnation, version }: Head): boolean {
+function hasReached(replica: Stored, { storeId, incarnation, version }: Head): boolean {
   const position = replica.state?.remote?.position
   return position?.storeId === storeId && position.incarnation === incarnation && position.version >= version
 }

@@ -21,6 +21,9 @@ import { CopiedFormats } from './formats.ts'
 
 type AnyDoc = BareDoc<FieldSpecs, JsonValue>
 
+/** Replaces a plain value, set element or map key before it is written. */
+type Convert = (value: JsonValue) => JsonValue
+
 /** The content of a document at one moment. */
 export class CopiedContent {
   readonly #source: AnyDoc
@@ -36,9 +39,16 @@ export class CopiedContent {
     return this.#source.toJSON()
   }
 
+  /** Returns what `writeTo` would make of an empty document, without changing it. */
+  preview(target: AnyDoc, convert: Convert): JsonValue {
+    const scratch = reload(target, target.actor)
+    this.#write(this.#newRepetition(convert), scratch)
+    return scratch.toJSON()
+  }
+
   /** Writes the fields that `toJSON` shows. The change cannot be undone. Throws as `change` does. */
-  writeTo(target: AnyDoc): void {
-    const again = this.#newRepetition()
+  writeTo(target: AnyDoc, convert?: Convert): void {
+    const again = this.#newRepetition(convert)
     // A value may refer to a list element that is written after it. A rehearsal by the same actor reveals the new ids.
     this.#write(again, reload(target, target.actor))
     if (this.#storeOrders()) this.#write(again, reload(target, target.actor))
@@ -62,7 +72,7 @@ export class CopiedContent {
     again.repeat(target, { before, after, fields: Object.keys(after.toJSON() as object), writes }, { undo: false })
   }
 
-  #newRepetition(): RepeatedEdits {
+  #newRepetition(convert: Convert | undefined): RepeatedEdits {
     const guard: Guard = {
       refuses: () => false,
       aroundFields: (_, repeat) => repeat(),
@@ -70,7 +80,8 @@ export class CopiedContent {
     }
     const transfer: typeof anchoring.transfer = ({ from, to, key }, value) =>
       this.#formatsIn(from)?.translate(key, value, textOf(to) as Text) ?? value
-    return new RepeatedEdits({ guard, anchoring: { ...anchoring, transfer } })
+    const rename = convert && ((json: string) => JSON.stringify(convert(JSON.parse(json) as JsonValue)))
+    return new RepeatedEdits({ guard, anchoring: { ...anchoring, transfer }, rename })
   }
 
   #formatsIn(map: Container | undefined): CopiedFormats | undefined {

@@ -245,7 +245,7 @@ export function partsAt<S extends FieldSpecs, J extends JsonValue>(
 }
 
 /** Returns a whole document as read-only parts for `load`: a snapshot or, if it has unknown types, its history. */
-export function wholeParts<S extends FieldSpecs>(doc: BareDoc<S>): readonly Uint8Array[] {
+export function wholeParts<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>): readonly Uint8Array[] {
   const { history, opaque } = doc[$.replica]
   return opaque ? history.parts() : [doc.snapshot()]
 }

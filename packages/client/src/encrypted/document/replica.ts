@@ -9,6 +9,7 @@ import type { DocReplica, OpenStorage, ServerContact } from '../../client/storag
 import { mayWrite } from '../../document/access.ts'
 import type { ParkedEdit } from '../../local/records.ts'
 import type { PeerState } from '../../presence/presence-state.ts'
+import { PlainView } from '../conversion/plain-view.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
 import { Sharing } from '../members/sharing.ts'
@@ -24,6 +25,7 @@ const LOADING: AccessState = { role: 'reader', fields: NO_FIELDS, reason: 'the d
 export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   readonly bridge: Bridge<S>
   readonly sharing: Sharing<S>
+  readonly plain: PlainView<S>
   readonly loaded: Promise<void>
   isReady = false
   isLive = false
@@ -51,6 +53,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     }
     const bridge = new Bridge({ ...options, ...receivers }, keyring, openCarrier)
     this.bridge = bridge
+    this.plain = new PlainView(bridge)
     this.sharing = new Sharing(bridge)
     this.#stops = [
       onHide(() => bridge.outbox.flush()),
@@ -63,7 +66,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get doc(): SchemaDoc<S, JsonValue> {
-    return this.bridge.plaintext.doc
+    return this.plain.doc ?? this.bridge.plaintext.doc
   }
 
   get contact(): ServerContact {
@@ -282,14 +285,15 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   #update(): void {
     const { bridge } = this
     const { state } = bridge
-    const [reason, wasLive, access] = [reasonOf(bridge), this.isLive, this.#access()]
+    this.plain.update()
+    const [reason, wasLive, access] = [this.plain.doc ? undefined : reasonOf(bridge), this.isLive, this.#access()]
     if (reason !== this.#denial?.message)
       this.#denial = reason ? new SessionRefusal('permission_denied', reason) : undefined
     if (JSON.stringify(access) !== JSON.stringify(this.access)) this.access = access
-    this.isLive = this.isReady && state === 'ready' && bridge.passes.progress.isLive
+    this.isLive = this.isReady && (state === 'ready' || !!this.plain.doc) && bridge.passes.progress.isLive
     const before = this.#membership
     this.#membership = state === 'ready' ? bridge.membership : undefined
-    if (this.isLive && !wasLive) {
+    if (this.isLive && !wasLive && !this.plain.doc) {
       bridge.compactSoon()
       bridge.inBackground(this.sharing.checkMembers())
     } else if (this.isLive && this.#presence && before !== this.#membership) this.present(this.#presence.state)

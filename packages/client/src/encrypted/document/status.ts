@@ -13,7 +13,7 @@ export const REASONS: Readonly<Partial<Record<EncryptionState, string>>> = {
   invited: 'somebody has shared this encrypted document with you: accept it to open it',
   conflict: 'somebody has shared a document under the same id as your private edits',
   forked: 'the key log of this document is forked',
-  'not-encrypted': 'this document exists without encryption: copy its content to a new id',
+  'not-encrypted': 'this document is neither encrypted nor signed: open it with `readPlain`, and convert it',
   unsupported: 'this document has a format or field types that the application does not know: update it',
 }
 

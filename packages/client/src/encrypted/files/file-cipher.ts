@@ -16,7 +16,24 @@ const storedValue = (hash: string, size: number) => ({
   name: '',
 })
 
-export function fileCipher(document: string, replicaOf: (facade: object) => EncryptedReplica<FieldSpecs>): FileCipher {
+/** Decrypts the stored content that `read` returns. Rejects with `CLIENT_ARGUMENT` or `CLIENT_BAD_ANSWER`. */
+export async function openFile(
+  document: string,
+  ...[value, options, read]: Parameters<FileCipher['open']>
+): Promise<Blob> {
+  const { hash, size } = checkFile(value)
+  const key = keyIn(value.encryption, document, hash)
+  if (!key) refuse('CLIENT_ARGUMENT', `the file has no key for "${document}": add it to this encrypted document`)
+  const onProgress = (received: number) => options.onProgress?.(Math.min(received, size))
+  return decryptFile({ document, key, size }, await read(storedValue(hash, size), { ...options, onProgress }))
+}
+
+/** @param isShownPlain whether the document is open, and is a plain one. */
+export function fileCipher(
+  document: string,
+  replicaOf: (facade: object) => EncryptedReplica<FieldSpecs>,
+  isShownPlain: () => boolean,
+): FileCipher {
   return {
     async seal(content, bytesMax) {
       const [key, { size }] = [randomBytes(KEY_BYTES), content]
@@ -29,13 +46,10 @@ export function fileCipher(document: string, replicaOf: (facade: object) => Encr
         value: (hash, { type, name }) => ({ hash, size, type, name, encryption: fileReference(document, hash, key) }),
       }
     },
-    async open(value, options, read) {
-      const { hash, size } = checkFile(value)
-      const key = keyIn(value.encryption, document, hash)
-      if (!key) refuse('CLIENT_ARGUMENT', `the file has no key for "${document}": add it to this encrypted document`)
-      const onProgress = (received: number) => options.onProgress?.(Math.min(received, size))
-      return decryptFile({ document, key, size }, await read(storedValue(hash, size), { ...options, onProgress }))
-    },
+    open: (value, options, read) =>
+      value.encryption === undefined && isShownPlain()
+        ? read(value, options)
+        : openFile(document, value, options, read),
     carrier: ({ facade, status }) => ({ status, replica: replicaOf(facade).bridge.carrier }),
   }
 }

@@ -21,7 +21,7 @@ import type { IdentityStatus } from './types.ts'
 import { upkeepEntry } from './upkeep.ts'
 import { IDENTITY_RECORD, Vault } from './vault.ts'
 
-export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom'> {
+export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom' | 'readPlain'> {
   /** The context of one person's turn. */
   readonly context: ClientContext
   readonly deviceKey: DeviceKeySource
