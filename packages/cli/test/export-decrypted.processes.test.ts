@@ -1,13 +1,16 @@
 // Release test: starts a server and several devices for each case.
 /** `joinery export --decrypt-as`, and encrypted documents in backups. */
+import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { defineSchema, list } from '@joinery/core'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import { joineryCommand } from '@joinery/test-servers'
 import { expect, onTestFinished, test } from 'vitest'
 import { replicaOfDocument } from '../../client/src/encrypted/client-encryption.ts'
 import { carrierSchema, ENVELOPES, KEYS, keyRecords } from '../../client/src/encrypted/content/carrier.ts'
 import { documentEncryption } from '../../client/src/encrypted.ts'
+import { openFiles } from '../../client/src/files.ts'
 import { expectBody, ID, startDevice, startPeople, startShared, write } from '../../client/test/encrypted/support.ts'
 import { command, joineryHere, serve, temporaryDirectory } from './joinery.ts'
 
@@ -26,7 +29,7 @@ async function start() {
   const directory = temporaryDirectory()
   const path = (name: string) => join(directory, name)
   const store = await sqliteStore({ path: path('store') })
-  const at = await startPeople({ store })
+  const at = await startPeople({ store, files: `folder:${path('files')}` })
   const [ann, ben] = [await startDevice(at, 'ann'), await startDevice(at, 'ben')]
   await write(await ann.open(), 'one')
   const code = await ann.keys.createRecoveryCode()
@@ -60,6 +63,29 @@ test('decrypts what the person can read, into a private file that can be importe
   })
   expect(statSync(path('out')).mode & 0o777).toBe(0o600)
   expect(await joineryHere(['import', '--store', `sqlite:${path('to')}`, path('out')])).toMatchObject({ code: 0 })
+})
+
+test('decrypts files into a private folder, and never into the archive', async () => {
+  const { ann, code, path, args, stop } = await start()
+  const [doc, files] = [ann.client.open('private/album', defineSchema({ scans: list() })), openFiles(ann.client)]
+  await doc.ready
+  const large = randomBytes(1_500_000)
+  const [small, scan] = [await files.add(doc, new File(['passport'], '../a b.txt')), await files.add(doc, large)]
+  const absent = { ...small, hash: '0'.repeat(64) }
+  doc.change(({ scans }) => scans.push(small, scan, absent))
+  await Promise.all([doc.saved(), files.saved()])
+  await stop()
+  const run = (...more: string[]) =>
+    joineryHere([...args, '--files', `folder:${path('files')}`, ...more], { JOINERY_RECOVERY_CODE: code })
+  expect(await run(path('first'))).toMatchObject({ code: 0, stderr: expect.stringContaining('Files not decrypted: 3') })
+
+  const result = await run('--decrypt-files-to', path('plain'), path('out'))
+  expect([result.code, statSync(path('plain')).mode & 0o777]).toEqual([3, 0o700])
+  for (const text of [`${absent.hash} is missing`, 'Decrypted 2 of 3 files']) expect(result.stderr).toContain(text)
+  expect(readFileSync(path(`plain/${small.hash}-.._a_b.txt`), 'utf8')).toBe('passport')
+  expect(readFileSync(path(`plain/${scan.hash}`)).equals(large)).toBe(true)
+  expect(readFileSync(path('out'), 'utf8').includes(btoa('passport'))).toBe(false)
+  expect(await run('--decrypt-files-to', path('plain'))).toMatchObject({ code: 2, stdout: '' })
 })
 
 test('reports damaged envelopes, gaps and strangers', async () => {

@@ -59,6 +59,7 @@ async function write(
   await withAdmin({ url, access: 'read', salvages: true, signal }, environment, async (admin, owned) => {
     const decryption = await decryptionFor(admin, { ...options, ...scope }, environment)
     const storage = options.files === false ? undefined : owned.add(await admin.openFiles(options.files))
+    if (options.decryptFilesTo !== undefined) await decryption?.writeFilesTo(options.decryptFilesTo, storage)
     const files = new SourceFiles(storage, scope, pieceCounter('reading files', { shown, signal }))
     await files.compareWith(admin)
     if (content === 'everything') await files.nameOmitted(admin)
@@ -105,6 +106,6 @@ export async function decryptionFor(
   flags: DecryptFlags & Scope,
   environment: Environment,
 ): Promise<Decryption | undefined> {
-  if (flags.decryptAs === undefined && flags.recoveryCodeFile === undefined) return undefined
+  if ((flags.decryptAs ?? flags.recoveryCodeFile ?? flags.decryptFilesTo) === undefined) return undefined
   return (await import('./decrypt.ts')).openDecryption(admin, flags, environment)
 }

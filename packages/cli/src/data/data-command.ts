@@ -1,7 +1,7 @@
 /** The options of the commands that move, check and compact data. */
 
 import { defaultStoreUrl } from '@joinery/storage/url'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import type { FilesFlag } from '../admin/types.ts'
 import type { DeleteTenantFlags } from '../cloudflare/delete-tenant.ts'
 import type { Environment } from '../environment.ts'
@@ -78,6 +78,9 @@ function addExport(program: Command, environment: Environment): void {
     .description('export documents as JSON Lines, with human-readable values, or a field as GeoJSON or JSON-LD')
     .argument('[file]', `the file to create (compressed if it ends in .gz), or ${STDOUT} for standard output`, STDOUT)
     .option('--decrypt-as <who>', 'decrypt the documents that this person can read, such as user:ann; needs --tenant')
+    .addOption(
+      new Option('--decrypt-files-to <folder>', 'also decrypt their files, into this new folder').conflicts('format'),
+    )
     .option(
       '--recovery-code-file <path>',
       'their recovery code, or - for standard input (or set JOINERY_RECOVERY_CODE)',

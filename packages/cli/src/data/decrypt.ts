@@ -1,6 +1,7 @@
 /** `joinery export --decrypt-as`: replaces the values in an archive with what one person can decrypt. */
 import { readFile } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
+import { countFiles } from '@joinery/client/internal/decrypt-files'
 import { type Decrypted, type RecoveredReader, recoveredReader } from '@joinery/client/internal/recovered-reader'
 import type { Doc } from '@joinery/core'
 import { secretText } from '@joinery/node/text-file'
@@ -8,16 +9,18 @@ import { documentShown } from '@joinery/server'
 import { type Admin, isEncrypted, loadStored } from '@joinery/server/internal'
 import { encodeArchive, type Scope, type StoreItem } from '@joinery/storage/archive'
 import { openArchive } from '@joinery/storage/internal'
-import type { StoredDocument } from '@joinery/sync'
+import type { FileStore, StoredDocument } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
 import type { Environment, Output } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { printable } from '../printable.ts'
 import { DamagedDataError } from './damage.ts'
+import { DecryptedFolder } from './decrypt-files.ts'
 
 export interface DecryptFlags {
   readonly decryptAs?: string
   readonly recoveryCodeFile?: string
+  readonly decryptFilesTo?: string
 }
 
 const GIVE_CODE = 'Specify a readable file with --recovery-code-file, or set JOINERY_RECOVERY_CODE.'
@@ -59,6 +62,9 @@ export class Decryption {
   readonly #reader: RecoveredReader
   readonly #stderr: Output
   readonly #values = new WeakMap<StoredDocument, unknown>()
+  #folder: DecryptedFolder | undefined
+  /** The number of files that decrypted values refer to. */
+  #files = 0
   #hasProblems = false
 
   constructor(reader: RecoveredReader, stderr: Output) {
@@ -66,10 +72,19 @@ export class Decryption {
     this.#stderr = stderr
   }
 
+  /** Makes `rewrite` also decrypt files, into a new folder. */
+  async writeFilesTo(path: string, files: FileStore | undefined): Promise<void> {
+    this.#folder = await DecryptedFolder.create(path, files)
+  }
+
   /** Works on the archive, so that a running server gets neither the code nor the content. */
   async *rewrite(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
     const { header, items } = await openArchive(chunks)
     yield* encodeArchive(header, this.#decrypted(items()), { show: (document) => this.#values.get(document) })
+    if (this.#folder) this.#stderr.write(`Decrypted ${this.#folder.count} of ${this.#files} files.\n`)
+    else if (this.#files > 0) {
+      this.#stderr.write(`Files not decrypted: ${this.#files}. Add --decrypt-files-to FOLDER to get their content.\n`)
+    }
   }
 
   /** Decrypts one document. Returns undefined if nothing of it can be read. */
@@ -98,7 +113,13 @@ export class Decryption {
     const shown = documentShown(document)
     const doc = shown === undefined ? undefined : loadStored(document)
     if (doc && !isEncrypted(doc)) return shown
-    return this.#reported(key.id, doc ? await this.#reader(key.id, doc) : { problems: ['it cannot be decoded'] }).value
+    const { value, problems }: Decrypted = doc
+      ? await this.#reader(key.id, doc)
+      : { problems: ['it cannot be decoded'] }
+    if (value === undefined) return this.#reported(key.id, { problems }).value
+    this.#files += countFiles(value)
+    const ofFiles = (await this.#folder?.write(key, value)) ?? []
+    return this.#reported(key.id, { value, problems: [...problems, ...ofFiles] }).value
   }
 
   #reported(id: string, decrypted: Decrypted): Decrypted {
