@@ -22,6 +22,7 @@ export {
 export { connectAdmin, controlClient } from './control/control-client.ts'
 export { boundsOf, exceeds, type Size } from './features/document-size/bounds.ts'
 export { loadedSize } from './features/document-size/weight.ts'
+export type { ImportedIdentities } from './features/encryption/archived-identities.ts'
 export { isEncrypted } from './features/encryption/fields.ts'
 export type { DocumentDeletion } from './features/files/deletions.ts'
 export { type ExpectedFile, giveUpMissingFiles, missingFiles } from './features/files/expected-files.ts'

@@ -103,6 +103,7 @@ function addImport(program: Command, environment: Environment): void {
     .description('import an export or a backup into a store, or Yjs, Automerge, GeoJSON or JSON-LD into a server')
     .argument('<file>', 'a file created by joinery export or joinery backup; with --from, a file, folder or database')
     .option('--existing <what>', 'how to handle documents that already exist or were deleted: refuse or skip', 'refuse')
+    .option('--identities', "also add people's missing encryption identities to tenants that already have documents")
     .action(async (file: string, flags: (ImportFlags | FieldImportFlags | Flags) & { readonly existing: string }) => {
       const existing = choice('--existing', flags.existing, ['refuse', 'skip'])
       if (isFieldImport(flags)) {

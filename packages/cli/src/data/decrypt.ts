@@ -40,7 +40,7 @@ export async function openDecryption(
   if ((await entriesOf(who)).length === 0) {
     throw new UsageError(
       `${who} has no identity in this tenant`,
-      'Check the names. Backups include identities, but exports do not.',
+      'Check the names. Exports of single documents, and those of earlier releases, have no identities.',
     )
   }
   const reader = await recoveredReader(who, code, entriesOf)

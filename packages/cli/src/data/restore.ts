@@ -23,6 +23,7 @@ import { printable } from '../printable.ts'
 import { fileBytes } from './archive-file.ts'
 import { DamagedDataError } from './damage.ts'
 import { printAbsentFiles, reportingTarget } from './files-report.ts'
+import { printIdentities } from './imported-identities.ts'
 import { interruption } from './interruption.ts'
 import { leftOutAdvice, printGuarded, printLeftOut } from './left-out.ts'
 import { progress } from './progress.ts'
@@ -97,6 +98,7 @@ function warnOfMissingRules(tenants: readonly string[], { stderr }: Environment)
 export interface ImportOptions extends RestoreOptions {
   readonly scope: Scope
   readonly existing: 'refuse' | 'skip'
+  readonly identities?: boolean
 }
 
 export async function importDocuments(options: ImportOptions, environment: Environment): Promise<void> {
@@ -119,11 +121,12 @@ export async function importDocuments(options: ImportOptions, environment: Envir
     await requireFinished(target.store)
     if (isNew) environment.stderr.write(`Created the store ${formatStoreUrl(url)}.\n`)
     const guard = new ImportGuard(target.store)
-    const { imported, skipped, withoutRules } = await importInto(target, {
+    const { imported, skipped, withoutRules, identities } = await importInto(target, {
       open,
       scope,
       existing,
       guard,
+      identities: options.identities ?? false,
       signal,
       onLeftOut(leftOut) {
         environment.stderr.write('Warning: the backup was taken from a damaged store.\n')
@@ -135,6 +138,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
       .finally(shown.end)
       .finally(() => printGuarded(environment.stderr, guard))
     warnOfMissingRules(withoutRules, environment)
+    printIdentities(environment.stderr, identities)
     const { count: files } = target
     const text = `${imported} documents imported, ${skipped} skipped${files > 0 ? `, ${files} files` : ''}`
     printLine(environment.stdout, json ? { imported, skipped, ...(files > 0 && { files }) } : text)

@@ -37,7 +37,10 @@ export function addImportFlags(command: Command): Command {
 /** Refuses options that would be ignored, such as --dry-run for an archive. */
 function refuseMixedFlags(command: Command): void {
   const given = (...flags: string[]) => givenFlag(command, ...flags)
-  const [ofStore, ofServer] = [given('store', 'files', 'hashes'), given('url', 'root', 'state', 'dry-run')]
+  const [ofStore, ofServer] = [
+    given('store', 'files', 'hashes', 'identities'),
+    given('url', 'root', 'state', 'dry-run'),
+  ]
   if (given('from') && ofStore) {
     throw new UsageError(`${ofStore} cannot be used with --from`, 'Start a server on the store, and pass its --url.')
   }

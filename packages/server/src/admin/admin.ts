@@ -54,7 +54,7 @@ export interface Listening<Progress = Folded> {
 
 /** Selects what to read from a running server into an archive. */
 export interface ReadOptions {
-  /** Whether to read only documents, or also the store's other records. */
+  /** Whether to read only documents and their tenants' identities, or also the store's other records. */
   readonly content: 'documents' | 'everything'
   /** The whole store, one tenant, or one document. */
   readonly scope: Scope

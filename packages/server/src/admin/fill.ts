@@ -14,6 +14,7 @@ import {
 } from '@joinery/storage/archive'
 import { restoreBackup } from '@joinery/storage/internal'
 import type { DocumentKey, Store } from '@joinery/sync'
+import { IdentityImport, type ImportedIdentities } from '../features/encryption/archived-identities.ts'
 import { restoredInvitations } from '../features/sharing/restored-invitations.ts'
 import { adoptWebhooks, type CarriedWebhook } from '../features/webhooks/carried.ts'
 import type { ImportGuard } from '../recovery/import-guard.ts'
@@ -97,18 +98,21 @@ async function takeLeftOut(restored: Store): Promise<LeftOut | undefined> {
 interface Importing extends Pick<ImportArchiveOptions, Reporting | 'open' | 'existing'> {
   readonly scope: Scope
   readonly guard: ImportGuard
+  /** Whether missing identities are also added to tenants that have documents. */
+  readonly identities: boolean
   /** Called if the archive is the backup of a damaged store. */
   readonly onLeftOut: (leftOut: LeftOut) => void
 }
 
-/** Adds an archive's documents and files. `withoutRules` lists the tenants that have rules only in the archive. */
+/** Adds an archive's documents, files and identities. `withoutRules` lists the tenants with rules only in the archive. */
 export async function importInto(
   target: TargetFiles,
   options: Importing,
-): Promise<Imported & { readonly withoutRules: readonly string[] }> {
+): Promise<Imported & { readonly withoutRules: readonly string[]; readonly identities: ImportedIdentities }> {
   const { scope, guard } = options
   const { store } = target
   const names: string[] = []
+  const identities = new IdentityImport(scope)
   let leftOut: LeftOut | undefined
   const isInScope = ({ tenant, id }: DocumentKey) => tenant === (scope.tenant ?? tenant) && id === (scope.id ?? id)
   const imported = await importArchive({
@@ -116,6 +120,7 @@ export async function importInto(
     to: store,
     onValue(name, value) {
       names.push(name)
+      identities.note(name, value)
       if (name !== leftOutValue) return
       leftOut = JSON.parse(value) as LeftOut
       names.push(...unnamedMarksOf(leftOut))
@@ -124,6 +129,7 @@ export async function importInto(
     onUnrelated: (key) => target.skip(key),
     onPieceFound: (piece) => target.note(piece, scope, guard),
     async onAccepted() {
+      await identities.write(store, options.identities ? 'all-tenants' : 'empty-tenants')
       await guard.markLeftOut([...documentsAmong(leftOut?.records ?? []).filter(isInScope), ...target.documents])
       if (scope.id === undefined) await markUnnamed(store, names.filter(isUnnamedMark), scope.tenant)
       await target.announce()
@@ -135,7 +141,7 @@ export async function importInto(
   const absent = new Set(names)
   for (const { name } of await store.values(rules.prefix, ({ record }) => absent.delete(record.id))) absent.delete(name)
   const withoutRules = namesOfKind(rules, absent).filter((tenant) => tenant === (scope.tenant ?? tenant))
-  return { ...imported, withoutRules }
+  return { ...imported, withoutRules, identities: identities.count }
 }
 
 interface Migrating extends Pick<MigrateOptions, Reporting | 'from'> {

@@ -3,6 +3,7 @@ import { countDocuments, encodeArchive, type ReadStoreOptions, readStore } from 
 import { type DamagedRecord, DamagedRecordError, requireFinished, type Store } from '@joinery/sync'
 import { documentShown } from '../api/document-shown.ts'
 import { unlessDamaged } from '../documents/watched-store.ts'
+import { withIdentities } from '../features/encryption/archived-identities.ts'
 import { identityEntries } from '../features/encryption/identities.ts'
 import { documentDeletions } from '../features/files/deletions.ts'
 import { expectedFiles, listedFiles } from '../features/files/expected-files.ts'
@@ -81,7 +82,8 @@ async function* archiveOf(
   }
   const reading = { content, scope, expiredMs: atMs, onDamaged: onDamaged && skip, limits: readLimits }
   let items = readStore(withMissingSettings(store, nowMs), reading)
-  if (content === 'everything' && scope.tenant === undefined) {
+  if (content === 'documents') items = withIdentities(items, store, reading)
+  else if (scope.tenant === undefined) {
     // Lost writes are noted in the archive, but do not fail the backup.
     items = withLeftOut(items, { records, ...(storeDamage ?? { store: await missingWritesNote(store) }) }, atMs)
     if (requiresCredentials) items = requiringCredentials(items)

@@ -53,19 +53,22 @@ export class StoredIdentities implements Identities {
   #update(tenant: string, who: string, make: (before: readonly string[]) => readonly string[]): Promise<void> {
     const { store, mutex } = this.#parts
     const name = valueName(tenant, who)
-    return mutex.run(name, async () => {
-      const endTurn = await store.turn?.({ tenant: '', id: name })
-      if (endTurn === missedTurn) throw new ServerError('OVERLOADED', 'the identity could not be locked')
-      try {
+    return mutex.run(name, () =>
+      whileLocked(store, name, async () => {
         const entries = make(await this.entriesOf(tenant, who))
         const text = JSON.stringify(entries)
         requireSize('an identity', text, identityBytesMax)
         await store.setValue(name, entries.length === 0 ? undefined : text)
-      } finally {
-        endTurn?.()
-      }
-    })
+      }),
+    )
   }
+}
+
+/** Keeps the other owners of a shared store from writing the identity with this value name. */
+export async function whileLocked(store: Store, name: string, work: () => Promise<void>): Promise<void> {
+  const endTurn = await store.turn?.({ tenant: '', id: name })
+  if (endTurn === missedTurn) throw new ServerError('OVERLOADED', 'the identity could not be locked')
+  await work().finally(endTurn)
 }
 
 /** Reads a person's identity from a store. The list of an unknown person is empty. */
