@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, it } from 'vitest'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
+import { stepsOf } from '../../src/encrypted/identity/identity-log.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
 import { currentOf } from './records.ts'
 import { addDevice, type Device, expectBody, startDevice, startPeople, write } from './support.ts'
@@ -127,14 +128,61 @@ it('does not merge what a removed device has added', async () => {
   expect([await checkedState(laptop), namesOn(laptop).length]).toEqual(['forked', 1])
 })
 
-it('gives a later key to no device of an abandoned branch, until it is approved', async () => {
-  const { laptop, phone, tablet } = await branchOff(async () => {}, false)
-  await tablet.keys.removeDevice(idOf(laptop))
+it('gives a later key to a lost device, through a device that knew it', async () => {
+  const { at, laptop, phone, tablet } = await branchOff(async () => {}, false)
+  await tablet.keys.removeDevice(idOf(await addDevice(at, 'ann', tablet)))
   await phone.restart()
-  expect([await checkedState(phone), await checkedState(tablet)]).toEqual(['locked', 'ready'])
-  expect(namesOn(tablet)).toEqual(['tablet'])
-  await tablet.keys.approveDevice(await phone.keys.requestApproval())
+  expect([await checkedState(phone), await checkedState(tablet), await checkedState(phone)]).toEqual([
+    'locked',
+    'ready',
+    'locked',
+  ])
+  expect(await statesAfterRestart(laptop)).toEqual(['ready'])
   expect(await checkedState(phone)).toBe('ready')
+})
+
+it('takes over nothing that a device has added if the other branch removes it', async () => {
+  const { at, laptop, backUp, restore } = await start()
+  const [phone, stolen] = [await addDevice(at, 'ann', laptop), await addDevice(at, 'ann', laptop)]
+  const [list, id] = [await backUp(), idOf(stolen)]
+  await phone.client.close()
+  const other = await addDevice(at, 'ann', stolen)
+  await checkedState(laptop)
+  await Promise.all([laptop, stolen, other].map(({ client }) => client.close()))
+  await restore(list)
+  await phone.restart()
+  await phone.keys.removeDevice(id)
+  expect([await statesAfterRestart(laptop), namesOn(laptop).length]).toEqual([['ready'], 2])
+})
+
+it('merges removals on both branches under a key that neither removed device has', async () => {
+  const { at, laptop, backUp, restore } = await start()
+  const [phone, first, second] = [
+    await addDevice(at, 'ann', laptop),
+    await addDevice(at, 'ann', laptop),
+    await addDevice(at, 'ann', laptop),
+  ]
+  const list = await backUp()
+  await Promise.all([phone, first, second].map(({ client }) => client.close()))
+  await laptop.keys.removeDevice(idOf(first))
+  const code = await laptop.keys.createRecoveryCode()
+  await write(await laptop.open(), 'one')
+  const lost = await currentOf(await backUp())
+  await laptop.client.close()
+  await restore(list)
+  await phone.restart()
+  await phone.keys.removeDevice(idOf(second))
+  await write(await phone.open('private/other'), 'two')
+  expect(await statesAfterRestart(laptop)).toEqual(['ready'])
+
+  const merged = await currentOf(await backUp())
+  const repeated = stepsOf(merged).find(({ key }) => key.sign === lost.key.sign)
+  expect([repeated?.wraps, repeated?.key.kem === lost.key.kem, merged.generations.length]).toEqual([[], false, 4])
+  const next = await startDevice(at, 'ann')
+  await next.keys.recover(code)
+  expect(next.keys.status.devices.map(({ id }) => id)).toEqual([laptop, phone, next].map(idOf))
+  await expectBody(await next.open(), 'one')
+  await expectBody(await next.open('private/other'), 'two')
 })
 
 it('keeps the later of two recovery codes, and replaces the key that the other has', async () => {

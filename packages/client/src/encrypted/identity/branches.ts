@@ -4,13 +4,21 @@
  * keys, so the server cannot undo a removal that the device has seen.
  */
 import type { Listing } from './directory.ts'
-import { type Identity, includesKey, readIdentities, type Step, stepsOf } from './identity-log.ts'
+import {
+  type Branch,
+  type Holder,
+  type Identity,
+  includesKey,
+  readIdentities,
+  type Step,
+  stepsOf,
+} from './identity-log.ts'
 
 export type Relation =
   | 'same'
   /** The server's branch lacks holders or keys, which `upkeep.ts` repeats there. */
   | 'mergeable'
-  /** The server's branch has a later key, and has never had this device. */
+  /** The server's branch has a later key, but not this device. */
   | 'outdated'
   | 'forked'
 
@@ -47,20 +55,39 @@ export async function reconcile(
   return { listing: await listingOf(list), relation: 'same' }
 }
 
-/** Whether the device loses nothing by following `theirs`: no removal, and no holder that has the current key. */
+/** Whether the device can follow `theirs` without losing a removal, or a holder that it should bring along. */
 function contains(theirs: Identity, ours: Identity, self: string): boolean {
   if (!hasKeysOf(theirs, ours)) return false
   if (!includesKey(ours.holders, self)) return true
-  if (!hasKeysOf(ours, theirs)) return includesKey(theirs.added, self)
-  return ours.holders.every(({ sign }) => includesKey(theirs.holders, sign))
+  if (!includesKey(theirs.holders, self)) return lostRemovals(theirs, ours).includes(self)
+  return lostHolders(ours, theirs).length === 0
 }
 
 function relationOf(ours: Identity, theirs: Identity, self: string): Relation {
-  if (hasKeysOf(theirs, ours)) return hasKeysOf(ours, theirs) ? 'mergeable' : 'outdated'
-  if (!hasKeysOf(ours, theirs) || !includesKey(theirs.holders, self)) return 'forked'
-  // Whatever a removed holder has signed may be a thief's.
-  const removed = lostRemovals(ours, theirs)
-  return stepsBeyond(theirs, ours).some(({ entry }) => removed.includes(entry.by)) ? 'forked' : 'mergeable'
+  const isHolder = includesKey(theirs.holders, self)
+  if (hasKeysOf(theirs, ours)) return isHolder || hasKeysOf(ours, theirs) ? 'mergeable' : 'outdated'
+  return isHolder && !isDistrusted(theirs, ours) ? 'mergeable' : 'forked'
+}
+
+/** Whether a holder that `other` has removed has signed part of `branch`. That may have been a thief. */
+function isDistrusted(branch: Step, other: Step): boolean {
+  const removed = lostRemovals(other, branch)
+  return stepsBeyond(branch, other).some(({ entry }) => removed.includes(entry.by))
+}
+
+/** Returns the holders of `ours` that `theirs` lacks, and that either have its key or should get it. */
+export function lostHolders(ours: Branch, theirs: Branch): Holder[] {
+  const lacking = ours.holders.filter(({ sign }) => !includesKey(theirs.holders, sign))
+  if (ours.key.sign === theirs.key.sign) return lacking
+  if (isDistrusted(ours, theirs)) return []
+  const removed = lostRemovals(theirs, ours)
+  return lacking.filter((holder) => !removed.includes(holder.sign) && canMove(holder, ours, theirs))
+}
+
+/** Whether a holder of one branch is still wanted, and an entry that adds it to another would be valid. */
+export function canMove({ kind, sign, kem }: Holder, from: Branch, to: Branch): boolean {
+  if (from.departed.includes(sign) || to.added.some((each) => each.sign === sign && each.kem !== kem)) return false
+  return kind === 'device' || to.holders.every((each) => each.kind === 'device')
 }
 
 /** Returns the holders that `ours` has removed since the branches parted. */
@@ -69,9 +96,9 @@ export function lostRemovals(ours: Step, theirs: Step): string[] {
   return removed.filter((sign) => !includesKey(ours.holders, sign))
 }
 
-/** Whether the keys of `a` begin with all keys of `b`. Every removal adds a key, which the removed holder lacks. */
-function hasKeysOf(a: Step, b: Step): boolean {
-  return b.generations.every((sign, i) => sign === a.generations[i])
+/** Whether `a` has all keys of `b`. Every removal adds a key, which the removed holder cannot put on any branch. */
+export function hasKeysOf(a: Step, b: Step): boolean {
+  return b.generations.every((sign) => a.generations.includes(sign))
 }
 
 /** Returns the steps of `a` that `b` lacks. */

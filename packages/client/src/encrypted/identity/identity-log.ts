@@ -66,11 +66,15 @@ export interface Step {
   readonly before: Step | undefined
 }
 
-export interface Identity extends Step {
+/** The last step of a chain. */
+export interface Branch extends Step {
   /** The devices that have signed out. They stay among the `holders` until another device removes them. */
   readonly departed: readonly string[]
-  /** The last steps of the branches that came later in the list, and so do not count. */
-  readonly branches: readonly Step[]
+}
+
+export interface Identity extends Branch {
+  /** The branches that came later in the list, and so do not count. */
+  readonly abandoned: readonly Branch[]
 }
 
 export const ENTRY = 'entry:'
@@ -88,22 +92,25 @@ const isEntry = shape({
 /** Returns the identities in a person's list, the current one last. Invalid entries have no effect. */
 export async function readIdentities(who: string, list: readonly string[]): Promise<Identity[]> {
   const steps = new Map<string, Step>()
-  const [heads, branches] = [new Set<Step>(), new Set<Step>()]
+  const [heads, abandoned] = [new Set<Step>(), new Set<Step>()]
   for (const record of itemsOf(ENTRY, list)) {
     const entry = parseRecord<IdentityEntry>(record, isEntry)
     const next = entry && extend(who, steps.get(entry.previous), entry, record)
     if (!next || steps.has(next.head) || !(await isAuthentic(who, entry, record))) continue
     steps.set(next.head, next)
     const { before } = next
-    const ends = before === undefined || heads.has(before) ? heads : branches
+    const ends = before === undefined || heads.has(before) ? heads : abandoned
     if (before) ends.delete(before)
     ends.add(next)
   }
   const departures = await readDepartures(who, itemsOf(DEPARTURE, list))
-  return [...heads].map((step) => ({
+  const branchOf = (step: Step): Branch => ({
     ...step,
     departed: departures.flatMap(({ by, keys }) => (keysSince(step, by).some((key) => keys.includes(key)) ? by : [])),
-    branches: [...branches].filter(({ root }) => root === step.root),
+  })
+  return [...heads].map((step) => ({
+    ...branchOf(step),
+    abandoned: [...abandoned].filter(({ root }) => root === step.root).map(branchOf),
   }))
 }
 

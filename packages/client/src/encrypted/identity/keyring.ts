@@ -18,7 +18,7 @@ import { holderOf, type Identity, readIdentities, supersedes, unlock } from './i
 import { type Author, nextIdentityEntry } from './next-entry.ts'
 import { confirmedPins } from './pins.ts'
 import type { IdentityStatus } from './types.ts'
-import { upkeepEntry } from './upkeep.ts'
+import { upkeepEntries } from './upkeep.ts'
 import { IDENTITY_RECORD, Vault } from './vault.ts'
 
 export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom' | 'readPlain'> {
@@ -123,7 +123,7 @@ export class Keyring {
       if (create === undefined) return
       this.#requireOpen()
       const item = await create(device)
-      if (item !== undefined) await this.#append(device, listing, item)
+      if (item !== undefined) await this.#append(device, listing, [item])
     }
     return this.#serial.run(() => retryConflicts(attempt))
   }
@@ -198,15 +198,17 @@ export class Keyring {
     for (let listing = there; ; ) {
       const [ours, theirs] = [this.listing.identities.at(-1), listing.identities.at(-1)]
       if (this.state !== 'ready' || !ours || !theirs) return listing
-      const item = await upkeepEntry({ ours, theirs, hasOtherKeys: this.#hasOtherKeys }, device.pair, this)
-      if (item === undefined) return listing
-      listing = await this.#append(device, listing, item)
+      const { pair: signer } = device
+      const held = { signer, keys: this.keys, hasOtherKeys: this.#hasOtherKeys }
+      const items = await upkeepEntries({ ours, theirs, ...held, authorOf: (keys) => this.authorOf(signer, keys) })
+      if (items.length === 0) return listing
+      listing = await this.#append(device, listing, items)
       if (listing.identities.at(-1)?.head === theirs.head) fail('ENCRYPTION_STATE', 'the server has dropped an entry')
     }
   }
 
-  async #append(device: Device, after: Listing, item: string): Promise<Listing> {
-    const listing = await this.directory.append(device.who, after, [item])
+  async #append(device: Device, after: Listing, items: readonly string[]): Promise<Listing> {
+    const listing = await this.directory.append(device.who, after, items)
     await this.#take(device, listing)
     return listing
   }

@@ -2,55 +2,82 @@
  * The entries that a device adds without being asked. They are ordinary entries on the server's branch, so a reader
  * needs no rule for merging.
  */
-import type { KeyPair } from '../crypto/key-pair.ts'
-import { lostRemovals } from './branches.ts'
-import { type Identity, type IdentityChange, includesKey, stepsOf } from './identity-log.ts'
+import { randomBytes } from '@noble/hashes/utils.js'
+import { KeyPair } from '../crypto/key-pair.ts'
+import { KEY_BYTES } from '../crypto/symmetric.ts'
+import { fail } from '../errors.ts'
+import { canMove, hasKeysOf, lostHolders, lostRemovals } from './branches.ts'
+import { type Identity, type IdentityChange, includesKey, readIdentities, stepsOf, unlock } from './identity-log.ts'
 import { type Author, nextIdentityEntry, signEntry } from './next-entry.ts'
 
-/** The current identity on the device and on the server. The branches are the same or mergeable. */
-interface Branches {
+export interface Upkeep {
+  /** The current identity on the device. */
   readonly ours: Identity
+  /** The same on the server. If it is another branch, it is mergeable. */
   readonly theirs: Identity
   /** Whether the device has keys of another identity. */
   readonly hasOtherKeys: boolean
-}
-
-/** The person's keys on the device. */
-interface Keys {
+  readonly signer: KeyPair
+  /** All keys that the device has. */
   readonly keys: readonly KeyPair[]
-  authorOf(signer: KeyPair): Author
+  readonly authorOf: (keys: readonly KeyPair[]) => Author
 }
 
-/** Returns the next entry that is due, if this device can sign it. */
-export async function upkeepEntry(branches: Branches, signer: KeyPair, held: Keys): Promise<string | undefined> {
-  const { ours, theirs } = branches
-  if (!includesKey(theirs.holders, signer.sign)) return undefined
-  const lost = stepsOf(ours).find(({ generations }) => generations.length > theirs.generations.length)
-  if (lost === undefined) {
-    const change = dueChange(branches)
-    return change && nextIdentityEntry(theirs.who, theirs, change, held.authorOf(signer))
-  }
-  // A lost removal is repeated with the same key, because documents and contacts already refer to it.
-  const pair = held.keys.find(({ sign }) => sign === lost.key.sign)
-  const removed = lostRemovals(ours, theirs)
-  const remove = removed.find((sign) => sign === lost.entry.remove)
-  const excluded = [...removed, ...theirs.departed]
-  return pair && signEntry(theirs.who, theirs, { remove, signer, pair, key: lost.key, excluded })
+/** Returns the entries that are due next, if this device can sign them. They must be appended together. */
+export async function upkeepEntries(upkeep: Upkeep): Promise<string[]> {
+  const { ours, theirs, signer } = upkeep
+  if (!includesKey(theirs.holders, signer.sign)) return []
+  if (!hasKeysOf(theirs, ours)) return repeatRemovals(upkeep)
+  const change = dueChange(upkeep)
+  return change ? [await nextIdentityEntry(theirs.who, theirs, change, await authorOn(upkeep))] : []
 }
 
-/** An empty change only replaces the key. Additions come first, because they depend on the key staying the same. */
-function dueChange({ ours, theirs, hasOtherKeys }: Branches): IdentityChange | undefined {
-  // Only holders that have the current key already are taken over, so none of them has been removed.
-  const missing = [ours, ...theirs.branches]
-    .flatMap(({ key, holders }) => (key.sign === theirs.key.sign ? holders : []))
-    .filter(({ sign }) => !includesKey(theirs.holders, sign))
-  const hasCode = theirs.holders.some(({ kind }) => kind === 'recovery')
-  const add = missing.find(
-    ({ kind, sign, kem }) =>
-      !(hasCode && kind === 'recovery') && theirs.added.every((each) => each.sign !== sign || each.kem === kem),
-  )
+/** An empty change only replaces the key. Additions come first, because some depend on the key staying the same. */
+function dueChange({ ours, theirs, hasOtherKeys }: Upkeep): IdentityChange | undefined {
+  // A branch that this device has not followed may be a thief's, so it counts only if it has the current key anyway.
+  const branches = [ours, ...theirs.abandoned.filter(({ key }) => key.sign === theirs.key.sign)]
+  const lost = branches.flatMap((branch) => lostHolders(branch, theirs).map((holder) => ({ holder, branch })))
+  const add = lost.find(({ holder, branch }) => canMove(holder, branch, theirs))?.holder
+  // The holder keeps its date, even if it has none.
   if (add) return { add: { ...add, addedAtMs: add.addedAtMs } }
   const remove = theirs.departed.find((sign) => includesKey(theirs.holders, sign))
   // A holder that cannot be added, such as a second recovery code, must not keep the current key.
-  return remove !== undefined || missing.length > 0 || hasOtherKeys ? { remove } : undefined
+  return remove !== undefined || lost.length > 0 || hasOtherKeys ? { remove } : undefined
+}
+
+/**
+ * Repeats the lost removals with their own keys, to which documents and contacts already refer. If the server's branch
+ * has removals too, the holders that it removed have those keys. Nobody can then encrypt for them, and a new one follows.
+ */
+async function repeatRemovals(upkeep: Upkeep): Promise<string[]> {
+  const { ours, theirs, signer, keys } = upkeep
+  const { who, departed } = theirs
+  const removed = lostRemovals(ours, theirs)
+  const isExposed = !hasKeysOf(ours, theirs)
+  const unusable = isExposed && { kem: (await new KeyPair(randomBytes(KEY_BYTES)).publicKeys()).kem }
+  const items: string[] = []
+  let before = theirs
+  for (const { entry } of stepsOf(ours)) {
+    if (entry.key === undefined || theirs.generations.includes(entry.key.sign)) continue
+    const key = { ...entry.key, ...unusable }
+    const pair = keys.find(({ sign }) => sign === key.sign) ?? failToMerge()
+    const isCurrent = !isExposed && key.sign === ours.key.sign
+    const excluded = isCurrent ? departed : before.holders.map(({ sign }) => sign)
+    const remove = removed.find((sign) => sign === entry.remove)
+    items.push(await signEntry(who, before, { remove, signer, pair, key, excluded }))
+    const [next] = await readIdentities(who, [...stepsOf(theirs).map(({ item }) => item), ...items])
+    before = { ...(next ?? failToMerge()), departed }
+  }
+  return isExposed ? [...items, await nextIdentityEntry(who, before, {}, await authorOn(upkeep))] : items
+}
+
+/** Returns an author who has the device's keys and those of the server's branch, whose current key is the last. */
+async function authorOn({ theirs, signer, keys, authorOf }: Upkeep): Promise<Author> {
+  const there = await unlock(theirs, signer)
+  if (there.length === 0) failToMerge()
+  return authorOf([...keys.filter(({ sign }) => !includesKey(there, sign)), ...there])
+}
+
+function failToMerge(): never {
+  fail('ENCRYPTION_STATE', 'this device lacks a key to merge the branches of the identity')
 }
