@@ -82,7 +82,7 @@ export class ClientEncryption {
       if (!this.isEncrypted(id)) continue
       const { bridge, sharing } = replicaOfDocument(facade)
       await bridge.read()
-      await sharing.checkMembers().catch((error: Error) => bridge.report(error))
+      await sharing.reconciler.check()
     }
   }
 

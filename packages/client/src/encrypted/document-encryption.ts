@@ -15,6 +15,9 @@ type Document = Pick<LiveDoc, 'id' | 'subscribe' | 'ready'>
 const LOADING: DocumentEncryptionStatus = {
   state: 'loading',
   members: [],
+  waiting: [],
+  ungranted: [],
+  takenOverBy: undefined,
   invitedBy: undefined,
   problems: [],
   error: undefined,
@@ -41,7 +44,9 @@ function facadeOf(doc: Document): DocumentEncryption {
     const replica = replicaOfDocument(doc)
     if (replica !== watched) replica.bridge.changed.add((): void => status.touch())
     watched = replica
-    return statusOf(replica.bridge, replica.sharing.outdated)
+    const { reconciler } = replica.sharing
+    reconciler.watch()
+    return statusOf(replica.bridge, reconciler.review)
   })
   doc.subscribe(() => status.touch())
   const sharing = () => doc.ready.then(() => replicaOfDocument(doc).sharing)
@@ -52,6 +57,7 @@ function facadeOf(doc: Document): DocumentEncryption {
     subscribe: (listener) => status.listen(listener),
     share: async (who, options) => (await sharing()).share(who, options),
     remove: async (who) => (await sharing()).remove(who),
+    takeOver: async () => (await sharing()).takeOver(),
     waiting: async () => (await sharing()).waiting(),
     accept: async (options) => (await sharing()).accept(options),
     resolveFork: async () => (await sharing()).resolveFork(),

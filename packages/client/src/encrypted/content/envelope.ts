@@ -8,7 +8,7 @@ import { toBytes, toText } from '../crypto/base64url.ts'
 import { type KeyPair, SIGNATURE_BYTES, verifierOf } from '../crypto/key-pair.ts'
 import { decrypt, derive, encrypt, label, NONCE_BYTES } from '../crypto/symmetric.ts'
 
-const KINDS = ['changes', 'pack', 'snapshot', 'presence', 'event'] as const
+const KINDS = ['changes', 'pack', 'snapshot', 'presence', 'event', 'marker'] as const
 export type Kind = (typeof KINDS)[number]
 
 /** Identifies the key and the author of an envelope. */

@@ -21,7 +21,7 @@ export interface Opened<P extends Part = Part> extends Stored {
 
 interface Unopened extends Stored {
   /** `withheld` if the envelope is from before this person joined without history, `unsupported` if too new. */
-  readonly verdict: 'no-key' | 'withheld' | 'invalid' | 'unsupported'
+  readonly verdict: 'no-key' | 'withheld' | 'invalid' | 'unsupported' | 'marker'
   readonly sender?: Sender
   readonly part?: undefined
 }
@@ -35,6 +35,8 @@ export async function inspect(membership: Membership, text: string, earlier?: In
   const stored = { id: idOf(text), text }
   const header = readHeader(text)
   if (!header || header.kind === 'presence' || header.kind === 'event') return { ...stored, verdict: 'invalid' }
+  // It has no content, and only stops readers of format 1.
+  if (header.kind === 'marker') return { ...stored, verdict: 'marker' }
   const sender = membership.senderAt(header)
   if (sender === undefined) return { ...stored, verdict: 'no-key' }
   const { key } = sender

@@ -81,7 +81,7 @@ export class Intake<S extends FieldSpecs> {
     const before = this.#bridge.inbox.decision
     if (before === undefined || before.membership.origin !== membership.origin) return true
     if (state === 'forked') return false
-    if (before.offer && membership.head) return true
+    if (before.offer && !before.membership.head && membership.head) return true
     const { head } = before.membership
     return head ? !membership.chain.includes(head) : before.state === 'forked'
   }
@@ -141,7 +141,7 @@ export class Intake<S extends FieldSpecs> {
     const { carrier, edits, inbox, options, outbox, plaintext } = this.#bridge
     outbox.flush()
     const parts = (only ?? inbox.accepted).map(({ part }) => part)
-    const isComplete = inbox.state === 'ready' && parts.length === inbox.envelopes.size
+    const isComplete = inbox.state === 'ready' && parts.length + inbox.count('marker') === inbox.envelopes.size
     plaintext.rebuild(parts, isComplete ? edits.seed : undefined, this.#actors.lastDot(carrier.doc))
     this.#carrierActor = carrier.doc.actor.id
     this.#nameIncarnation()

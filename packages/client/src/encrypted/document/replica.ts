@@ -263,7 +263,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (bridge.error || bridge.inbox.decision?.offer || bridge.refusals.hasWithdrawn) bridge.refresh()
     bridge.refusals.hasWithdrawn = false
     bridge.error = undefined
-    bridge.inBackground(this.sharing.checkMembers())
+    void this.sharing.reconciler.check()
   }
 
   #access(): AccessState {
@@ -295,7 +295,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     this.#membership = state === 'ready' ? bridge.membership : undefined
     if (this.isLive && !wasLive && !this.plain.doc) {
       bridge.compactSoon()
-      bridge.inBackground(this.sharing.checkMembers())
+      void this.sharing.reconciler.check()
     } else if (this.isLive && this.#presence && before !== this.#membership) this.present(this.#presence.state)
     this.#watchLateEdits()
     bridge.options.onStatus()

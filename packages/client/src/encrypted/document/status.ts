@@ -2,6 +2,7 @@
 import type { FieldSpecs } from '@joinery/core'
 import { fingerprintOf } from '../crypto/codes.ts'
 import { contactOf } from '../keys/trust.ts'
+import type { Review } from '../members/review.ts'
 import type { DocumentEncryptionStatus, DocumentMember } from '../members/types.ts'
 import type { EncryptionProblem, EncryptionState } from '../types.ts'
 import type { Bridge } from './bridge.ts'
@@ -17,7 +18,10 @@ export const REASONS: Readonly<Partial<Record<EncryptionState, string>>> = {
   unsupported: 'this document has a format or field types that the application does not know: update it',
 }
 
-export function reasonOf<S extends FieldSpecs>({ state, keyring }: Bridge<S>): string | undefined {
+const TAKEN_OVER = 'a member has taken over this document: accept that to continue'
+
+export function reasonOf<S extends FieldSpecs>({ state, keyring, inbox }: Bridge<S>): string | undefined {
+  if (state === 'invited' && inbox.decision?.offer?.takeover) return TAKEN_OVER
   const failure = state === 'locked' && keyring.state === 'loading' ? keyring.error : undefined
   return failure ? `cannot load your keys: ${failure.message}` : REASONS[state]
 }
@@ -57,20 +61,29 @@ export function problemsOf<S extends FieldSpecs>({
     .map((code) => ({ code, count: counts[code], message: MESSAGES[code] }))
 }
 
-/** @param outdated the identities of members that are no longer the current ones. */
 export function statusOf<S extends FieldSpecs>(
   bridge: Bridge<S>,
-  outdated: ReadonlySet<string>,
+  { waiting, ungranted, doubtful }: Review,
 ): DocumentEncryptionStatus {
   const { state, error, inbox } = bridge
-  const inviter = inbox.decision?.offer?.inviter
+  const { inviter, takeover } = inbox.decision?.offer ?? {}
   const invitedBy = inviter && contactOf(inviter)
-  return { state, members: membersOf(bridge, outdated), invitedBy, problems: problemsOf(bridge), error }
+  const members = membersOf(bridge, doubtful)
+  return {
+    state,
+    members,
+    waiting,
+    ungranted,
+    takenOverBy: takeover?.by,
+    invitedBy,
+    problems: problemsOf(bridge),
+    error,
+  }
 }
 
 function membersOf<S extends FieldSpecs>(
   { inbox, keyring, state }: Bridge<S>,
-  outdated: ReadonlySet<string>,
+  doubtful: ReadonlySet<string>,
 ): DocumentMember[] {
   const membership = (inbox.decision?.offer ?? inbox.decision)?.membership
   if (membership?.head === undefined) {
@@ -81,6 +94,6 @@ function membersOf<S extends FieldSpecs>(
     who: membership.names.get(id) ?? '',
     fingerprint: fingerprintOf(identity),
     role,
-    identityChanged: outdated.has(identity),
+    identityChanged: doubtful.has(membership.names.get(id) ?? ''),
   }))
 }

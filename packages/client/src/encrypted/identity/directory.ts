@@ -10,8 +10,10 @@ export interface Listing {
   readonly identities: readonly Identity[]
 }
 
+export const isPerson = (who: string): boolean => /^(user|node):./.test(who)
+
 export function checkPerson(who: string): void {
-  if (!/^(user|node):./.test(who)) refuse('CLIENT_ARGUMENT', `expected a person such as "user:ben", got "${who}"`)
+  if (!isPerson(who)) refuse('CLIENT_ARGUMENT', `expected a person such as "user:ben", got "${who}"`)
 }
 
 const pathOf = (who: string): string => `/identities/${encodeURIComponent(who)}`

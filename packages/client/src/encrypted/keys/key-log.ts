@@ -1,4 +1,4 @@
-/** The key log of a shared document: a chain of entries, each signed by somebody who was an owner before it. */
+/** The key log of a shared document: a chain of entries, each signed by an owner or by a member who takes over. */
 import type { PublicKeys } from '../crypto/key-pair.ts'
 import { arrayOf, isText, oneOf, shape } from '../crypto/shapes.ts'
 import { hashOfRecord, isSignedBy, parseRecord } from '../crypto/signed.ts'
@@ -14,6 +14,8 @@ export interface Member extends PublicKeys {
   readonly identity: string
   /** Whether the member was given the keys of earlier epochs. */
   readonly history: boolean
+  /** The period in which the server had a grant for the role, so that its absence in that period is a revocation. */
+  readonly granted?: string | undefined
 }
 
 /** An epoch from before the document was shared, in which only its creator wrote. */
@@ -38,6 +40,10 @@ export interface KeyEntry {
   readonly private: readonly PrivateEpoch[]
   /** The last entries of the branches that this entry abandons. */
   readonly overrides: readonly string[]
+  /** The shares that wait for a person's keys, encrypted. An entry is valid whatever this holds. */
+  readonly pending?: unknown
+  /** True if the signer was not an owner before the entry. Such an entry is valid from format 2. */
+  readonly takeover?: unknown
 }
 
 /** A verified entry, and the members after it. */
@@ -110,7 +116,8 @@ async function verifyEntry(
   entry: KeyEntry,
 ): Promise<LogNode | undefined> {
   const members = membersAfter(parent, entry)
-  const signer = (parent?.members ?? members).find(({ id, role }) => id === entry.by && role === 'owner')
+  const maySign = ({ role }: Member): boolean => role === 'owner' || (parent !== undefined && entry.takeover === true)
+  const signer = (parent?.members ?? members).find((member) => member.id === entry.by && maySign(member))
   if (signer === undefined || (dropsKey(parent, members) && entry.epoch === parent?.entry.epoch)) return undefined
   if (!(await isSignedBy(signer.sign, label('key log', document), record))) return undefined
   return { hash: hashOfRecord(record), entry, parent, signer, members }

@@ -1,12 +1,16 @@
 /** Creates the key log entry for a change of members. */
 import { concatBytes, randomBytes } from '@noble/hashes/utils.js'
+import { toText } from '../crypto/base64url.ts'
 import { type KeyPair, wrap } from '../crypto/key-pair.ts'
 import { signRecord } from '../crypto/signed.ts'
 import { KEY_BYTES, label, sealJson } from '../crypto/symmetric.ts'
-import type { Wrap } from '../identity/identity-log.ts'
+import type { Identity, Wrap } from '../identity/identity-log.ts'
 import { epochOf, wrapInfo } from './document-keys.ts'
 import { dropsKey, type KeyEntry, type Member, membersAfter } from './key-log.ts'
 import type { Membership } from './membership.ts'
+import { type PendingShare, pendingSharesOf, sealPendingShares } from './pending-shares.ts'
+
+const MEMBER_ID_BYTES = 9
 
 export interface NamedMember extends Member {
   readonly who: string
@@ -14,13 +18,17 @@ export interface NamedMember extends Member {
 
 export interface MemberChange extends Partial<Pick<KeyEntry, 'remove' | 'kept' | 'overrides'>> {
   readonly set?: readonly NamedMember[]
+  /** Defaults to those of the preceding entry. */
+  readonly pending?: readonly PendingShare[]
+  readonly takeover?: true
 }
 
 export async function nextKeyEntry(
-  { held, head, chain, names, sealer, outside }: Membership,
-  { set: named = [], remove = [], kept = [], overrides = [] }: MemberChange,
+  now: Membership,
+  { set: named = [], remove = [], kept = [], overrides = [], pending = pendingSharesOf(now), takeover }: MemberChange,
   signer: { readonly id: string; readonly pair: KeyPair },
 ): Promise<string> {
+  const { held, head, chain, names, sealer, outside } = now
   const previous = head?.hash ?? ''
   const set = named.map(({ who: _, ...member }) => member)
   const members = membersAfter(head, { set, remove })
@@ -48,7 +56,16 @@ export async function nextKeyEntry(
     'names',
     (rotates ? members : set).map(({ id }) => ({ id, who: whoIs(id) })),
   )
-  const change = { previous, by: signer.id, set, remove, kept, overrides }
+  const change = {
+    previous,
+    by: signer.id,
+    set,
+    remove,
+    kept,
+    overrides,
+    takeover,
+    pending: sealPendingShares(key, pending, members),
+  }
   const entry: KeyEntry = { ...change, epoch: epochOf(key), names: sealedNames, wraps, private: unshared }
   return signRecord(signer.pair, label('key log', held.document), entry)
 }
@@ -56,4 +73,15 @@ export async function nextKeyEntry(
 /** A newer key of the same identity opens everything that the older ones did. */
 function hasSameKeys(a: Member, b: Member): boolean {
   return a.id === b.id && a.identity === b.identity && a.history === b.history
+}
+
+export function newMemberId(): string {
+  return toText(randomBytes(MEMBER_ID_BYTES))
+}
+
+export function memberOf(
+  { who, root, key }: Identity,
+  { id, role, history }: Pick<Member, 'id' | 'role' | 'history'>,
+): NamedMember {
+  return { id, role, history, who, identity: root, sign: key.sign, kem: key.kem }
 }

@@ -13,6 +13,7 @@ import type { Contact, EncryptionState } from '../types.ts'
 import type { HeldKeys } from './document-keys.ts'
 import { chainOf, descendsFrom, headsOf, type LogNode } from './key-log.ts'
 import { Membership } from './membership.ts'
+import { type Takeover, unconfirmedTakeover } from './takeover.ts'
 
 interface Pin {
   readonly incarnation: string
@@ -24,7 +25,11 @@ export interface Decision {
   readonly state: EncryptionState
   readonly membership: Membership
   /** The log that the person has yet to accept, and who added them to it. */
-  readonly offer?: { readonly membership: Membership; readonly inviter: Identity | undefined }
+  readonly offer?: {
+    readonly membership: Membership
+    readonly inviter: Identity | undefined
+    readonly takeover: Takeover | undefined
+  }
 }
 
 export function contactOf({ who, root }: Identity): Contact {
@@ -69,12 +74,19 @@ export class Trust {
         ),
       }
     }
-    if (head && (hasPrivateEdits || !(isPinned || this.#hasSigned(membership)))) {
+    const takeover = unconfirmedTakeover(membership, isPinned ? pin.head : undefined)
+    if (takeover && isPinned && !hasPrivateEdits) {
+      this.follow(takeover.before.head, incarnation)
+      const offer = { membership, inviter: undefined, takeover }
+      return { state: 'invited', membership: takeover.before, offer }
+    }
+    if (head && (hasPrivateEdits || takeover || !(isPinned || this.#hasSigned(membership)))) {
       const unshared = new Membership(held, undefined)
       if (!membership.sealer) return { state: 'waiting-for-key', membership: unshared }
-      const offer = { membership, inviter: await this.#inviterIn(membership) }
+      const offer = { membership, inviter: await this.#inviterIn(membership), takeover }
       if (hasPrivateEdits) return { state: 'conflict', membership: unshared, offer }
-      if (!this.#accepts(offer.inviter, held.document)) return { state: 'invited', membership: unshared, offer }
+      if (takeover || !this.#accepts(offer.inviter, held.document))
+        return { state: 'invited', membership: unshared, offer }
     }
     if (head) this.follow(head, incarnation)
     return { state: membership.sealer ? 'ready' : 'waiting-for-key', membership }
@@ -120,9 +132,9 @@ export class Trust {
   }
 
   async #inviterIn(membership: Membership): Promise<Identity | undefined> {
-    const { chain, self, names } = membership
+    const { chain, names } = membership
     // Any owner who has signed an entry since then vouches for the whole log. The first one that is known is named.
-    const joined = chain.findLastIndex(({ parent }) => !parent?.members.some(({ id }) => id === self?.id))
+    const joined = chain.findLastIndex(({ parent }) => !parent?.members.some((member) => membership.pairOf(member)))
     for (const { signer } of chain.slice(joined)) {
       const who = !membership.pairOf(signer) && names.get(signer.id)
       const identity = (who ? await this.#identitiesOf(who) : []).find((each) => continues(each, signer))

@@ -22,10 +22,12 @@ export class BackgroundReader {
     const handle = shared ? shared.facade : open(id)
     if (!shared) this.#held.set(id, handle)
     try {
-      const { bridge, loaded } = replicaOfDocument(handle)
+      const { bridge, loaded, sharing } = replicaOfDocument(handle)
       await loaded
       await bridge.until(() => bridge.carrier.isLive || bridge.carrier.refusal !== undefined)
       if (!bridge.isClosed) await use(bridge)
+      // Closing the document would interrupt a change of its members.
+      await sharing.reconciler.check()
     } finally {
       if (!shared && this.#held.get(id) === handle) this.#release(id)
     }

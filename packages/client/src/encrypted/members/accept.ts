@@ -9,7 +9,7 @@ import type { DocumentEncryption } from './types.ts'
 
 export async function accept<S extends FieldSpecs>(
   bridge: Bridge<S>,
-  { privateEdits }: Parameters<DocumentEncryption['accept']>[0] = {},
+  { privateEdits, takeover: confirms }: Parameters<DocumentEncryption['accept']>[0] = {},
 ): Promise<void> {
   const { inbox, outbox, keyring, carrier } = bridge
   const shown = inbox.decision?.offer
@@ -22,7 +22,9 @@ export async function accept<S extends FieldSpecs>(
   await online(bridge)
   if (inbox.state === 'ready') return
   // Accept what the person has seen, even if the server has sent another log since.
-  const { membership, inviter } = shown ?? inbox.decision?.offer ?? refuseState(bridge)
+  const { membership, inviter, takeover } = shown ?? inbox.decision?.offer ?? refuseState(bridge)
+  if (takeover && confirms !== true)
+    fail('ENCRYPTION_STATE', `${takeover.by.who} has taken over the document: pass \`takeover\` to accept that`)
   if (inbox.state === 'conflict') {
     const edits = inbox.accepted.filter(({ sender }) => membership.outside.has(sender.epoch))
     if (privateEdits === 'discard') outbox.remove(edits)
@@ -33,6 +35,7 @@ export async function accept<S extends FieldSpecs>(
   // A changed identity is accepted for this document only: replacing a pin takes a fingerprint.
   const pin = inviter && pinOf(keyring, inviter.who)
   if (inviter && (!pin || (!pin.isConfirmed && continues(inviter, pin)))) await pinContact(keyring, inviter)
-  inbox.trust.follow(membership.head, carrier.doc.incarnation)
+  // A later takeover needs a confirmation of its own.
+  inbox.trust.follow(takeover?.node ?? membership.head, carrier.doc.incarnation)
   await reread(bridge)
 }

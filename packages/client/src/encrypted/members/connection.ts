@@ -54,6 +54,14 @@ export async function reread<S extends FieldSpecs>(bridge: Bridge<S>): Promise<v
   await bridge.savePin()
 }
 
+/** Throws unless the document is ready, and the person may append to its key log. */
+export function requireOwner<S extends FieldSpecs>(bridge: Bridge<S>, membership: Membership): Membership {
+  if (bridge.state !== 'ready') refuseState(bridge)
+  if (membership.head && membership.self?.role !== 'owner')
+    fail('ENCRYPTION_NOT_OWNER', 'you are not an owner of this document')
+  return membership
+}
+
 export function refuseState<S extends FieldSpecs>({ state }: Bridge<S>): never {
   return fail('ENCRYPTION_STATE', REASONS[state] ?? 'the document is not loaded')
 }

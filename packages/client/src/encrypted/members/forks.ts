@@ -1,9 +1,44 @@
-/** Plans the key log entry that ends a fork. */
+/** Ends a fork of the key log, by following the remaining branch or by abandoning the others. */
+import type { FieldSpecs } from '@joinery/core'
 import { type Inspected, inspect, isAccepted } from '../content/inspect.ts'
 import { digest } from '../crypto/symmetric.ts'
-import { chainOf, type LogNode } from '../keys/key-log.ts'
+import type { Bridge } from '../document/bridge.ts'
+import { fail } from '../errors.ts'
+import { chainOf, descendsFrom, headsOf, type LogNode } from '../keys/key-log.ts'
 import { Membership } from '../keys/membership.ts'
-import type { MemberChange } from '../keys/next-entry.ts'
+import { type MemberChange, memberOf } from '../keys/next-entry.ts'
+import { unconfirmedTakeover } from '../keys/takeover.ts'
+import { online, reread } from './connection.ts'
+import { readIdentitiesOf } from './identities.ts'
+import { postEntry } from './post-entry.ts'
+
+export async function resolveFork<S extends FieldSpecs>(bridge: Bridge<S>): Promise<void> {
+  const { inbox, carrier } = bridge
+  const { held, head } = await online(bridge)
+  if (inbox.state !== 'forked') return
+  const heads = headsOf(held.log)
+  // Parents come first, so this is the end of the device's branch, even if another branch has abandoned it.
+  const tip = [...held.log.nodes, ...heads].findLast((each) => head && descendsFrom(each, head.hash))
+  const own = new Membership(held, tip)
+  const others = heads.filter((each) => each !== tip)
+  if (heads.length > 1 || (tip && !others.every((each) => mayFollow(each, own)))) {
+    if (tip === undefined) fail('ENCRYPTION_STATE', 'resolve the fork on a device that had the document before')
+    if (unconfirmedTakeover(own, head?.hash))
+      fail('ENCRYPTION_STATE', 'a member has taken over the document: resolve the fork on a device that accepted that')
+    const change = await abandon(others, own, [...inbox.envelopes.values()])
+    const { trusted } = await readIdentitiesOf(bridge, own)
+    const set = tip.members.flatMap((member) => {
+      const identity = trusted.get(own.names.get(member.id) ?? '')
+      return identity ? memberOf(identity, member) : []
+    })
+    await postEntry(bridge, own, { ...change, set })
+  } else {
+    const next = new Membership(held, tip && heads[0])
+    inbox.trust.follow((unconfirmedTakeover(next, head?.hash)?.before ?? next).head, carrier.doc.incarnation)
+  }
+  await reread(bridge)
+  await bridge.compact()
+}
 
 const entriesOnlyIn = (branch: LogNode, own: Membership): LogNode[] =>
   chainOf(branch).filter((node) => !own.chain.includes(node))
@@ -20,7 +55,7 @@ function isByOwners(branch: LogNode, own: Membership): boolean {
 }
 
 /** Returns whether to give up `own` for a branch. A removed device could have signed it with a replaced key. */
-export function mayFollow(branch: LogNode, own: Membership): boolean {
+function mayFollow(branch: LogNode, own: Membership): boolean {
   const entries = entriesOnlyIn(branch, own)
   const current = own.self?.role === 'owner' ? own.generationOf(own.self) : 0
   const isDoubtful = entries.some(({ signer }) => own.pairOf(signer) && own.generationOf(signer) < current)
@@ -33,7 +68,7 @@ export function mayFollow(branch: LogNode, own: Membership): boolean {
  * Abandons other branches. If owners made them, their envelopes stay valid, since later edits may depend on them. Their
  * removals are then repeated, or those envelopes would be encrypted again for the removed members.
  */
-export async function abandon(
+async function abandon(
   branches: readonly LogNode[],
   own: Membership,
   envelopes: readonly Inspected[],
@@ -43,6 +78,8 @@ export async function abandon(
   const views = [own, ...honest.map((branch) => new Membership(own.held, branch))]
   const seen = await Promise.all(views.flatMap((view) => envelopes.map((each) => inspect(view, each.text, each))))
   return {
+    // Another branch may have withdrawn them.
+    pending: [],
     overrides: branches.map(({ hash }) => hash),
     remove: own.head?.members.map(({ id }) => id).filter((id) => id !== own.self?.id && removed.includes(id)) ?? [],
     kept: [...new Set(seen.filter(isAccepted).map(({ text }) => digest(text)))],

@@ -1,36 +1,30 @@
 /** Signs an entry of the key log, and has the server append it. */
 import type { FieldSpecs } from '@joinery/core'
-import { randomBytes } from '@noble/hashes/utils.js'
 import { documentPath } from '../../requests/document-path.ts'
 import { request } from '../../requests/request.ts'
 import { KEYS } from '../content/carrier.ts'
 import type { Opened } from '../content/inspect.ts'
-import { toText } from '../crypto/base64url.ts'
 import { hashOfRecord } from '../crypto/signed.ts'
 import { digest } from '../crypto/symmetric.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { fail } from '../errors.ts'
-import type { Identity } from '../identity/identity-log.ts'
-import type { Member } from '../keys/key-log.ts'
 import type { Membership } from '../keys/membership.ts'
-import { type MemberChange, type NamedMember, nextKeyEntry } from '../keys/next-entry.ts'
+import { type MemberChange, memberOf, newMemberId, nextKeyEntry } from '../keys/next-entry.ts'
 import { online } from './connection.ts'
 
-const MEMBER_ID_BYTES = 9
-
 /**
- * Appends an entry after the head of `now`, and resolves when the document has read it. A first entry makes this person
+ * Appends an entry after the head of `now`, and returns its hash when the document has read it. A first entry makes this person
  * the owner. Rejects with the problem `PRECONDITION_FAILED` if the log has grown meanwhile.
  */
 export async function postEntry<S extends FieldSpecs>(
   bridge: Bridge<S>,
   now: Membership,
   change: MemberChange = {},
-): Promise<void> {
+): Promise<string> {
   const { keyring, options, carrier, inbox } = bridge
   const founder = now.head ? undefined : memberOf(keyring.identity, { id: newMemberId(), role: 'owner', history: true })
   const self = founder ?? now.self
-  const pair = self?.role === 'owner' && now.pairOf(self)
+  const pair = self && (self.role === 'owner' || change.takeover) && now.pairOf(self)
   if (!pair) fail('ENCRYPTION_NOT_OWNER', 'you are not an owner of this document')
   const set = [...(founder ? [founder] : []), ...(change.set ?? [])]
   const kept = keptBy(change, inbox.accepted)
@@ -38,6 +32,7 @@ export async function postEntry<S extends FieldSpecs>(
   const [previous, hash] = [now.head?.hash ?? '', hashOfRecord(entry)]
   await request(options.context, 'POST', `${documentPath(options.id)}/keys`, { previous, hash, entry })
   await online(bridge, () => carrier.doc.root[KEYS].has(`${previous}.${hash}`))
+  return hash
 }
 
 /** Returns the digests of the envelopes that stay valid although the change ends their author's right to write. */
@@ -48,15 +43,4 @@ function keptBy({ set = [], remove = [], kept = [] }: MemberChange, accepted: re
   ])
   const theirs = accepted.filter(({ sender }) => ended.has(sender.member))
   return [...new Set([...kept, ...theirs.map(({ text }) => digest(text))])]
-}
-
-export function newMemberId(): string {
-  return toText(randomBytes(MEMBER_ID_BYTES))
-}
-
-export function memberOf(
-  { who, root, key }: Identity,
-  { id, role, history }: Pick<Member, 'id' | 'role' | 'history'>,
-): NamedMember {
-  return { id, role, history, who, identity: root, sign: key.sign, kem: key.kem }
 }

@@ -1,83 +1,81 @@
-/** Changes the members of a document: in the key log, which devices enforce, and in the server's roles. */
+/** The calls that manage the members of a document. Sharing and removing change a grant, and the key log follows. */
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { deleteGrant, putGrant, readGrants } from '../../sharing/grant-requests.ts'
 import { oneOf, optional, shape } from '../crypto/shapes.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { REASONS } from '../document/status.ts'
-import { fail } from '../errors.ts'
-import { advancePin, checkIdentity, continues, lookUp, pinContact } from '../identity/contacts.ts'
-import { checkPerson } from '../identity/directory.ts'
+import { EncryptionError, fail } from '../errors.ts'
+import { checkIdentity, lookUp, pinContact } from '../identity/contacts.ts'
+import { checkPerson, isPerson } from '../identity/directory.ts'
+import type { Identity } from '../identity/identity-log.ts'
 import { pinOf } from '../identity/pins.ts'
-import { descendsFrom, headsOf, type Member } from '../keys/key-log.ts'
-import { Membership } from '../keys/membership.ts'
-import type { MemberChange, NamedMember } from '../keys/next-entry.ts'
+import type { Membership } from '../keys/membership.ts'
+import { pendingSharesOf } from '../keys/pending-shares.ts'
 import { retryConflicts } from '../request-failures.ts'
-import { Serial } from '../waiting.ts'
 import { accept } from './accept.ts'
-import { online, refuseState, reread, saved, send } from './connection.ts'
-import { abandon, mayFollow } from './forks.ts'
-import { memberOf, newMemberId, postEntry } from './post-entry.ts'
-import type { DocumentEncryption, ShareOptions } from './types.ts'
+import { online, requireOwner, saved, send } from './connection.ts'
+import { resolveFork } from './forks.ts'
+import { weaker } from './plan.ts'
+import { postEntry } from './post-entry.ts'
+import { Reconciler } from './reconciler.ts'
+import { takeOver } from './take-over.ts'
+import type { DocumentEncryption, MemberRole, ShareOptions } from './types.ts'
 
-const isOptions = shape({ role: optional(oneOf('reader', 'writer', 'owner')), history: optional(oneOf(true, false)) })
+const isFlag = optional(oneOf(true, false))
+const isOptions = shape({ role: optional(oneOf('reader', 'writer', 'owner')), history: isFlag, allowPending: isFlag })
 
 export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, 'status' | 'subscribe'> {
-  /** The identities of members that are no longer the current ones. */
-  readonly outdated: Set<string> = new Set()
+  readonly reconciler: Reconciler<S>
   readonly #bridge: Bridge<S>
-  readonly #serial = new Serial()
 
   constructor(bridge: Bridge<S>) {
     this.#bridge = bridge
+    this.reconciler = new Reconciler(bridge)
   }
 
   share(who: string, options: ShareOptions = {}): Promise<void> {
-    const { role: wanted, history, fingerprint } = checkOptions(options)
+    const { fingerprint } = checkOptions(options)
     const { keyring, compactor } = this.#bridge
-    return this.#asOwner(who, async (before) => {
-      const known = before.memberNamed(who)
-      const role = wanted ?? known?.role ?? 'writer'
+    return this.reconciler.serial.run(async () => {
+      checkPerson(who)
+      if (fingerprint !== undefined) await this.#takeOverFor(who, fingerprint)
+      const now = await this.#requireOwnerOver(who)
+      const [known, shares] = [now.memberNamed(who), pendingSharesOf(now)]
+      const pending = shares.find((share) => share.who === who)
+      const history = options.history ?? pending?.history
       const { membersMax } = keyring.options.limits
-      if (!known && (before.head?.members.length ?? 1) >= membersMax)
+      if (!known && !pending && (now.head?.members.length ?? 1) + shares.length >= membersMax)
         refuse('CLIENT_ARGUMENT', `a document can have ${membersMax} members`)
       if (history === false && !compactor.snapshot()) fail('ENCRYPTION_STATE', `${REASONS.unsupported}`)
-      const identity = await lookUp(keyring, who)
-      const pin = pinOf(keyring, who)
-      checkIdentity(identity, pin, fingerprint)
-      if (!pin?.isConfirmed || known?.identity === identity.root) checkIdentity(identity, known, fingerprint)
-      await pinContact(keyring, identity)
-      if (known && role === 'reader') await this.#stopWriting(who, role)
-      await this.#append((now) => {
-        const present = now.memberNamed(who)
-        // Somebody who returns gets their former id, which makes their unsent edits valid again.
-        const id = present?.id ?? now.idOf(who) ?? newMemberId()
-        const next = memberOf(identity, { id, role, history: present?.history || (history ?? !present) })
-        if (present?.role === role && present.sign === next.sign && present.history === next.history) return undefined
-        return { set: [next] }
-      })
-      await this.#grant(who, role)
+      const identity = await this.#identityOf(who, now, options)
+      if (!now.head) await this.#startLog()
+      const role = await this.#grant(who, options.role ?? known?.role ?? pending?.role)
+      await this.reconciler.run({ who, role, history, fingerprint, identity })
     })
   }
 
   remove(who: string): Promise<void> {
-    return this.#asOwner(who, async () => {
-      await this.#stopWriting(who, undefined)
-      await this.#append((now) => {
-        const id = now.memberNamed(who)?.id
-        return id === undefined ? undefined : { remove: [id] }
-      })
+    const { context, id } = this.#bridge.options
+    return this.reconciler.serial.run(async () => {
+      checkPerson(who)
+      await this.#requireOwnerOver(who)
+      await deleteGrant(context, id, who)
+      await this.reconciler.run({ who, role: 'none' })
     })
+  }
+
+  takeOver(): Promise<void> {
+    return this.reconciler.serial.run(() => takeOver(this.#bridge))
   }
 
   async waiting(): Promise<readonly string[]> {
     const { options, keyring, carrier } = this.#bridge
-    const membership = await online(this.#bridge)
+    await online(this.#bridge)
     if (carrier.doc.version().size === 0) return []
-    await saved(this.#bridge)
-    const grants = await readGrants(options.context, options.id)
-    const people = grants.map(({ who }) => who).filter((who) => /^(user|node):/.test(who))
-    return people.filter((who) => who !== keyring.device?.who && !membership.memberNamed(who))
+    const now = await saved(this.#bridge)
+    const people = (await readGrants(options.context, options.id)).map(({ who }) => who).filter(isPerson)
+    return people.filter((who) => who !== keyring.device?.who && !now.memberNamed(who))
   }
 
   accept(options?: Parameters<DocumentEncryption['accept']>[0]): Promise<void> {
@@ -85,118 +83,77 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
   }
 
   resolveFork(): Promise<void> {
-    const { inbox, carrier } = this.#bridge
-    return this.#serial.run(async () => {
-      const { held, head } = await online(this.#bridge)
-      if (inbox.state !== 'forked') return
-      const heads = headsOf(held.log)
-      // Parents come first, so this is the end of the device's branch, even if another branch has abandoned it.
-      const tip = [...held.log.nodes, ...heads].findLast((each) => head && descendsFrom(each, head.hash))
-      const own = new Membership(held, tip)
-      const others = heads.filter((each) => each !== tip)
-      if (heads.length > 1 || (tip && !others.every((each) => mayFollow(each, own)))) {
-        if (tip === undefined) fail('ENCRYPTION_STATE', 'resolve the fork on a device that had the document before')
-        const change = await abandon(others, own, [...inbox.envelopes.values()])
-        await postEntry(this.#bridge, own, { ...change, set: await this.#renewed(own) })
-      } else inbox.trust.follow(tip && heads[0], carrier.doc.incarnation)
-      await reread(this.#bridge)
-      await this.#bridge.compact()
-    })
+    return this.reconciler.serial.run(() => resolveFork(this.#bridge))
   }
 
   discardRejected(): Promise<void> {
-    const { inbox, outbox } = this.#bridge
-    return this.#asOwner(undefined, async () => {
-      outbox.remove(
-        [...inbox.envelopes.values()].filter(({ verdict }) => verdict === 'invalid' || verdict === 'unauthorized'),
-      )
-      await saved(this.#bridge)
+    const bridge = this.#bridge
+    return this.reconciler.serial.run(async () => {
+      requireOwner(bridge, await online(bridge))
+      const all = [...bridge.inbox.envelopes.values()]
+      bridge.outbox.remove(all.filter(({ verdict }) => verdict === 'invalid' || verdict === 'unauthorized'))
+      await saved(bridge)
     })
   }
 
-  /** On an owner's device, notes changed identities, and starts an epoch if a member has removed a device. */
-  async checkMembers(): Promise<void> {
-    const { state, membership, keyring, carrier, changed } = this.#bridge
-    const isOwner = membership?.self?.role === 'owner' && carrier.access?.role === 'owner'
-    if (!isOwner || state !== 'ready' || keyring.state !== 'ready' || !carrier.isLive) return
-    const renewed = await this.#renewed(membership)
-    changed.emit()
-    if (renewed.length === 0) return
-    await this.#asOwner(undefined, () =>
-      this.#append(async (now) => {
-        const set = await this.#renewed(now)
-        return set.length > 0 ? { set } : undefined
-      }),
-    )
+  async #requireOwnerOver(who: string): Promise<Membership> {
+    const now = requireOwner(this.#bridge, await online(this.#bridge))
+    if (who === this.#bridge.keyring.identity.who)
+      refuse('CLIENT_ARGUMENT', 'only another owner can change your own role')
+    return now
   }
 
-  /** Returns the members who have a newer key, with that key. */
-  async #renewed({ head, names, self }: Membership): Promise<NamedMember[]> {
+  /** A member who confirms the new identity of an owner must take over to give that owner the key. */
+  async #takeOverFor(who: string, fingerprint: string): Promise<void> {
+    const now = await online(this.#bridge)
+    const known = now.memberNamed(who)
+    if (now.self?.role === 'owner' || known?.role !== 'owner') return
+    const identity = await lookUp(this.#bridge.keyring, who)
+    if (identity.root === known.identity) return
+    checkIdentity(identity, undefined, fingerprint)
+    await takeOver(this.#bridge)
+  }
+
+  /** Checks and pins a person's identity. Returns undefined if the share is to wait for one. */
+  async #identityOf(who: string, now: Membership, options: ShareOptions): Promise<Identity | undefined> {
     const { keyring } = this.#bridge
-    const renewed: NamedMember[] = []
-    for (const member of head?.members ?? []) {
-      const who = names.get(member.id) ?? ''
-      const identity = member === self ? keyring.identity : (await keyring.directory.recent(who)).identities.at(-1)
-      if (identity?.root === member.identity) this.outdated.delete(member.identity)
-      else this.outdated.add(member.identity)
-      const isNewer = identity?.key.sign !== member.sign && (member === self || continues(identity, member))
-      if (identity && isNewer && (await advancePin(keyring, identity))) renewed.push(memberOf(identity, member))
-    }
-    return renewed
+    const known = now.memberNamed(who)
+    const identity = await lookUp(keyring, who).catch((error: unknown) => {
+      const hasNoKeys = error instanceof EncryptionError && error.code === 'ENCRYPTION_NO_IDENTITY'
+      if (!hasNoKeys || !options.allowPending || known) throw error
+    })
+    if (!identity) return undefined
+    const pin = pinOf(keyring, who)
+    checkIdentity(identity, pin, options.fingerprint)
+    if (!pin?.isConfirmed || known?.identity === identity.root) checkIdentity(identity, known, options.fingerprint)
+    await pinContact(keyring, identity)
+    return identity
   }
 
-  #asOwner(who: string | undefined, task: (membership: Membership) => Promise<void>): Promise<void> {
-    return this.#serial.run(async () => {
-      if (who !== undefined) checkPerson(who)
-      const membership = this.#requireOwner(await online(this.#bridge))
-      if (who === this.#bridge.keyring.identity.who)
-        refuse('CLIENT_ARGUMENT', 'only another owner can change your own role')
-      await task(membership)
+  /** Without a key log, a document would look like their own to the person who gets a grant. */
+  #startLog(): Promise<void> {
+    const bridge = this.#bridge
+    return retryConflicts(async () => {
+      const now = requireOwner(bridge, await send(bridge))
+      if (!now.head) await postEntry(bridge, now)
     })
   }
 
-  #requireOwner(membership: Membership): Membership {
-    if (this.#bridge.state !== 'ready') refuseState(this.#bridge)
-    if (membership.head && membership.self?.role !== 'owner')
-      fail('ENCRYPTION_NOT_OWNER', 'you are not an owner of this document')
-    return membership
-  }
-
-  /** Appends the entry that `plan` derives from the latest log, and then moves the content to its key. */
-  async #append(
-    plan: (now: Membership) => MemberChange | undefined | Promise<MemberChange | undefined>,
-  ): Promise<void> {
-    await retryConflicts(async () => {
-      const now = this.#requireOwner(await send(this.#bridge))
-      const change = await plan(now)
-      if (change !== undefined) await postEntry(this.#bridge, now, change)
-    })
-    await this.#bridge.compact()
-    await saved(this.#bridge)
-    await this.#bridge.savePin()
-  }
-
-  /**
-   * Lowers a person's role, and waits for all their acknowledged edits, which the next entry must list. An empty entry
-   * marks that point, because it arrives after them. An acknowledgement could overtake them.
-   */
-  async #stopWriting(who: string, role: 'reader' | undefined): Promise<void> {
-    await this.#grant(who, role)
-    await this.#append((now) => (now.head && now.memberNamed(who)?.role !== 'reader' ? {} : undefined))
-  }
-
-  async #grant(who: string, role: Member['role'] | undefined): Promise<void> {
+  /** Grants a role and returns it. Without one, the person's grant decides, but the server cannot choose an owner. */
+  async #grant(who: string, role: MemberRole | undefined): Promise<MemberRole> {
     const { context, id } = this.#bridge.options
-    await (role ? putGrant(context, id, who, role) : deleteGrant(context, id, who))
+    const granted = role ? undefined : (await readGrants(context, id)).find((grant) => grant.who === who)
+    if (!granted) await putGrant(context, id, who, role ?? 'writer')
+    return role ?? (granted && weaker('writer', granted.role)) ?? 'writer'
   }
 }
 
 /** Ignoring a mistaken option would give a person more than was meant. */
 function checkOptions(options: ShareOptions): ShareOptions {
-  const isKnown = (name: string): boolean => ['role', 'history', 'fingerprint'].includes(name)
+  const isKnown = (name: string): boolean => ['role', 'history', 'fingerprint', 'allowPending'].includes(name)
   if (isOptions(options) && Object.keys(options).every(isKnown)) return options
   return refuse(
     'CLIENT_ARGUMENT',
-    'expected the options { role: "reader" | "writer" | "owner", history: boolean, fingerprint }',
+    'expected the options { role: "reader" | "writer" | "owner", history: boolean, fingerprint, allowPending: boolean }',
   )
 }

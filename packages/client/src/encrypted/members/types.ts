@@ -12,12 +12,39 @@ export interface DocumentMember extends Contact {
   readonly identityChanged: boolean
 }
 
+/** A person whose grant gives more than the key log does. */
+export interface WaitingPerson {
+  /** The person, such as `user:ben`. */
+  readonly who: string
+  /** The role that they are waiting for. */
+  readonly role: MemberRole
+  /** With `confirmation`, an owner must call `share`. With `keys`, one has, and the person has no keys yet. */
+  readonly needs: 'confirmation' | 'keys'
+}
+
+/** A member whose role in the key log is higher than their grant. */
+export interface UngrantedMember {
+  /** The person, such as `user:ben`. */
+  readonly who: string
+  /** The role that the server grants them by name. */
+  readonly granted: MemberRole | 'none'
+}
+
 /** The state of an encrypted document on this device. */
 export interface DocumentEncryptionStatus {
   /** Whether the document can be used. */
   readonly state: EncryptionState
   /** The people who have the key. */
   readonly members: readonly DocumentMember[]
+  /** Who waits for the key or for a higher role, according to the server. Only the devices of owners check this. */
+  readonly waiting: readonly WaitingPerson[]
+  /**
+   * The members who lack their grant, but may not have been meant to lose access, as after a restore. Call `share` or
+   * `remove` for each. Only the devices of owners check this.
+   */
+  readonly ungranted: readonly UngrantedMember[]
+  /** The member who has made themselves an owner, while this device has yet to accept that. */
+  readonly takenOverBy: Contact | undefined
   /** Who shared the document, in the states `invited` and `conflict`. Undefined if that cannot be verified. */
   readonly invitedBy: Contact | undefined
   /** What this device could not read or did not accept. Such bytes stay in the document. */
@@ -28,12 +55,14 @@ export interface DocumentEncryptionStatus {
 
 /** Options of `share`. */
 export interface ShareOptions {
-  /** Defaults to the person's current role, or `writer`. */
+  /** Defaults to the person's current role, or `writer`. A grant alone gives at most `writer`. */
   readonly role?: MemberRole
   /** Whether a new member can read earlier versions. Default: true. */
   readonly history?: boolean
   /** The fingerprint that the person must have. Required if their identity has changed. */
   readonly fingerprint?: string
+  /** If the person has no keys yet, keeps the share pending instead of failing. Default: false. */
+  readonly allowPending?: boolean
 }
 
 /** Manages the members of an encrypted document. All methods that return a promise need a connection. */
@@ -46,13 +75,19 @@ export interface DocumentEncryption {
   share(who: string, options?: ShareOptions): Promise<void>
   /** Revokes a person's role and replaces the key. If it fails, call it again. */
   remove(who: string): Promise<void>
+  /**
+   * Makes this person an owner if no owner is left who has both their keys and their grant. It needs the grant `owner`,
+   * and each other member must accept it.
+   */
+  takeOver(): Promise<void>
   /** Lists the people who, according to the server, have a role but no key, as after an invitation. */
   waiting(): Promise<readonly string[]>
   /**
    * Accepts an invitation, and future ones from the same person. Does nothing in the state `ready`.
    * @param options.privateEdits required in the state `conflict`: `share` reveals them to all members.
+   * @param options.takeover must be true if `status.takenOverBy` is set.
    */
-  accept(options?: { readonly privateEdits?: 'share' | 'discard' }): Promise<void>
+  accept(options?: { readonly privateEdits?: 'share' | 'discard'; readonly takeover?: boolean }): Promise<void>
   /** Leaves the state `forked`. Check `status.members` afterwards, because a removal may have been undone. */
   resolveFork(): Promise<void>
   /** Deletes the envelopes that are reported as `invalid` or `unauthorized`. For owners. */

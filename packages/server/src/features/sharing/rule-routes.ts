@@ -73,15 +73,19 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     query: z.strictObject({
       who: who.optional(),
       groups: z.string().max(1024).optional().meta({ description: 'Groups of that person, separated by commas.' }),
+      anyGroup: z.literal('true').optional().meta({ description: 'Assumes that the person is in every group.' }),
       document: z.string().min(1).max(limits.documentIdBytesMax),
       action: z.enum(['read', 'write', 'grant', 'delete', 'recover']),
       field: z.string().optional().meta({ description: 'For a write, the root field to check.' }),
     }),
     answers: { 200: { description: 'The answer.', schema: 'explanation' } },
     refusals: [],
-    handle: async ({ caller, query: { groups, ...query } }) => ({
+    handle: async ({ caller, query: { groups, anyGroup, ...query } }) => ({
       status: 200,
-      body: await access.explain(caller, { ...query, groups: groups?.split(',') }),
+      body: {
+        ...(await access.explain(caller, { ...query, groups: groups?.split(','), anyGroup: anyGroup !== undefined })),
+        storeId: to.options.service.storeId,
+      },
     }),
   })
 }

@@ -102,11 +102,13 @@ export class RuleEditor implements TenantAccess {
   }
 
   async explain(caller: Caller, request: ExplainRequest): Promise<Explanation> {
-    const { who, groups = [], document } = request
+    const { who, document } = request
     const { store, permissions } = this.#options
     const grants = grantsOf(await store.head({ tenant: caller.tenant, id: document }))
     const permissionOf = (principal: Principal): Permission => permissions.of(principal, document, grants)
     if (who !== undefined && !permissions.administers(caller)) requireNone(denial(permissionOf(caller), 'owner'))
+    const named = [...Object.keys(grants ?? {}), ...(permissions.rules.of(caller.tenant) ?? []).map((rule) => rule.who)]
+    const groups = request.anyGroup ? groupsAmong(named) : (request.groups ?? [])
     const permission = permissionOf(who === undefined ? caller : principalNamed(caller.tenant, who, groups))
     const reason = denialOf(permission, request)
     return {
@@ -131,6 +133,9 @@ function denialOf(permission: Permission, { action, field }: ExplainRequest): st
   if (field !== undefined) return writeDenial(permission, [field])
   return includesRole(permission.role, 'writer') ? undefined : writeDenial(permission, 'all')
 }
+
+const groupsAmong = (names: readonly string[]): string[] =>
+  names.flatMap((name) => /^group:(.*)/s.exec(name)?.[1] ?? [])
 
 /** Builds a principal for `who`, as if its credential carried no role. */
 function principalNamed(tenant: string, who: string, groups: readonly string[]): Principal {

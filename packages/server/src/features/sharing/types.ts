@@ -76,6 +76,8 @@ export interface ExplainRequest {
   readonly who?: string | undefined
   /** Groups that the person belongs to. */
   readonly groups?: readonly string[] | undefined
+  /** Whether to assume that the person belongs to every group, which gives the highest role that they can have. */
+  readonly anyGroup?: boolean | undefined
   readonly document: string
   readonly action: 'read' | 'write' | 'grant' | 'delete' | 'recover'
   /** The root field being written, if `action` is `write`. */

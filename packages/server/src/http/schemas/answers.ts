@@ -103,6 +103,7 @@ export const ruleList: z.ZodType<unknown> = z.strictObject({ rules: z.array(rule
 export const explanation: z.ZodType<unknown> = z
   .strictObject({
     allowed: z.boolean(),
+    storeId,
     role: z.enum(roles).meta({ description: 'The role in this document.' }),
     reason: z.string(),
     source: z.strictObject({
