@@ -54,7 +54,7 @@ it('reports a fork, and keeps the documents through the reset', async () => {
 
 const namesOn = ({ keys }: Device) => keys.status.devices.map(({ name }) => name).sort()
 
-/** Ann has a laptop and a code. After `beforeRestore`, the list is restored, and a tablet joins before any other device. */
+/** Ann has a laptop and a code. After `beforeRestore`, the list is restored, and a tablet connects first. */
 async function branchOff(beforeRestore: (phone: Device, laptop: Device) => Promise<unknown>, isPhoneInBackup: boolean) {
   const { at, laptop, backUp, restore } = await start()
   const code = await laptop.keys.createRecoveryCode()

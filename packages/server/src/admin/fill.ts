@@ -104,7 +104,7 @@ interface Importing extends Pick<ImportArchiveOptions, Reporting | 'open' | 'exi
   readonly onLeftOut: (leftOut: LeftOut) => void
 }
 
-/** Adds an archive's documents, files and identities. `withoutRules` lists the tenants with rules only in the archive. */
+/** Adds an archive's documents, files and identities. `withoutRules` lists tenants with rules only in the archive. */
 export async function importInto(
   target: TargetFiles,
   options: Importing,

@@ -75,8 +75,8 @@ export interface Encryption {
   removeDevice(id: string): Promise<void>
   /**
    * Closes the encrypted documents, and erases them and the keys from this device, which becomes `locked`. Another
-   * device replaces the person's key later. Rejects with `CLIENT_UNSENT`, with `CLIENT_DOCUMENT_OPEN` if another tab has
-   * such a document open, and with `ENCRYPTION_LAST_DEVICE` if nothing else has the keys.
+   * device replaces the person's key later. Rejects with `CLIENT_UNSENT`, with `CLIENT_DOCUMENT_OPEN` if another tab
+   * has such a document open, and with `ENCRYPTION_LAST_DEVICE` if nothing else has the keys.
    */
   signOut(options?: SignOutOptions): Promise<void>
   /** Starts a new identity with only this device. Documents that the device cannot decrypt stay unreadable. */

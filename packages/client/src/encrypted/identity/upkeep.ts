@@ -47,7 +47,8 @@ function dueChange({ ours, theirs, hasOtherKeys }: Upkeep): IdentityChange | und
 
 /**
  * Repeats the lost removals with their own keys, to which documents and contacts already refer. If the server's branch
- * has removals too, the holders that it removed have those keys. Nobody can then encrypt for them, and a new one follows.
+ * has removals too, the holders that it removed have those keys. Nobody can then encrypt for them, and a new
+ * one follows.
  */
 async function repeatRemovals(upkeep: Upkeep): Promise<string[]> {
   const { ours, theirs, signer, keys } = upkeep
