@@ -9,7 +9,7 @@ import { Dialog } from '../../../todo/src/ui/dialog.tsx'
 import { RoleChoice } from '../../../todo/src/ui/roles-dialog.tsx'
 import { useAccess } from '../../../todo/src/ui/use-access.ts'
 import type { Page } from '../model.ts'
-import { useTask } from './task.tsx'
+import { TaskButton, useTask } from './task.tsx'
 import { nameOf, useEncryption, useKeys } from './use-encryption.ts'
 
 interface Person extends Account {
@@ -62,6 +62,7 @@ function Members({ doc }: { readonly doc: Page }): ReactElement {
           ? 'Pages below this one are shared separately. People whom you remove may keep what they have seen.'
           : 'Only owners of the page can change this.'}
       </p>
+      {!isOwner && <TaskButton label="The owners are gone: take over" task={encryption.takeOver} />}
       {outcome}
     </>
   )
@@ -88,6 +89,9 @@ function Member({ person, encryption, isOwner }: MemberProps): ReactElement {
   const { run, isBusy, outcome } = useTask()
   const who = `user:${person.id}`
   const member = encryption.status.members.find((each) => each.who === who)
+  const waiting = encryption.status.waiting.find((each) => each.who === who)
+  const isUngranted = encryption.status.ungranted.some((each) => each.who === who)
+  const wanted = waiting?.role ?? (isUngranted ? member?.role : undefined)
   const known = useKeys().knownFingerprintOf(who)
   const shown = member?.fingerprint ?? known ?? person.fingerprint
   const give = (role: MemberRole | 'none', fingerprint = shown ?? '') =>
@@ -109,6 +113,14 @@ function Member({ person, encryption, isOwner }: MemberProps): ReactElement {
         isOff={!isOwner || isBusy || shown === undefined}
         onRole={give}
       />
+      {wanted && shown && (
+        <div className="banner">
+          {waiting ? `${person.name} is waiting for access.` : `${person.name} has lost a role on the server.`}
+          <button type="button" disabled={isBusy} onClick={() => give(wanted)}>
+            Confirm: {roleNames[wanted].toLowerCase()}
+          </button>
+        </div>
+      )}
       {isOwner && person.fingerprint && person.fingerprint !== shown && (
         <div className="banner">
           {person.name} has new keys. Ask whether this is their fingerprint:

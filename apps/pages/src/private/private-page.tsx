@@ -37,7 +37,11 @@ export function PrivatePage({ id }: { readonly id: string }): ReactElement {
       )
     case 'invited':
     case 'conflict':
-      return <Invitation encryption={encryption} />
+      return encryption.status.state === 'invited' && encryption.status.takenOverBy ? (
+        <Takeover encryption={encryption} />
+      ) : (
+        <Invitation encryption={encryption} />
+      )
     case 'waiting-for-key':
       return (
         <Notice heading="Waiting for the key">
@@ -86,11 +90,24 @@ function Invitation({ encryption }: StateProps): ReactElement {
   )
 }
 
+function Takeover({ encryption }: StateProps): ReactElement {
+  const { takenOverBy, members } = encryption.status
+  return (
+    <Notice heading={`${nameOf(takenOverBy?.who ?? '')} has taken over this page`}>
+      <p>Continue only if you know that its owners have lost their keys or have left.</p>
+      <p>Members: {members.map(({ who }) => nameOf(who)).join(', ')}.</p>
+      <TaskButton label="Accept the new owner" task={() => encryption.accept({ takeover: true })} />
+    </Notice>
+  )
+}
+
 function Warnings({ encryption }: StateProps): ReactElement | null {
-  const { state, members, problems, error } = encryption.status
+  const { state, members, waiting, ungranted, problems, error } = encryption.status
   const changed = members.filter(({ identityChanged }) => identityChanged)
   const warnings = [
     ...changed.map(({ who }) => `${nameOf(who)} has new keys. Open “Share” to compare the fingerprint.`),
+    ...waiting.map(({ who }) => `${nameOf(who)} is waiting for access. Open “Share” to give it.`),
+    ...ungranted.map(({ who }) => `${nameOf(who)} has the key, but has lost a role. Open “Share” to decide.`),
     ...problems.map(({ message }) => `This page may be incomplete: ${message}.`),
     ...(error ? [`The keys of this page could not be checked: ${error.message}.`] : []),
   ]
