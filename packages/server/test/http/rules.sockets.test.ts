@@ -96,7 +96,9 @@ test('explain says which rule or grant decides', async () => {
     role: 'writer',
     reason: 'a rule for plans/* gives it to group:design',
     source: { by: 'rule', rule: design },
+    storeId: expect.any(String),
   })
+  expect(await ask('backend', `${about}&who=user:ben&anyGroup=true`)).toMatchObject({ role: 'writer' })
   await at.call('backend', 'PUT', 'docs/plans%2Fold/access/user:eve', { role: 'owner' })
   expect(await ask('eve', about)).toMatchObject({ allowed: true, source: { by: 'grant', who: 'user:eve' } })
   expect(await ask('eve', `${about}&who=user:ben`)).toMatchObject({ allowed: false, role: 'commenter' })

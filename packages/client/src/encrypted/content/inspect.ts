@@ -35,11 +35,14 @@ export async function inspect(membership: Membership, text: string, earlier?: In
   const stored = { id: idOf(text), text }
   const header = readHeader(text)
   if (!header || header.kind === 'presence' || header.kind === 'event') return { ...stored, verdict: 'invalid' }
-  // It has no content, and only stops readers of format 1.
-  if (header.kind === 'marker') return { ...stored, verdict: 'marker' }
   const sender = membership.senderAt(header)
   if (sender === undefined) return { ...stored, verdict: 'no-key' }
   const { key } = sender
+  if (header.kind === 'marker') {
+    // It only stops readers of format 1, so a member without its key misses nothing.
+    const isForged = key !== undefined && !(await openEnvelope({ ...sender, key }, toBytes(text)))
+    return { ...stored, verdict: isForged ? 'invalid' : 'marker' }
+  }
   if (key === undefined) return { ...stored, sender, verdict: membership.sealer ? 'withheld' : 'no-key' }
   const isKnown =
     earlier?.text === text && earlier.sender?.sign === sender.sign && earlier.sender.epoch === sender.epoch
