@@ -35,3 +35,9 @@ export const pages = {
   'records, storage, tabs': page(records, clients.stored),
   'records, storage, tabs, undo, lite': page(records, lite('undo')),
 }
+
+/** The page with text, storage and tabs, with its document encrypted. */
+export const encryptedPage = `
+  import { documentEncryption, openEncryption } from 'joinery/client/encrypted'
+  ${pages['text, storage, tabs'].replace('const doc =', "globalThis.keys = openEncryption(client, { documents: '' })\n$&")}
+  globalThis.members = documentEncryption(doc)`

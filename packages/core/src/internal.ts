@@ -54,7 +54,6 @@ export {
   textPathOf,
   unwrite,
 } from './engine-access.ts'
-export { type Forwarded, forwardEdits } from './format-1/forward/forward.ts'
 export { inTurns } from './format-1/forward/in-turns.ts'
 export { listName, watchCopies } from './format-1/forward/watch.ts'
 export { resolveRestored } from './format-1/restored-cursor.ts'

@@ -4,14 +4,14 @@ import { refuse } from '@joinery/http-client/common'
 import { unproxied } from '@joinery/http-client/internal'
 import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import { loadLater } from '../full/load-later.ts'
 import { deviceLists } from '../lists/device-lists.ts'
 import { ClientEncryption } from './client-encryption.ts'
 import { fingerprintOf } from './crypto/codes.ts'
 import { lookUp } from './identity/contacts.ts'
-import { approveDevice, createRecoveryCode, recover, removeDevice, requestApproval } from './identity/devices.ts'
+import type * as Devices from './identity/devices.ts'
 import type { Keyring } from './identity/keyring.ts'
 import { pinOf } from './identity/pins.ts'
-import { signOut } from './identity/sign-out.ts'
 import { statusOf } from './identity/status.ts'
 import type { Encryption, SignOutOptions } from './identity/types.ts'
 import { encryptedLists } from './lists/encrypted-lists.ts'
@@ -45,8 +45,15 @@ export function openEncryption(client: Client, options?: EncryptionOptions): Enc
 function facadeOf(client: ClientEncryption, parts: ClientParts): Encryption {
   const status = watchStatus(() => statusOf(client.keyring))
   client.changed.add(() => status.touch())
+  /** Acts for the person who is signed in at the call, even if another one is when the code has loaded. */
+  async function manage<R>(act: (devices: typeof Devices, keyring: Keyring) => Promise<R>): Promise<R> {
+    const { keyring } = client
+    return act(await loadLater(() => import('./identity/devices.ts')), keyring)
+  }
   async function leave(options?: SignOutOptions): Promise<void> {
-    await signOut({ keyring: client.keyring, parts, isEncrypted: client.isEncrypted }, options)
+    const { keyring } = client
+    const { signOut } = await loadLater(() => import('./identity/sign-out.ts'))
+    await signOut({ keyring, parts, isEncrypted: client.isEncrypted }, options)
     await client.keyring.settled()
   }
   return {
@@ -57,12 +64,14 @@ function facadeOf(client: ClientEncryption, parts: ClientParts): Encryption {
       return status.value
     },
     subscribe: (listener) => status.listen(listener),
-    createRecoveryCode: () => createRecoveryCode(client.keyring),
-    recover: (code) => client.thenRead(recover(client.keyring, code)),
-    requestApproval: () => requestApproval(client.keyring),
-    approveDevice: (code) => approveDevice(client.keyring, code),
+    createRecoveryCode: () => manage((all, keyring) => all.createRecoveryCode(keyring)),
+    recover: (code) => client.thenRead(manage((all, keyring) => all.recover(keyring, code))),
+    requestApproval: () => manage((all, keyring) => all.requestApproval(keyring)),
+    approveDevice: (code) => manage((all, keyring) => all.approveDevice(keyring, code)),
     removeDevice: (id) =>
-      id === client.keyring.device?.pair.sign ? leave() : client.thenRead(removeDevice(client.keyring, id)),
+      id === client.keyring.device?.pair.sign
+        ? leave()
+        : client.thenRead(manage((all, keyring) => all.removeDevice(keyring, id))),
     signOut: leave,
     resetIdentity: () => client.thenRead(client.keyring.reset()),
     fingerprintOf: async (who) => fingerprintOf((await lookUp(client.keyring, who)).root),

@@ -25,6 +25,7 @@ class Rounds implements Relay {
 
   repair({ doc }: Person): void {
     const work = nextRound({
+      like: doc,
       parts: [],
       changes: this.log.map(({ change }) => change),
       incarnation: doc.incarnation,

@@ -1,14 +1,15 @@
 /** Public-key operations: Ed25519 signatures, and HPKE (RFC 9180) with X-Wing. Public keys are base64url strings. */
-import { Aes256Gcm, CipherSuite, DeserializeError, EncapError, HkdfSha256, HpkeError } from '@hpke/core'
-import { XWing } from '@hpke/hybridkem-x-wing'
 import { ed25519 } from '@noble/curves/ed25519.js'
-import { concatBytes } from '@noble/hashes/utils.js'
+import { loadLater } from '../../full/load-later.ts'
 import { EncryptionError } from '../errors.ts'
 import { toBytes, toText } from './base64url.ts'
+import type * as Hpke from './hpke.ts'
+import type { KeyCache } from './key-cache.ts'
 import type { Check } from './shapes.ts'
 import { derive } from './symmetric.ts'
 
 export const SIGNATURE_BYTES = 64
+const KEM_KEY_BYTES = 1_216
 const CACHED_KEYS_MAX = 1_000
 const WEBKIT_MESSAGE_BYTES_MAX = 60_000
 
@@ -17,27 +18,27 @@ export interface PublicKeys {
   readonly kem: string
 }
 
-export const isKemKey: Check = (value) => typeof value === 'string' && toBytes(value).length === kem.publicKeySize
+export const isKemKey: Check = (value) => typeof value === 'string' && toBytes(value).length === KEM_KEY_BYTES
 
-const kem = new XWing()
-const suite = new CipherSuite({ kem, kdf: new HkdfSha256(), aead: new Aes256Gcm() })
+export const loadHpke = (): Promise<typeof Hpke> => loadLater(() => import('./hpke.ts'))
 
 /** The signing and decryption keys of a person, device or recovery code, derived from one seed. */
 export class KeyPair {
   readonly seed: Uint8Array
   /** The public signing key, which also identifies the pair. */
   readonly sign: string
+  readonly cache: KeyCache | undefined
   readonly #signing: Uint8Array
 
-  constructor(seed: Uint8Array) {
+  constructor(seed: Uint8Array, cache?: KeyCache) {
+    this.cache = cache
     this.seed = seed
     this.#signing = derive(seed, 'sign')
     this.sign = toText(ed25519.getPublicKey(this.#signing))
   }
 
   async publicKeys(): Promise<PublicKeys> {
-    const { publicKey } = await kem.generateKeyPairDerand(derive(this.seed, 'kem'))
-    return { sign: this.sign, kem: toText(new Uint8Array(await kem.serializePublicKey(publicKey))) }
+    return { sign: this.sign, kem: toText(await (await loadHpke()).publicKeyOf(derive(this.seed, 'kem'))) }
   }
 
   /** Does not use Web Crypto, because a page that is closing cannot wait for a promise. */
@@ -46,29 +47,15 @@ export class KeyPair {
   }
 
   /** Returns undefined if the secret was not wrapped for this pair and `info`. */
-  async unwrap(wrapped: string, info: Uint8Array): Promise<Uint8Array | undefined> {
-    const bytes = toBytes(wrapped)
-    const recipientKey = await kem.deserializePrivateKey(derive(this.seed, 'kem'))
-    try {
-      const enc = bytes.slice(0, kem.encSize)
-      return new Uint8Array(await suite.open({ recipientKey, enc, info }, bytes.slice(kem.encSize)))
-    } catch (error) {
-      if (error instanceof HpkeError) return undefined
-      throw error
-    }
+  unwrap(wrapped: string, info: Uint8Array): Promise<Uint8Array | undefined> {
+    const open = async () => (await loadHpke()).open(toBytes(wrapped), derive(this.seed, 'kem'), info)
+    return this.cache?.get([this.sign, toText(info), toText(toBytes(wrapped))], open) ?? open()
   }
 }
 
 /** Returns an empty string for a malformed key. Its owner gets no secret, and cannot block a change of keys. */
 export async function wrap(secret: Uint8Array, recipient: PublicKeys, info: Uint8Array): Promise<string> {
-  try {
-    const recipientPublicKey = await kem.deserializePublicKey(toBytes(recipient.kem))
-    const { enc, ct } = await suite.seal({ recipientPublicKey, info }, secret)
-    return toText(concatBytes(new Uint8Array(enc), new Uint8Array(ct)))
-  } catch (error) {
-    if (error instanceof DeserializeError || error instanceof EncapError) return ''
-    throw error
-  }
+  return toText(await (await loadHpke()).seal(secret, toBytes(recipient.kem), info))
 }
 
 const imported = new Map<string, Promise<CryptoKey | undefined>>()

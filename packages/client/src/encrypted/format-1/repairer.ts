@@ -8,7 +8,6 @@ import { loadLater } from '../../full/load-later.ts'
 import { INCARNATION } from '../content/parts.ts'
 import { replay, type Step } from '../content/replay.ts'
 import type { Bridge, Repairs } from '../document/bridge.ts'
-import { envelopeMigration } from '../document/migrate.ts'
 import { isOffline } from '../request-failures.ts'
 import { Serial } from '../waiting.ts'
 
@@ -78,6 +77,7 @@ export class Repairer<S extends FieldSpecs> implements Repairs {
     this.#stopWaiting?.()
     this.#stopWaiting = isWaiting ? this.#watchInsertions() : undefined
     if (changes.length === 0) return true
+    const { envelopeMigration } = await loadLater(() => import('../document/migrate.ts'))
     const migration = envelopeMigration(sealer, number, changes.map(readChangeRecord))
     // This device cannot read the round that has the number, and so cannot tell what is still missing.
     if (migration.isDone({ version: () => version, incarnation })) return true
@@ -96,6 +96,7 @@ export class Repairer<S extends FieldSpecs> implements Repairs {
     const work = nextRound({
       parts: log.slice(0, start),
       changes: log.slice(start),
+      like: this.#bridge.plaintext.doc,
       incarnation: INCARNATION,
       clock: new HybridClock(clock.nowMs),
       epoch: randomBytes(ACTOR_EPOCH_BYTES),

@@ -12,6 +12,11 @@ type Replica = EncryptedReplica<FieldSpecs>
 type Read = (query: HistoryQuery) => Promise<HistoryPage>
 type Run = [Edit, ...Edit[]]
 
+/** Decrypts a snapshot of the carrier. */
+export async function decryptVersion(replica: Replica, stored: Uint8Array): Promise<Uint8Array> {
+  return (await Past.load(replica, stored)).snapshot()
+}
+
 /** Skips pages that have nothing to show, such as those with only compaction and key log entries. */
 export async function decryptHistory(replica: Replica, read: Read, query: HistoryQuery): Promise<HistoryPage> {
   const { entries: stored, next } = await read({ ...query, ids: false })

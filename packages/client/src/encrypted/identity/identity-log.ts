@@ -181,9 +181,9 @@ export async function unlock(identity: Identity, holder: KeyPair): Promise<KeyPa
   if (founder !== holder.sign && proof !== proofOf(approvalCodeOf(holder, root), root)) return []
   const wrapped = wraps.find(({ to }) => to === holder.sign)
   const seed = wrapped && (await holder.unwrap(wrapped.data, label('person key', who, key.sign)))
-  const current = seed && new KeyPair(seed)
+  const current = seed && new KeyPair(seed, holder.cache)
   if (current?.sign !== key.sign) return []
-  return [...earlierSeeds(current, key).map((text) => new KeyPair(toBytes(text))), current]
+  return [...earlierSeeds(current, key).map((text) => new KeyPair(toBytes(text), holder.cache)), current]
 }
 
 export function earlierSeeds({ seed }: KeyPair, { earlier }: PersonKey): string[] {

@@ -3,6 +3,7 @@ import { refuse } from '@joinery/http-client/common'
 import type { ClientContext } from '../../client/context.ts'
 import { Listeners } from '../../client/listeners.ts'
 import type { OpenStorage, TabChannel } from '../../client/storage-provider.ts'
+import { KeyCache } from '../crypto/key-cache.ts'
 import { KeyPair } from '../crypto/key-pair.ts'
 import { derive } from '../crypto/symmetric.ts'
 import { fail } from '../errors.ts'
@@ -236,8 +237,8 @@ export class Keyring {
     const who = person ?? context.person
     if (this.device !== undefined || !who) return
     const key = await deviceKey(context, who)
-    const pair = new KeyPair(derive(key.secret, 'device', context.tenant, who))
-    const device = { who, name, key, pair, vault: new Vault(context, pair) }
+    const pair = new KeyPair(derive(key.secret, 'device', context.tenant, who), new KeyCache(() => device.vault))
+    const device: Device = { who, name, key, pair, vault: new Vault(context, pair) }
     const list = await device.vault.read<string[]>(IDENTITY_RECORD)
     if (list !== undefined) await this.#adopt(device, { list, identities: await readIdentities(who, list) })
     this.device = device

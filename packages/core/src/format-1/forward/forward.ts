@@ -3,7 +3,7 @@
  * to the copy. Exactly one replica may do so, or text and counter edits would be duplicated.
  */
 import { counterpart } from '../../document/address.ts'
-import type { Doc } from '../../document/full-doc.ts'
+import type { SchemaDoc } from '../../document/doc.ts'
 import { PAST_ACTOR } from '../../document/history.ts'
 import type { Container } from '../../kernel/container.ts'
 import { assignElement, type Content } from '../../kernel/lists/assign.ts'
@@ -15,7 +15,7 @@ import type { Rga } from '../../types/rga.ts'
 import { anchoring } from '../copied-anchors.ts'
 import { ListHistory, type Log, type Missed } from './list-history.ts'
 import { newMerging } from './merging.ts'
-import { Branch, containersOf, Replay, type Work } from './replay.ts'
+import { Branch, containersOf, Replay, typesOfDoc, type Work } from './replay.ts'
 import { listName } from './watch.ts'
 
 /** The maximum number of elements per change. Bounds the size of the change and the time between yields. */
@@ -41,8 +41,11 @@ export interface Forwarded {
  * Replays the changes once to find missing edits, and at least once more if there are any.
  * @param doc the document to write to. It must contain all the changes and have no undo manager.
  */
-export function* forwardEdits(doc: Doc, options: ForwardOptions): Work<Forwarded> {
-  const replay = new Replay(options.parts, options.changes, { ...doc.actor, id: PAST_ACTOR })
+export function* forwardEdits(doc: SchemaDoc, options: ForwardOptions): Work<Forwarded> {
+  const replay = new Replay(options.parts, options.changes, {
+    actor: { ...doc.actor, id: PAST_ACTOR },
+    types: typesOfDoc(doc),
+  })
   const restored = [...(yield* recordHistories(replay, options))].filter(([, history]) => history.hasRestorations)
   const missed = restored.flatMap(([list, history]) => (isShown(list) ? history.missed() : []))
   const [earlier, later] = [new Branch(replay), new Branch(replay)]
@@ -99,7 +102,7 @@ function isShown(container: Container): boolean {
 }
 
 /** `was` and `is` are the document before and after the edits (`is` defaults to the latest). `to` is the target. */
-type Versions = { readonly was: Doc; readonly is: Doc | undefined; readonly to: Doc }
+type Versions = { readonly was: SchemaDoc; readonly is: SchemaDoc | undefined; readonly to: SchemaDoc }
 
 function write(batch: readonly Missed[], versions: Versions, { onChange, onError }: ForwardOptions): void {
   const { site } = (versions.to.find([]) as Container)[$.place]
@@ -123,7 +126,7 @@ function write(batch: readonly Missed[], versions: Versions, { onChange, onError
 type Element = Pick<Missed, 'list' | 'element'>
 
 /** Returns the corresponding element in another version of the document, or undefined if it cannot be resolved. */
-function elementIn(doc: Doc, { list, element }: Element): Element | undefined {
+function elementIn(doc: SchemaDoc, { list, element }: Element): Element | undefined {
   const there = counterpart(list, doc) as Rga | undefined
   const id = there && findElementId(there[$.place].site, formatElementId(list[$.place].site, element))
   return there && id !== undefined ? { list: there, element: id } : undefined

@@ -2,9 +2,9 @@
 import type { Actor, ActorId } from '../../causality/actor.ts'
 import { dotActor, dotCounter } from '../../causality/dot.ts'
 import { type ChangeHeader, openChange } from '../../document/change.ts'
-import { Doc } from '../../document/full-doc.ts'
+import { SchemaDoc } from '../../document/doc.ts'
 import { refuse } from '../../errors.ts'
-import type { Container } from '../../kernel/container.ts'
+import type { Container, TypeTable } from '../../kernel/container.ts'
 import * as $ from '../../kernel/members.ts'
 import type { Rga } from '../../types/rga.ts'
 import { type ListListener, watchLists } from './watch.ts'
@@ -18,16 +18,25 @@ export type Work<T> = Generator<void, T>
 /** A document version, as a predicate: whether it includes the change at a log index. */
 export type Version = (change: number) => boolean
 
+interface ReplaySettings {
+  readonly actor: Actor
+  readonly types: TypeTable
+}
+
+/** Returns the types that a document supports. Using `allTypes` instead would put them all into a page. */
+export const typesOfDoc = (doc: Pick<SchemaDoc, 'find'>): TypeTable =>
+  (doc.find([]) as Container)[$.place].site.types as TypeTable
+
 export class Replay {
   readonly changes: readonly Uint8Array[]
-  readonly #load: () => Doc
+  readonly #load: () => SchemaDoc
   readonly #headers: readonly ChangeHeader[]
   readonly #pasts = new Map<number, Version>()
 
   /** @param parts the document before the first change. */
-  constructor(parts: readonly Uint8Array[], changes: readonly Uint8Array[], actor: Actor) {
+  constructor(parts: readonly Uint8Array[], changes: readonly Uint8Array[], { actor, types }: ReplaySettings) {
     this.changes = changes
-    this.#load = () => Doc.load(parts, { actor, history: true })
+    this.#load = () => SchemaDoc.load(parts, { actor, types, history: true, keepUnknownTypes: true })
     this.#headers = changes.map((change) => openChange(change).header)
   }
 
@@ -41,7 +50,7 @@ export class Replay {
   }
 
   /** Returns a new document in the state before the first change. */
-  start(listener?: ListListener): Doc {
+  start(listener?: ListListener): SchemaDoc {
     const doc = this.#load()
     const { actors } = (doc.find([]) as Container)[$.place].site
     // Intern actors in a fixed order, so that packed dots are comparable between versions.
@@ -64,7 +73,7 @@ export class Replay {
 /** A document that advances from version to version. Replay restarts only if the target omits an applied change. */
 export class Branch {
   readonly #replay: Replay
-  #doc: Doc | undefined
+  #doc: SchemaDoc | undefined
   #version: Version = () => false
   #starts = 0
 
@@ -73,7 +82,7 @@ export class Branch {
   }
 
   /** Returns the document at `version`. Throws `CORE_LIMIT_EXCEEDED` if more than `BRANCHES_MAX` replays are needed. */
-  *moveTo(version: Version): Work<Doc> {
+  *moveTo(version: Version): Work<SchemaDoc> {
     const { changes } = this.#replay
     if (this.#doc === undefined || changes.some((_, index) => this.#version(index) && !version(index))) {
       this.#starts += 1

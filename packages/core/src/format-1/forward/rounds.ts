@@ -5,13 +5,18 @@
 import { type ActorId, actorId, type ReplicaId, replicaOf } from '../../causality/actor.ts'
 import type { HybridClock } from '../../causality/hybrid-clock.ts'
 import { openChange } from '../../document/change.ts'
-import { Doc } from '../../document/full-doc.ts'
+import { SchemaDoc } from '../../document/doc.ts'
+import type { TypeTable } from '../../kernel/container.ts'
+import * as $ from '../../kernel/members.ts'
+import * as tags from '../../types/tag-numbers.ts'
 import { type ForwardOptions, forwardEdits } from './forward.ts'
-import { pastIn, type Work } from './replay.ts'
+import { pastIn, typesOfDoc, type Work } from './replay.ts'
 
 const REPAIR = 'joinery:repair' as ReplicaId
 
 interface RoundOptions extends Pick<ForwardOptions, 'parts' | 'changes' | 'onError'> {
+  /** A document that supports the types to use. */
+  readonly like: Pick<SchemaDoc, 'find'>
   readonly incarnation: string
   readonly clock: HybridClock
   /** The random part of the round's actor id. */
@@ -27,16 +32,28 @@ export interface Round {
   readonly isWaiting: boolean
 }
 
+/** The types that can contain a list. */
+const CONTAINERS: readonly number[] = [tags.rga, tags.ormap, tags.struct, tags.tree]
+
 const isRepair = (actor: ActorId): boolean => replicaOf(actor) === REPAIR
 const isByRepair = (change: Uint8Array): boolean => isRepair(openChange(change).header.actor)
 
-/** Computes the next round from `changes`, which may be in any causal order. */
+/**
+ * Computes the next round from `changes`, which may be in any causal order. It is empty if a list may have content of
+ * an unknown type, because a round would cover the edits of that content without repeating them.
+ */
 export function* nextRound(options: RoundOptions): Work<Round> {
   const { incarnation, clock, epoch, onError } = options
   const actor = { id: actorId(REPAIR, epoch), clock }
-  const parts = [new Doc({ actor, incarnation }).snapshot(), ...options.parts]
+  const parts = [new SchemaDoc({ actor, incarnation }).snapshot(), ...options.parts]
   const log = orderByRounds(options.changes)
-  const doc = Doc.load(parts, { actor })
+  let isReadable = true
+  const types: TypeTable = (tag, place) => {
+    const container = typesOfDoc(options.like)(tag, place)
+    if (!container && (place.parent?.[$.place].parent || CONTAINERS.includes(tag))) isReadable = false
+    return container
+  }
+  const doc = SchemaDoc.load(parts, { actor, types, keepUnknownTypes: true })
   for (const change of log) {
     doc.apply(change)
     yield
@@ -45,6 +62,7 @@ export function* nextRound(options: RoundOptions): Work<Round> {
   const forwarded = log.map(isByRepair)
   const firstNew = forwarded.lastIndexOf(true) + 1
   const changes: Uint8Array[] = []
+  if (!isReadable) return { number, changes, isWaiting: false }
   // `forwardEdits` requires a new change.
   if (firstNew === log.length) return { number, changes, isWaiting: firstNew > 0 }
   const { isWaiting } = yield* forwardEdits(doc, {

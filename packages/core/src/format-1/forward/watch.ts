@@ -6,7 +6,8 @@ import { isMark } from '../../kernel/lists/restored.ts'
 import { firstDot, type Ids, type Run } from '../../kernel/lists/runs.ts'
 import * as $ from '../../kernel/members.ts'
 import { addressOf } from '../../kernel/shared-edit-marks.ts'
-import { Rga } from '../../types/rga.ts'
+import type { Rga } from '../../types/rga.ts'
+import * as tags from '../../types/tag-numbers.ts'
 
 /** A run of `count` elements, starting at `first`, that replace earlier elements. */
 export interface CopiedRun {
@@ -22,6 +23,9 @@ export interface ListListener {
   copied(list: Rga, run: CopiedRun): void
 }
 
+/** Does not use the class, which a page without lists would then have to load. */
+const isList = (container: Container): container is Rga => container[$.tag] === tags.rga
+
 /** Sets the document's list listener, replacing any previous one. It hears nothing in format 2. */
 export function watchLists(doc: Pick<SchemaDoc, 'find'>, listener: ListListener): void {
   const { site } = (doc.find([]) as Container)[$.place]
@@ -30,7 +34,7 @@ export function watchLists(doc: Pick<SchemaDoc, 'find'>, listener: ListListener)
       if (site.format === 1) listener.edited(list as Rga, element, container)
     },
     joined(list, entries, deleted) {
-      if (site.format !== 1 || !(list instanceof Rga)) return
+      if (site.format !== 1 || !isList(list)) return
       const runs = entries.map(({ run }) => run)
       for (const run of runs) {
         if (run.deleted && isMark(list[$.sequence], run)) listener.copied(list, announcedBy(run, [deleted, runs]))

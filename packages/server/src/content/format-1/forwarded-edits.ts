@@ -1,7 +1,8 @@
 /** Reapplies a deleted list element's edits to its concurrently restored copy, by adding a repair to the commit. */
 import { Doc, isSnapshot } from '@joinery/core'
 import { formatOf } from '@joinery/core/format-2'
-import { forwardEdits, inTurns } from '@joinery/core/internal'
+import { inTurns } from '@joinery/core/internal'
+import { forwardEdits } from '@joinery/core/internal/forward-edits'
 import { type DocumentHead, type LogEntry, type NewEntry, readLog, type Store } from '@joinery/sync'
 import { documentAttributes } from '../../documents/attributes.ts'
 import { labelOf } from '../../documents/document-name.ts'
