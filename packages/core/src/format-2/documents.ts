@@ -42,7 +42,7 @@ export function enableFormat2(): void {
   addFormat({ number: 2, extend, diff, undo, find: ifUnlocked, choice: { suffix: FORMAT_2_SUFFIX, begin } })
 }
 
-const derivations = new Map<number, (Base: never) => unknown>([
+const derivations = /* @__PURE__ */ new Map<number, (Base: never) => unknown>([
   [tags.text, revocableText],
   [tags.rga, revocableList],
   [tags.ormap, revocableMap],

@@ -10,7 +10,8 @@ import type { Register } from '../../kernel/registers/register.ts'
 import { after, RESTORED } from '../../kernel/registers/writes.ts'
 import { pushTo } from '../../lists.ts'
 import { isSame, type Merging, type Target } from '../../repeat/target.ts'
-import { Rga } from '../../types/rga.ts'
+import type { Rga } from '../../types/rga.ts'
+import { isList } from './watch.ts'
 
 /** This rich text field refers to characters by id, so it always differs between an original and its copy. */
 const FORMATS = 'formats'
@@ -20,10 +21,10 @@ type Pairs = Iterable<readonly [original: string, copy: string]>
 export function newMerging(): Merging {
   const formerIds = new Map<Rga, Map<string, string[]>>()
   return {
-    pairs: (was, to) => (was instanceof Rga && to instanceof Rga ? sameElements(was, to) : sameUnits(was, to)),
+    pairs: (was, to) => (isList(was) && isList(to) ? sameElements(was, to) : sameUnits(was, to)),
 
     inserted(is, to, original, made) {
-      if (!(is instanceof Rga && to instanceof Rga)) return
+      if (!(isList(is) && isList(to))) return
       const { site } = to[$.place]
       if (!formerIds.has(is)) formerIds.set(is, formerIdsOf(is))
       for (const id of [original, ...(formerIds.get(is)?.get(original) ?? [])]) {

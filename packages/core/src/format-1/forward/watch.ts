@@ -24,7 +24,7 @@ export interface ListListener {
 }
 
 /** Does not use the class, which a page without lists would then have to load. */
-const isList = (container: Container): container is Rga => container[$.tag] === tags.rga
+export const isList = (container: Container): container is Rga => container[$.tag] === tags.rga
 
 /** Sets the document's list listener, replacing any previous one. It hears nothing in format 2. */
 export function watchLists(doc: Pick<SchemaDoc, 'find'>, listener: ListListener): void {
