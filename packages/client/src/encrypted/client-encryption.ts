@@ -9,11 +9,9 @@ import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { Turn } from '../connection/device-user.ts'
 import { partsOfDocument } from '../document/parts.ts'
-import { loadLater } from '../full/load-later.ts'
 import { migrateDocument, recovery } from '../full/on-demand.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 import { carrierSchema } from './content/carrier.ts'
-import { loadHpke } from './crypto/key-pair.ts'
 import { EncryptedReplica } from './document/replica.ts'
 import { SIGNAL_OVERHEAD_BYTES } from './document/signals.ts'
 import { fileCipher } from './files/file-cipher.ts'
@@ -21,11 +19,9 @@ import { Repairer } from './format-1/repairer.ts'
 import { deviceKeySource } from './identity/device-key.ts'
 import { Keyring, type KeyringOptions } from './identity/keyring.ts'
 import { defaultEncryptionLimits } from './limits.ts'
+import { loadOnline, prefetchWhenOnline } from './on-demand.ts'
 import { encryptedShelf } from './shelf.ts'
 import type { EncryptionOptions } from './types.ts'
-
-const loadHistory = () => loadLater(() => import('./history/read-history.ts'))
-const loadMigration = () => loadLater(() => import('./document/migrate.ts'))
 
 /** Returns the replica behind a document handle. Throws `CLIENT_ARGUMENT` if the document is not encrypted. */
 export function replicaOfDocument(document: object): EncryptedReplica<FieldSpecs> {
@@ -130,11 +126,11 @@ export class ClientEncryption {
 
   #cipherOf(id: string): ContentCipher {
     return {
-      migration: async (change) => (await loadMigration()).carrierMigration(this.replicaOf(id).bridge, change),
+      migration: async (change) => (await loadOnline()).carrierMigration(this.replicaOf(id).bridge, change),
       history: async (read, query) =>
-        this.#isShownPlain(id) ? read(query) : (await loadHistory()).decryptHistory(this.replicaOf(id), read, query),
+        this.#isShownPlain(id) ? read(query) : (await loadOnline()).decryptHistory(this.replicaOf(id), read, query),
       snapshot: async (bytes) =>
-        this.#isShownPlain(id) ? bytes : (await loadHistory()).decryptVersion(this.replicaOf(id), bytes),
+        this.#isShownPlain(id) ? bytes : (await loadOnline()).decryptVersion(this.replicaOf(id), bytes),
       stored: () => {
         const { bridge, plain } = this.replicaOf(id)
         return { isEncrypted: plain.doc === undefined, replica: bridge.carrier, read: () => bridge.read() }
@@ -142,19 +138,6 @@ export class ClientEncryption {
       shelf: (plain) => encryptedShelf(plain, this.keyring),
     }
   }
-}
-
-/** A stored document that this device has never opened needs HPKE, possibly after the connection is lost. */
-function prefetchWhenOnline(client: Client): void {
-  const stop = client.onStatus(prefetch)
-  function prefetch(): void {
-    if (!client.status.online) return
-    stop()
-    loadHpke().catch(() => {
-      // Whatever needs the code loads it again, and reports a failure.
-    })
-  }
-  prefetch()
 }
 
 function selectorOf(documents: EncryptionOptions['documents']): (id: string) => boolean {

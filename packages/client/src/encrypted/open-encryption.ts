@@ -4,17 +4,16 @@ import { refuse } from '@joinery/http-client/common'
 import { unproxied } from '@joinery/http-client/internal'
 import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
-import { loadLater } from '../full/load-later.ts'
 import { deviceLists } from '../lists/device-lists.ts'
 import { ClientEncryption } from './client-encryption.ts'
 import { fingerprintOf } from './crypto/codes.ts'
 import { lookUp } from './identity/contacts.ts'
-import type * as Devices from './identity/devices.ts'
 import type { Keyring } from './identity/keyring.ts'
 import { pinOf } from './identity/pins.ts'
 import { statusOf } from './identity/status.ts'
 import type { Encryption, SignOutOptions } from './identity/types.ts'
 import { encryptedLists } from './lists/encrypted-lists.ts'
+import { loadOnline, type OnlineCode } from './on-demand.ts'
 import { isOffline } from './request-failures.ts'
 import { watchStatus } from './stable.ts'
 import type { EncryptionOptions } from './types.ts'
@@ -46,14 +45,12 @@ function facadeOf(client: ClientEncryption, parts: ClientParts): Encryption {
   const status = watchStatus(() => statusOf(client.keyring))
   client.changed.add(() => status.touch())
   /** Acts for the person who is signed in at the call, even if another one is when the code has loaded. */
-  async function manage<R>(act: (devices: typeof Devices, keyring: Keyring) => Promise<R>): Promise<R> {
+  async function manage<R>(act: (code: OnlineCode, keyring: Keyring) => Promise<R>): Promise<R> {
     const { keyring } = client
-    return act(await loadLater(() => import('./identity/devices.ts')), keyring)
+    return act(await loadOnline(), keyring)
   }
   async function leave(options?: SignOutOptions): Promise<void> {
-    const { keyring } = client
-    const { signOut } = await loadLater(() => import('./identity/sign-out.ts'))
-    await signOut({ keyring, parts, isEncrypted: client.isEncrypted }, options)
+    await manage((all, keyring) => all.signOut({ keyring, parts, isEncrypted: client.isEncrypted }, options))
     await client.keyring.settled()
   }
   return {

@@ -42,18 +42,20 @@ export function enableFormat2(): void {
   addFormat({ number: 2, extend, diff, undo, find: ifUnlocked, choice: { suffix: FORMAT_2_SUFFIX, begin } })
 }
 
-const derivations = /* @__PURE__ */ new Map<number, (Base: never) => unknown>([
-  [tags.text, revocableText],
-  [tags.rga, revocableList],
-  [tags.ormap, revocableMap],
-  [tags.tree, purgeableTree],
-  [PRESENCE, purgeablePresence],
-  [NODE_PLACES, purgeablePlaces],
-])
+/** A function, because some bundlers would keep a constant map, and with it all of format 2. */
+const derivations = () =>
+  new Map<number, (Base: never) => unknown>([
+    [tags.text, revocableText],
+    [tags.rga, revocableList],
+    [tags.ormap, revocableMap],
+    [tags.tree, purgeableTree],
+    [PRESENCE, purgeablePresence],
+    [NODE_PLACES, purgeablePlaces],
+  ])
 const subclasses = new Map<number, unknown>()
 
 function extend(tag: number, Type: { readonly name: string }): unknown {
-  const derive = !subclasses.has(tag) && derivations.get(tag)
+  const derive = !subclasses.has(tag) && derivations().get(tag)
   // Consoles show the name of a value's class.
   if (derive) subclasses.set(tag, Object.defineProperty(derive(Type as never), 'name', { value: Type.name }))
   return subclasses.get(tag)

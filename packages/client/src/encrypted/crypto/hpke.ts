@@ -1,7 +1,6 @@
 /** HPKE (RFC 9180) with X-Wing. It is loaded on demand, because only a new key needs it. */
 import { Aes256Gcm, CipherSuite, DeserializeError, EncapError, HkdfSha256, HpkeError } from '@hpke/core'
 import { XWing } from '@hpke/hybridkem-x-wing'
-import { concatBytes } from '@noble/hashes/utils.js'
 
 const kem = new XWing()
 const suite = new CipherSuite({ kem, kdf: new HkdfSha256(), aead: new Aes256Gcm() })
@@ -16,7 +15,7 @@ export async function seal(secret: Uint8Array, publicKey: Uint8Array, info: Uint
   try {
     const recipientPublicKey = await kem.deserializePublicKey(publicKey)
     const { enc, ct } = await suite.seal({ recipientPublicKey, info }, secret)
-    return concatBytes(new Uint8Array(enc), new Uint8Array(ct))
+    return Uint8Array.from([...new Uint8Array(enc), ...new Uint8Array(ct)])
   } catch (error) {
     if (error instanceof DeserializeError || error instanceof EncapError) return new Uint8Array()
     throw error

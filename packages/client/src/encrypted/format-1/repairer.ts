@@ -8,6 +8,7 @@ import { loadLater } from '../../full/load-later.ts'
 import { INCARNATION } from '../content/parts.ts'
 import { replay, type Step } from '../content/replay.ts'
 import type { Bridge, Repairs } from '../document/bridge.ts'
+import { loadOnline } from '../on-demand.ts'
 import { isOffline } from '../request-failures.ts'
 import { Serial } from '../waiting.ts'
 
@@ -77,7 +78,7 @@ export class Repairer<S extends FieldSpecs> implements Repairs {
     this.#stopWaiting?.()
     this.#stopWaiting = isWaiting ? this.#watchInsertions() : undefined
     if (changes.length === 0) return true
-    const { envelopeMigration } = await loadLater(() => import('../document/migrate.ts'))
+    const { envelopeMigration } = await loadOnline()
     const migration = envelopeMigration(sealer, number, changes.map(readChangeRecord))
     // This device cannot read the round that has the number, and so cannot tell what is still missing.
     if (migration.isDone({ version: () => version, incarnation })) return true
