@@ -3,14 +3,15 @@ import { spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { weighPage } from '../../scripts/size/bundlers.mjs'
+import { encryptedPage, pages } from '../../scripts/size/pages.mjs'
 import { published } from '../lib/published.mjs'
 import { runRows } from '../lib/rows.mjs'
 import { median } from '../lib/statistics.mjs'
-import { weigh } from '../lib/weigh.mjs'
 
-const { defineSchema, text } = await published('joinery')
+const { defineSchema, lww, text } = await published('joinery')
 const { createClient } = await published('joinery/client')
-const { documentEncryption, openEncryption } = await published('joinery/client/encrypted')
+const { defaultEncryptionLimits, documentEncryption, openEncryption } = await published('joinery/client/encrypted')
 const { openSocket } = await published('joinery/client/node')
 
 const root = fileURLToPath(new URL('../../', import.meta.url))
@@ -29,9 +30,10 @@ async function withServer(measure) {
     server.on('exit', () => reject(new Error('the server has exited')))
   })
   const clients = []
-  async function connect(name, sent = []) {
+  async function connect(name, sent = [], received = []) {
     const counting = (address) => {
       const socket = openSocket(address)
+      socket.addEventListener('message', ({ data }) => received.push(data.byteLength))
       const send = socket.send.bind(socket)
       return Object.assign(socket, { send: (frame) => sent.push(frame.length) && send(frame) })
     }
@@ -49,8 +51,8 @@ async function withServer(measure) {
   }
 }
 
-async function load(client, id) {
-  const doc = client.open(id, schema)
+async function load(client, id, fields = schema) {
+  const doc = client.open(id, fields)
   await doc.loaded
   return doc
 }
@@ -122,21 +124,44 @@ async function removal(connect, runs) {
   return [{ metric: '1 of 50', value: median(times), unit: 'ms', runs, atMost: 2_000 }]
 }
 
-async function weight() {
-  const plain = `export { defineSchema, text } from 'joinery'
-    export { createClient } from 'joinery/client'
-    export { browserStorage } from 'joinery/client/browser'`
-  const sources = { plain, encrypted: `${plain}\nexport * from 'joinery/client/encrypted'` }
-  const rowOf = async (subject) => {
-    const { gzip } = await weigh(sources[subject], { home: root })
-    return { subject, metric: 'gzip', value: gzip / 1_000, unit: 'kB', runs: 1 }
+/** Saves a value of 40 kB 100 times on one device, and counts the bytes that opening the document then receives. */
+async function saving(connect) {
+  const received = []
+  const [ann, rows] = [await connect('ann', [], received), []]
+  const sketch = defineSchema({ drawing: lww() })
+  for (const subject of KINDS) {
+    const doc = await load(ann, subject, sketch)
+    for (let i = 0; i < 100; i += 1) {
+      doc.change(({ drawing }) => drawing.set(randomBytes(30_000).toString('base64')))
+      await doc.saved()
+    }
+    if (subject === 'encrypted') await pause(2 * defaultEncryptionLimits.compactionDelayMsMax)
+    await doc.close()
+    received.length = 0
+    await load(ann, subject, sketch)
+    const value = received.reduce((a, b) => a + b) / 1_000
+    rows.push({ subject, metric: 'download', value, unit: 'kB', runs: 1, atMost: 400 })
   }
-  return Promise.all(KINDS.map(rowOf))
+  return rows
+}
+
+async function weight() {
+  const sources = { plain: pages['text, storage, tabs'], encrypted: encryptedPage }
+  const rows = []
+  for (const subject of KINDS) {
+    const { first, all } = await weighPage(sources[subject], 'esbuild', root)
+    rows.push(
+      { subject, metric: 'first load', value: first / 1_000, unit: 'kB', runs: 1 },
+      { subject, metric: 'all files', value: all / 1_000, unit: 'kB', runs: 1 },
+    )
+  }
+  return rows
 }
 
 const cases = [
   { name: 'typing', run: (quick) => withServer((connect) => typing(connect, quick ? 100 : 500)) },
   { name: 'opening', run: (quick) => withServer((connect) => opening(connect, quick ? 7 : 21)) },
+  { name: 'saving', run: () => withServer(saving) },
   { name: 'removal', run: (quick) => withServer((connect) => removal(connect, quick ? 1 : 5)) },
   { name: 'weight', run: weight },
 ]

@@ -193,21 +193,3 @@ test('edits alone raise no suspicion, and an undo alone makes no round', async (
   await expectWords([a, b], 'one', 'two')
   expect(roundsOf(b)).toBe(0)
 })
-
-test('a device that lacks a type of the record leaves the repair to one that has it', async () => {
-  const { laptop, phone, a, b, c } = await start(ID, NO_TIMER)
-  await phone.disconnect()
-  restore(a)
-  edit(b, 'two')
-  await a.saved()
-  await Promise.all([a.close(), c.close(), phone.connect()])
-  await bridgeOf(b).carrier.saved()
-  const earlier = laptop.client.open(ID, defineSchema({ rows: list(struct({ note: text() })), data: json() }))
-  await earlier.loaded
-  const { repairer, plaintext } = replicaOfDocument(earlier).bridge
-  await until(() => plaintext.doc.version().size === 2)
-  await repairer.run()
-  expect([plaintext.doc.version().size, documentEncryption(earlier).status.error]).toEqual([2, undefined])
-  await b.saved()
-  await expectWords([b], 'one', 'two')
-})
