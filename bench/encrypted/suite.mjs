@@ -11,7 +11,7 @@ import { median } from '../lib/statistics.mjs'
 
 const { defineSchema, lww, text } = await published('joinery')
 const { createClient } = await published('joinery/client')
-const { defaultEncryptionLimits, documentEncryption, openEncryption } = await published('joinery/client/encrypted')
+const { documentEncryption, openEncryption } = await published('joinery/client/encrypted')
 const { openSocket } = await published('joinery/client/node')
 
 const root = fileURLToPath(new URL('../../', import.meta.url))
@@ -135,7 +135,6 @@ async function saving(connect) {
       doc.change(({ drawing }) => drawing.set(randomBytes(30_000).toString('base64')))
       await doc.saved()
     }
-    if (subject === 'encrypted') await pause(2 * defaultEncryptionLimits.compactionDelayMsMax)
     await doc.close()
     received.length = 0
     await load(ann, subject, sketch)

@@ -54,12 +54,12 @@ it('packs by itself, and then leaves no timer running', async () => {
   expect(kindsOf(doc).length).toBeLessThanOrEqual(2)
 })
 
-it('replaces the history by a snapshot on a single device', async () => {
+it('replaces the history by a snapshot on a single device, by the time that it is saved', async () => {
   const ann = await startDevice(await startPeople(), 'ann', shrinking)
   const doc = await ann.open()
   for (let round = 0; round < 2; round += 1) {
     await churn(doc)
-    await compact(doc)
+    await bridgeOf(doc).read()
     expect(kindsOf(doc)).toEqual(['snapshot'])
   }
   await ann.restart()
@@ -69,12 +69,11 @@ it('replaces the history by a snapshot on a single device', async () => {
 
 it('keeps the history if its own snapshot does not match it', async () => {
   const doc = await (await startDevice(await startPeople(), 'ann', shrinking)).open()
-  const { compactor } = bridgeOf(doc)
+  const { compactor, plaintext } = bridgeOf(doc)
   await write(doc, 'one')
   const stale = compactor.snapshot()!
+  compactor.snapshot = () => ({ ...stale, version: plaintext.doc.version() })
   await churn(doc)
-  const wrong = { ...compactor.snapshot()!, bytes: stale.bytes }
-  compactor.snapshot = () => wrong
   await compact(doc)
   expect([kindsOf(doc).includes('snapshot'), problemsOf(doc)]).toEqual([false, ['bad-snapshot']])
 })

@@ -30,6 +30,8 @@ test('undo keeps a concurrent edit, and a device purges before it writes a snaps
 
   a.undo.redo()
   await a.saved()
+  a.change(({ notes }) => notes.insert(0, 'x'.repeat(2_000)))
+  a.change(({ notes }) => notes.delete(0, 2_000))
   const { bridge } = replicaOfDocument(a)
   const later = vi.spyOn(bridge.plaintext.doc.actor.clock, 'wallMicros')
   onTestFinished(() => later.mockRestore())

@@ -2,7 +2,7 @@
  * Keeps a carrier small, which the server cannot do. Packing loses nothing. A snapshot does, so the envelopes that it
  * replaces are removed only by a device that has computed the same bytes from them.
  */
-import { CoreError, type FieldSpecs } from '@joinery/core'
+import { type ChangeRecord, CoreError, type FieldSpecs } from '@joinery/core'
 import { purgeExpired } from '@joinery/core/format-2'
 import { equalBytes } from '@noble/ciphers/utils.js'
 import type { DocReplica } from '../../client/storage-provider.ts'
@@ -50,6 +50,13 @@ export class Compactor<S extends FieldSpecs> {
   constructor(parts: CompactorParts<S>) {
     this.#parts = parts
     this.#unusedFiles = new UnusedFiles(parts, () => this.snapshot())
+  }
+
+  /** Whether the next step should not wait for a timer, which a program that saves and exits never reaches. */
+  get isUrgent(): boolean {
+    return (
+      this.mayBeIncomplete || (this.#mayDropHistory && this.#outgrowsDocument(recordsOf(this.#parts.inbox.accepted)))
+    )
   }
 
   /** Takes the most urgent step, if any. The inbox must be up to date, and the outbox empty. */
@@ -152,10 +159,9 @@ export class Compactor<S extends FieldSpecs> {
 
   /** Replaces the history by a snapshot if it is much larger than the document, or keeps an unused file. */
   #shrink(all: readonly Opened[], latest: Opened<Snapshot> | undefined): boolean {
-    const { keyring, outbox, plaintext } = this.#parts
+    const { outbox, plaintext } = this.#parts
     const later = recordsOf(all).filter(({ header }) => lastOf(header) > (latest?.part.version.get(header.actor) ?? 0))
-    const bytes = later.reduce((sum, record) => sum + record.bytes.length, 0)
-    const isLong = (): boolean => bytes > Math.max(keyring.options.limits.changeBytesMax, 2 * this.#snapshotBytes)
+    const isLong = (): boolean => this.#outgrowsDocument(later)
     // The snapshot waits for the next step, when the purge has been sent.
     if (isLong() && purgeExpired(plaintext.doc).length > 0) return true
     const saved = outbox.savedOf(all)
@@ -166,6 +172,11 @@ export class Compactor<S extends FieldSpecs> {
     this.hasFoundFault = !this.#agrees(snapshot, partsOf(all))
     if (!this.hasFoundFault) outbox.write(snapshot, replacedBy(snapshot, saved))
     return true
+  }
+
+  #outgrowsDocument(records: readonly ChangeRecord[]): boolean {
+    const bytes = records.reduce((sum, record) => sum + record.bytes.length, 0)
+    return bytes > Math.max(this.#parts.keyring.options.limits.changeBytesMax, 2 * this.#snapshotBytes)
   }
 
   /** Packs only envelopes of the current epoch, because some members may not read earlier ones. */

@@ -118,7 +118,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (!mayWrite(access)) refuseReadOnly(access.reason)
   }
 
-  /** Also waits for a due repair, and until edits sealed with an earlier key are readable with the current one. */
+  /** Also waits for a due repair or snapshot, and until edits sealed with an earlier key are readable with the current one. */
   async saved(): Promise<void> {
     const { bridge } = this
     await bridge.flush()
@@ -130,7 +130,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   async #moveToCurrentKey(): Promise<void> {
     const { bridge } = this
     await bridge.read()
-    if (!(bridge.compactor.mayBeIncomplete || bridge.repairer.isDue) || bridge.isClosed) return
+    if (!(bridge.compactor.isUrgent || bridge.repairer.isDue) || bridge.isClosed) return
     await bridge.compact()
     if (!bridge.isClosed) await this.#editsSaved()
   }
