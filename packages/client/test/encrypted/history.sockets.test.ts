@@ -96,7 +96,8 @@ test('a member without history gets later entries, and an error for every earlie
   for (const limit of [1, 100]) expect(await story(cats, limit)).toEqual([['user:ann', ' two', 'one two']])
   for (let each = 1; each <= version; each += 1)
     await expect(readVersion(cats, each)).rejects.toMatchObject({ code: 'ENCRYPTION_NO_HISTORY' })
-  expect((await story(bens))[0]).toEqual(['user:ann', 'one', 'one'])
+  expect((await story(bens)).map(([, inserted]) => inserted).join('')).toBe('one two')
+  expect((await readVersion(bens, version)).body).toBe('one')
 })
 
 test('the signature decides whether an envelope counts, and whose it is', async () => {
