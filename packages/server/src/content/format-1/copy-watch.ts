@@ -1,6 +1,7 @@
 /** Detects restored list elements that may be missing edits. Confirming this requires replaying the log. */
 import type { ChangeHeader, Doc, Head, Rga } from '@joinery/core'
-import { type Forwarded, listName, watchCopies } from '@joinery/core/internal'
+import { listName, watchCopies } from '@joinery/core/internal'
+import type { Forwarded } from '@joinery/core/internal/forward-edits'
 import { revisionOf } from '../../documents/revision.ts'
 
 export class CopyWatch {
