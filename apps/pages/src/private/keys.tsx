@@ -48,9 +48,10 @@ function Ready({ keys }: KeysProps): ReactElement {
       <TaskButton label={hasRecoveryCode ? 'Replace the recovery code' : 'Create a recovery code'} task={createCode} />
       <h3>Devices</h3>
       <ul>
-        {devices.map(({ id, name, isCurrent }) => (
+        {devices.map(({ id, name, isCurrent, addedAtMs }) => (
           <li key={id}>
             {isCurrent ? 'This browser' : name}
+            {addedAtMs !== undefined && `, added ${new Date(addedAtMs).toLocaleString()}`}
             {!isCurrent && <TaskButton label="Remove" task={() => keys.removeDevice(id)} />}
           </li>
         ))}

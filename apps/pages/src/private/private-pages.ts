@@ -8,8 +8,7 @@ import { PrivateList } from './private-list.tsx'
 import { PrivatePage } from './private-page.tsx'
 
 function encrypt(client: Client): void {
-  const today = new Date().toLocaleString('en', { dateStyle: 'medium', timeStyle: 'short' })
-  openEncryption(client, { documents: PRIVATE, deviceName: `Browser added ${today}` })
+  openEncryption(client, { documents: PRIVATE })
 }
 
 export const privatePages = { openClient: () => openClient(encrypt), PrivateList, PrivatePage }
