@@ -5,7 +5,7 @@ import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { memberOf, newMemberId } from '../../src/encrypted/keys/next-entry.ts'
 import { postEntry } from '../../src/encrypted/members/post-entry.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
-import { bridgeOf, readableWith } from './carriers.ts'
+import { bridgeOf, manual, readableWith } from './carriers.ts'
 import { expectMembers, grant, membersOf, PATH, statusOf } from './members.ts'
 import { addDevice, expectBody, type Note, startDevice, startPeople, startShared, until, write } from './support.ts'
 import { startWorld } from './world.ts'
@@ -105,6 +105,25 @@ it('removes nobody whose grant a restored server has lost, until it is revoked a
   await expectUngranted(tab.doc, { who: 'user:ben', granted: 'reader' })
   await world.grant('cat', undefined)
   await expectMembers(tab.doc, { ann: 'owner', ben: 'writer' })
+})
+
+it('keeps the edits of a removed member that the owner cannot read', async () => {
+  const { at, ann, ben, anns, bens } = await startShared({ limits: manual })
+  const cat = await startDevice(at, 'cat', trusting)
+  const { outbox, membership, carrier } = bridgeOf(bens)
+  await documentEncryption(anns).share('user:cat', { role: 'owner', history: false })
+  await anns.close()
+  await until(() => bridgeOf(bens).membership?.memberNamed('user:cat') !== undefined)
+  // Ben's device seals an edit as if it had not heard of the new key.
+  outbox.sealer = membership!.sealer
+  bens.change(({ body }) => body.insert(3, ' two'))
+  outbox.flush()
+  await carrier.saved()
+  await ben.client.close()
+  await documentEncryption(await cat.open()).remove('user:ben')
+  const doc = await (await addDevice(at, 'ann', ann)).open()
+  await expectMembers(doc, { ann: 'owner', cat: 'owner' })
+  expect([doc.toJSON().body, statusOf(doc).problems]).toEqual(['one two', []])
 })
 
 it('keeps a founder who has no grant', async () => {

@@ -132,9 +132,11 @@ it('keeps the last edit of a removed member although acknowledgements overtake i
   const [bens, late] = [await ben.open(), [] as (() => void)[]]
   held = late
   await write(bens, 'last')
-  const removing = documentEncryption(anns).remove('user:ben')
   const stored = () => at.call('ann', 'GET', `docs/${encodeURIComponent(ID)}?bytes=true`)
-  await until(async () => Object.keys((await stored()).json.value['joinery:keys']).length > 1)
+  const logLength = async () => Object.keys((await stored()).json.value['joinery:keys']).length
+  const before = await logLength()
+  const removing = documentEncryption(anns).remove('user:ben')
+  await until(async () => (await logLength()) > before)
   held = undefined
   for (const deliver of late) deliver()
   await removing

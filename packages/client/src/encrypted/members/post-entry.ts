@@ -3,7 +3,7 @@ import type { FieldSpecs } from '@joinery/core'
 import { documentPath } from '../../requests/document-path.ts'
 import { request } from '../../requests/request.ts'
 import { KEYS } from '../content/carrier.ts'
-import type { Opened } from '../content/inspect.ts'
+import type { Inspected } from '../content/inspect.ts'
 import { hashOfRecord } from '../crypto/signed.ts'
 import { digest } from '../crypto/symmetric.ts'
 import type { Bridge } from '../document/bridge.ts'
@@ -27,7 +27,7 @@ export async function postEntry<S extends FieldSpecs>(
   const pair = self && (self.role === 'owner' || change.takeover) && now.pairOf(self)
   if (!pair) fail('ENCRYPTION_NOT_OWNER', 'you are not an owner of this document')
   const set = [...(founder ? [founder] : []), ...(change.set ?? [])]
-  const kept = keptBy(change, inbox.accepted)
+  const kept = keptBy(change, now, [...inbox.envelopes.values()])
   const entry = await nextKeyEntry(now, { ...change, set, kept }, { id: self.id, pair })
   const [previous, hash] = [now.head?.hash ?? '', hashOfRecord(entry)]
   await request(options.context, 'POST', `${documentPath(options.id)}/keys`, { previous, hash, entry })
@@ -36,11 +36,20 @@ export async function postEntry<S extends FieldSpecs>(
 }
 
 /** Returns the digests of the envelopes that stay valid although the change ends their author's right to write. */
-function keptBy({ set = [], remove = [], kept = [] }: MemberChange, accepted: readonly Opened[]): string[] {
+function keptBy(
+  { set = [], remove = [], kept = [] }: MemberChange,
+  now: Membership,
+  envelopes: readonly Inspected[],
+): string[] {
   const ended = new Set<string | undefined>([
     ...remove,
     ...set.filter(({ role }) => role === 'reader').map(({ id }) => id),
   ])
-  const theirs = accepted.filter(({ sender }) => ended.has(sender.member))
+  // An owner without history cannot open earlier envelopes, but can tell that they count if they are authentic.
+  const counts = ({ verdict, sender }: Inspected): boolean =>
+    verdict === 'withheld'
+      ? !!sender?.couldWrite && (now.roleOf(sender) ?? 'reader') !== 'reader'
+      : verdict === 'accepted'
+  const theirs = envelopes.filter((each) => ended.has(each.sender?.member) && counts(each))
   return [...new Set([...kept, ...theirs.map(({ text }) => digest(text))])]
 }
