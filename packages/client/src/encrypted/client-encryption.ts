@@ -81,7 +81,7 @@ export class ClientEncryption {
       if (!this.isEncrypted(id)) continue
       const { bridge, sharing } = replicaOfDocument(facade)
       await bridge.read()
-      await sharing.reconciler.check()
+      await sharing.check()
     }
   }
 

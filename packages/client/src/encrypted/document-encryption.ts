@@ -44,12 +44,10 @@ function facadeOf(doc: Document): DocumentEncryption {
     const replica = replicaOfDocument(doc)
     if (replica !== watched) replica.bridge.changed.add((): void => status.touch())
     watched = replica
-    const { reconciler } = replica.sharing
-    reconciler.watch()
-    return statusOf(replica.bridge, reconciler.review)
+    return statusOf(replica.bridge, replica.sharing.watch())
   })
   doc.subscribe(() => status.touch())
-  const sharing = () => doc.ready.then(() => replicaOfDocument(doc).sharing)
+  const sharing = () => doc.ready.then(() => replicaOfDocument(doc).sharing.load())
   return {
     get status() {
       return status.value

@@ -3,6 +3,7 @@ import { carrierMigration, envelopeMigration } from './document/migrate.ts'
 import { decryptHistory, decryptVersion } from './history/read-history.ts'
 import { approveDevice, createRecoveryCode, recover, removeDevice, requestApproval } from './identity/devices.ts'
 import { signOut } from './identity/sign-out.ts'
+import { Sharing } from './members/sharing.ts'
 
 export {
   approveDevice,
@@ -14,5 +15,6 @@ export {
   recover,
   removeDevice,
   requestApproval,
+  Sharing,
   signOut,
 }

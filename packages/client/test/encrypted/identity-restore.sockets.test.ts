@@ -238,7 +238,7 @@ it('shares no document with a key that it has seen replaced', async () => {
   await laptop.keys.createRecoveryCode()
   await laptop.client.close()
   await ben.keys.fingerprintOf('user:ann')
-  await replicaOfDocument(doc).sharing.reconciler.check()
+  await replicaOfDocument(doc).sharing.check()
   await restore(list)
   for (const each of [doc, await ben.open('private/other')]) {
     await expect(documentEncryption(each).share('user:ann')).rejects.toThrow('outdated keys')

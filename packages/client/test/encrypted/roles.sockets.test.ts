@@ -11,7 +11,7 @@ import { addDevice, expectBody, type Note, startDevice, startPeople, startShared
 import { startWorld } from './world.ts'
 
 const trusting = { acceptFrom: () => true }
-const check = (doc: Note) => replicaOfDocument(doc).sharing.reconciler.check()
+const check = (doc: Note) => replicaOfDocument(doc).sharing.check()
 const expectWaiting = (doc: Note, ...waiting: object[]) => expect.poll(() => statusOf(doc).waiting).toEqual(waiting)
 const expectUngranted = (doc: Note, ...all: object[]) => expect.poll(() => statusOf(doc).ungranted).toEqual(all)
 

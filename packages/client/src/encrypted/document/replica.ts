@@ -12,7 +12,7 @@ import type { PeerState } from '../../presence/presence-state.ts'
 import { PlainView } from '../conversion/plain-view.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
-import { Sharing } from '../members/sharing.ts'
+import { LazySharing } from '../members/lazy-sharing.ts'
 import { Serial } from '../waiting.ts'
 import { Bridge, type BridgeOptions } from './bridge.ts'
 import { openEvent, openPeers, sealSignal } from './signals.ts'
@@ -24,7 +24,7 @@ const LOADING: AccessState = { role: 'reader', fields: NO_FIELDS, reason: 'the d
 
 export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   readonly bridge: Bridge<S>
-  readonly sharing: Sharing<S>
+  readonly sharing: LazySharing<S>
   readonly plain: PlainView<S>
   readonly loaded: Promise<void>
   isReady = false
@@ -54,7 +54,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     const bridge = new Bridge({ ...options, ...receivers }, keyring, openCarrier)
     this.bridge = bridge
     this.plain = new PlainView(bridge)
-    this.sharing = new Sharing(bridge)
+    this.sharing = new LazySharing(bridge)
     this.#stops = [
       onHide(() => bridge.outbox.flush()),
       keyring.changed.add(() => bridge.changed.emit()),
@@ -263,7 +263,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (bridge.error || bridge.inbox.decision?.offer || bridge.refusals.hasWithdrawn) bridge.refresh()
     bridge.refusals.hasWithdrawn = false
     bridge.error = undefined
-    void this.sharing.reconciler.check()
+    void this.sharing.check()
   }
 
   #access(): AccessState {
@@ -295,7 +295,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     this.#membership = state === 'ready' ? bridge.membership : undefined
     if (this.isLive && !wasLive && !this.plain.doc) {
       bridge.compactSoon()
-      void this.sharing.reconciler.check()
+      void this.sharing.check()
     } else if (this.isLive && this.#presence && before !== this.#membership) this.present(this.#presence.state)
     this.#watchLateEdits()
     bridge.options.onStatus()

@@ -63,7 +63,7 @@ export function problemsOf<S extends FieldSpecs>({
 
 export function statusOf<S extends FieldSpecs>(
   bridge: Bridge<S>,
-  { waiting, ungranted, doubtful }: Review,
+  { waiting = [], ungranted = [], doubtful = new Set() }: Partial<Review> = {},
 ): DocumentEncryptionStatus {
   const { state, error, inbox } = bridge
   const { inviter, takeover } = inbox.decision?.offer ?? {}

@@ -14,10 +14,14 @@ import { type Inspected, inspect, type Opened } from '../content/inspect.ts'
 import type { Part } from '../content/parts.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { Plaintext } from '../document/plaintext.ts'
-import type { EncryptedReplica } from '../document/replica.ts'
 import { REASONS } from '../document/status.ts'
 import { fail } from '../errors.ts'
 import type { Membership } from '../keys/membership.ts'
+
+export interface Replica {
+  readonly loaded: Promise<void>
+  readonly bridge: Bridge<FieldSpecs>
+}
 
 /** A decrypted change, with the person who signed it. */
 export interface Edit {
@@ -39,7 +43,7 @@ export class Past {
   readonly #edits: Edit[] = []
 
   /** @param bytes a snapshot of the carrier, or undefined for the time before its first version. */
-  static async load({ loaded, bridge }: EncryptedReplica<FieldSpecs>, bytes: Uint8Array | undefined): Promise<Past> {
+  static async load({ loaded, bridge }: Replica, bytes: Uint8Array | undefined): Promise<Past> {
     await loaded
     await bridge.read()
     const past = new Past(bridge, bytes)

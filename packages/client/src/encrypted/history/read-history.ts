@@ -1,14 +1,12 @@
 /** Turns the carrier's history, whose patches contain the envelopes, into that of the decrypted document. */
-import { type FieldSpecs, isReservedActor, replicaOf } from '@joinery/core'
+import { isReservedActor, replicaOf } from '@joinery/core'
 import { idRangesOf, joinPatches } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import { fetchVersion } from '@joinery/http-client/internal'
 import { request } from '../../requests/request.ts'
-import type { EncryptedReplica } from '../document/replica.ts'
-import { type Edit, Past } from './past.ts'
+import { type Edit, Past, type Replica } from './past.ts'
 
-type Replica = EncryptedReplica<FieldSpecs>
 type Read = (query: HistoryQuery) => Promise<HistoryPage>
 type Run = [Edit, ...Edit[]]
 

@@ -27,7 +27,7 @@ export class BackgroundReader {
       await bridge.until(() => bridge.carrier.isLive || bridge.carrier.refusal !== undefined)
       if (!bridge.isClosed) await use(bridge)
       // Closing the document would interrupt a change of its members.
-      await sharing.reconciler.check()
+      await sharing.check()
     } finally {
       if (!shared && this.#held.get(id) === handle) this.#release(id)
     }
