@@ -17,7 +17,7 @@ export interface Takeover {
 export const isTakeover = ({ signer }: LogNode): boolean => signer.role !== 'owner'
 
 /**
- * Returns the first takeover that the person has yet to confirm. Somebody who joined later accepts an invitation instead.
+ * Returns the first takeover that the person has yet to confirm. Later members accept an invitation instead.
  * @param pinned the hash of the last entry that this device has accepted.
  */
 export function unconfirmedTakeover(membership: Membership, pinned: string | undefined): Takeover | undefined {

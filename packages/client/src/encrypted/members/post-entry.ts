@@ -13,8 +13,8 @@ import { type MemberChange, memberOf, newMemberId, nextKeyEntry } from '../keys/
 import { online } from './connection.ts'
 
 /**
- * Appends an entry after the head of `now`, and returns its hash when the document has read it. A first entry makes this person
- * the owner. Rejects with the problem `PRECONDITION_FAILED` if the log has grown meanwhile.
+ * Appends an entry after the head of `now`, and returns its hash when the document has read it. A first entry makes
+ * this person the owner. Rejects with the problem `PRECONDITION_FAILED` if the log has grown meanwhile.
  */
 export async function postEntry<S extends FieldSpecs>(
   bridge: Bridge<S>,

@@ -68,7 +68,7 @@ export class Reconciler<S extends FieldSpecs> {
       const situation = await this.#situationOf(now, confirmation)
       const { change, stopped } = planMembers(situation)
       if (!stopped.every((who) => drained.includes(who))) {
-        // The next entry must list their edits. An empty entry arrives after those; an acknowledgement could be earlier.
+        // The next entry must list their edits. An empty entry arrives after those, unlike an acknowledgement.
         if (await this.#append(now, {})) drained = stopped
       } else if (change === undefined) {
         this.#review = reviewOf(situation, bridge.keyring.device?.who)
