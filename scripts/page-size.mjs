@@ -2,7 +2,7 @@
 import { weigh } from '../bench/lib/weigh.mjs'
 import { weighPage } from './size/bundlers.mjs'
 import { withPackedProject } from './size/packed.mjs'
-import { pages } from './size/pages.mjs'
+import { encryptedPages, pages } from './size/pages.mjs'
 import { report } from './size/report.mjs'
 
 const budgets = [
@@ -14,6 +14,14 @@ const budgets = [
   { page: 'text, storage, tabs, presence, lite', bundler: 'Vite', first: 71_800, all: 71_800 },
   { page: 'text, storage, tabs, presence, lite', bundler: 'webpack', first: 79_300, all: 79_300 },
   { page: 'records, storage, tabs, undo, lite', bundler: 'esbuild', first: 90_000, all: 90_000 },
+]
+
+/** What encryption adds to the first load. */
+const encryptionBudgets = [
+  { page: 'text', bundler: 'esbuild', added: 93_000 },
+  { page: 'text', bundler: 'Vite', added: 87_000 },
+  { page: 'a map of records', bundler: 'esbuild', added: 70_000 },
+  { page: 'a map of records', bundler: 'Vite', added: 70_000 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
@@ -29,6 +37,11 @@ await withPackedProject(async (home) => {
     const weight = await weighPage(pages[page], bundler, home)
     report(`${page} (${bundler}), first load`, first, weight.first)
     report(`${page} (${bundler}), all files`, all, weight.all)
+  }
+  for (const { page, bundler, added } of encryptionBudgets) {
+    const plain = await weighPage(encryptedPages[page].plain, bundler, home)
+    const encrypted = await weighPage(encryptedPages[page].encrypted, bundler, home)
+    report(`encryption of ${page} (${bundler}), added to the first load`, added, encrypted.first - plain.first)
   }
   report('a typical page, without splitting', TYPICAL_LIMIT_BYTES, (await weigh(typical, { home })).gzip)
 })

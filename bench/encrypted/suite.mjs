@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { weighPage } from '../../scripts/size/bundlers.mjs'
-import { encryptedPage, pages } from '../../scripts/size/pages.mjs'
+import { encryptedPages } from '../../scripts/size/pages.mjs'
 import { published } from '../lib/published.mjs'
 import { runRows } from '../lib/rows.mjs'
 import { median } from '../lib/statistics.mjs'
@@ -145,14 +145,12 @@ async function saving(connect) {
 }
 
 async function weight() {
-  const sources = { plain: pages['text, storage, tabs'], encrypted: encryptedPage }
   const rows = []
-  for (const subject of KINDS) {
-    const { first, all } = await weighPage(sources[subject], 'esbuild', root)
-    rows.push(
-      { subject, metric: 'first load', value: first / 1_000, unit: 'kB', runs: 1 },
-      { subject, metric: 'all files', value: all / 1_000, unit: 'kB', runs: 1 },
-    )
+  for (const [subject, sources] of Object.entries(encryptedPages)) {
+    const plain = await weighPage(sources.plain, 'esbuild', root)
+    const encrypted = await weighPage(sources.encrypted, 'esbuild', root)
+    const added = (files) => ({ subject, value: (encrypted[files] - plain[files]) / 1_000, unit: 'kB', runs: 1 })
+    rows.push({ ...added('first'), metric: 'added at first', atMost: 70 }, { ...added('all'), metric: 'added in all' })
   }
   return rows
 }

@@ -18,6 +18,7 @@ const lite = (feature) => ({
 
 const text = { types: 'text', field: 'text()', edit: 'insert(0, key)' }
 const records = { types: 'list, lww, struct', field: 'list(struct({ key: lww() }))', edit: 'create({ key })' }
+const keyed = { types: 'lww, orMap, struct', field: 'orMap(struct({ key: lww() }))', edit: 'set(key, { key })' }
 
 const page = ({ types, field, edit }, { imports, options }) => `
   import { defineSchema, ${types} } from 'joinery'
@@ -36,8 +37,16 @@ export const pages = {
   'records, storage, tabs, undo, lite': page(records, lite('undo')),
 }
 
-/** The page with text, storage and tabs, with its document encrypted. */
-export const encryptedPage = `
-  import { documentEncryption, openEncryption } from 'joinery/client/encrypted'
-  ${pages['text, storage, tabs'].replace('const doc =', "globalThis.keys = openEncryption(client, { documents: '' })\n$&")}
-  globalThis.members = documentEncryption(doc)`
+const encrypted = (/** @type {string} */ plain) => ({
+  plain,
+  encrypted: `
+    import { documentEncryption, openEncryption } from 'joinery/client/encrypted'
+    ${plain.replace('const doc =', "globalThis.keys = openEncryption(client, { documents: '' })\n$&")}
+    globalThis.members = documentEncryption(doc)`,
+})
+
+/** Pages with and without encryption. Encrypted content is stored in a map, whose code a page may have already. */
+export const encryptedPages = {
+  text: encrypted(page(text, clients.stored)),
+  'a map of records': encrypted(page(keyed, clients.stored)),
+}
