@@ -116,6 +116,25 @@ function thinMappings(file) {
   writeFileSync(`${file}.map`, JSON.stringify({ ...map, mappings: encode(kept) }))
 }
 
+/**
+ * Indents with tabs. Only lines whose first token is mapped are changed, which excludes the inside of a template.
+ * @param {string} file
+ */
+function indentWithTabs(file) {
+  if (!existsSync(`${file}.map`)) return
+  const map = JSON.parse(readFileSync(`${file}.map`, 'utf8'))
+  const mappings = decode(map.mappings)
+  const lines = readFileSync(file, 'utf8').split('\n')
+  for (const [index, segments] of mappings.entries()) {
+    const spaces = lines[index]?.search(/[^ ]/) ?? -1
+    if (spaces % 4 !== 0 || segments[0]?.[0] !== spaces) continue
+    lines[index] = '\t'.repeat(spaces / 4) + lines[index].slice(spaces)
+    for (const segment of segments) segment[0] -= spaces - spaces / 4
+  }
+  writeFileSync(file, lines.join('\n'))
+  writeFileSync(`${file}.map`, JSON.stringify({ ...map, mappings: encode(mappings) }))
+}
+
 /** Writes the package from `lib/`. @param {string} folder @returns {string} the folder */
 export function writeWebPackage(folder) {
   const exports = exportsOf(published.filter(isForPages))
@@ -125,6 +144,7 @@ export function writeWebPackage(folder) {
     blankDocComments(join(folder, module))
     blankLineComments(join(folder, module))
     thinMappings(join(folder, module))
+    indentWithTabs(join(folder, module))
   }
   const manifest = {
     name: '@joinery/web',

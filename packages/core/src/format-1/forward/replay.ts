@@ -34,9 +34,9 @@ export class Replay {
   readonly #pasts = new Map<number, Version>()
 
   /** @param parts the document before the first change. */
-  constructor(parts: readonly Uint8Array[], changes: readonly Uint8Array[], { actor, types }: ReplaySettings) {
+  constructor(parts: readonly Uint8Array[], changes: readonly Uint8Array[], settings: ReplaySettings) {
     this.changes = changes
-    this.#load = () => SchemaDoc.load(parts, { actor, types, history: true, keepUnknownTypes: true })
+    this.#load = () => SchemaDoc.load(parts, { ...settings, history: true, keepUnknownTypes: true })
     this.#headers = changes.map((change) => openChange(change).header)
   }
 
