@@ -118,7 +118,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (!mayWrite(access)) refuseReadOnly(access.reason)
   }
 
-  /** Also waits for a due repair or snapshot, and until edits sealed with an earlier key are readable with the current one. */
+  /** Also waits for a due repair or snapshot, and until edits under an earlier key are readable with the new one. */
   async saved(): Promise<void> {
     const { bridge } = this
     await bridge.flush()
