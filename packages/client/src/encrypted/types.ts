@@ -7,8 +7,7 @@ export interface EncryptionOptions {
   readonly documents: string | ((id: string) => boolean)
   /**
    * This device's secret: 32 random bytes that must be the same on every start. In browsers it is generated and kept in
-   * the client's storage by default. In Node.js, use `deviceKeyFile` from `@joinery/client/node` or the system's
-   * keychain.
+   * IndexedDB by default. In Node.js, use `deviceKeyFile` from `@joinery/client/node` or the system's keychain.
    */
   readonly deviceKey?: Uint8Array | Promise<Uint8Array>
   /**

@@ -37,6 +37,8 @@ async function start() {
       app,
       status,
       stored: () => app.evaluate((it) => it.stored()),
+      key: () => app.evaluate((it) => it.key()),
+      deleteStorage: () => app.evaluate((it) => it.deleteStorage()),
       signOut: () =>
         app.evaluate(({ keys }) => keys.createRecoveryCode().then((code) => keys.signOut().then(() => code))),
     }
@@ -45,44 +47,66 @@ async function start() {
   return { visit, clear: () => session.send('Storage.clearDataForOrigin', { origin, storageTypes: 'indexeddb' }) }
 }
 
-it.each([false, true])('stores its key again when the browser clears the data (earlier key: %s)', async (isEarlier) => {
-  const { visit, clear } = await start()
-  if (isEarlier) await visit({ isEarlier })
-  const { status, stored } = await visit()
+it('keeps a non-extractable key that an earlier release finds, and that outlives the storage', async () => {
+  const { visit } = await start()
+  const { status, key } = await visit()
   expect(status.devices).toMatchObject([{ name: expect.stringMatching(/^Chrome on /), addedAtMs: expect.any(Number) }])
+  expect(await key()).toMatchObject({ isExtractable: false })
+  const earlier = await visit({ isEarlier: true })
+  expect(earlier.status).toEqual(status)
+  await earlier.deleteStorage()
+  expect((await visit()).status).toEqual(status)
+})
+
+it('stores its key again when the browser clears the data', async () => {
+  const { visit, clear } = await start()
+  const { status, stored } = await visit()
   const names = Object.keys(await stored())
   await clear()
   await expect.poll(async () => Object.keys(await stored())).toEqual(names)
   expect((await visit()).status).toEqual(status)
 })
 
-it("erases one person's key on signing out, and keeps the key that replaces it", async () => {
+it.each<Partial<Visit>>([{}, { lacksStorage: true }])('erases the key of each who signs out: %o', async (options) => {
   const { visit } = await start()
-  const ann = await visit()
-  const before = Object.values(await ann.stored())
-  const code = await ann.signOut()
-  expect(Object.values(await ann.stored()).filter((value) => before.includes(value))).toEqual([])
-  await ann.app.evaluate(({ keys }, its) => keys.recover(its), code)
-  await visit({ user: 'ben' }).then((ben) => ben.signOut())
+  for (const user of ['ann', 'ben']) {
+    const { key, signOut } = await visit({ ...options, user })
+    const before = await key()
+    await signOut()
+    expect(await key()).not.toEqual(before)
+  }
+})
+
+it('keeps the key that replaces an erased one', async () => {
+  const { visit } = await start()
+  const { app, signOut } = await visit()
+  await app.evaluate(({ keys }, code) => keys.recover(code), await signOut())
   expect((await visit()).status.state).toBe('ready')
 })
 
-it.each([false, true])('erases the key of an earlier release unless it is shared: %s', async (isShared) => {
+it.each([
+  ['uses the storage', {}, false],
+  ['has used an earlier release', { isEarlier: true }, false],
+  ['has lost the storage', {}, true],
+])('leaves the key to another person who %s, until they sign out', async (_, options, losesStorage) => {
   const { visit } = await start()
-  await visit({ isEarlier: true })
-  if (isShared) await visit({ isEarlier: true, user: 'ben' })
+  const first = await visit(options)
+  const before = await first.key()
+  if (losesStorage) await first.deleteStorage()
+  await (await visit({ user: 'ben' })).signOut()
+  expect((await visit({ user: 'ben' })).status.state).toBe('locked')
   const ann = await visit()
+  expect(ann.status).toEqual(first.status)
   await ann.signOut()
-  expect(await ann.app.evaluate((it) => it.hasEarlierKey())).toBe(isShared)
-  expect((await visit()).status.state).toBe('locked')
+  expect(await ann.key()).not.toEqual(before)
 })
 
-it('keeps and erases a key without a storage', async () => {
-  const { visit } = await start()
-  const { status } = await visit({ lacksStorage: true })
-  const ann = await visit({ lacksStorage: true })
-  expect(ann.status).toEqual(status)
-  const code = await ann.signOut()
-  const devices = await ann.app.evaluate(({ keys }, its) => keys.recover(its).then(() => keys.status.devices), code)
-  expect(devices.map(({ id }) => id)).not.toContain(status.devices[0]?.id)
-})
+it.each([false, true])(
+  'leaves the key to another person without a storage (earlier release: %s)',
+  async (isEarlier) => {
+    const { visit } = await start()
+    const { status } = await visit({ lacksStorage: true, isEarlier })
+    await (await visit({ lacksStorage: true, user: 'ben' })).signOut()
+    expect((await visit({ lacksStorage: true })).status).toEqual(status)
+  },
+)

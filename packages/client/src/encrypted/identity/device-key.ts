@@ -1,18 +1,19 @@
 /** The secret from which a device derives its keys. */
 import { refuse } from '@joinery/http-client/common'
-import { randomBytes } from '@noble/hashes/utils.js'
 import type { ClientContext } from '../../client/context.ts'
-import { toBytes, toText } from '../crypto/base64url.ts'
-import { KEY_BYTES } from '../crypto/symmetric.ts'
+import { toText } from '../crypto/base64url.ts'
+import { KEY_BYTES, label } from '../crypto/symmetric.ts'
+import { fail } from '../errors.ts'
 import type { EncryptionOptions } from '../types.ts'
-import { createSeparateKey, deleteSeparateKey, readSeparateKey } from './key-database.ts'
+import { transact } from './key-database.ts'
+import type { Vault } from './vault.ts'
 
 export interface DeviceKey {
   readonly secret: Uint8Array
-  /** Writes the key to a storage that has replaced a lost one. */
-  store(mode: 'replace' | 'if-absent'): Promise<void>
-  /** @param isShared whether the storage also serves another person or tenant. */
-  erase(isShared: boolean): Promise<void>
+  /** Records that the person depends on the key, and stores it again if it was lost. */
+  retain(vault: Vault): Promise<void>
+  /** Erases the key, unless somebody else depends on it. */
+  release(vault: Vault): Promise<void>
 }
 
 export type DeviceKeySource = (context: ClientContext, who: string) => Promise<DeviceKey>
@@ -28,62 +29,56 @@ function applicationKey(secret: Uint8Array): DeviceKey {
   if (!ArrayBuffer.isView(secret) || secret.length !== KEY_BYTES) {
     refuse('CLIENT_ARGUMENT', `\`deviceKey\` must be a Uint8Array of ${KEY_BYTES} bytes`)
   }
-  return { secret, store: async () => {}, erase: async () => {} }
+  return { secret, retain: async () => {}, release: async () => {} }
 }
 
 /**
- * Each person has a key of their own in the browser's storage. The key database has the keys of clients without such a
- * storage, and those of earlier releases, which all people of one storage share.
+ * All people of one storage share a non-extractable key, which has the storage's name. `[name, tenant, who]` marks each
+ * one who depends on it, and `[name]` a key whose users have been marked since its creation.
  */
 async function browserKey(context: ClientContext, who: string): Promise<DeviceKey> {
-  const { storageName: shared = '', tenant } = context
-  const own = JSON.stringify([shared, tenant, who])
-  const slot = new Slot(context, `client/device-key/${JSON.stringify([tenant, who])}`)
-  const create = async () => ((await slot.isAvailable()) ? randomBytes(KEY_BYTES) : createSeparateKey(own))
-  const secret = await slot.update(
-    async (stored) => stored ?? (await readSeparateKey(own)) ?? (await readSeparateKey(shared)) ?? create(),
-  )
-  const isOurs = (other: Uint8Array | undefined) => other !== undefined && toText(other) === toText(secret)
+  const { storageName: name = '', tenant } = context
+  const user = [name, tenant, who]
+  const key = await loadOrCreate(name)
+  const secret = await secretOf(key)
+  async function isReplaced(): Promise<boolean> {
+    const stored = await transact<CryptoKey | undefined>((keys) => keys.get(name))
+    return stored !== undefined && toText(await secretOf(stored)) !== toText(secret)
+  }
+  /** Earlier releases mark no users, so only the storage shows theirs. */
+  async function isShared(vault: Vault): Promise<boolean> {
+    const users = await transact((keys) => keys.getAllKeys(IDBKeyRange.bound([name, ''], [name, []])))
+    return users.some((other) => indexedDB.cmp(other, user) !== 0) || vault.hasNeighbours()
+  }
   return {
     secret,
-    async store(mode) {
-      await slot.update(async (stored) => (mode === 'replace' ? secret : (stored ?? secret)))
+    async retain(vault) {
+      if ((await isReplaced()) && (await isShared(vault))) {
+        return context.onStorageError(new Error('another page has replaced the device key'))
+      }
+      await transact((keys) => keys.put(key, name) && keys.put(true, user))
     },
-    async erase(isShared) {
-      // Without a storage, nothing shows who else uses the shared key.
-      const names = isShared || !context.hasStorage ? [own] : [own, shared]
-      for (const name of names) if (isOurs(await readSeparateKey(name))) await deleteSeparateKey(name)
-      await slot.update(async (stored) => (isOurs(stored) ? undefined : stored))
+    async release(vault) {
+      if (await isReplaced()) return
+      await transact((keys) => keys.delete(user))
+      const areUsersKnown = (await context.storage()) ?? (await transact((keys) => keys.get([name])))
+      if (areUsersKnown && !(await isShared(vault))) await transact((keys) => keys.delete(name) && keys.delete([name]))
     },
   }
 }
 
-/** A value of the browser's storage. Any other storage may be a file, which must not contain its own key. */
-class Slot {
-  readonly #context: ClientContext
-  readonly #name: string
+/** One transaction both reads and creates, so all tabs get the same key. */
+async function loadOrCreate(name: string): Promise<CryptoKey> {
+  const subtle = crypto.subtle ?? fail('ENCRYPTION_UNSUPPORTED', 'encryption needs HTTPS or localhost')
+  const fresh = await subtle.generateKey({ name: 'HMAC', hash: 'SHA-256' }, false, ['sign'])
+  const first = await transact<CryptoKey | undefined>((keys) => {
+    const reading = keys.get(name)
+    reading.onsuccess = () => reading.result ?? (keys.add(fresh, name) && keys.put(true, [name]))
+    return reading
+  })
+  return first ?? fresh
+}
 
-  constructor(context: ClientContext, name: string) {
-    this.#context = context
-    this.#name = name
-  }
-
-  async isAvailable(): Promise<boolean> {
-    return this.#context.writeAhead !== undefined && (await this.#context.storage()) !== undefined
-  }
-
-  /** Holds a lock, so that all tabs get the same key. */
-  async update<T extends Uint8Array | undefined>(next: (stored: Uint8Array | undefined) => Promise<T>): Promise<T> {
-    const storage = await this.#context.storage()
-    const unlock = await this.#context.tabs?.lock?.(this.#name)
-    try {
-      const before = await storage?.store.value(this.#name)
-      const value = await next(before === undefined ? undefined : toBytes(before))
-      const text = value && toText(value)
-      if (text !== before && (await this.isAvailable())) await storage?.store.setValue(this.#name, text)
-      return value
-    } finally {
-      unlock?.()
-    }
-  }
+async function secretOf(key: CryptoKey): Promise<Uint8Array> {
+  return new Uint8Array(await crypto.subtle.sign('HMAC', key, label('device key') as BufferSource))
 }

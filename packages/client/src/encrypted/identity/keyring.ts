@@ -20,7 +20,7 @@ import { type Author, nextIdentityEntry } from './next-entry.ts'
 import { confirmedPins } from './pins.ts'
 import type { IdentityStatus } from './types.ts'
 import { upkeepEntries } from './upkeep.ts'
-import { IDENTITY_RECORD, Vault } from './vault.ts'
+import { IDENTITY_RECORD, LOCKED_RECORD, Vault } from './vault.ts'
 
 export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom' | 'readPlain'> {
   /** The context of one person's turn. */
@@ -239,7 +239,8 @@ export class Keyring {
     const key = await deviceKey(context, who)
     const pair = new KeyPair(derive(key.secret, 'device', context.tenant, who), new KeyCache(() => device.vault))
     const device: Device = { who, name, key, pair, vault: new Vault(context, pair) }
-    const list = await device.vault.read<string[]>(IDENTITY_RECORD)
+    const list =
+      (await device.vault.read<string[]>(IDENTITY_RECORD)) ?? (await device.vault.read<string[]>(LOCKED_RECORD))
     if (list !== undefined) await this.#adopt(device, { list, identities: await readIdentities(who, list) })
     this.device = device
     this.#storage = storage
@@ -249,8 +250,7 @@ export class Keyring {
   async #restore(): Promise<void> {
     const storage = await this.options.context.storage()
     if (storage === this.#storage || this.device === undefined || this.isErased) return
-    // Another tab may have drawn a new key meanwhile. That one has no access yet, so it gives way.
-    await this.device.key.store(this.keys.length > 0 ? 'replace' : 'if-absent')
+    if (this.keys.length > 0) await this.device.key.retain(this.device.vault)
     await this.device.vault.restore()
     this.#storage = storage
   }
@@ -276,18 +276,19 @@ export class Keyring {
     this.rival = relation === 'same' ? undefined : there.identities.at(-1)
     await this.#adopt(device, listing, relation)
     const hasLeft = listing.identities.some(({ departed }) => departed.includes(device.pair.sign))
+    const isMember = this.keys.length > 0 || device.vault.knows(IDENTITY_RECORD)
     // The list has keys that are wrapped for this device, so one that has left must not store it.
     if (this.keys.length === 0 && hasLeft) {
-      if (device.vault.knows(IDENTITY_RECORD)) await this.#erase(device)
+      if (isMember) await this.#erase(device)
     } else if (listing.list.some((item, i) => item !== known.list[i])) {
-      await device.vault.write(IDENTITY_RECORD, listing.list)
+      await device.vault.write(isMember ? IDENTITY_RECORD : LOCKED_RECORD, listing.list)
     }
   }
 
   /** Removes the key first: the records are then unreadable, even if the rest fails. */
   async #erase({ key, vault }: Device): Promise<void> {
     if (this.isErased) return
-    await key.erase(await vault.hasNeighbours())
+    await key.release(vault)
     await vault.erase()
     this.isErased = true
     this.#tabs?.post(undefined)
@@ -303,6 +304,7 @@ export class Keyring {
       )
       const superseded = unlocked.filter((each) => unlocked.some((other) => supersedes(other, each)))
       const keys = [...new Set([...superseded, ...unlocked])].flatMap((each) => each.keys)
+      if (this.keys.length === 0 && keys.length > 0) await device.key.retain(device.vault)
       const current = unlocked.at(-1)
       this.keys = keys.filter((key, i) => keys.findLastIndex(({ sign }) => sign === key.sign) === i)
       this.#hasOtherKeys = this.keys.length > (current?.keys.length ?? 0)

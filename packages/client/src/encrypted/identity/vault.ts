@@ -8,6 +8,8 @@ const PREFIX = 'client/encrypted/'
 
 /** The record with the person's list. */
 export const IDENTITY_RECORD = 'identity'
+/** Has the list until the device gets keys, so that a locked device does not count as a user of the device key. */
+export const LOCKED_RECORD = 'locked-identity'
 
 export class Vault {
   readonly #context: ClientContext
@@ -51,9 +53,10 @@ export class Vault {
     }
   }
 
-  /** Whether the storage has the records of another person or tenant. */
+  /** Whether the storage has the keys of another person or tenant. */
   async hasNeighbours(): Promise<boolean> {
-    return (await this.#namesBelow(PREFIX)).some((name) => !name.startsWith(this.#nameOf('')))
+    const isList = (name: string) => name.slice(PREFIX.length).replace(/^[^/]*\//, '') === IDENTITY_RECORD
+    return (await this.#namesBelow(PREFIX)).some((name) => isList(name) && name !== this.#nameOf(IDENTITY_RECORD))
   }
 
   /** Removes all records, and ignores later writes. The person's list goes last, so that a failure is noticed. */
