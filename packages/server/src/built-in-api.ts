@@ -5,6 +5,7 @@ import { CONSOLE_PATH } from './console/path.ts'
 import { addConsoleRoutes } from './console/routes.ts'
 import type { DocumentService } from './document-service.ts'
 import { addFormatRoutes } from './features/formats/routes.ts'
+import { featureDocs } from './features/openapi.ts'
 import { addFeatureRoutes } from './features/routes.ts'
 import { withPlainDocuments } from './features/schemas/document-routes.ts'
 import { addSchemaRoutes } from './features/schemas/routes.ts'
@@ -21,7 +22,7 @@ interface Served {
 
 export function builtInApi(parts: AppParts, { service, console, version }: Served): App['fetch'] {
   return createApi(parts, {
-    host: describedHost(version),
+    host: describedHost(version, featureDocs),
     gated: console ? [`${CONSOLE_PATH}/api/*`] : [],
     extend: (to) => (service.schemas ? withPlainDocuments(to, service.schemas) : to),
     routes(to) {

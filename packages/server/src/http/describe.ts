@@ -4,7 +4,7 @@ import * as z from 'zod'
 import type { ServerErrorCode } from '../errors.ts'
 import { type RefusalCode, refusalTable } from '../refusals.ts'
 import type { HttpOptions } from './context.ts'
-import type { AddedEndpoint } from './endpoint.ts'
+import type { AddedEndpoint, EndpointDocs, EndpointDocsById } from './endpoint.ts'
 import { pathMeanings } from './path-values.ts'
 import * as schemas from './schemas/answers.ts'
 
@@ -27,11 +27,16 @@ const bodyRefusals: readonly RefusalCode[] = ['MEDIA_TYPE', 'BODY_TOO_LARGE', 'Q
 export function describe(
   { endpoint, errors }: AddedEndpoint,
   options: HttpOptions,
+  docs: EndpointDocsById,
 ): ReturnType<typeof describeEndpoint> {
-  const { path, body, refusals } = endpoint
+  const { path, body, refusals, operationId } = endpoint
+  const { summary, description, answers } = { ...docs[operationId], ...endpoint }
+  if (summary === undefined || description === undefined || answers === undefined) {
+    throw new TypeError(`the endpoint ${operationId} is not documented`)
+  }
   const params = pathParameters(path, pathMeanings(options))
   return describeEndpoint(
-    { ...endpoint, answers: answersOf(endpoint) },
+    { ...endpoint, summary, description, answers: answersOf({ answers }) },
     {
       headers: headersOf(endpoint, options),
       ...(params !== undefined && { params }),
@@ -42,9 +47,7 @@ export function describe(
 }
 
 /** Replaces the names of schemas with the schemas. */
-export function answersOf(
-  endpoint: Pick<AddedEndpoint['endpoint'], 'answers'>,
-): EndpointDescription<unknown, unknown>['answers'] {
+export function answersOf(endpoint: Pick<EndpointDocs, 'answers'>): EndpointDescription<unknown, unknown>['answers'] {
   const answers = Object.entries(endpoint.answers).map(([status, { description, schema }]) => [
     status,
     // biome-ignore lint/performance/noDynamicNamespaceImportAccess: the description needs every schema of the module.

@@ -1,9 +1,10 @@
 import { addDescription, addFrontPage, addMetricsRoute, type HostApp, hostApp } from '@joinery/http'
 import type { AppHost } from './api.ts'
 import { describe } from './describe.ts'
+import type { EndpointDocsById } from './endpoint.ts'
 
 /** Serves static files, `/openapi.json`, `/metrics` and the front page beside the API. */
-export function describedHost(version: string): AppHost<HostApp['app']> {
+export function describedHost(version: string, docs: EndpointDocsById = {}): AppHost<HostApp['app']> {
   return {
     create: hostApp,
     addRoutes(app, options, endpoints) {
@@ -17,7 +18,7 @@ export function describedHost(version: string): AppHost<HostApp['app']> {
         keyDescription: 'An API key for the tenant; required once the server has keys.',
         mountPath,
       }
-      const descriptions = endpoints.map((endpoint) => () => describe(endpoint, options))
+      const descriptions = endpoints.map((endpoint) => () => describe(endpoint, options, docs))
       addDescription(app, info, descriptions)
       if (mountPath === undefined) {
         if (metrics !== undefined) addMetricsRoute(app, { required, isValid: (key) => keys.isValid(key) }, metrics)

@@ -67,12 +67,20 @@ export interface Answer {
   readonly headers?: Readonly<Record<string, string>>
 }
 
-export interface Endpoint<Query, Body, Code extends string = string>
-  extends Omit<EndpointDescription<Query, Body>, 'answers'> {
+/** The parts of an endpoint that only `/openapi.json` needs. */
+export interface EndpointDocs extends Pick<EndpointDescription<unknown, unknown>, 'summary' | 'description'> {
   /** Responses by status code. A schema of `schemas/answers.ts` is given by name, so that a Worker can omit it. */
   readonly answers: Readonly<
     Record<number, { readonly description: string; readonly schema: z.ZodType | keyof typeof answers }>
   >
+}
+
+/** The documentation of bare endpoints, by `operationId`. */
+export type EndpointDocsById = Readonly<Record<string, EndpointDocs>>
+
+/** An endpoint whose documentation is in another module, so that a Worker can omit it. */
+export interface BareEndpoint<Query, Body, Code extends string = string>
+  extends Omit<EndpointDescription<Query, Body>, keyof EndpointDocs> {
   /** Restricts the endpoint to operators, who select the tenant with `X-Tenant-ID`. */
   readonly isForOperators?: boolean
   /** Overrides the server's `bodyBytesMax` limit for this endpoint. */
@@ -82,9 +90,13 @@ export interface Endpoint<Query, Body, Code extends string = string>
   readonly handle: (input: Input<Query, Body>) => Promise<Answer>
 }
 
+export interface Endpoint<Query, Body, Code extends string = string>
+  extends BareEndpoint<Query, Body, Code>,
+    EndpointDocs {}
+
 /** An endpoint with the error table of its feature, for `/openapi.json`. */
 export interface AddedEndpoint {
-  readonly endpoint: Omit<Endpoint<unknown, unknown>, 'handle'>
+  readonly endpoint: Omit<BareEndpoint<unknown, unknown>, 'handle'> & Partial<EndpointDocs>
   readonly errors: Readonly<Record<string, ErrorEntry>>
 }
 
@@ -114,7 +126,7 @@ export interface Endpoints<Code extends string = never> {
 
 export function addEndpoint<Query, Body = undefined, Code extends string = never>(
   to: Endpoints<Code>,
-  endpoint: Endpoint<Query, Body, NoInfer<Code>>,
+  endpoint: BareEndpoint<Query, Body, NoInfer<Code>> | Endpoint<Query, Body, NoInfer<Code>>,
 ): void {
   const { app, hooks } = to
   to.added.push({ endpoint, errors: to.errors })
@@ -169,7 +181,7 @@ async function readingAll(c: HttpContext, answer: Promise<Answer>): Promise<Answ
 async function inputOf<Query, Body>(
   c: HttpContext,
   to: Endpoints,
-  endpoint: Endpoint<Query, Body>,
+  endpoint: BareEndpoint<Query, Body>,
   { caller, visit }: { readonly caller: Caller; readonly visit: Visit },
 ): Promise<Input<Query, Body>> {
   const { options } = to

@@ -5,7 +5,6 @@ import * as z from 'zod'
 import { ServerError } from '../../errors.ts'
 import { addEndpoint, type Endpoints, type Input } from '../../http/endpoint.ts'
 import { FileError, type FileErrorCode } from './errors.ts'
-import { fileState } from './schemas.ts'
 import type { DocumentFiles, FileUpload, OpenFile } from './types.ts'
 
 const FILE = '/v1/docs/{docID}/files/{hash}'
@@ -21,9 +20,6 @@ export function addFileRoutes(to: Endpoints<FileErrorCode>, files: DocumentFiles
     method: 'put',
     path: FILE,
     operationId: 'putFile',
-    summary: 'Add a file to a document',
-    description:
-      'Uploads the whole file, or a part with `Content-Range: bytes 0-999/5000`. If the connection drops, the bytes received so far are kept: resume at the offset in `received`. To query that offset, send `Content-Range: bytes */5000` without a body.',
     query: z.strictObject({
       incarnation: z.string().optional().meta({ description: 'Refuses the file for any other incarnation.' }),
       seen: z.string().optional().meta({
@@ -32,7 +28,6 @@ export function addFileRoutes(to: Endpoints<FileErrorCode>, files: DocumentFiles
       by: z.string().optional().meta({ description: 'Accepts the file only from this caller, e.g. `user:ann`.' }),
     }),
     takesBytes: true,
-    answers: { 200: { description: 'The upload progress.', schema: fileState } },
     refusals: [
       'UPLOAD_ELSEWHERE',
       'FILE_DIFFERS',
@@ -61,17 +56,10 @@ export function addFileRoutes(to: Endpoints<FileErrorCode>, files: DocumentFiles
     method: 'get',
     path: FILE,
     operationId: 'getFile',
-    summary: 'Download a file attached to a document',
-    description:
-      'Requires read access to the document. Use `Range` to request a part. Browsers display images inline; other files are served as downloads and are never executed.',
     query: z.strictObject({
       name: z.string().max(255).optional().meta({ description: 'The file name for browser downloads.' }),
     }),
     mediaType: 'application/octet-stream',
-    answers: {
-      200: { description: 'The file.', schema: z.string().meta({ format: 'binary' }) },
-      206: { description: 'The requested range.', schema: z.string().meta({ format: 'binary' }) },
-    },
     refusals: ['NOT_FOUND', 'GONE', 'FILE_UNKNOWN', 'RANGE_INVALID', 'FILE_DAMAGED'],
     async handle({ caller, document, hash, query, conditions, header }) {
       const file = await files.open(caller, document, hash)

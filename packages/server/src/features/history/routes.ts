@@ -4,34 +4,9 @@ import * as z from 'zod'
 import { preconditionOf } from '../../entity-tag.ts'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { noQuery } from '../../http/schemas/requests.ts'
-import { stateShape } from '../../http/schemas/shapes.ts'
 import type { DocumentVersions } from './version-types.ts'
 
 const VERSIONS = '/v1/docs/{docID}/versions'
-
-const time = z.string().meta({ format: 'date-time' })
-
-const author = z.strictObject({
-  who: z.string().optional().meta({ description: 'The server-verified author: `user:ID` or `node:NAME`.' }),
-  node: z.string(),
-})
-
-const keptVersion = z
-  .strictObject({
-    version: z.number().int(),
-    time: time.meta({ description: 'When the version was stored.' }),
-    authors: z.array(author).meta({ description: 'For a checkpoint, the authors since the previous checkpoint.' }),
-    name: z.string().optional().meta({ description: 'Absent for a checkpoint that nobody has named.' }),
-    namedAt: time.optional(),
-    namedBy: author.optional(),
-  })
-  .meta(component('KeptVersion'))
-
-const versionList = stateShape
-  .extend({ versions: z.array(keptVersion).meta({ description: 'The versions, newest first.' }) })
-  .meta(component('KeptVersions'))
-
-const namedVersion = stateShape.extend(keptVersion.shape).meta(component('NamedVersion'))
 
 const nameRequest = z
   .strictObject({
@@ -54,10 +29,7 @@ export function addVersionRoutes(to: Endpoints, versions: DocumentVersions): voi
     method: 'get',
     path: VERSIONS,
     operationId: 'listVersions',
-    summary: 'List the named versions and checkpoints of a document',
-    description: 'These versions survive history compaction. Read one with `GET /v1/docs/{docID}?version=N`.',
     query: noQuery,
-    answers: { 200: { description: 'All named versions and checkpoints.', schema: versionList } },
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document }) => ({ status: 200, body: await versions.list(caller, document) }),
   })
@@ -65,12 +37,8 @@ export function addVersionRoutes(to: Endpoints, versions: DocumentVersions): voi
     method: 'post',
     path: VERSIONS,
     operationId: 'nameVersion',
-    summary: 'Name a version, and keep it until it is deleted',
-    description:
-      'For writers. A request with `version` is idempotent. Set `replace` to rename a version named by another user.',
     query: noQuery,
     body: nameRequest,
-    answers: { 200: { description: 'The named version.', schema: namedVersion } },
     refusals: [
       'NOT_FOUND',
       'GONE',
@@ -89,10 +57,7 @@ export function addVersionRoutes(to: Endpoints, versions: DocumentVersions): voi
     method: 'delete',
     path: VERSIONS,
     operationId: 'deleteVersion',
-    summary: 'Delete a named version',
-    description: 'For writers. The version can still be read while it is in the history or is a checkpoint.',
     query: versionQuery,
-    answers: { 200: { description: 'The versions that remain.', schema: versionList } },
     refusals: ['NOT_FOUND', 'GONE', 'CONDITION_FAILED'],
     async handle({ caller, document, query, conditions, once }) {
       await once(() => versions.remove(caller, document, { ...query, precondition: preconditionOf(conditions) }))

@@ -2,7 +2,7 @@
 
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { noQuery } from '../../http/schemas/requests.ts'
-import { limitSettings, quotaAnswer } from './schemas.ts'
+import { limitSettings } from './schemas.ts'
 import type { TenantQuotas } from './types.ts'
 
 export function addLimitsRoutes(to: Endpoints, quotas: TenantQuotas): void {
@@ -10,10 +10,7 @@ export function addLimitsRoutes(to: Endpoints, quotas: TenantQuotas): void {
     method: 'get',
     path: '/v1/limits',
     operationId: 'getLimits',
-    summary: 'Show the limits and usage of the tenant',
-    description: 'For owners of all documents.',
     query: noQuery,
-    answers: { 200: { description: 'The limits and current usage.', schema: quotaAnswer } },
     refusals: [],
     handle: async ({ caller }) => ({ status: 200, body: await quotas.show(caller) }),
   })
@@ -21,13 +18,9 @@ export function addLimitsRoutes(to: Endpoints, quotas: TenantQuotas): void {
     method: 'put',
     path: '/v1/limits',
     operationId: 'putLimits',
-    summary: 'Set the limits of a tenant',
-    description:
-      'For operators, with the tenant in `X-Tenant-ID`. Omitted limits are unchanged. Takes effect immediately on all servers that share the store.',
     isForOperators: true,
     query: noQuery,
     body: limitSettings,
-    answers: { 200: { description: 'The limits and current usage.', schema: quotaAnswer } },
     refusals: [],
     async handle({ caller, body, once }) {
       const changed = await once(() => quotas.set(caller.tenant, body))

@@ -1,25 +1,7 @@
-/** Schemas for a tenant's limits and usage. */
+/** The request schema for a tenant's limits. */
 import { component } from '@joinery/http'
 import * as z from 'zod'
 import type { LimitChange } from './types.ts'
-
-const amounts = (description: string): z.ZodObject =>
-  z
-    .strictObject({
-      documents: z.number().int().optional(),
-      bytes: z.number().int().optional().meta({ description: 'The stored size of documents and their history.' }),
-      connections: z.number().int().optional().meta({ description: 'Live connections.' }),
-      operationsPerSecond: z.number().int().optional(),
-    })
-    .meta({ description })
-
-export const quotaAnswer: z.ZodType<unknown> = z
-  .strictObject({
-    tenant: z.string(),
-    limits: amounts('The limits. Omitted resources are unlimited.'),
-    used: amounts('The current usage. Omitted resources are not measured.'),
-  })
-  .meta(component('TenantLimits'))
 
 const limit = z.union([z.int().min(0), z.null(), z.literal('default')]).optional()
 

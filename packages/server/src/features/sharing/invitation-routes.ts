@@ -21,10 +21,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     method: 'get',
     path: INVITATIONS,
     operationId: 'listInvitations',
-    summary: 'List the open invitations of a document',
-    description: 'For owners. The tokens are not stored, so they are not shown.',
     query: noQuery,
-    answers: { 200: { description: 'The invitations that can still be accepted.', schema: 'invitationList' } },
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document }) => ({ status: 200, body: await invitations.list(caller, document) }),
   })
@@ -32,8 +29,6 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     method: 'post',
     path: INVITATIONS,
     operationId: 'createInvitation',
-    summary: 'Invite people to a document',
-    description: 'For owners. Put the token in the fragment (after `#`) of a link to your app, to keep it out of logs.',
     query: noQuery,
     body: z
       .strictObject({
@@ -54,7 +49,6 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
           .meta({ description: 'Seconds until the invitation expires.' }),
       })
       .meta(component('InvitationRequest', { example: { role: 'writer' } })),
-    answers: { 201: { description: 'The invitation, with its token.', schema: 'newInvitation' } },
     refusals: ['NOT_FOUND', 'GONE', 'LIMIT_EXCEEDED'],
     handle: async ({ caller, document, body }) => ({
       status: 201,
@@ -65,10 +59,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     method: 'delete',
     path: INVITATIONS,
     operationId: 'deleteInvitation',
-    summary: 'Revoke an invitation',
-    description: 'For owners. Users who have already accepted the invitation keep their roles.',
     query: z.strictObject({ id: z.string().meta({ description: 'The id of the invitation.' }) }),
-    answers: { 200: { description: 'The invitation was revoked.', schema: 'documentState' } },
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document, query }) => ({
       status: 200,
@@ -79,13 +70,10 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     method: 'post',
     path: '/v1/docs/{docID}/access',
     operationId: 'acceptInvitation',
-    summary: 'Accept an invitation',
-    description: 'Grants the caller the role that the invitation offers. A caller with a higher role keeps it.',
     query: noQuery,
     body: z
       .strictObject({ invitation: z.string().min(1).max(TOKEN_UNITS_MAX) })
       .meta(component('AcceptRequest', { description: 'The token of the invitation.' })),
-    answers: { 200: { description: 'The role of the caller.', schema: 'grantAnswer' } },
     refusals: ['LIMIT_EXCEEDED'],
     async handle({ caller, document, body, once }) {
       const who = ownNameOf(caller)
