@@ -119,6 +119,8 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   }
   /** Set if edits depend on each other in ways that the document does not show, as encrypted ones do. */
   readonly isOpaque?: true
+  /** Keeps edits on the device while it returns false. */
+  readonly maySend?: () => boolean
   /** The document's type name on the server. */
   readonly type: string
   readonly context: ClientContext

@@ -146,7 +146,7 @@ export class Subscription<S extends FieldSpecs> {
   /** Subscribes in place of any earlier subscription. */
   begin(state: ReplicaState<S>): void {
     this.leave()
-    const { id, type, context, onPeers, onEvent } = this.#options
+    const { id, type, context, maySend, onPeers, onEvent } = this.#options
     // Do not subscribe if another user has signed in, since the session now belongs to that user.
     if (context.turn.isOver || this.#hasEnded) return
     const { actor, doc, position } = state
@@ -159,6 +159,7 @@ export class Subscription<S extends FieldSpecs> {
         actor,
         make: (parts) => this.#make(state, parts),
         pending: () => this.#copy.state.pending,
+        maySend,
         stored: this.#restorer,
         ...(!isBlank && { doc }),
         ...(position && { position }),

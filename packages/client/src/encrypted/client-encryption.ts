@@ -106,7 +106,9 @@ export class ClientEncryption {
     attach(recovery)
     attach({
       wrapReplica: (options, open) =>
-        isEncrypted(options.id) && !options.schemaless && !Object.is(options.schema, carrierSchema)
+        isEncrypted(options.id) &&
+        (!options.schemaless || options.type === 'doc') &&
+        !Object.is(options.schema, carrierSchema)
           ? new EncryptedReplica(
               { ...options, repairerOf: (bridge) => new Repairer(bridge, migrate) },
               this.#keyringOf(options.context),

@@ -79,7 +79,7 @@ it('writes nothing with the keys of an abandoned identity, and passes them on wh
   await expectBody(await next.open(), 'one')
 })
 
-it('asks before it shares offline edits that were made privately with a later key', async () => {
+it('merges offline edits under a later key into a note that was shared meanwhile', async () => {
   const at = await startPeople()
   const [laptop, ben] = [await startDevice(at, 'ann'), await startDevice(at, 'ben')]
   const [phone, anns] = [await addDevice(at, 'ann', laptop), await laptop.open()]
@@ -92,8 +92,7 @@ it('asks before it shares offline edits that were made privately with a later ke
   doc.change(({ body }) => body.insert(3, ' two'))
   await doc.durable()
   await phone.connect()
-  for (const each of [doc, anns]) await expectState(each, 'conflict')
-  await documentEncryption(doc).accept({ privateEdits: 'share' })
+  await doc.saved()
   const bens = await ben.open()
   await documentEncryption(bens).accept()
   for (const each of [doc, anns, bens]) {

@@ -125,7 +125,8 @@ test('follows sharing, acceptance and removal', async () => {
   const [first, second] = [await ann.open('private/1'), await ann.open('private/2')]
   await Promise.all([write(first, 'one'), write(second, 'two')])
   const list = notes(ben).find()
-  await expectShown(list, 'waiting-for-key', 'waiting-for-key')
+  await at.call('ann', 'PUT', 'docs/private%2F1/access/user:ben', { role: 'reader' })
+  await expectShown(list, 'waiting-for-key')
   for (const doc of [first, second]) await documentEncryption(doc).share('user:ben')
   await expectShown(list, 'invited', 'invited')
   await documentEncryption(await ben.open('private/1')).accept()
@@ -170,6 +171,7 @@ test('another user sees none of the values', async () => {
   const client = at.client('ann', { url: line.url, storage: memoryStore() })
   openEncryption(client, { documents: 'private/', deviceKey: new Uint8Array(32), ...QUICK })
   await append({ client }, ID, 'one')
+  await at.call('ann', 'PUT', `docs/${encodeURIComponent(ID)}/access/user:ben`, { role: 'reader' })
   const list = notes({ client }).find()
   await expectShown(list, 'one')
   for (const [next, expected] of [

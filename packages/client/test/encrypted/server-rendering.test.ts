@@ -5,6 +5,6 @@ import { schema } from './support.ts'
 
 it('reports the placeholder of server rendering as loading', () => {
   const encryption = documentEncryption(inertDoc(schema))
-  expect(encryption.status).toEqual({ state: 'loading', members: [], problems: [] })
+  expect(encryption.status).toEqual({ state: 'loading', members: [], problems: [], waiting: [], ungranted: [] })
   expect(encryption.status).toBe(encryption.status)
 })

@@ -30,12 +30,22 @@ export type Inspected = Opened | Unopened
 
 export const isAccepted = (envelope: Inspected): envelope is Opened => envelope.verdict === 'accepted'
 
-/** @param earlier a previous result for the same id, which saves decrypting the envelope again. */
-export async function inspect(membership: Membership, text: string, earlier?: Inspected): Promise<Inspected> {
+interface Hints {
+  /** A previous result for the same id, which saves decrypting the envelope again. */
+  readonly earlier?: Inspected | undefined
+  /** Whether this device has sealed the envelope. It then counts here, even if the key or the role has changed. */
+  readonly isOwn?: boolean
+}
+
+export async function inspect(
+  membership: Membership,
+  text: string,
+  { earlier, isOwn }: Hints = {},
+): Promise<Inspected> {
   const stored = { id: idOf(text), text }
   const header = readHeader(text)
   if (!header || header.kind === 'presence' || header.kind === 'event') return { ...stored, verdict: 'invalid' }
-  const sender = membership.senderAt(header)
+  const sender = membership.senderAt(header) ?? (isOwn ? membership.draftSenderAt(header) : undefined)
   if (sender === undefined) return { ...stored, verdict: 'no-key' }
   const { key } = sender
   if (header.kind === 'marker') {
@@ -48,8 +58,8 @@ export async function inspect(membership: Membership, text: string, earlier?: In
     earlier?.text === text && earlier.sender?.sign === sender.sign && earlier.sender.epoch === sender.epoch
   const part = (isKnown && earlier.part) || partOf(header.kind, await openEnvelope({ ...sender, key }, toBytes(text)))
   if (part === undefined) return { ...stored, verdict: 'invalid' }
-  const mayWrite = (membership.roleOf(sender) ?? 'reader') !== 'reader'
-  const counts = (sender.couldWrite && mayWrite) || membership.kept.has(digest(text))
+  const mayWrite = (membership.roleOf(sender) ?? 'reader') !== 'reader' && !membership.retired.has(sender.sign)
+  const counts = (sender.couldWrite && (mayWrite || isOwn)) || membership.kept.has(digest(text))
   if (part === 'unsupported') return { ...stored, verdict: counts ? part : 'invalid' }
   return { ...stored, sender, part, verdict: counts ? 'accepted' : 'unauthorized' }
 }

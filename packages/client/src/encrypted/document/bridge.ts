@@ -16,6 +16,7 @@ import type { EncryptionState } from '../types.ts'
 import { Unconfirmed } from '../unconfirmed/unconfirmed.ts'
 import { until } from '../waiting.ts'
 import { Compactor } from './compactor.ts'
+import { Dispatch } from './dispatch.ts'
 import { Edits } from './edits.ts'
 import { Inbox } from './inbox.ts'
 import { Intake } from './intake.ts'
@@ -43,6 +44,7 @@ export class Bridge<S extends FieldSpecs> {
   readonly outbox: Outbox
   readonly plaintext: Plaintext<S>
   readonly passes: Passes<S> = new Passes(this)
+  readonly dispatch: Dispatch = new Dispatch(this)
   readonly intake: Intake<S>
   readonly edits: Edits<S>
   readonly compactor: Compactor<S> = new Compactor(this)
@@ -74,6 +76,7 @@ export class Bridge<S extends FieldSpecs> {
       host: options.context.host,
       intervalMs: keyring.options.limits.envelopeMsMin,
       carrier: () => this.carrier,
+      draftSealer: () => this.dispatch.draftSealer,
       onSealed: (...sealed) => this.inbox.noteOwn(...sealed),
     })
     this.unconfirmed = hookOf(options.context.features, 'takesProvisional') && new Unconfirmed(this)
@@ -82,6 +85,7 @@ export class Bridge<S extends FieldSpecs> {
       content: this.unconfirmed,
       schema: carrierSchema,
       isOpaque: true,
+      maySend: () => this.dispatch.maySend(),
       type: 'doc',
       types: undefined,
       seed: undefined,
@@ -89,6 +93,7 @@ export class Bridge<S extends FieldSpecs> {
       onStatus: () => this.#onCarrierStatus(),
     }
     this.carrier = openCarrier(carrierOptions)
+    this.changed.add(() => this.passes.isStarted && this.dispatch.update())
   }
 
   get membership(): Membership | undefined {
@@ -104,6 +109,11 @@ export class Bridge<S extends FieldSpecs> {
     if (this.keyring.state === 'locked' && this.inbox.decision) return 'locked'
     const isUnsupported = [...this.plaintext.failures.values()].some(({ code }) => code === 'CORE_FORMAT_UNSUPPORTED')
     return isUnsupported || this.inbox.count('unsupported') > 0 ? 'unsupported' : this.inbox.state
+  }
+
+  /** Whether this device has written to a document that has no key log, and nobody else has. */
+  get lacksLog(): boolean {
+    return !this.membership?.head && this.inbox.own.size > 0 && this.inbox.count('no-key') === 0
   }
 
   get isOffline(): boolean {
@@ -167,6 +177,7 @@ export class Bridge<S extends FieldSpecs> {
   get canMaintain(): boolean {
     const { isLive, refusal, held, access } = this.carrier
     if (this.isClosed || !isLive || refusal || held || (access && !mayWrite(access))) return false
+    if (this.options.schemaless || this.dispatch.draftSealer || this.inbox.drafts.size > 0) return false
     return this.state === 'ready' && this.membership?.self?.role !== 'reader' && !this.outbox.isHeld
   }
 
@@ -223,6 +234,7 @@ export class Bridge<S extends FieldSpecs> {
       const { pending, refusedCount } = this.carrier
       if (this.#hadPending && pending === 0) {
         this.outbox.noteSaved()
+        if (this.inbox.noteSaved()) this.inBackground(this.savePin())
         this.compactSoon()
       }
       this.#hadPending = pending > 0

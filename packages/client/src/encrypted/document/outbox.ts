@@ -25,6 +25,8 @@ interface OutboxOptions {
   readonly host: Host
   readonly intervalMs: number
   readonly carrier: () => DocReplica<CarrierFields>
+  /** Returns the key that takes the place of the document's for new edits, if any. */
+  readonly draftSealer: () => Sealer | undefined
   readonly onSealed: (text: string, part: Part, sealer: Sealer) => void
 }
 
@@ -96,7 +98,7 @@ export class Outbox {
     const records = this.unsealed
     if (records.length === 0 || this.isHeld) return
     this.unsealed = []
-    this.write({ kind: 'changes', records })
+    this.write({ kind: 'changes', records }, [], this.#options.draftSealer())
     if (intervalMs === 0) return
     this.#cancel?.()
     this.#cancel = host.setTimer(intervalMs, () => {

@@ -65,8 +65,8 @@ export class Passes<S extends FieldSpecs> {
 
   /** Returns false if the carrier was replaced meanwhile. */
   async #pass(): Promise<boolean> {
-    const { doc, isLive, contact = 'none' } = this.#bridge.carrier
-    const reading = await this.#bridge.inbox.read(doc)
+    const { doc, state, isLive, contact = 'none' } = this.#bridge.carrier
+    const reading = await this.#bridge.inbox.read(doc, state?.pending ?? [])
     if (doc !== this.#bridge.carrier.doc) return false
     this.#bridge.intake.take(reading)
     this.#progress = { isLive, contact }

@@ -9,6 +9,7 @@ import type { DocReplica, OpenStorage, ServerContact } from '../../client/storag
 import { mayWrite } from '../../document/access.ts'
 import type { ParkedEdit } from '../../local/records.ts'
 import type { PeerState } from '../../presence/presence-state.ts'
+import { refusedError } from '../../refusals/refused-error.ts'
 import { PlainView } from '../conversion/plain-view.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
@@ -123,6 +124,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     const { bridge } = this
     await bridge.flush()
     await this.#editsSaved()
+    if (bridge.lacksLog) await this.sharing.check()
     this.#watchLateEdits()
     await (this.#lateEdits instanceof Promise ? this.#lateEdits : this.#moveToCurrentKey())
   }
@@ -159,8 +161,10 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     const { bridge } = this
     const { carrier, refusals } = bridge
     const isStuck = (): boolean => carrier.pending > 0 && (!carrier.isLive || carrier.held !== undefined)
+    const isBlocked = (): boolean => carrier.pending > 0 && bridge.dispatch.isBlocked
     try {
-      await bridge.waitFor(carrier.saved(), () => isStuck() && bridge.outbox.unsaved === 0)
+      await bridge.waitFor(carrier.saved(), () => isBlocked() || (isStuck() && bridge.outbox.unsaved === 0))
+      if (isBlocked()) throw refusedError(this.#denial)
     } catch (error) {
       if (refusals.withdrawal === undefined) throw error
       await refusals.withdrawal
@@ -241,7 +245,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     const { bridge } = this
     await bridge.carrier.loaded
     await bridge.keyring.settled()
-    // Wait for a document that this device lacks, because edits made without it would be private.
+    // Wait for a document that this device lacks, so that edits build on its content.
     await bridge.expect(() => bridge.carrier.doc.version().size > 0 || bridge.carrier.contact !== 'none')
     await bridge.start()
     this.isReady = true

@@ -32,7 +32,7 @@ export async function openEvent(membership: Membership | undefined, frame: Event
 async function open(membership: Membership | undefined, kind: Signal, bytes: Uint8Array) {
   const header = readHeader(bytes)
   const sender = header?.kind === kind ? membership?.senderAt(header) : undefined
-  if (!sender?.key || !membership?.roleOf(sender)) return { body: NOTHING }
+  if (!sender?.key || !membership?.roleOf(sender) || membership.retired.has(sender.sign)) return { body: NOTHING }
   const body = await openEnvelope({ ...sender, key: sender.key }, bytes)
   return { body: body ?? NOTHING, who: membership.nameOf(sender) }
 }

@@ -101,7 +101,7 @@ export class Past {
     const [{ inbox, keyring }, membership] = [this.#bridge, this.#membership]
     const opening = ids.flatMap((id) => {
       const text = envelopeAt(this.#carrier.root, id)
-      return text === undefined ? [] : inspect(membership, text, inbox.envelopes.get(id))
+      return text === undefined ? [] : inspect(membership, text, { earlier: inbox.envelopes.get(id) })
     })
     const parts: Part[] = []
     for (const envelope of await Promise.all(opening)) {

@@ -109,6 +109,11 @@ export class Keyring {
     if (!this.#isDue) this.#lastCheck = this.#check()
   }
 
+  /** Resolves when the check that is running, if any, has ended. Each new connection starts one. */
+  async lastCheck(): Promise<void> {
+    await this.#lastCheck
+  }
+
   /** Checks the identity now, if there is a connection. A failure is reported in `error`. */
   async catchUp(): Promise<void> {
     if (!this.options.context.session.online) return

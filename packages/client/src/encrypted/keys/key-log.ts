@@ -1,6 +1,6 @@
 /** The key log of a shared document: a chain of entries, each signed by an owner or by a member who takes over. */
 import type { PublicKeys } from '../crypto/key-pair.ts'
-import { arrayOf, isText, oneOf, shape } from '../crypto/shapes.ts'
+import { arrayOf, isText, oneOf, optional, shape } from '../crypto/shapes.ts'
 import { hashOfRecord, isSignedBy, parseRecord } from '../crypto/signed.ts'
 import { label } from '../crypto/symmetric.ts'
 import type { Wrap } from '../identity/identity-log.ts'
@@ -37,6 +37,8 @@ export interface KeyEntry {
   readonly wraps: readonly Wrap[]
   /** The digests of the envelopes that stay valid although this entry ends their author's right to write. */
   readonly kept: readonly string[]
+  /** Replaced signing keys. From this entry on, only their envelopes in `kept` count. */
+  readonly retired?: readonly string[] | undefined
   readonly private: readonly PrivateEpoch[]
   /** The last entries of the branches that this entry abandons. */
   readonly overrides: readonly string[]
@@ -80,6 +82,7 @@ const isEntry = shape({
   names: isText,
   wraps: arrayOf(shape({ to: isText, data: isText })),
   kept: arrayOf(isText),
+  retired: optional(arrayOf(isText)),
   private: arrayOf(shape({ epoch: isText, sign: isText })),
   overrides: arrayOf(isText),
 })

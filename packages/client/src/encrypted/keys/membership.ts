@@ -36,6 +36,8 @@ export class Membership {
   /** The key for new envelopes, if this person has it. */
   readonly sealer: Sealer | undefined
   readonly kept: ReadonlySet<string>
+  /** The replaced signing keys whose envelopes count only if they are in `kept`. */
+  readonly retired: ReadonlySet<string>
   /** The epochs that do not belong to this log, even if it names them in order to obtain their keys. */
   readonly outside: ReadonlySet<string>
   readonly #nodes: ReadonlyMap<string, LogNode>
@@ -52,6 +54,8 @@ export class Membership {
     this.self = head?.members.find((member) => this.pairOf(member))
     this.origin = first && !this.pairOf(first.signer) ? first.hash : undefined
     this.kept = new Set(chain.flatMap(({ entry }) => entry.kept))
+    const isInUse = (sign: string) => head?.members.some((member) => member.sign === sign)
+    this.retired = new Set(chain.flatMap(({ entry }) => entry.retired ?? []).filter((sign) => !isInUse(sign)))
     const related = this.#relatedTo(first)
     this.#nodes = new Map([...related].map((node) => [referenceTo(node.hash), node]))
     this.#ids = new Map(chain.flatMap(({ entry }) => entry.set.map(({ sign, id }) => [sign, id])))
@@ -67,7 +71,21 @@ export class Membership {
       const names = key && openJson<MemberName[]>(key, 'names', entry.names, isNames)
       for (const { id, who } of names ?? []) this.names.set(id, who)
     }
-    this.sealer = head ? this.#sharedSealer(head) : this.#privateSealer()
+    this.sealer = head ? this.#sharedSealer(head) : this.ownSealer
+  }
+
+  /** The key that this person derives for the document. It needs neither the server nor a key log. */
+  get ownSealer(): Sealer | undefined {
+    const own = this.held.own.at(-1)
+    return own && { ...own, document: this.held.document, reference: referenceTo(own.epoch), position: 0 }
+  }
+
+  /** The signing keys that present members have had, and that are not retired yet. */
+  get replaced(): string[] {
+    const members = new Map(this.head?.members.map(({ id, sign }) => [id, sign]))
+    const named = [...this.#private.values()].map(({ sign, member = '' }) => [sign, member] as const)
+    const replaced = [...this.#ids, ...named].filter(([sign, id]) => (members.get(id) ?? sign) !== sign)
+    return [...new Set(replaced.map(([sign]) => sign))].filter((sign) => !this.retired.has(sign))
   }
 
   /** Returns this person's key pair if the member is this person. */
@@ -102,6 +120,12 @@ export class Membership {
     return this.#sender(node.entry.epoch, member.sign, id, id !== undefined && member.role !== 'reader')
   }
 
+  /** Like `senderAt`, for an epoch that this person has derived and that does not belong to the log. */
+  draftSenderAt({ reference }: Address): Sender | undefined {
+    const own = this.held.own.find(({ epoch }) => referenceTo(epoch) === reference && this.outside.has(epoch))
+    return own && this.#sender(own.epoch, own.pair.sign, this.self?.id, true)
+  }
+
   /** Returns the sender's role now, or undefined if they are no longer a member. */
   roleOf({ member }: Sender): Member['role'] | undefined {
     return this.head ? this.head.members.find(({ id }) => id === member)?.role : 'owner'
@@ -133,10 +157,5 @@ export class Membership {
     const [key, pair] = [held.byEpoch.get(epoch), self && this.pairOf(self)]
     if (!self || !key || !pair) return undefined
     return { document: held.document, epoch, key, pair, reference: referenceTo(hash), position: members.indexOf(self) }
-  }
-
-  #privateSealer(): Sealer | undefined {
-    const own = this.held.own.at(-1)
-    return own && { ...own, document: this.held.document, reference: referenceTo(own.epoch), position: 0 }
   }
 }

@@ -16,7 +16,7 @@ export interface NamedMember extends Member {
   readonly who: string
 }
 
-export interface MemberChange extends Partial<Pick<KeyEntry, 'remove' | 'kept' | 'overrides'>> {
+export interface MemberChange extends Partial<Pick<KeyEntry, 'remove' | 'kept' | 'retired' | 'overrides'>> {
   readonly set?: readonly NamedMember[]
   /** Defaults to those of the preceding entry. */
   readonly pending?: readonly PendingShare[]
@@ -25,7 +25,15 @@ export interface MemberChange extends Partial<Pick<KeyEntry, 'remove' | 'kept' |
 
 export async function nextKeyEntry(
   now: Membership,
-  { set: named = [], remove = [], kept = [], overrides = [], pending = pendingSharesOf(now), takeover }: MemberChange,
+  {
+    set: named = [],
+    remove = [],
+    kept = [],
+    retired,
+    overrides = [],
+    pending = pendingSharesOf(now),
+    takeover,
+  }: MemberChange,
   signer: { readonly id: string; readonly pair: KeyPair },
 ): Promise<string> {
   const { held, head, chain, names, sealer, outside } = now
@@ -35,7 +43,9 @@ export async function nextKeyEntry(
   const joining = set.filter((member) => !head?.members.some((known) => hasSameKeys(known, member)))
   const isUnfit = !head || outside.has(head.entry.epoch)
   const rotates = isUnfit || overrides.length > 0 || dropsKey(head, members) || joining.some(({ history }) => !history)
-  const key = rotates || !sealer ? randomBytes(KEY_BYTES) : sealer.key
+  // The creator's derived key becomes the first epoch, so the content needs no snapshot, and the key no wrap.
+  const isFounding = !head && members.length === 1 && sealer !== undefined
+  const key = (rotates && !isFounding) || !sealer ? randomBytes(KEY_BYTES) : sealer.key
 
   const unshared = head ? [] : held.own.map(({ epoch, pair }) => ({ epoch, sign: pair.sign }))
   const epochs = [...unshared, ...chain.flatMap(({ entry }) => [...entry.private, entry])].map(({ epoch }) => epoch)
@@ -43,7 +53,7 @@ export async function nextKeyEntry(
   const allKeys = concatBytes(key, ...[...new Set(shared)].flatMap((epoch) => held.byEpoch.get(epoch) ?? []))
   const info = wrapInfo(held.document, previous, signer.pair.sign)
   const wraps: Wrap[] = []
-  for (const member of rotates ? members : joining) {
+  for (const member of isFounding ? [] : rotates ? members : joining) {
     wraps.push({
       to: member.id,
       data: await wrap(member.history && joining.includes(member) ? allKeys : key, member, info),
@@ -62,6 +72,7 @@ export async function nextKeyEntry(
     set,
     remove,
     kept,
+    retired,
     overrides,
     takeover,
     pending: sealPendingShares(key, pending, members),

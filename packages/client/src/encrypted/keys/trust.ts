@@ -13,6 +13,7 @@ import type { Contact, EncryptionState } from '../types.ts'
 import type { HeldKeys } from './document-keys.ts'
 import { chainOf, descendsFrom, headsOf, type LogNode } from './key-log.ts'
 import { Membership } from './membership.ts'
+import { pendingSharesOf } from './pending-shares.ts'
 import { type Takeover, unconfirmedTakeover } from './takeover.ts'
 
 interface Pin {
@@ -30,6 +31,14 @@ export interface Decision {
     readonly inviter: Identity | undefined
     readonly takeover: Takeover | undefined
   }
+}
+
+/** The person's derived epochs that have envelopes. */
+interface WrittenEpochs {
+  /** Content that the server has stored never moves into a log by itself. */
+  readonly stored: readonly string[]
+  /** The device's unsent edits move into a log that it has followed before, or that the person has signed. */
+  readonly unsent: readonly string[]
 }
 
 export function contactOf({ who, root }: Identity): Contact {
@@ -52,8 +61,7 @@ export class Trust {
     this.#privateRecord = `private/${document}`
   }
 
-  /** @param written the person's private epochs that have envelopes. */
-  async decide(held: HeldKeys, incarnation: string, written: readonly string[]): Promise<Decision> {
+  async decide(held: HeldKeys, incarnation: string, written: WrittenEpochs): Promise<Decision> {
     if (held.pairs.length === 0) return { state: 'locked', membership: new Membership(held, undefined) }
     await this.#load()
     const { nodes } = held.log
@@ -63,8 +71,10 @@ export class Trust {
       pin !== undefined && (pin.incarnation === incarnation || nodes.some(({ hash }) => hash === pin.first))
     const [head, rival] = headsOf(held.log)
     const membership = new Membership(held, head)
-    const hasPrivateEdits = written.some((epoch) => !head || membership.outside.has(epoch))
-    this.#wasPrivate ||= hasPrivateEdits || this.#isPrivateStored
+    const isStoredPrivately = written.stored.some((epoch) => !head || membership.outside.has(epoch))
+    const hasDrafts = written.unsent.some((epoch) => membership.outside.has(epoch))
+    const hasPrivateEdits = isStoredPrivately || (hasDrafts && membership.self?.role === 'reader')
+    this.#wasPrivate ||= isStoredPrivately || this.#isPrivateStored
     if (rival !== undefined || (isPinned && !(head && descendsFrom(head, pin.head)))) {
       return {
         state: 'forked',
@@ -80,16 +90,22 @@ export class Trust {
       const offer = { membership, inviter: undefined, takeover }
       return { state: 'invited', membership: takeover.before, offer }
     }
-    if (head && (hasPrivateEdits || takeover || !(isPinned || this.#hasSigned(membership)))) {
+    if (head && (hasPrivateEdits || takeover || !(isPinned || this.#hasSigned(membership, hasDrafts)))) {
       const unshared = new Membership(held, undefined)
       if (!membership.sealer) return { state: 'waiting-for-key', membership: unshared }
       const offer = { membership, inviter: await this.#inviterIn(membership), takeover }
-      if (hasPrivateEdits) return { state: 'conflict', membership: unshared, offer }
-      if (takeover || !this.#accepts(offer.inviter, held.document))
-        return { state: 'invited', membership: unshared, offer }
+      if (hasPrivateEdits || hasDrafts || takeover || !this.#accepts(offer.inviter, held.document))
+        return { state: hasPrivateEdits || hasDrafts ? 'conflict' : 'invited', membership: unshared, offer }
     }
     if (head) this.follow(head, incarnation)
     return { state: membership.sealer ? 'ready' : 'waiting-for-key', membership }
+  }
+
+  /** Called when the server has stored edits outside a log. Returns whether that is news. */
+  notePrivate(): boolean {
+    const isNews = !this.#wasPrivate
+    this.#wasPrivate = true
+    return isNews
   }
 
   /** Pins an entry in memory. Without one, the device forgets which log it followed. */
@@ -124,11 +140,16 @@ export class Trust {
     return this.#wasPrivate || (this.#pin ?? this.#stored) !== undefined
   }
 
-  /** Whether the person has signed the log. A replacement needs the current key, which no removed device has. */
-  #hasSigned(membership: Membership): boolean {
+  /**
+   * Whether the person has signed the log. It takes the current key, which no removed device has, to replace another log
+   * or to reveal drafts to other people.
+   */
+  #hasSigned(membership: Membership, hasDrafts: boolean): boolean {
+    const isShared = membership.head?.members.length !== 1 || pendingSharesOf(membership).length > 0
+    const needsCurrentKey = this.#isReplacement || (hasDrafts && isShared)
     // Only the first signature counts, because devices renew keys without asking.
     const [pair] = membership.chain.flatMap(({ signer }) => membership.pairOf(signer) ?? [])
-    return pair !== undefined && (!this.#isReplacement || pair === membership.held.pairs.at(-1))
+    return pair !== undefined && (!needsCurrentKey || pair === membership.held.pairs.at(-1))
   }
 
   async #inviterIn(membership: Membership): Promise<Identity | undefined> {

@@ -34,7 +34,8 @@ export async function saved<S extends FieldSpecs>(bridge: Bridge<S>): Promise<Me
   await bridge.waitFor(carrier.saved(), () => {
     if (bridge.isOffline) failure = new ClientError('CLIENT_OFFLINE', OFFLINE)
     else if (carrier.held) failure = quotaError(carrier.held)
-    return failure !== undefined
+    // Drafts wait for a decision, or for the entry that the caller is about to append.
+    return failure !== undefined || bridge.dispatch.isBlocked || bridge.dispatch.draftSealer !== undefined
   })
   if (failure) throw failure
   return online(bridge)

@@ -76,7 +76,9 @@ async function abandon(
   const honest = branches.filter((branch) => isByOwners(branch, own))
   const removed = honest.flatMap((branch) => entriesOnlyIn(branch, own)).flatMap(({ entry }) => entry.remove)
   const views = [own, ...honest.map((branch) => new Membership(own.held, branch))]
-  const seen = await Promise.all(views.flatMap((view) => envelopes.map((each) => inspect(view, each.text, each))))
+  const seen = await Promise.all(
+    views.flatMap((view) => envelopes.map((each) => inspect(view, each.text, { earlier: each }))),
+  )
   return {
     // Another branch may have withdrawn them.
     pending: [],

@@ -54,9 +54,12 @@ export function planMembers(situation: Situation): Plan {
   // Another owner may just have added the person, in an entry that has not arrived yet.
   if (isNew && confirmation.role === 'none' && membership.head) stopped.push(confirmation.who)
   const { joining, pending } = planShares(situation)
-  const isSame = set.length + remove.length + joining.length === 0
+  // A key is retired by a later entry than the one that replaces it, which arrives after the edits made with it.
+  const retired = membership.replaced
+  const isSame = set.length + remove.length + joining.length + retired.length === 0
   const isInLine = isSame && JSON.stringify(pending) === JSON.stringify(pendingSharesOf(membership))
-  return { change: isInLine ? undefined : { set: [...set, ...joining], remove, pending }, stopped }
+  const change = { set: [...set, ...joining], remove, pending, ...(retired.length > 0 && { retired }) }
+  return { change: isInLine ? undefined : change, stopped }
 }
 
 /** Returns a present member as they should be, or undefined if they should be removed. */

@@ -37,7 +37,7 @@ export async function postEntry<S extends FieldSpecs>(
 
 /** Returns the digests of the envelopes that stay valid although the change ends their author's right to write. */
 function keptBy(
-  { set = [], remove = [], kept = [] }: MemberChange,
+  { set = [], remove = [], kept = [], retired = [] }: MemberChange,
   now: Membership,
   envelopes: readonly Inspected[],
 ): string[] {
@@ -48,8 +48,10 @@ function keptBy(
   // An owner without history cannot open earlier envelopes, but can tell that they count if they are authentic.
   const counts = ({ verdict, sender }: Inspected): boolean =>
     verdict === 'withheld'
-      ? !!sender?.couldWrite && (now.roleOf(sender) ?? 'reader') !== 'reader'
+      ? !!sender?.couldWrite && (now.roleOf(sender) ?? 'reader') !== 'reader' && !now.retired.has(sender.sign)
       : verdict === 'accepted'
-  const theirs = envelopes.filter((each) => ended.has(each.sender?.member) && counts(each))
+  const isEnded = ({ sender }: Inspected): boolean =>
+    !!sender && (ended.has(sender.member) || retired.includes(sender.sign))
+  const theirs = envelopes.filter((each) => isEnded(each) && counts(each))
   return [...new Set([...kept, ...theirs.map(({ text }) => digest(text))])]
 }

@@ -20,7 +20,7 @@ export class Reconciler<S extends FieldSpecs> {
   readonly #grants: GrantReader<S>
   #review = EMPTY_REVIEW
   #isWatched = false
-  /** The revision of the grants at the last check. */
+  /** The revision of the key log and the grants at the last check. */
   #checked: string | undefined
   /** The check that is waiting for its turn. */
   #due: Promise<void> | undefined
@@ -29,7 +29,7 @@ export class Reconciler<S extends FieldSpecs> {
     this.#bridge = bridge
     this.#grants = new GrantReader(bridge)
     bridge.changed.add(() => {
-      if (this.#isAble && this.#checked !== this.#grants.revisionAt(this.#bridge.membership)) void this.check()
+      if (this.#isAble && this.#checked !== this.#revision) void this.check()
     })
   }
 
@@ -47,7 +47,7 @@ export class Reconciler<S extends FieldSpecs> {
   /** Runs the routine if this device can. A failure is reported in the status. */
   check(): Promise<void> {
     if (!this.#isAble) return Promise.resolve()
-    this.#checked = this.#grants.revisionAt(this.#bridge.membership)
+    this.#checked = this.#revision
     this.#due ??= this.serial.run(async () => {
       this.#due = undefined
       if (this.#isAble) await this.run().catch((error: Error) => this.#report(error))
@@ -55,11 +55,21 @@ export class Reconciler<S extends FieldSpecs> {
     return this.#due
   }
 
+  /** Makes this person the first member. The server stores an entry only in a document that exists. */
+  startLog(): Promise<void> {
+    const bridge = this.#bridge
+    return retryConflicts(async () => {
+      const now = requireOwner(bridge, await (this.#bridge.lacksLog ? saved(bridge) : send(bridge)))
+      if (!now.head) await postEntry(bridge, now)
+    })
+  }
+
   /** Appends entries until the key log is in line. The caller must have its turn in `serial`. */
   async run(confirmed?: Confirmation): Promise<void> {
     const bridge = this.#bridge
     let confirmation = confirmed
     if (confirmed) this.#grants.expire()
+    if (this.#bridge.lacksLog) await this.startLog()
     // The people all of whose acknowledged edits have arrived.
     let drained: readonly string[] = []
     let isInLine = false
@@ -114,6 +124,10 @@ export class Reconciler<S extends FieldSpecs> {
   /** The document's state already explains a failure after it was closed, or after the person stopped owning it. */
   #report(error: Error): void {
     if (this.#isAble) this.#bridge.report(error)
+  }
+
+  get #revision(): string {
+    return `${this.#bridge.lacksLog} ${this.#grants.revisionAt(this.#bridge.membership)}`
   }
 
   get #isOwner(): boolean {

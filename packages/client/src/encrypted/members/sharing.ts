@@ -12,12 +12,10 @@ import type { Identity } from '../identity/identity-log.ts'
 import { pinOf } from '../identity/pins.ts'
 import type { Membership } from '../keys/membership.ts'
 import { pendingSharesOf } from '../keys/pending-shares.ts'
-import { retryConflicts } from '../request-failures.ts'
 import { accept } from './accept.ts'
-import { online, requireOwner, saved, send } from './connection.ts'
+import { online, requireOwner, saved } from './connection.ts'
 import { resolveFork } from './forks.ts'
 import { weaker } from './plan.ts'
-import { postEntry } from './post-entry.ts'
 import { Reconciler } from './reconciler.ts'
 import { takeOver } from './take-over.ts'
 import type { DocumentEncryption, MemberRole, ShareOptions } from './types.ts'
@@ -49,7 +47,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
         refuse('CLIENT_ARGUMENT', `a document can have ${membersMax} members`)
       if (history === false && !compactor.snapshot()) fail('ENCRYPTION_STATE', `${REASONS.unsupported}`)
       const identity = await this.#identityOf(who, now, options)
-      if (!now.head) await this.#startLog()
+      if (!now.head) await this.reconciler.startLog()
       const role = await this.#grant(who, options.role ?? known?.role ?? pending?.role)
       await this.reconciler.run({ who, role, history, fingerprint, identity })
     })
@@ -128,15 +126,6 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     if (!pin?.isConfirmed || known?.identity === identity.root) checkIdentity(identity, known, options.fingerprint)
     await pinContact(keyring, identity)
     return identity
-  }
-
-  /** Without a key log, a document would look like their own to the person who gets a grant. */
-  #startLog(): Promise<void> {
-    const bridge = this.#bridge
-    return retryConflicts(async () => {
-      const now = requireOwner(bridge, await send(bridge))
-      if (!now.head) await postEntry(bridge, now)
-    })
   }
 
   /** Grants a role and returns it. Without one, the person's grant decides, but the server cannot choose an owner. */

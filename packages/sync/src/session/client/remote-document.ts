@@ -79,7 +79,7 @@ export class BareRemote {
       pending: options.pending,
       short,
       batchesMax: options.batchesMax,
-      maySend: () => this.#doc !== undefined && this.refusal === undefined,
+      maySend: () => this.#doc !== undefined && this.refusal === undefined && options.maySend?.() !== false,
     })
   }
 

@@ -73,6 +73,8 @@ export interface RemoteOptions {
   readonly pending: () => readonly PendingChange[]
   /** Returns how many batches may be unacknowledged. By default, four, or one while acknowledgements are late. */
   readonly batchesMax?: () => number | undefined
+  /** Keeps pending changes back while it returns false. Call `send` afterwards. @internal */
+  readonly maySend?: (() => boolean) | undefined
   /** The log position to resume from, as passed to `onUpdate` in an earlier session. */
   readonly position?: Position
   /** A local copy of the data stored on the server, uploaded for recovery if the server loses that data. */
