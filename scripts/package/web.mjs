@@ -2,13 +2,13 @@
  * `@joinery/web`: the part of `joinery` that runs in pages, without dependencies. Applications install it under the
  * name `joinery`, so their imports are the same with either package, and a project has only one of the two.
  */
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { decode, encode } from '@jridgewell/sourcemap-codec'
 import { buildSync } from 'esbuild'
 import { declarationsOf } from './declarations.mjs'
 import { exportsOf, entries as published } from './entries.mjs'
 import { commonFields, readManifest, root } from './packages.mjs'
+import { shrinkDeclarations, shrinkModule } from './shrink.mjs'
 
 const PACKAGES = ['core', 'client', 'http-client', 'codemirror', 'prosemirror', 'tiptap']
 const NODE_ONLY = /\/(node|file-queue|sqlite-queue)$/
@@ -83,69 +83,14 @@ function optionalPeers(names) {
   }
 }
 
-/** Line numbers stay the same, for the source maps. @param {string} code */
-function withoutDocComments(code) {
-  const blank = (/** @type {string} */ comment) => (/[@#]__/.test(comment) ? comment : comment.replace(/.+/g, ''))
-  return code.replace(/^ *\/\*\*(?:(?!\*\/).)*\*\/$/gms, blank)
-}
-
-/** Keeps a module's doc comments only in its declarations or, if it has none, in its map. @param {string} file */
-function blankDocComments(file) {
-  writeFileSync(file, withoutDocComments(readFileSync(file, 'utf8')))
-  if (![file.replace(/js$/, 'd.ts'), `${file}.map`].every(existsSync)) return
-  const map = JSON.parse(readFileSync(`${file}.map`, 'utf8'))
-  writeFileSync(`${file}.map`, JSON.stringify({ ...map, sourcesContent: map.sourcesContent.map(withoutDocComments) }))
-}
-
-/** Drops the comment lines of a module whose source map still has them. @param {string} file */
-function blankLineComments(file) {
-  if (existsSync(`${file}.map`)) writeFileSync(file, readFileSync(file, 'utf8').replace(/^ *\/\/ .*$/gm, ''))
-}
-
-/**
- * Keeps the mappings of line starts and words. A position at punctuation maps to the word before it.
- * @param {string} file
- */
-function thinMappings(file) {
-  if (!existsSync(`${file}.map`)) return
-  const lines = readFileSync(file, 'utf8').split('\n')
-  const map = JSON.parse(readFileSync(`${file}.map`, 'utf8'))
-  const kept = decode(map.mappings).map((segments, line) =>
-    segments.filter(([column], index) => index === 0 || /[\w$#]/.test(lines[line]?.[column] ?? '')),
-  )
-  writeFileSync(`${file}.map`, JSON.stringify({ ...map, mappings: encode(kept) }))
-}
-
-/**
- * Indents with tabs. Only lines whose first token is mapped are changed, which excludes the inside of a template.
- * @param {string} file
- */
-function indentWithTabs(file) {
-  if (!existsSync(`${file}.map`)) return
-  const map = JSON.parse(readFileSync(`${file}.map`, 'utf8'))
-  const mappings = decode(map.mappings)
-  const lines = readFileSync(file, 'utf8').split('\n')
-  for (const [index, segments] of mappings.entries()) {
-    const spaces = lines[index]?.search(/[^ ]/) ?? -1
-    if (spaces % 4 !== 0 || segments[0]?.[0] !== spaces) continue
-    lines[index] = '\t'.repeat(spaces / 4) + lines[index].slice(spaces)
-    for (const segment of segments) segment[0] -= spaces - spaces / 4
-  }
-  writeFileSync(file, lines.join('\n'))
-  writeFileSync(`${file}.map`, JSON.stringify({ ...map, mappings: encode(mappings) }))
-}
-
 /** Writes the package from `lib/`. @param {string} folder @returns {string} the folder */
 export function writeWebPackage(folder) {
   const exports = exportsOf(published.filter(isForPages))
   const reached = reachedFrom(Object.values(exports))
-  for (const file of [...filesOf(reached), 'LICENSE']) cpSync(join(root, file), join(folder, file))
-  for (const module of reached.modules) {
-    blankDocComments(join(folder, module))
-    blankLineComments(join(folder, module))
-    thinMappings(join(folder, module))
-    indentWithTabs(join(folder, module))
-  }
+  const files = filesOf(reached)
+  for (const file of [...files, 'LICENSE']) cpSync(join(root, file), join(folder, file))
+  for (const module of reached.modules) shrinkModule(join(folder, module))
+  for (const file of files) if (file.endsWith('.d.ts')) shrinkDeclarations(join(folder, file))
   const manifest = {
     name: '@joinery/web',
     description: DESCRIPTION,
