@@ -47,3 +47,9 @@ export async function readableWith(pairs: readonly KeyPair[], doc: Note): Promis
   }
   return found
 }
+
+/** Keeps a document without a key log, as 0.3.0 did until it was shared. */
+export function keepPrivate(doc: Note): Note {
+  Object.defineProperty(bridgeOf(doc), 'lacksLog', { value: false })
+  return doc
+}

@@ -12,9 +12,9 @@ import type { Keyring } from '../../src/encrypted/identity/keyring.ts'
 import { nextPin } from '../../src/encrypted/identity/pins.ts'
 import { DocumentKeys } from '../../src/encrypted/keys/document-keys.ts'
 import { Membership } from '../../src/encrypted/keys/membership.ts'
-import { nextKeyEntry } from '../../src/encrypted/keys/next-entry.ts'
+import { memberOf, nextKeyEntry } from '../../src/encrypted/keys/next-entry.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
-import { bridgeOf, compact, manual, problemsOf, readableWith } from './carriers.ts'
+import { bridgeOf, compact, keepPrivate, manual, problemsOf, readableWith } from './carriers.ts'
 import { actorOf } from './records.ts'
 import {
   addDevice,
@@ -303,7 +303,7 @@ describe.each(['a contact', 'a stranger', 'nobody'])('a log by %s on a private d
     [SALTS, 'invited'],
   ] as const)('is not followed if the server deletes %s', async (deleted, state) => {
     const { at, ann, anns, bens, tamper } = await startScene()
-    const diary = await ann.open(OTHER)
+    const diary = keepPrivate(await ann.open(OTHER))
     await write(diary, 'secret')
     const { keyring } = bridgeOf(author === 'a contact' ? bens : await (await startDevice(at, 'eve')).open())
     const entry = await firstEntry(
@@ -342,7 +342,7 @@ it('moves no content into the log of a contact that overrides the real one', asy
 
 it('reports in an export that a log hides private edits', async () => {
   const { ann, bens, tamper } = await startScene()
-  const [code, diary] = [await ann.keys.createRecoveryCode(), await ann.open(OTHER)]
+  const [code, diary] = [await ann.keys.createRecoveryCode(), keepPrivate(await ann.open(OTHER))]
   await write(diary, 'secret')
   const entry = await firstEntry(OTHER, [bridgeOf(bens).keyring])
   await tamper((root) => root[KEYS].setLww('forged', entry), OTHER)
@@ -358,7 +358,7 @@ describe('a removed device', () => {
   async function startRemoved() {
     const scene = await startScene()
     const { at, ann, anns } = scene
-    const diary = await ann.open(OTHER)
+    const diary = keepPrivate(await ann.open(OTHER))
     await write(diary, 'old')
     await (await addDevice(at, 'ann', ann)).client.close()
     const { keyring, membership } = bridgeOf(anns)
@@ -387,6 +387,30 @@ describe('a removed device', () => {
     expect(diary.toJSON().body).toBe('old')
     expect(await readableWith(stolen.keys, diary)).not.toContain('secret')
   })
+
+  it.each(['adds a stranger', 'poses as a new key'])(
+    'reads nothing of an unshared document after it %s',
+    async (how) => {
+      const { at, ann, tamper } = await startScene()
+      const diary = await ann.open(OTHER)
+      await write(diary, 'old')
+      const [former, lost] = [bridgeOf(diary).membership!, await addDevice(at, 'ann', ann)]
+      await Promise.all([diary.close(), lost.client.close()])
+      await ann.keys.removeDevice(ann.keys.status.devices[1]!.id)
+      const [self, evesKeys] = [former.self!, bridgeOf(await (await startDevice(at, 'eve')).open()).keyring]
+      const current = bridgeOf(await ann.open()).keyring.identity
+      const set = [
+        how === 'adds a stranger' ? memberOf(evesKeys.identity, { ...self, id: 'eve' }) : memberOf(current, self),
+      ]
+      const entry = await nextKeyEntry(former, { set }, { id: self.id, pair: former.sealer!.pair })
+      await tamper((root) => root[KEYS].setLww(`${former.head!.hash}.${hashOfRecord(entry)}`, entry), OTHER)
+      const doc = await ann.open(OTHER)
+      await until(() => bridgeOf(doc).membership!.held.log.nodes.length > 1)
+      if (how === 'adds a stranger') return expect(documentEncryption(doc).status.state).toBe('invited')
+      await write(doc, ' secret')
+      expect(bridgeOf(doc).membership!.head!.entry.epoch).not.toBe(JSON.parse(entry.slice(86)).epoch)
+    },
+  )
 
   it('cannot undo the new key of a shared document by a fork', async () => {
     const { anns, stolen, former, put } = await startRemoved()

@@ -1,8 +1,8 @@
 // Integration test: many key exchanges.
 /** What a device keeps back until it knows the key, and what a replaced key can still sign. */
 import { expect, it } from 'vitest'
-import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
+import { bridgeOf, problemsOf } from './carriers.ts'
 import {
   addDevice,
   type Device,
@@ -17,8 +17,6 @@ import {
   write,
 } from './support.ts'
 
-const bridgeOf = (doc: Note) => replicaOfDocument(doc).bridge
-const problemsOf = (doc: Note) => documentEncryption(doc).status.problems.map(({ code }) => code)
 const idOf = ({ keys }: Device) => keys.status.devices.find(({ isCurrent }) => isCurrent)?.id ?? ''
 
 async function writeOffline(device: Device, words: string): Promise<Note> {
@@ -55,15 +53,18 @@ it('keeps a conflict on the device that has edited a shared document without a c
   expect(problemsOf(anns)).toEqual([])
 })
 
-it.each(['open', 'closed'])('merges an offline edit of an own document that is %s and was never loaded', async (how) => {
-  const { at, ann, bens } = await startShared()
-  const phone = await addDevice(at, 'ann', ann)
-  const doc = await writeOffline(phone, 'two ')
-  if (how === 'closed') await phone.restart().then(() => doc.close())
-  await phone.connect()
-  await expect.poll(() => bens.toJSON().body).toContain('two')
-  await expect.poll(() => problemsOf(bens)).toEqual([])
-})
+it.each(['open', 'closed'])(
+  'merges an offline edit of an own document that is %s and was never loaded',
+  async (how) => {
+    const { at, ann, bens } = await startShared()
+    const phone = await addDevice(at, 'ann', ann)
+    const doc = await writeOffline(phone, 'two ')
+    if (how === 'closed') await phone.restart().then(() => doc.close())
+    await phone.connect()
+    await expect.poll(() => bens.toJSON().body).toContain('two')
+    await expect.poll(() => problemsOf(bens)).toEqual([])
+  },
+)
 
 it('a removed device does not send what it wrote offline', async () => {
   const { at, ann, anns } = await startShared()

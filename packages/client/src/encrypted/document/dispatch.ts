@@ -59,8 +59,7 @@ export class Dispatch {
   get draftSealer(): Sealer | undefined {
     const { carrier, keyring, membership } = this.#bridge
     const isOwner = membership?.self?.role === 'owner' && (carrier.access?.role ?? 'owner') === 'owner'
-    const isReplaced = membership?.sealer?.pair !== membership?.held.pairs.at(-1)
-    return isOwner && isReplaced && keyring.state === 'ready' ? membership.ownSealer : undefined
+    return isOwner && membership.needsRenewal && keyring.state === 'ready' ? membership.ownSealer : undefined
   }
 
   /** Called when the carrier or the document may have changed. */

@@ -46,6 +46,8 @@ export interface KeyEntry {
   readonly pending?: unknown
   /** True if the signer was not an owner before the entry. Such an entry is valid from format 2. */
   readonly takeover?: unknown
+  /** Proves that the signer has the person's current key. An entry is valid whatever this holds. */
+  readonly endorsement?: unknown
 }
 
 /** A verified entry, and the members after it. */

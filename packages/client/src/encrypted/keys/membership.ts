@@ -4,6 +4,7 @@ import type { KeyPair } from '../crypto/key-pair.ts'
 import { arrayOf, isText, shape } from '../crypto/shapes.ts'
 import { openJson } from '../crypto/symmetric.ts'
 import type { HeldKeys } from './document-keys.ts'
+import { isEndorsed } from './endorsement.ts'
 import { chainOf, type LogNode, type Member } from './key-log.ts'
 
 /** The author that an envelope claims to have. */
@@ -35,6 +36,8 @@ export class Membership {
   readonly origin: string | undefined
   /** The key for new envelopes, if this person has it. */
   readonly sealer: Sealer | undefined
+  /** Whether a removed device of this person may know the current epoch's key. */
+  readonly needsRenewal: boolean
   readonly kept: ReadonlySet<string>
   /** The replaced signing keys whose envelopes count only if they are in `kept`. */
   readonly retired: ReadonlySet<string>
@@ -53,6 +56,10 @@ export class Membership {
     this.chain = chain
     this.self = head?.members.find((member) => this.pairOf(member))
     this.origin = first && !this.pairOf(first.signer) ? first.hash : undefined
+    // A removed device could pose as the renewal. In a log that others have founded, it may be theirs.
+    const isOwn = this.self?.role === 'owner' && (!this.origin || head?.members.length === 1)
+    const isUnendorsed = isOwn && !chain.some((node) => isEndorsed(held, node))
+    this.needsRenewal = this.self !== undefined && (this.self.sign !== held.pairs.at(-1)?.sign || isUnendorsed)
     this.kept = new Set(chain.flatMap(({ entry }) => entry.kept))
     const isInUse = (sign: string) => head?.members.some((member) => member.sign === sign)
     this.retired = new Set(chain.flatMap(({ entry }) => entry.retired ?? []).filter((sign) => !isInUse(sign)))

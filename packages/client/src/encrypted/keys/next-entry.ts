@@ -6,6 +6,7 @@ import { signRecord } from '../crypto/signed.ts'
 import { KEY_BYTES, label, sealJson } from '../crypto/symmetric.ts'
 import type { Identity, Wrap } from '../identity/identity-log.ts'
 import { epochOf, wrapInfo } from './document-keys.ts'
+import { endorsementOf } from './endorsement.ts'
 import { dropsKey, type KeyEntry, type Member, membersAfter } from './key-log.ts'
 import type { Membership } from './membership.ts'
 import { type PendingShare, pendingSharesOf, sealPendingShares } from './pending-shares.ts'
@@ -41,7 +42,7 @@ export async function nextKeyEntry(
   const set = named.map(({ who: _, ...member }) => member)
   const members = membersAfter(head, { set, remove })
   const joining = set.filter((member) => !head?.members.some((known) => hasSameKeys(known, member)))
-  const isUnfit = !head || outside.has(head.entry.epoch)
+  const isUnfit = !head || now.needsRenewal || outside.has(head.entry.epoch)
   const rotates = isUnfit || overrides.length > 0 || dropsKey(head, members) || joining.some(({ history }) => !history)
   // The creator's derived key becomes the first epoch, so the content needs no snapshot, and the key no wrap.
   const isFounding = !head && members.length === 1 && sealer !== undefined
@@ -78,7 +79,8 @@ export async function nextKeyEntry(
     pending: sealPendingShares(key, pending, members),
   }
   const entry: KeyEntry = { ...change, epoch: epochOf(key), names: sealedNames, wraps, private: unshared }
-  return signRecord(signer.pair, label('key log', held.document), entry)
+  const endorsement = signer.pair === held.pairs.at(-1) ? undefined : endorsementOf(held, entry)
+  return signRecord(signer.pair, label('key log', held.document), { ...entry, endorsement })
 }
 
 /** A newer key of the same identity opens everything that the older ones did. */

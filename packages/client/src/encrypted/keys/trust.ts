@@ -11,6 +11,7 @@ import type { Keyring } from '../identity/keyring.ts'
 import { pinOf } from '../identity/pins.ts'
 import type { Contact, EncryptionState } from '../types.ts'
 import type { HeldKeys } from './document-keys.ts'
+import { isEndorsed } from './endorsement.ts'
 import { chainOf, descendsFrom, headsOf, type LogNode } from './key-log.ts'
 import { Membership } from './membership.ts'
 import { pendingSharesOf } from './pending-shares.ts'
@@ -85,6 +86,9 @@ export class Trust {
       }
     }
     const takeover = unconfirmedTakeover(membership, isPinned ? pin.head : undefined)
+    const alone = isPinned ? doubtfullyShared(membership, pin.head) : undefined
+    if (alone && !hasPrivateEdits && !(await this.#hasOnlyContacts(membership)))
+      return { state: 'invited', membership: alone, offer: { membership, inviter: undefined, takeover } }
     if (takeover && isPinned && !hasPrivateEdits) {
       this.follow(takeover.before.head, incarnation)
       const offer = { membership, inviter: undefined, takeover }
@@ -145,8 +149,7 @@ export class Trust {
    * or to reveal drafts to other people.
    */
   #hasSigned(membership: Membership, hasDrafts: boolean): boolean {
-    const isShared = membership.head?.members.length !== 1 || pendingSharesOf(membership).length > 0
-    const needsCurrentKey = this.#isReplacement || (hasDrafts && isShared)
+    const needsCurrentKey = this.#isReplacement || (hasDrafts && isShared(membership))
     // Only the first signature counts, because devices renew keys without asking.
     const [pair] = membership.chain.flatMap(({ signer }) => membership.pairOf(signer) ?? [])
     return pair !== undefined && (!needsCurrentKey || pair === membership.held.pairs.at(-1))
@@ -162,6 +165,19 @@ export class Trust {
       if (identity !== undefined) return identity
     }
     return undefined
+  }
+
+  /** Whether the person owns the document, and all other members are contacts, which a removed device cannot add. */
+  async #hasOnlyContacts(membership: Membership): Promise<boolean> {
+    const { head, self, names } = membership
+    if (self?.role !== 'owner' || pendingSharesOf(membership).length > 0) return false
+    for (const member of head?.members.filter((each) => each !== self) ?? []) {
+      const pin = pinOf(this.#keyring, names.get(member.id) ?? '')
+      const identity = pin?.isConfirmed ? (await this.#identitiesOf(pin.who)).at(-1) : undefined
+      const hasKeys = identity?.key.sign === member.sign && identity.key.kem === member.kem
+      if (!hasKeys || !continues(identity, pin)) return false
+    }
+    return true
   }
 
   async #identitiesOf(who: string): Promise<readonly Identity[]> {
@@ -180,4 +196,16 @@ export class Trust {
     if (known && !continues(inviter, known)) return false
     return known?.isConfirmed || this.#keyring.options.acceptFrom?.(contactOf(inviter), document) === true
   }
+}
+
+const isShared = (membership: Membership): boolean =>
+  membership.head?.members.length !== 1 || pendingSharesOf(membership).length > 0
+
+/** Returns the pinned membership if the person was alone in it, and a removed device may have shared the document. */
+function doubtfullyShared(now: Membership, pinned: string): Membership | undefined {
+  const { chain, held } = now
+  const at = chain.findIndex(({ hash }) => hash === pinned)
+  if (chain[at]?.members.length !== 1 || chain[at] === now.head || !isShared(now)) return undefined
+  const before = new Membership(held, chain[at])
+  return isShared(before) || chain.slice(at + 1).some((node) => isEndorsed(held, node)) ? undefined : before
 }

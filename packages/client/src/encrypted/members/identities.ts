@@ -27,7 +27,8 @@ export async function readIdentitiesOf<S extends FieldSpecs>(bridge: Bridge<S>, 
     const who = now.names.get(member.id) ?? ''
     const identity = member === now.self ? keyring.identity : await current(who)
     if (identity?.root !== member.identity) doubtful.add(who)
-    const isNewer = identity?.key.sign !== member.sign && (member === now.self || continues(identity, member))
+    const isNewer =
+      member === now.self ? now.needsRenewal : identity?.key.sign !== member.sign && continues(identity, member)
     if (identity && isNewer && (await advancePin(keyring, identity))) trusted.set(who, identity)
   }
 

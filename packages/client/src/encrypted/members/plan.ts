@@ -47,7 +47,7 @@ export function planMembers(situation: Situation): Plan {
     const who = membership.names.get(member.id) ?? ''
     const next = nextMember({ ...member, who }, situation)
     if (next === undefined) remove.push(member.id)
-    else if (differs(next, member)) set.push(next)
+    else if (differs(next, member) || situation.identities.trusted.has(who)) set.push(next)
     if (member.role !== 'reader' && (next?.role ?? 'reader') === 'reader') stopped.push(who)
   }
   const isNew = confirmation !== undefined && !membership.memberNamed(confirmation.who)

@@ -127,7 +127,7 @@ export class Reconciler<S extends FieldSpecs> {
   }
 
   get #revision(): string {
-    return `${this.#bridge.lacksLog} ${this.#grants.revisionAt(this.#bridge.membership)}`
+    return `${this.#bridge.lacksLog} ${this.#bridge.membership?.needsRenewal} ${this.#grants.revisionAt(this.#bridge.membership)}`
   }
 
   get #isOwner(): boolean {
