@@ -2,8 +2,8 @@
  * Keeps envelopes on the device until it knows which key they need. Without the server, it cannot tell whether a
  * document exists, or whether the device itself has been removed.
  *
- * A **draft** is an unsent envelope under the person's own key. If the document turns out to have a key log, the draft is
- * sealed again for its members.
+ * A **draft** is an unsent envelope under the person's own key. If the document turns out to have a key log, the
+ * draft is sealed again for its members.
  */
 import type { Listeners } from '../../client/listeners.ts'
 import type { DocReplica } from '../../client/storage-provider.ts'

@@ -62,11 +62,20 @@ async function forgetDocuments({ keyring, parts, isEncrypted }: Leaving, unsent:
   const { context } = keyring.options
   const { documents } = parts
   const living = [...documents.living].filter(({ id }) => isEncrypted(id))
-  for (const document of living) while (!document.isClosed && documents.isOpen(document.id)) await document.close()
+  // What such a document has left to send is upkeep, such as compaction.
+  const withoutEdits = new Set<string>()
+  for (const document of living) {
+    while (!document.isClosed && documents.isOpen(document.id)) {
+      const { isReady, id, status } = document
+      if (isReady && status.pending + status.refused === 0) withoutEdits.add(id)
+      else withoutEdits.delete(id)
+      await document.close()
+    }
+  }
   const stored = await (await context.storage())?.store.values(recordPrefix(context.scope)).catch(failInStorage)
   const ids = [...living.map(({ id }) => id), ...(stored ?? []).map(({ name }) => documentOf(name))]
   for (const id of new Set(ids.filter(isEncrypted))) {
-    await forget(parts, id, unsent && { unsent })
+    await forget(parts, id, unsent || withoutEdits.has(id) ? { unsent: 'drop' } : undefined)
     await context.shelf?.write(undoName(context.scope, id), undefined)
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A removed device knows the key that signs a person's entries until the log has their new one. So an entry that is signed
- * with a replaced key carries a proof of the current one, which the person's other devices can check.
+ * A removed device knows the key that signs a person's entries until the log has their new one. An entry that is
+ * signed with a replaced key therefore carries a proof of the current one, for the person's other devices.
  */
 import { toText } from '../crypto/base64url.ts'
 import { derive } from '../crypto/symmetric.ts'

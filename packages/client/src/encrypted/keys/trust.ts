@@ -145,8 +145,8 @@ export class Trust {
   }
 
   /**
-   * Whether the person has signed the log. It takes the current key, which no removed device has, to replace another log
-   * or to reveal drafts to other people.
+   * Whether the person has signed the log. Replacing another log, or revealing drafts to other people, takes the
+   * current key, which no removed device has.
    */
   #hasSigned(membership: Membership, hasDrafts: boolean): boolean {
     const needsCurrentKey = this.#isReplacement || (hasDrafts && isShared(membership))
@@ -207,5 +207,6 @@ function doubtfullyShared(now: Membership, pinned: string): Membership | undefin
   const at = chain.findIndex(({ hash }) => hash === pinned)
   if (chain[at]?.members.length !== 1 || chain[at] === now.head || !isShared(now)) return undefined
   const before = new Membership(held, chain[at])
-  return isShared(before) || chain.slice(at + 1).some((node) => isEndorsed(held, node)) ? undefined : before
+  const wasAlone = before.self !== undefined && !isShared(before)
+  return !wasAlone || chain.slice(at + 1).some((node) => isEndorsed(held, node)) ? undefined : before
 }
