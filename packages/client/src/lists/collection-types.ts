@@ -40,8 +40,15 @@ type ValueOf<S extends FieldSpecs, F> = F extends keyof S
 /** A condition on a set or an array holds if it does for any element. */
 type ElementOf<V> = V extends readonly (infer E)[] ? E : V
 
+/** Names the JSON type as well, because code that is generic in its schema cannot resolve `ValueOf`. */
+type RootValues<S extends FieldSpecs, K extends string> = {
+  readonly [F in K & keyof S]?: PlainValueOf<S, F> & ValueOf<S, F>
+}
+
 /** The field values that a list shows for one document. Unset and null values are omitted. */
-export type ShownFields<S extends FieldSpecs, K extends string> = { readonly [F in K]?: ValueOf<S, F> }
+export type ShownFields<S extends FieldSpecs, K extends string> = RootValues<S, K> & {
+  readonly [F in Exclude<K, keyof S>]?: ValueOf<S, F>
+}
 
 /** A value to match, a list of alternatives, or a comparison. Text is matched case-insensitively. */
 type ConditionOn<V> =
