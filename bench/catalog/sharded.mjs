@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { residentBytes, startHost, stopHost } from '../lib/hosts.mjs'
-import { cpuMicros } from '../server/load/procfs.mjs'
+import { idle } from '../lib/idle.mjs'
 import { queries } from './queries.mjs'
 import { newDirectory, percentiles, secret } from './stage.mjs'
 
@@ -89,15 +89,7 @@ function settled(nodes) {
   }, 'the shards have moved')
 }
 
-/** Waits until the processes have finished their work in the background, such as writing and combining indexes. */
-async function idle(nodes) {
-  const cpuMs = () => nodes.reduce((sum, { child }) => sum + cpuMicros(child.pid) / 1000, 0)
-  await until(async () => {
-    const before = cpuMs()
-    await delay(3_000)
-    return cpuMs() - before < 60 * nodes.length
-  }, 'the nodes are idle')
-}
+const allIdle = (nodes) => idle(nodes.map(({ child }) => child.pid))
 
 /** The first node begins with all entries. The rule is set before the others join, so each receives only its share. */
 async function spread(stage) {
@@ -108,7 +100,7 @@ async function spread(stage) {
   await settled(nodes)
   await ask(first, 'POST', '/catalog/placement', { kind: 'place', rule: { copies: 2 } })
   await settled(nodes)
-  await idle(nodes)
+  await allIdle(nodes)
   return nodes
 }
 
@@ -159,7 +151,7 @@ async function loadDocuments(nodes) {
   for (const node of nodes) {
     for (const sort of ['id', '-id', 'size']) await read(node, `/catalog/query?changed=1&limit=1000&sort=${sort}`)
   }
-  await idle(nodes)
+  await allIdle(nodes)
 }
 
 /** Kills a node under writes, replaces it with an empty one, and counts the acknowledged writes that are missing. */
@@ -227,7 +219,7 @@ export async function measureSharded(sample, count, runs) {
     const [single, empty] = [await stage.start('single'), await stage.start('empty')]
     await settled(nodes)
     for (const node of [single, empty, ...nodes]) await read(node, '/catalog/query')
-    await idle([single, ...nodes])
+    await allIdle([single, ...nodes])
     const stored = await shares(stage, { empty, single, nodes }, 'after a start')
     const times = await compareQueries(single, nodes[0], runs)
     await loadDocuments([single, ...nodes])

@@ -1,5 +1,6 @@
 /** Times searches beside SQLite's FTS5 in one process. Each returns 50 ranked results with snippets and a count. */
 import { createRequire } from 'node:module'
+import { idle } from '../lib/idle.mjs'
 import { percentile } from '../lib/statistics.mjs'
 import { issueOf, searches } from './corpus.mjs'
 
@@ -32,6 +33,8 @@ export async function compareQueries(documents, { path, count, runs }) {
     const query = { fields: { title: null }, search: { text: words.join(' '), in: ['title', 'body'] } }
     return documents.search.read(caller, { prefix: 'issue/', query })
   }
+  await own(['first'])
+  await idle([process.pid])
   const rows = []
   for (const [kind, wordsOf] of Object.entries(searches)) {
     const times = [[], []]

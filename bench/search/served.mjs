@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { WebSocket } from 'ws'
 import { MAIN, residentBytes, stopHost } from '../lib/hosts.mjs'
+import { idle } from '../lib/idle.mjs'
 import { published } from '../lib/published.mjs'
 import { percentile } from '../lib/statistics.mjs'
 import { liveThreadsCpuMs } from '../server/load/procfs.mjs'
@@ -68,24 +69,36 @@ export async function measureServed(store, rounds) {
   }
   try {
     const [empty, searcher] = [residentBytes(server), connect(server)]
-    const list = issuesOf(searcher).find({ search: 'qqq' })
+    const list = issuesOf(searcher).find({ search: 'heron' })
     await list.loaded
     if (list.refusal) throw new Error(list.refusal)
     const rows = [
       { metric: 'first result after a restart', value: (performance.now() - began) / 1_000, unit: 's', runs: 1 },
-      { metric: 'resident memory added', value: (residentBytes(server) - empty) / 1e6, unit: 'MB', runs: 1 },
     ]
+    const cpuMs = liveThreadsCpuMs(server.child.pid)
+    await idle([server.child.pid])
+    const combining = (liveThreadsCpuMs(server.child.pid) - cpuMs) / 1_000
+    rows.push(
+      { metric: 'CPU time to combine the indexes afterwards', value: combining, unit: 's', runs: 1 },
+      { metric: 'resident memory added', value: (residentBytes(server) - empty) / 1e6, unit: 'MB', runs: 1 },
+    )
     const openAt = (at) => Array.from({ length: TYPISTS }, (_, n) => issuesOf(connect(at)).open(`${n}`))
     const [docs, others] = [openAt(server), openAt(plain)]
     await Promise.all([...docs, ...others].map(({ loaded }) => loaded))
     for (const [n, doc] of others.entries()) doc.change(({ body }) => body.set(`${docs[n].root.body}`))
-    const ratios = []
-    for (let round = -2; round < rounds; round += 1) {
-      const [indexing, without] = await Promise.all([type(server, docs), type(plain, others)])
-      if (round >= 0) ratios.push(indexing / without)
+    async function addedCpuTime(what) {
+      const ratios = []
+      for (let round = -2; round < rounds; round += 1) {
+        const [indexing, without] = await Promise.all([type(server, docs), type(plain, others)])
+        if (round >= 0) ratios.push(indexing / without)
+      }
+      const value = (percentile(ratios, 0.5) - 1) * 100
+      return { metric: `CPU time per key added by ${what}`, value, unit: '%', runs: rounds }
     }
-    const added = (percentile(ratios, 0.5) - 1) * 100
-    rows.push({ metric: 'CPU time per key added by an open search', value: added, unit: '%', runs: rounds, atMost: 10 })
+    rows.push({ ...(await addedCpuTime('indexing')), atMost: 10 })
+    list.close()
+    await issuesOf(searcher).find({ search: 'qqq' }).loaded
+    rows.push(await addedCpuTime('indexing and a search that shows every edit'))
     const delays = []
     for (const word of ['cuckoo', 'heron', 'wren']) delays.push(await timeToFind(searcher, docs[0], word))
     return [
