@@ -12,7 +12,7 @@ type WireInvitation = Omit<Invitation, 'expiresAtMs'> & { readonly expiresAt: st
 
 const invitationsPath = (id: string): string => `${documentPath(id)}/invitations`
 
-/** Creates an invitation, which gives a role to whoever has its token. Rejects as `grantRole` does. */
+/** Creates an invitation, whose token grants a role. Fails with the same errors as `grantRole`. */
 export async function createInvitation(
   client: Client,
   document: DocumentOrId,

@@ -1,0 +1,177 @@
+/**
+ * Admission checks a change's author, type, dependencies and clock once, before the server stores it. No replica
+ * rejects the change after that.
+ */
+import {
+  applyRecords,
+  type Change,
+  type ChangeHeader,
+  type ChangeRecord,
+  CoreError,
+  changedFields,
+  type Doc,
+  isSnapshot,
+  openSnapshot,
+  readChangeRecord,
+  specOf,
+} from '@joinery/core'
+import { type Principal, ROOT_FIELD, SessionRefusal } from '@joinery/sync'
+import { denial, isUnlimited, writeDenial } from '../permissions/permission.ts'
+import { type Rights, roleToRecover } from '../permissions/rights.ts'
+import type { DocumentType } from '../types.ts'
+import type { Arrivals } from './arrivals.ts'
+import type { Arrived } from './attributes.ts'
+import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
+import type { Hooks } from './hooks.ts'
+import type { BatchChecks } from './late-refusal.ts'
+import { recover } from './recovery.ts'
+
+export interface Target {
+  /** Id of the document. */
+  readonly document: string
+}
+
+export interface Rules {
+  readonly principal: Principal
+  readonly type: DocumentType
+  readonly nowMs: number
+  readonly driftMsMax: number
+  readonly arrivals: Arrivals
+  readonly rights: Rights
+  readonly hooks: Hooks
+  readonly full: SessionRefusal | undefined
+}
+
+/** The header of an applied change, or the dots recovered from a snapshot. */
+export type Applied = ChangeHeader | readonly Arrived[]
+
+interface ChangeRules extends Rules {
+  /** The policy's refusal of this change, if any. */
+  readonly denied?: SessionRefusal | undefined
+}
+
+/** Applies a permitted change. Returns undefined for a duplicate. Throws `SessionRefusal` without side effects. */
+export function admit(
+  doc: Doc,
+  bytes: Uint8Array,
+  rules: ChangeRules & Target,
+  checks: BatchChecks,
+): Applied | undefined {
+  const timeMaxMicros = timeMaxOf(rules)
+  try {
+    if (isSnapshot(bytes)) {
+      if (rules.denied !== undefined) throw rules.denied
+      // A snapshot contains other authors' changes, which the server cannot verify, so check the sender's role.
+      refuse(denial(rules.rights.of(rules.principal), roleToRecover(rules.rights.exists)))
+      rules.hooks.beforeApply(doc, { fields: openSnapshot(bytes).fields, isRecovery: true })
+      const arrived = guarded(doc, bytes, rules, () => recover(doc, bytes, { type: rules.type, timeMaxMicros }))
+      return arrived.length === 0 ? undefined : arrived
+    }
+    const change = readChangeRecord(bytes)
+    const { header } = change
+    if (header.incarnation !== doc.incarnation) {
+      throw new SessionRefusal('incarnation_mismatch', 'the change belongs to another incarnation of the document')
+    }
+    checkAuthor(change, rules.principal, rules.arrivals)
+    if (header.first + header.length - 1 <= doc.known(header.actor)) {
+      checkSame(doc, change)
+      applyRecords(doc, [change])
+      return undefined
+    }
+    checkMigration(change, doc)
+    // Checked after the duplicate test, so that a previously admitted change is never refused.
+    checkNew(doc, change, rules)
+    const key = { tenant: rules.principal.tenant, id: rules.document }
+    const fields = () => changedFields(change).map(({ name }) => name)
+    checks.before(bytes, () => rules.hooks.schemas?.checkEdit(key, doc, fields, 'session'))
+    if (!guarded(doc, bytes, rules, () => applyRecords(doc, [change], { timeMaxMicros })).changed) return undefined
+    checks.after(bytes)
+    // Bind the actor immediately, because the next batch in this commit may come from someone else.
+    bindAuthor(change, rules.principal, rules.arrivals)
+    return header
+  } catch (error) {
+    if (error instanceof CoreError && error.code === 'CORE_TIME_AHEAD') tooFarAhead(rules)
+    throw error instanceof CoreError ? refusalOf(error) : error
+  }
+}
+
+function guarded<A>(doc: Doc, bytes: Uint8Array, { hooks, principal, document }: Rules & Target, apply: () => A): A {
+  const { sizeGuard } = hooks
+  return sizeGuard ? sizeGuard.admit({ tenant: principal.tenant, id: document }, doc, bytes, apply) : apply()
+}
+
+/** Checks a change that is not in `version`, as far as possible without applying it. Throws `SessionRefusal`. */
+export function checkNew(doc: Doc, change: Change, rules: ChangeRules, version: Pick<Doc, 'known'> = doc): void {
+  if (rules.denied !== undefined) throw rules.denied
+  checkPermission(change, rules)
+  if (rules.full !== undefined) throw rules.full
+  checkDependencies(version, change.header)
+  if (change.header.timeMicros > timeMaxOf(rules)) tooFarAhead(rules)
+  checkFields(doc, change, rules)
+}
+
+const timeMaxOf = ({ nowMs, driftMsMax }: Rules): number => (nowMs + driftMsMax) * 1000
+
+function checkPermission(change: Change, { principal, rights }: Rules): void {
+  const permission = rights.of(principal)
+  if (isUnlimited(permission)) return
+  const fields = changedFields(change).map(({ name }) => name)
+  refuse(writeDenial(permission, fields))
+}
+
+function refuse(reason: string | undefined): void {
+  if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
+}
+
+/** Compares chain checksums to detect a fork at an actor's latest change, even if it is no longer in the log. */
+function checkSame(doc: Doc, { header: { actor, first, length }, check }: ChangeRecord): void {
+  if (first + length - 1 === doc.known(actor) && check !== doc.checkOf(actor)) {
+    throw new SessionRefusal(
+      'forked',
+      'this actor has already made a different change with the same counter: the client storage may have been copied',
+    )
+  }
+}
+
+/** Rejects a change with missing dependencies. Clients send changes in order, so the server never buffers any. */
+function checkDependencies(doc: Pick<Doc, 'known'>, header: ChangeHeader): void {
+  const gap = header.first > doc.known(header.actor) + 1
+  if (gap || header.deps.some(({ actor, counter }) => doc.known(actor) < counter)) {
+    throw new SessionRefusal('missing_dependencies', 'the change depends on other changes that were not sent')
+  }
+}
+
+/** Lets features check the changed fields. A single-type document accepts only its root field, of that type. */
+function checkFields(doc: Doc, change: Change, { type, hooks }: Rules): void {
+  const fields = changedFields(change)
+  hooks.beforeApply(doc, { fields, isRecovery: false })
+  if (type === 'doc') return
+  const { tag } = specOf(type)
+  for (const field of fields) {
+    if (field.name !== ROOT_FIELD || field.tag !== tag) {
+      throw new SessionRefusal(
+        'schema_mismatch',
+        `a document of type "${type}" must have a single root field of that type`,
+      )
+    }
+  }
+}
+
+function tooFarAhead({ driftMsMax }: Rules): never {
+  throw new SessionRefusal('clock_skew', `a change is timestamped more than ${driftMsMax} ms ahead of the server clock`)
+}
+
+function refusalOf(error: CoreError): SessionRefusal {
+  const options = { cause: error }
+  switch (error.code) {
+    case 'CORE_ACTOR_FORKED':
+    case 'CORE_ACTOR_REUSED':
+      return new SessionRefusal('forked', error.message, options)
+    case 'CORE_LIMIT_EXCEEDED':
+      return new SessionRefusal('payload_too_large', error.message, options)
+    case 'CORE_INCARNATION_MISMATCH':
+      return new SessionRefusal('incarnation_mismatch', error.message, options)
+    default:
+      return new SessionRefusal('malformed', error.message, options)
+  }
+}
