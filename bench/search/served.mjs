@@ -5,7 +5,6 @@ import { WebSocket } from 'ws'
 import { MAIN, residentBytes, stopHost } from '../lib/hosts.mjs'
 import { idle } from '../lib/idle.mjs'
 import { published } from '../lib/published.mjs'
-import { percentile } from '../lib/statistics.mjs'
 import { liveThreadsCpuMs } from '../server/load/procfs.mjs'
 
 const { defineSchema, text } = await published('joinery')
@@ -87,12 +86,12 @@ export async function measureServed(store, rounds) {
     await Promise.all([...docs, ...others].map(({ loaded }) => loaded))
     for (const [n, doc] of others.entries()) doc.change(({ body }) => body.set(`${docs[n].root.body}`))
     async function addedCpuTime(what) {
-      const ratios = []
-      for (let round = -2; round < rounds; round += 1) {
-        const [indexing, without] = await Promise.all([type(server, docs), type(plain, others)])
-        if (round >= 0) ratios.push(indexing / without)
-      }
-      const value = (percentile(ratios, 0.5) - 1) * 100
+      // A median would hide the rounds in which postponed edits are indexed.
+      const times = []
+      for (let round = -2; round < rounds; round += 1)
+        times.push(await Promise.all([type(server, docs), type(plain, others)]))
+      const [indexing, without] = [0, 1].map((side) => times.slice(2).reduce((sum, each) => sum + each[side], 0))
+      const value = (indexing / without - 1) * 100
       return { metric: `CPU time per key added by ${what}`, value, unit: '%', runs: rounds }
     }
     rows.push({ ...(await addedCpuTime('indexing')), atMost: 10 })

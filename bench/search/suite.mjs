@@ -40,7 +40,7 @@ const caseOf = (name, count) => ({
         runs: quick ? 20 : 60,
       })
       await server.close()
-      return [...rows, ...(await measureServed(store, quick ? 1 : 5))]
+      return [...rows, ...(await measureServed(store, quick ? 1 : 8))]
     } finally {
       clearInterval(alive)
       rmSync(directory, { recursive: true })
@@ -54,7 +54,7 @@ const report = {
   page: 'search.md',
   title: 'Search',
   intro: [
-    'Written by `npm run bench -- search --save`; do not edit. Times are medians within one process, for 50 ranked results with snippets and a count, once the indexes are combined. Each word is a prefix. FTS5 has a prefix index and a cache that holds all of it. For the CPU time, 20 people type five keys a second, beside a server that has no search. A search is open throughout, because edits are otherwise indexed much less often.',
+    'Written by `npm run bench -- search --save`; do not edit. Times are medians within one process, for 50 ranked results with snippets and a count, once the indexes are combined. Each word is a prefix. FTS5 has a prefix index and a cache that holds all of it. For the CPU time, 20 people type five keys a second, beside a server that has no search. A search is open throughout.',
   ],
 }
 

@@ -69,6 +69,14 @@ export class TextSearch {
     return true
   }
 
+  /** Returns false if the results of a search are the same whether or not a document is given these texts. */
+  affects(id: string, texts: Texts, { terms }: TextQuery): boolean {
+    return [texts, this.#texts.get(id) ?? []].some((each) => {
+      const folded = each.map(([, text]) => fold(text).text)
+      return terms.every((term) => folded.some((text) => text.includes(term)))
+    })
+  }
+
   delete(id: string): boolean {
     this.#entries.delete(id)
     this.#units -= unitsOf(this.#texts.get(id) ?? [])

@@ -86,6 +86,20 @@ test('follows edits, deletions and roles', async () => {
   await expect.poll(() => [list.items, list.search?.total]).toEqual([[], 0])
 })
 
+test('an edit that concerns no open search is found by the next one', async () => {
+  const at = await startPeople()
+  const anna = at.client('anna')
+  await Promise.all([write(anna, '1', 'Salad'), write(anna, '2', 'Soup')])
+  const list = issuesOf(anna).find({ search: 'salad' })
+  await list.loaded
+  await write(anna, '2', 'Stew')
+  await write(anna, '1', 'Cake')
+  await expect.poll(() => idsOf(list)).toEqual([])
+  const next = issuesOf(anna).find({ search: 'stew' })
+  await next.loaded
+  expect(idsOf(next)).toEqual(['issue/2'])
+})
+
 test('asks the policy about each result', async () => {
   const at = await startPeople({ policy: (asked) => !(asked.action === 'read' && asked.document === 'issue/1') })
   for (const name of ['1', '2']) {

@@ -1,4 +1,5 @@
 /** One client's live search. Each update has all results, because one edit can change their whole order. */
+import type { TextQuery } from '@joinery/query/internal/text-search'
 import { encodeListUpdate, type Principal } from '@joinery/sync'
 import { FollowedList, type FollowedListOptions } from '../lists/followed-list.ts'
 import { type Asked, readableMatches } from './readable-matches.ts'
@@ -21,6 +22,10 @@ export class LiveSearch extends FollowedList implements IndexListener {
     this.#index = index
     this.#options = options
     index.listen(this)
+  }
+
+  get query(): TextQuery {
+    return this.#options.query
   }
 
   changed(): void {

@@ -2,7 +2,7 @@
 import type { Doc, Struct } from '@joinery/core'
 import { fieldsOf } from '@joinery/core/internal'
 import { Refusal } from '@joinery/http'
-import { TextSearch } from '@joinery/query/internal/text-search'
+import { type TextQuery, TextSearch } from '@joinery/query/internal/text-search'
 import { type ListQuery, SessionRefusal } from '@joinery/sync'
 import { searchedTextOf } from '@joinery/sync/internal'
 import type { ServiceParts } from '../../api/assemble.ts'
@@ -15,7 +15,7 @@ import { readUncached } from '../lists/read-uncached.ts'
 
 /** Edits are collected for this long while a search is open, so that typing does not index a document per key. */
 const LIVE_MS = 1_600
-/** Otherwise they wait for the next search, but not until their documents have left memory. */
+/** Edits that affect no open search wait for the next one, but not until their documents have left memory. */
 const IDLE_MS = 20_000
 /** Other work gets a turn after this time. */
 const SLICE_MS = 10
@@ -33,7 +33,11 @@ export interface IndexOptions extends Pick<ServiceParts, 'registry' | 'loader' |
   readonly hasRoom: () => boolean
 }
 
+/** The edits to index: all, or those that affect an open search. */
+type Scope = 'all' | 'open'
+
 export interface IndexListener {
+  readonly query: TextQuery
   /** The results may have changed. */
   changed(): void
   /** Access to a document may have changed. */
@@ -47,11 +51,14 @@ export class SearchIndex {
   readonly #options: IndexOptions
   readonly #unwatch: readonly (() => void)[]
   readonly #incarnations = new Map<string, string>()
+  /** The documents that have changed since they were last read. */
   #stale: Set<string>
+  /** Those that were read, but not indexed, because they affect no open search. */
+  readonly #postponed = new Set<string>()
   /** The documents that could not be read, or had no room. */
   readonly #missing = new Set<string>()
   #updating: Promise<void> = Promise.resolve()
-  #cancelUpdate: (() => void) | undefined
+  readonly #timers = new Map<Scope, () => void>()
   #turnMs = 0
   #isTidying = false
   #isClosed = false
@@ -80,14 +87,14 @@ export class SearchIndex {
   /** Resolves once the index includes every commit so far. Throws `SessionRefusal` if there is too much text. */
   async current(): Promise<void> {
     await this.directory.loaded
-    await this.#update()
+    await this.#update('all')
     if (this.isComplete || this.#options.hasRoom()) return
     throw new SessionRefusal('payload_too_large', 'the server has no room for this index: search fewer documents')
   }
 
   listen(listener: IndexListener): void {
     this.listeners.add(listener)
-    if (this.#stale.size > 0) void this.#update()
+    void this.#update('all')
   }
 
   /** Tries the missing documents again. */
@@ -97,25 +104,31 @@ export class SearchIndex {
 
   close(): void {
     this.#isClosed = true
-    this.#cancelUpdate?.()
+    for (const cancel of this.#timers.values()) cancel()
     for (const unwatch of this.#unwatch) unwatch()
     this.#options.directories.release(this.#options.tenant, this.directory)
   }
 
   #changed(id: string): void {
     this.#stale.add(id)
-    const { scheduler } = this.#options
-    this.#cancelUpdate ??= scheduler.after(this.listeners.size > 0 ? LIVE_MS : IDLE_MS, () => void this.#update())
+    this.#schedule(this.listeners.size > 0 ? 'open' : 'all')
   }
 
-  #update(): Promise<void> {
-    this.#cancelUpdate?.()
-    this.#cancelUpdate = undefined
+  #schedule(scope: Scope): void {
+    if (this.#timers.has(scope) || this.#isClosed) return
+    const update = (): void => void this.#update(scope)
+    this.#timers.set(scope, this.#options.scheduler.after(scope === 'open' ? LIVE_MS : IDLE_MS, update))
+  }
+
+  #update(scope: Scope): Promise<void> {
+    this.#timers.get(scope)?.()
+    this.#timers.delete(scope)
     this.#updating = this.#updating.then(async () => {
-      if (this.#stale.size === 0) return
-      const ids = [...this.#stale]
+      const ids = [...(scope === 'all' ? new Set([...this.#stale, ...this.#postponed]) : this.#stale)]
       this.#stale = new Set()
-      await askAll(ids, (id) => this.#index(id))
+      await askAll(ids, (id) => this.#index(id, scope))
+      if (this.#postponed.size > 0) this.#schedule('all')
+      if (ids.every((id) => this.#postponed.has(id))) return
       for (const listener of this.listeners) listener.changed()
       void this.#tidy()
     })
@@ -139,12 +152,13 @@ export class SearchIndex {
     this.#turnMs = scheduler.nowMs() + SLICE_MS
   }
 
-  async #index(id: string): Promise<void> {
+  async #index(id: string, scope: Scope): Promise<void> {
+    this.#postponed.delete(id)
     if (this.#isClosed) return
     await this.#pause()
     const key = { tenant: this.#options.tenant, id }
     try {
-      await readUncached(key, this.#options, (loaded) => this.#take(id, loaded?.doc))
+      await readUncached(key, this.#options, (loaded) => this.#take(id, loaded?.doc, scope))
     } catch (error) {
       if (!this.#missing.has(id)) this.#options.onWarning?.(`${labelOf(key)} is missing from searches`, error)
       this.#remove(id)
@@ -152,7 +166,7 @@ export class SearchIndex {
     }
   }
 
-  #take(id: string, doc: Doc | undefined): void {
+  #take(id: string, doc: Doc | undefined, scope: Scope): void {
     const { fields: shown, searched = doc && rootNamesOf(doc), hasRoom } = this.#options
     this.#missing.delete(id)
     if (doc === undefined || searched === undefined || !this.#isReadable(doc)) this.#remove(id)
@@ -160,9 +174,13 @@ export class SearchIndex {
       this.#remove(id)
       this.#missing.add(id)
     } else {
+      const texts = searched.map((name) => [name, searchedTextOf((field) => doc.find([field]), name)] as const)
+      if (scope === 'open' && ![...this.listeners].some(({ query }) => this.text.affects(id, texts, query))) {
+        this.#postponed.add(id)
+        return
+      }
       const values = Object.entries(listedFieldsOf(doc, Object.keys(shown)))
       const fields = values.map(([name, value]) => [name, value ?? shown[name]]).filter(([, value]) => value !== null)
-      const texts = searched.map((name) => [name, searchedTextOf((field) => doc.find([field]), name)] as const)
       this.text.set(id, Object.fromEntries(fields), texts)
       this.#incarnations.set(id, doc.incarnation)
     }
