@@ -59,6 +59,7 @@ function facadeOf(doc: Document): DocumentEncryption {
     waiting: async () => (await sharing()).waiting(),
     accept: async (options) => (await sharing()).accept(options),
     resolveFork: async () => (await sharing()).resolveFork(),
+    keepRejected: async () => (await sharing()).keepRejected(),
     discardRejected: async () => (await sharing()).discardRejected(),
   }
 }

@@ -8,8 +8,8 @@ import { expect, it } from 'vitest'
 import { seededRandom } from '../../../testing/src/random.ts'
 import type { KeyPair } from '../../src/encrypted/crypto/key-pair.ts'
 import type { MemberRole } from '../../src/encrypted.ts'
-import { bridgeOf, compact, kindsOf, manual, problemsOf, readableWith, versionOf } from './carriers.ts'
-import { expectBody, until, write } from './support.ts'
+import { bridgeOf, problemsOf, readableWith, versionOf } from './carriers.ts'
+import { until } from './support.ts'
 import { type Browser, startWorld, type World } from './world.ts'
 
 const FIRST = Number(process.env.JOINERY_SEED ?? 1)
@@ -166,7 +166,7 @@ class History {
     carrier.change((root) => root['joinery:revision'].increment())
     await carrier.saved()
     await sharing.resolveFork()
-    if (writer && problemsOf(doc).includes('unauthorized')) await sharing.share(`user:${writer}`, { role: 'writer' })
+    if (writer && problemsOf(doc).includes('unauthorized')) await sharing.keepRejected()
     this.roles.clear()
     for (const { who, role } of sharing.status.members) this.roles.set(who.slice('user:'.length), role)
     for (const user of GUESTS) await this.#world.grant(user, this.roles.get(user))
@@ -225,64 +225,4 @@ it.for(Array.from({ length: SEEDS }, (_, i) => FIRST + i))('history %i', async (
   await history.settle()
   await world.add(history.pick([...history.roles.keys()]))
   await history.settle()
-})
-
-/** Ben and then Cat write on a server that has lost Ben's removal. Ann, who removed him, is still offline. */
-async function writeAfterLostRemoval() {
-  // Packing changes who has signed an edit, and even `saved()` may pack. So these three edits stay below the limit.
-  const world = await startWorld({ ...manual, looseEnvelopesMax: 4 })
-  const [ann, ben, cat] = [await world.add('ann'), await world.add('ben'), await world.add('cat')]
-  for (const who of ['user:ben', 'user:cat']) await ann.tab.sharing.share(who)
-  await write(ann.tab.doc, 'a')
-  for (const guest of [ben, cat]) await expectBody(guest.tab.doc, 'a').then(() => guest.setOnline(false))
-  await world.backUp()
-  await ann.tab.sharing.remove('user:ben')
-  await world.restore()
-  for (const [guest, before, word] of [
-    [ben, 'a', 'b'],
-    [cat, 'ab', 'c'],
-  ] as const) {
-    await guest.setOnline(true)
-    await expectBody(guest.tab.doc, before)
-    await write(guest.tab.doc, word)
-    await guest.setOnline(false)
-  }
-  return { ann, ben, cat }
-}
-
-async function packAll(browser: Browser): Promise<void> {
-  const { doc } = browser.tab
-  await browser.setOnline(true)
-  await expectBody(doc, 'abc')
-  await until(() => bridgeOf(doc).canMaintain)
-  doc.change(({ title }) => title.set('the fourth edit'))
-  await doc.saved()
-  await compact(doc)
-  expect(kindsOf(doc)).toEqual(['pack'])
-  await browser.setOnline(false)
-}
-
-it.for(['loose', 'packed by the removed writer'])(
-  'recovers what was written while a restored server had lost a removal: %s',
-  async (envelopes) => {
-    const { ann, ben } = await writeAfterLostRemoval()
-    if (envelopes !== 'loose') await packAll(ben)
-    await ann.setOnline(true)
-    await expect.poll(() => problemsOf(ann.tab.doc)).toContain('unauthorized')
-    await until(() => ann.tab.doc.status.connection === 'live' && !bridgeOf(ann.tab.doc).carrier.access?.lacking)
-    await ann.tab.sharing.share('user:ben', { role: 'writer' })
-    await ann.tab.sharing.remove('user:ben')
-    await ann.restart()
-    await expectBody(ann.tab.doc, 'abc')
-    expect(problemsOf(ann.tab.doc)).toEqual([])
-  },
-)
-
-it('keeps the edits of a removed writer that a member packed while the removal was lost', async () => {
-  const { ann, cat } = await writeAfterLostRemoval()
-  await packAll(cat)
-  await ann.setOnline(true)
-  await expectBody(ann.tab.doc, 'abc')
-  expect(problemsOf(ann.tab.doc)).toEqual([])
-  expect(ann.tab.sharing.status.members.map(({ who }) => who).sort()).toEqual(['user:ann', 'user:cat'])
 })

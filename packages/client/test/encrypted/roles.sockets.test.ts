@@ -174,6 +174,17 @@ it('completes a pending share on another device, with no more than the confirmed
   expect(bridgeOf(doc).membership?.memberNamed('user:cat')).toMatchObject({ role: 'writer', history: false })
 })
 
+it('asks another owner to confirm a pending share once the person has keys', async () => {
+  const { at, anns, bens } = await startPending()
+  await documentEncryption(anns).share('user:ben', { role: 'owner' })
+  await anns.close()
+  await expectWaiting(bens, { who: 'user:cat', role: 'writer', needs: 'keys' })
+  await startDevice(at, 'cat')
+  await bridgeOf(bens).keyring.catchUp()
+  await expectWaiting(bens, { who: 'user:cat', role: 'writer', needs: 'confirmation' })
+  expect(membersOf(bens)).not.toHaveProperty('cat')
+})
+
 it.each(['withdrawn', 'revoked', 'completed and removed', 'for another fingerprint'])(
   'lets no grant complete a share that was %s',
   async (how) => {

@@ -8,7 +8,7 @@ import { documentEncryption, type EncryptionOptions, openEncryption } from '../.
 import type { Client } from '../../src/index.ts'
 import { newOrigin, type TabOptions } from '../live/origin.ts'
 import { startProxy } from '../support/proxy.ts'
-import { ID, schema, startPeople, until } from './support.ts'
+import { ID, type Note, schema, startPeople, until } from './support.ts'
 
 const portOf = ({ url }: { url: string }): number => Number(new URL(url).port)
 
@@ -33,13 +33,14 @@ async function startBrowser(
   const line = await startProxy(port)
   const [origin, deviceKey] = [newOrigin(line.url), randomBytes(32)]
   onTestFinished(() => origin.close().then(line.close))
-  async function openTab(own?: TabOptions) {
+  async function openTab(own?: TabOptions, onOpen?: (doc: Note) => void) {
     const client = origin.openTab({ auth: user, nodeId: user, ...more, ...own })
     onTab?.(client)
     const options = { deviceKey, acceptFrom: () => true, limits: { identityRetryMs: 50, ...limits } }
     const keys = openEncryption(client, { documents: 'private/', ...options })
     await keys.loaded
     const doc = client.open(ID, schema)
+    onOpen?.(doc)
     await doc.ready
     return { client, keys, doc, sharing: documentEncryption(doc) }
   }
@@ -60,9 +61,10 @@ async function startBrowser(
     async close() {
       for (const { client } of tabs.splice(0).reverse()) await client.close()
     },
-    async restart() {
+    /** @param onOpen is called before the document is ready. */
+    async restart(onOpen?: (doc: Note) => void) {
       await this.close()
-      tabs.push(await openTab())
+      tabs.push(await openTab(undefined, onOpen))
     },
     async setOnline(isOnline: boolean) {
       this.isOnline = isOnline

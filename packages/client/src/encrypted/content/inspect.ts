@@ -58,8 +58,7 @@ export async function inspect(
     earlier?.text === text && earlier.sender?.sign === sender.sign && earlier.sender.epoch === sender.epoch
   const part = (isKnown && earlier.part) || partOf(header.kind, await openEnvelope({ ...sender, key }, toBytes(text)))
   if (part === undefined) return { ...stored, verdict: 'invalid' }
-  const mayWrite = (membership.roleOf(sender) ?? 'reader') !== 'reader' && !membership.retired.has(sender.sign)
-  const counts = (sender.couldWrite && (mayWrite || isOwn)) || membership.kept.has(digest(text))
+  const counts = (sender.couldWrite && (isOwn || membership.mayWrite(sender))) || membership.kept.has(digest(text))
   if (part === 'unsupported') return { ...stored, verdict: counts ? part : 'invalid' }
   return { ...stored, sender, part, verdict: counts ? 'accepted' : 'unauthorized' }
 }

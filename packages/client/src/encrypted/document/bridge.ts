@@ -24,6 +24,7 @@ import { Outbox } from './outbox.ts'
 import { Passes } from './passes.ts'
 import { Plaintext } from './plaintext.ts'
 import { Refusals } from './refusals.ts'
+import { Salvage } from './salvage.ts'
 
 /** Work that needs the history, and so precedes compaction. */
 export interface Repairs {
@@ -48,6 +49,7 @@ export class Bridge<S extends FieldSpecs> {
   readonly intake: Intake<S>
   readonly edits: Edits<S>
   readonly compactor: Compactor<S> = new Compactor(this)
+  readonly salvage: Salvage<S> = new Salvage(this)
   readonly repairer: Repairs
   readonly refusals: Refusals<S> = new Refusals(this)
   /** Set if the client takes provisional changes. */

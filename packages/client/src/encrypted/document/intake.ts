@@ -5,6 +5,7 @@ import type { DocReplica } from '../../client/storage-provider.ts'
 import type { CarrierFields } from '../content/carrier.ts'
 import { type Inspected, isAccepted, type Opened } from '../content/inspect.ts'
 import { includes, replay, versionBefore } from '../content/replay.ts'
+import { digest } from '../crypto/symmetric.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
 import { ActorRecord } from './actor-record.ts'
@@ -58,15 +59,18 @@ export class Intake<S extends FieldSpecs> {
     const [before, stateBefore, wasReset] = [this.#bridge.membership, inbox.state, outbox.isHeld]
     const isOtherLog = this.#isOtherLog(reading)
     const gone = this.#dropped(reading)
-    const isLost = gone > 0 && ((wasReset && this.#mayLoseProvisional(reading)) || !this.#isCovered(reading))
+    const isLost = gone.length > 0 && ((wasReset && this.#mayLoseProvisional(reading)) || !this.#isCovered(reading))
     // A reset gives content up on purpose. Any other loss is the server's doing.
     const isGivenUp = isLost && wasReset
     if (isGivenUp) this.#parkEdits()
     const added = this.#commit(reading, isOtherLog)
     // The replacement may be under a key that this device lacks, such as that of another branch.
     const mayBeReplaced = inbox.count('no-key') > 0 || (inbox.state === 'forked' && inbox.count('withheld') > 0)
-    if (isLost && !wasReset && !isOtherLog && !mayBeReplaced) this.removed += gone
-    if (gone > 0 || before !== this.#bridge.membership) compactor.mayBeIncomplete = true
+    // An owner may discard the envelopes of a removed member.
+    const { membership } = reading.decision
+    const isMissed = ({ sender, text }: Opened) => membership.mayWrite(sender) || membership.kept.has(digest(text))
+    if (isLost && !wasReset && !isOtherLog && !mayBeReplaced) this.removed += gone.filter(isMissed).length
+    if (gone.length > 0 || before !== this.#bridge.membership) compactor.mayBeIncomplete = true
     if (before !== this.#bridge.membership) this.#bridge.inBackground(this.#bridge.savePin())
 
     const isFilled = plaintext.isBlank && (added.length > 0 || inbox.state !== stateBefore)
@@ -110,14 +114,14 @@ export class Intake<S extends FieldSpecs> {
     return added
   }
 
-  /** Forgets the parts that no longer count, and returns how many of their envelopes were removed or altered. */
-  #dropped({ envelopes }: Reading): number {
-    let gone = 0
+  /** Forgets the parts that no longer count, and returns those of their envelopes that were removed or altered. */
+  #dropped({ envelopes }: Reading): Opened[] {
+    const gone: Opened[] = []
     for (const [id, now] of envelopes) {
       const before = this.#bridge.inbox.envelopes.get(id)
       if (before?.part === undefined || (now?.part === before.part && isAccepted(now))) continue
       this.#bridge.plaintext.drop(before.part)
-      if (now?.text !== before.text) gone += 1
+      if (now?.text !== before.text) gone.push(before)
     }
     return gone
   }

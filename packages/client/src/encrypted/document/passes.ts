@@ -9,6 +9,7 @@ import type { CarrierFields } from '../content/carrier.ts'
 import { Serial } from '../waiting.ts'
 import type { Inbox } from './inbox.ts'
 import type { Intake } from './intake.ts'
+import type { Salvage } from './salvage.ts'
 
 type Progress = Required<Pick<DocReplica<CarrierFields>, 'isLive' | 'contact'>>
 
@@ -16,6 +17,7 @@ interface PassParts<S extends FieldSpecs> {
   readonly carrier: DocReplica<CarrierFields>
   readonly inbox: Inbox
   readonly intake: Intake<S>
+  readonly salvage: Salvage<S>
   readonly changed: Listeners<[]>
   readonly isClosed: boolean
   inBackground(task: Promise<unknown>): void
@@ -69,6 +71,7 @@ export class Passes<S extends FieldSpecs> {
     const reading = await this.#bridge.inbox.read(doc, state?.pending ?? [])
     if (doc !== this.#bridge.carrier.doc) return false
     this.#bridge.intake.take(reading)
+    await this.#bridge.salvage.run()
     this.#progress = { isLive, contact }
     this.#bridge.compactSoon()
     return true

@@ -244,6 +244,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   async #load(): Promise<void> {
     const { bridge } = this
     await bridge.carrier.loaded
+    bridge.salvage.noteStored()
     await bridge.keyring.settled()
     // Wait for a document that this device lacks, so that edits build on its content.
     await bridge.expect(() => bridge.carrier.doc.version().size > 0 || bridge.carrier.contact !== 'none')

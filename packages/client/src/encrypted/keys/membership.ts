@@ -138,6 +138,11 @@ export class Membership {
     return this.head ? this.head.members.find(({ id }) => id === member)?.role : 'owner'
   }
 
+  /** Whether a new envelope of the sender would count. */
+  mayWrite(sender: Sender): boolean {
+    return (this.roleOf(sender) ?? 'reader') !== 'reader' && !this.retired.has(sender.sign)
+  }
+
   /** Whether a private epoch is part of this log. A key from before that epoch may be on a removed device. */
   #takesOver(epoch: string, pair: KeyPair): boolean {
     const [first] = this.chain

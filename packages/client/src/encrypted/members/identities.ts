@@ -13,7 +13,7 @@ import { type PendingShare, pendingSharesOf } from '../keys/pending-shares.ts'
 export interface Identities {
   /** The identities whose keys may enter the key log without a further confirmation, by name. */
   readonly trusted: ReadonlyMap<string, Identity>
-  /** The people for whom the server shows another identity than the expected one. */
+  /** The people for whom the server shows an identity that this owner does not expect. */
   readonly doubtful: ReadonlySet<string>
 }
 
@@ -33,9 +33,10 @@ export async function readIdentitiesOf<S extends FieldSpecs>(bridge: Bridge<S>, 
   }
 
   async function lookUpShare(share: PendingShare): Promise<void> {
-    const identity = share.by === now.self?.id ? await current(share.who) : undefined
+    const identity = await current(share.who)
     if (identity === undefined) return
-    if (!isExpected(keyring, identity, share)) return void doubtful.add(share.who)
+    // The owner who confirmed the share may never return.
+    if (share.by !== now.self?.id || !isExpected(keyring, identity, share)) return void doubtful.add(share.who)
     if (!pinOf(keyring, share.who)) await pinContact(keyring, identity)
     trusted.set(share.who, identity)
   }

@@ -47,9 +47,7 @@ function keptBy(
   ])
   // An owner without history cannot open earlier envelopes, but can tell that they count if they are authentic.
   const counts = ({ verdict, sender }: Inspected): boolean =>
-    verdict === 'withheld'
-      ? !!sender?.couldWrite && (now.roleOf(sender) ?? 'reader') !== 'reader' && !now.retired.has(sender.sign)
-      : verdict === 'accepted'
+    verdict === 'withheld' ? !!sender?.couldWrite && now.mayWrite(sender) : verdict === 'accepted'
   const isEnded = ({ sender }: Inspected): boolean =>
     !!sender && (ended.has(sender.member) || retired.includes(sender.sign))
   const theirs = envelopes.filter((each) => isEnded(each) && counts(each))

@@ -3,6 +3,7 @@ import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { deleteGrant, putGrant, readGrants } from '../../sharing/grant-requests.ts'
 import { oneOf, optional, shape } from '../crypto/shapes.ts'
+import { digest } from '../crypto/symmetric.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { REASONS } from '../document/status.ts'
 import { EncryptionError, fail } from '../errors.ts'
@@ -12,10 +13,12 @@ import type { Identity } from '../identity/identity-log.ts'
 import { pinOf } from '../identity/pins.ts'
 import type { Membership } from '../keys/membership.ts'
 import { pendingSharesOf } from '../keys/pending-shares.ts'
+import { retryConflicts } from '../request-failures.ts'
 import { accept } from './accept.ts'
 import { online, requireOwner, saved } from './connection.ts'
 import { resolveFork } from './forks.ts'
 import { weaker } from './plan.ts'
+import { postEntry } from './post-entry.ts'
 import { Reconciler } from './reconciler.ts'
 import { takeOver } from './take-over.ts'
 import type { DocumentEncryption, MemberRole, ShareOptions } from './types.ts'
@@ -82,6 +85,20 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
 
   resolveFork(): Promise<void> {
     return this.reconciler.serial.run(() => resolveFork(this.#bridge))
+  }
+
+  keepRejected(): Promise<void> {
+    const bridge = this.#bridge
+    return this.reconciler.serial.run(async () => {
+      await retryConflicts(async () => {
+        const now = requireOwner(bridge, await online(bridge))
+        const all = [...bridge.inbox.envelopes.values()]
+        const rejected = all.filter(({ verdict, sender }) => verdict === 'unauthorized' && sender.couldWrite)
+        if (rejected.length > 0) await postEntry(bridge, now, { kept: rejected.map(({ text }) => digest(text)) })
+      })
+      await bridge.compact()
+      await saved(bridge)
+    })
   }
 
   discardRejected(): Promise<void> {

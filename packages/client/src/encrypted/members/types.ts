@@ -90,6 +90,11 @@ export interface DocumentEncryption {
   accept(options?: { readonly privateEdits?: 'share' | 'discard'; readonly takeover?: boolean }): Promise<void>
   /** Leaves the state `forked`. Check `status.members` afterwards, because a removal may have been undone. */
   resolveFork(): Promise<void>
+  /**
+   * Makes the `unauthorized` envelopes of former writers valid, with whatever they contain. For owners, after a restore
+   * that lost a removal.
+   */
+  keepRejected(): Promise<void>
   /** Deletes the envelopes that are reported as `invalid` or `unauthorized`. For owners. */
   discardRejected(): Promise<void>
 }

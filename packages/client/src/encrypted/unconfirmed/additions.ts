@@ -9,10 +9,11 @@ import {
   ENVELOPES,
   FILES,
   idOf,
+  KEYS,
   REVISION,
   SALTS,
 } from '../content/carrier.ts'
-import { readHeader } from '../content/envelope.ts'
+import { type Header, readHeader } from '../content/envelope.ts'
 
 type CarrierDoc = Pick<SchemaDoc<CarrierFields>, 'root' | 'actor'>
 
@@ -25,12 +26,19 @@ function isAddition(root: Carrier, { name, tag, isPlain, removed }: MapWrites): 
 const piecesIn = (fields: readonly MapWrites[]) =>
   fields.flatMap(({ name, entries }) => (name === ENVELOPES ? entries : []))
 
+/** A draft refers to no entry of the key log. Passed on, it would reach the server before its author seals it again. */
+function isForMembers(root: Carrier, header: Header | undefined): boolean {
+  if (header?.kind !== 'changes') return false
+  const entries = root[KEYS].keys()
+  return entries.length === 0 || entries.some((key) => key.includes(`.${header.reference}`))
+}
+
 /** Whether a change adds only new envelopes with edits, and what goes with them. Throws `CoreError`. */
 export function addsOnlyEdits({ root, actor }: CarrierDoc, change: ChangeRecord): boolean {
   const fields = mapWritesIn(change, actor)
   const isNewEdit = ([key, value]: MapWrites['entries'][number]): boolean => {
     if (typeof value !== 'string' || root[ENVELOPES].has(key) || root[ENVELOPES].has(idOf(key))) return false
-    return key !== idOf(key) || readHeader(key + value)?.kind === 'changes'
+    return key !== idOf(key) || isForMembers(root, readHeader(key + value))
   }
   return fields.every((field) => isAddition(root, field)) && piecesIn(fields).every(isNewEdit)
 }
