@@ -3,6 +3,7 @@ import { damageDevice, damageServer, damageSyncedServer } from './damage.ts'
 import { editInPage, editOverHttp, revert, wishes } from './edits.ts'
 import { attach, damageFiles } from './files.ts'
 import { choose, type Feature, type Step } from './history.ts'
+import { addDevice, demote, expel, join, loseDevice, PAGES_MAX, removeDevice, replaceCode, signOut } from './members.ts'
 import { scheduler } from './runtime/scheduler.ts'
 import { shareTicket, TICKETS, writeTicket } from './world/lists.ts'
 import type { Page } from './world/page.ts'
@@ -15,7 +16,6 @@ interface Action {
   run(world: World, page: Page, step: Step): unknown
 }
 
-const PAGES_MAX = 6
 const CLOSE_MS = 50
 const action = (weight: number, needs: readonly Feature[], run: Action['run']): Action => ({ weight, needs, run })
 
@@ -79,21 +79,8 @@ export const actions: Readonly<Record<string, Action>> = {
     world.hasMigration = true
     return world.reload(page)
   }),
-  /** A new device, which starts offline. An encrypted document cannot be shared with it, since it has no keys yet. */
-  join: action(2, ['turnover'], async (world, _, { id }) => {
-    if (world.pages.length >= PAGES_MAX || world.features.has('encryption')) return
-    const device = world.createDevice(`guest${id}`)
-    await world.operator.enrol(device.name)
-    device.line.cut()
-    world.pages.push(await world.open(device))
-  }),
-  loseDevice: action(1, ['turnover'], (world, page) => {
-    if (world.devices.length < 3) return
-    page.device.line.cut()
-    for (const each of world.pagesOf(page.device)) each.crash()
-    for (const edit of world.ledger.editsOf(page.device.name)) edit.loseLocalCopy()
-    world.pages = world.pages.filter(({ device }) => device !== page.device)
-  }),
+  join: action(2, ['turnover'], join),
+  loseDevice: action(1, ['turnover'], loseDevice),
   crashPage: action(3, ['pageCrashes'], (world, page) => {
     page.crash()
     return world.reopen(page)
@@ -174,6 +161,14 @@ export const actions: Readonly<Record<string, Action>> = {
     device.line.cut()
     device.line.restore()
   }),
+
+  attend: action(8, ['encryption'], async ({ team }, page) => void (await team!.attend(page))),
+  addDevice: action(4, ['encryption', 'turnover'], addDevice),
+  removeDevice: action(3, ['encryption', 'turnover'], removeDevice),
+  signOut: action(1, ['encryption', 'turnover'], signOut),
+  replaceCode: action(2, ['encryption', 'turnover'], replaceCode),
+  expel: action(1, ['encryption', 'turnover'], expel),
+  demote: action(2, ['encryption', 'revocation'], demote),
 }
 
 export function isAllowed(name: string, features: readonly Feature[]): boolean {

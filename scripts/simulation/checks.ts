@@ -2,6 +2,7 @@
 
 import { checkFiles } from './files.ts'
 import type { Feature } from './history.ts'
+import { checkFormerDevices } from './members.ts'
 import { judge, Violation } from './oracle/judge.ts'
 import { scheduler } from './runtime/scheduler.ts'
 import { difference, isIdle, linesOf, ROUND_MS, settle } from './settle.ts'
@@ -17,7 +18,7 @@ export async function check(world: World, tolerated: readonly string[]): Promise
   judge(world.ledger, world.placesOf(witness.doc.root), tolerated)
   checkMigration(world, witness)
   if (world.features.has('lists')) await checkLists(world)
-  for (const checkAccess of [checkFiles, checkGrants, checkSecrecy]) {
+  for (const checkAccess of [checkFiles, checkGrants, checkSecrecy, checkFormerDevices]) {
     await checkAccess(world, witness).catch((error: unknown) => {
       if (!(error instanceof Violation && tolerated.includes(error.kind))) throw error
     })

@@ -9,6 +9,8 @@ import type { World } from './world/world.ts'
 
 const CONTENT = ['change', 'change', 'snapshot'] as const
 const PARTS = [...CONTENT, 'head'] as const
+/** The status with which a server answers once it has loaded an encrypted document. */
+const ENCRYPTED = 409
 const SYNC_MS = 10_000
 const REPAIR_MS = 20_000
 
@@ -29,7 +31,8 @@ export async function damageSyncedServer(world: World, _: Page, { choices }: Ste
   if (!pages.some((page) => isIdle(page) && page.doc.access.role === 'owner')) return undefined
   const part = operator.damage(choose(CONTENT, choices[0])!, choices[1])
   if (part === undefined) return undefined
-  const read = () => server.call('GET', `docs/${DOCUMENT}`, { tolerated: [503] })
+  const read = () =>
+    server.call('GET', `docs/${DOCUMENT}`, { tolerated: [503], accepted: world.team ? [ENCRYPTED] : [] })
   server.crash()
   // A server notices damage only in what it reads.
   await read()

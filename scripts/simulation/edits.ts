@@ -72,9 +72,10 @@ function record({ ledger }: World, edit: Edit, wish: Wish & { place: Place }, af
 const mayRemove = ({ features }: World, page: Page) =>
   page.wasLive || !features.has('seed') || features.has('earlyRemoval')
 
-export const editInPage = (wisher: Wisher) => (world: World, page: Page, step: Step) =>
+export const editInPage = (wisher: Wisher, when?: 'even if unknown') => (world: World, page: Page, step: Step) =>
   page.run((doc) => {
-    const wish = page.isEditable && chooseWish(world, world.placesOf(doc.root), wisher, step)
+    const mayEdit = when ? doc.isReady && doc.access.mayWrite() : page.isEditable
+    const wish = mayEdit && chooseWish(world, world.placesOf(doc.root), wisher, step)
     if (!wish || (wish.removes && !mayRemove(world, page))) return undefined
     if (world.features.has('undo')) doc.undo.stopGrouping()
     doc.change(() => void wish.write())

@@ -49,7 +49,7 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
     tolerates: ['reordered-by-repetition'],
   },
   'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: ['revived-by-repetition'] },
-  'damaged-device-starts-a-private-epoch': { features: ['encryption', 'deviceDamage', 'turnover'] },
+  'encrypted-document-gets-both-seeds': { features: ['encryption', 'changedSeed', 'seed'] },
   'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: ['doubled', 'doubled-after-removal'] },
 }
 

@@ -10,6 +10,8 @@ export const ROUND_MS = 2_000
 const ROUNDS_MAX = 120
 /** Until this round, only devices may repair damage. */
 const REPAIR_ROUND = 20
+/** By this round, all members have sent what they have. */
+const REJECTION_ROUND = 5
 
 export const linesOf = (world: World, { doc }: Page) => world.placesOf(doc.root).map(format)
 
@@ -23,6 +25,7 @@ export function difference(world: World, page: Page, expected: readonly string[]
 export async function settle(world: World): Promise<Page> {
   const { features, operator, shared } = world
   await world.heal()
+  await dismissFormerDevices(world)
   if (features.has('revocation')) for (const user of world.users) await operator.admit(user)
   const witness = await world.open(world.owner)
   world.pages.push(witness)
@@ -40,6 +43,15 @@ export async function settle(world: World): Promise<Page> {
   }
   await converge(world, witness)
   return witness
+}
+
+/** Removed devices get a last chance to send their edits. */
+async function dismissFormerDevices(world: World): Promise<void> {
+  const former = world.pages.filter(({ device }) => device.isFormer)
+  for (const { device } of former) device.line.restore()
+  if (former.length > 0) await scheduler.pass(2 * ROUND_MS)
+  for (const page of former) page.crash()
+  world.pages = world.currentPages
 }
 
 const refusalOf = ({ doc }: Page) => (doc.status.lastError?.cause as { code?: string } | undefined)?.code
@@ -68,10 +80,13 @@ async function converge(world: World, witness: Page): Promise<void> {
   const { pages, operator, server } = world
   for (let round = 0, quiet = 0; quiet < 2; round += 1) {
     await scheduler.pass(ROUND_MS)
-    const found = obstacleIn(world, witness)
+    let isAttending = false
+    for (const page of pages) if (await world.team?.attend(page)) isAttending = true
+    const found = isAttending ? new Violation('pending', world.describe()) : obstacleIn(world, witness)
     if (found !== undefined && round >= ROUNDS_MAX) throw found
     quiet = found === undefined ? quiet + 1 : 0
     await pages.find(({ doc }) => doc.status.refused > 0)?.discard()
+    if (round >= REJECTION_ROUND && !isAttending) await world.team?.clearRejected(witness)
     if (round === REPAIR_ROUND && world.features.has('damage')) await server.acceptLoss()
     for (const page of pages) if (refusalOf(page) === 'deleted' || hasFailedToOpen(page)) await world.reload(page)
     checkOwners(world)

@@ -3,7 +3,6 @@ import { scheduler } from './runtime/scheduler.ts'
 import type { Device } from './world/device.ts'
 import type { Page } from './world/page.ts'
 import { DOCUMENT, fill } from './world/schema.ts'
-import { sdk } from './world/sdk.ts'
 import { OUTSIDER, type World } from './world/world.ts'
 
 export async function start(world: World): Promise<void> {
@@ -71,7 +70,9 @@ async function invite(world: World, by: Page, device: Device): Promise<void> {
       device.line.restore()
       const visit = await world.open(device)
       await scheduler.pass(2_000)
-      await by.run((doc) => sdk.encrypted.documentEncryption(doc).share(`user:${user}`, { role: 'writer' }))
+      const role = world.operator.roleOf(user)!
+      if (role === 'owner') world.operator.owners.add(user)
+      await by.run(() => by.sharing.share(`user:${user}`, { role }))
       await visit.leave()
     } else if (!world.features.has('rules')) await world.operator.admit(user)
   }

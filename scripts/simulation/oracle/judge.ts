@@ -48,6 +48,7 @@ function lossIn({ intentions }: Ledger, { path: [, name = ''] }: Content): strin
 function faultOf(ledger: Ledger, mark: Mark, content: Content): string | undefined {
   const intention = ledger.intentions.get(mark)
   if (intention === undefined) return 'invented'
+  if (intention.edit.isForbidden) return 'unauthorized'
   if (nameOf(intention.target) !== nameOf(content)) return 'misplaced'
   const removals = bindingRemovals(ledger, intention)
   if (removals.length > 0) return qualified('revived', intention.edit, removals)

@@ -13,6 +13,10 @@ export class Edit {
   isExcused = false
   /** Its device replaced the document while the edit was unsaved, and may have repeated it with other ids. */
   mayBeRepeated = false
+  /** Its device had been removed, and all others knew that. It must have no effect. */
+  isForbidden = false
+  /** The removed devices that must not be able to read it. */
+  hiddenFrom: readonly string[] = []
   /** The marks by which its author would recognize it among the refused edits. */
   readonly words: Mark[] = []
 
@@ -53,11 +57,31 @@ export class Ledger {
   readonly undos: Edit[] = []
   /** The codes with which pages have reported refused edits. */
   readonly refusals = new Set<string>()
+  /** The removed devices of which all others know, and whether all of them reject their edits. */
+  readonly #shutOut = new Map<string, boolean>()
 
   begin(author: string, local: Edit['local']): Edit {
     const edit = new Edit(author, local)
+    edit.isForbidden = this.#shutOut.get(author) === true
+    if (!this.#shutOut.has(author)) edit.hiddenFrom = [...this.#shutOut.keys()]
     this.edits.push(edit)
     return edit
+  }
+
+  shutOut(device: string, isRejected: boolean): void {
+    this.#shutOut.set(device, isRejected)
+  }
+
+  /** The server has lost changes, so a device that has been away may not learn of a removal in time. */
+  removalsMayBeLost(): void {
+    this.#shutOut.clear()
+    for (const edit of this.edits) edit.isForbidden = false
+  }
+
+  /** Somebody has accepted another key log, which may share everything with a removed device again. */
+  removalsMayBeUndone(): void {
+    this.removalsMayBeLost()
+    for (const edit of this.edits) edit.hiddenFrom = []
   }
 
   editsOf(author: string): Edit[] {

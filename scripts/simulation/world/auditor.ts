@@ -36,6 +36,12 @@ export class Auditor {
     }
   }
 
+  /** Notes a grant by the operator or by an owner's device. */
+  granted(user: string): void {
+    this.barred.delete(user)
+    this.anew?.grantedSince.add(user)
+  }
+
   check({ intentions }: Ledger): void {
     if (this.#intruder !== undefined) throw new Violation('unauthorized', `${this.#intruder} wrote without a role`)
     for (const [mark, sender] of this.senders) {

@@ -20,6 +20,10 @@ export class Device {
   isReleased = false
   /** Whether a page has loaded today's SDK. */
   wasUpgraded = false
+  /** Whether it was lost, or it or its person was removed. Its edits need not arrive. */
+  isFormer = false
+  /** Whether encrypted documents open without the person's consent. */
+  acceptsStrangers = true
   readonly line: Line
   readonly clock = { skewMs: 0 }
   readonly disk = new Disk()
@@ -34,11 +38,10 @@ export class Device {
   }
   readonly #server: Server
 
-  /** @param others share the device with the user after whom it is named. */
-  constructor(name: string, server: Server, others: readonly string[] = []) {
+  constructor(name: string, server: Server, users: readonly [string, ...string[]] = [name]) {
     this.name = name
-    this.users = [name, ...others]
-    this.session = { user: name }
+    this.users = users
+    this.session = { user: users[0] }
     this.line = new Line(server)
     this.#server = server
   }

@@ -1,7 +1,7 @@
 /** Runs the server: gives roles, restores backups and deletes the document. Tells the ledger what that may lose. */
 import { migrate } from '@joinery/storage/archive'
 import { memoryFiles } from '../../../packages/storage/src/files/memory.ts'
-import type { Features } from '../history.ts'
+import type { Feature, Features } from '../history.ts'
 import type { Edit, Ledger } from '../oracle/ledger.ts'
 import { marksIn } from '../oracle/place.ts'
 import type { Part } from '../runtime/damageable-store.ts'
@@ -21,6 +21,11 @@ export class Operator {
   readonly expectsLosses: boolean
   /** Everybody who was ever made an owner. */
   readonly owners = new Set<string>()
+  /** The users whose role has been lowered or has ended, until they are admitted again. */
+  readonly revoked = new Map<string, 'reader' | undefined>()
+  /** The users who are never admitted again. */
+  readonly expelled = new Set<string>()
+  hasLostChanges = false
   readonly #server: Server
   readonly #ledger: Ledger
   readonly #features: Features
@@ -33,9 +38,16 @@ export class Operator {
     this.expectsLosses = features.has('restore') || features.has('damage')
   }
 
-  /** Lets a user write. Only owners may bring back the changes of others, so after a loss Ben has to wait for one. */
+  /** Returns the role that a user should have now. */
+  roleOf(user: string): Role | undefined {
+    if (this.expelled.has(user)) return undefined
+    return this.revoked.has(user) ? this.revoked.get(user) : this.#fullRoleOf(user)
+  }
+
+  /** Lets a user write. */
   admit(user: string): Promise<void> {
-    return this.grant(user, user === 'owner' || (this.expectsLosses && user !== 'ben') ? 'owner' : 'writer')
+    this.revoked.delete(user)
+    return this.grant(user, this.#fullRoleOf(user))
   }
 
   /** Lets a new user write, by a rule if the tenant has rules. */
@@ -44,11 +56,14 @@ export class Operator {
   }
 
   async revoke(user: string, role: 'reader' | undefined): Promise<void> {
+    if (this.expelled.has(user)) return
+    this.revoked.set(user, role)
     if (this.#features.has('rules')) await this.setRule(user, 'reader')
     if (await this.#setGrant(user, role)) this.#server.auditor.barred.add(user)
   }
 
   async grant(user: string, role: Role): Promise<void> {
+    if (this.expelled.has(user)) return
     this.#server.auditor.barred.delete(user)
     if (role === 'owner') this.owners.add(user)
     // A missing document takes no grants.
@@ -105,14 +120,22 @@ export class Operator {
     for (const user of users) await this.admit(user)
   }
 
+  /** Only owners may bring back the changes of others, or pass a key on. Ben always has to wait for one. */
+  #fullRoleOf(user: string): Role {
+    const has = (feature: Feature) => this.#features.has(feature)
+    const needsOwners = this.expectsLosses || (has('encryption') && (has('turnover') || has('revocation')))
+    return user === 'owner' || (needsOwners && user !== 'ben') ? 'owner' : 'writer'
+  }
+
   #loseAllBut(kept: readonly Edit[]): void {
+    this.hasLostChanges = true
+    this.#ledger.removalsMayBeLost()
     this.#server.auditor.barred.clear()
     for (const edit of this.#ledger.edits) if (!kept.includes(edit)) edit.loseServerCopy()
   }
 
   async #setGrant(user: string, role: Role | undefined): Promise<boolean> {
     const answer = await this.#call(role ? 'PUT' : 'DELETE', `${PATH}/access/user:${user}`, role && { role })
-    if (role && answer !== undefined) this.#server.auditor.anew?.grantedSince.add(user)
     return answer !== undefined
   }
 

@@ -1,5 +1,6 @@
 /** A tab with the real SDK. It tells the ledger what the SDK tells its user. */
 import type { Client, OpenOptions } from '@joinery/client'
+import type { DocumentEncryption, Encryption } from '@joinery/client/encrypted'
 import type { Files } from '@joinery/client/files'
 import { pageStorage } from '../../../packages/client/src/browser/page-storage.ts'
 import type { FakeNetwork } from '../../../packages/client/test/webrtc/fake-rtc.ts'
@@ -21,8 +22,17 @@ export interface PageOptions {
   readonly features: Features
   readonly network: FakeNetwork
   readonly ledger: Ledger
+  readonly id: string
   readonly opening: OpenOptions
 }
+
+type Attempt<Value> =
+  | { readonly state: 'done'; readonly value: Value }
+  | { readonly state: 'failed'; readonly code: string }
+  | { readonly state: 'running' }
+
+/** How long a person waits for a call before they turn to something else. */
+const ATTEMPT_MS = 3_000
 
 export class Page {
   readonly device: Device
@@ -32,6 +42,10 @@ export class Page {
   readonly edits: Edit[] = []
   readonly lists: Lists
   wasLive = false
+  /** The last state of encryption that the user saw, and the last attempt that failed. */
+  lastSeen = ''
+  lastFailure = ''
+  #attempts = 0
   /** The session in which the page was last connected, or for whose user it was opened. */
   #session: Device['session'] | undefined
   readonly #process = scheduler.current
@@ -56,7 +70,7 @@ export class Page {
     if (features.has('files')) this.files()
     if (features.has('namedUsers')) this.#session = device.session
     this.lists = features.has('lists') ? openLists(options.sdk, this.client) : []
-    this.doc = this.client.open(DOCUMENT, schema, options.opening)
+    this.doc = this.client.open(options.id, schema, options.opening)
     this.doc.onStatus(() => this.#noteStatus())
     this.doc.subscribe(({ origin }) => {
       if (origin === 'reset')
@@ -76,6 +90,18 @@ export class Page {
     return features.has('namedUsers') || this.#session === device.session ? this.#session?.user : undefined
   }
 
+  get keys(): Encryption {
+    return this.options.sdk.encrypted.openEncryption(this.client)
+  }
+
+  get sharing(): DocumentEncryption {
+    return this.options.sdk.encrypted.documentEncryption(this.doc)
+  }
+
+  get isBusy(): boolean {
+    return this.#attempts > 0
+  }
+
   files(): Files {
     return this.options.sdk.files.openFiles(this.client, { storage: this.device.files })
   }
@@ -93,10 +119,31 @@ export class Page {
     })
   }
 
+  /** Makes calls that faults may fail or delay, one after the other. Returns the outcome of the last. */
+  async attempt<Value>(...calls: (() => Promise<Value>)[]): Promise<Attempt<Value>> {
+    let outcome: Attempt<Value> = { state: 'running' }
+    const failed = (error: Error & { code?: string }): Attempt<Value> => {
+      if (!/^(CLIENT|ENCRYPTION)_/.test(error.code ?? '')) throw error
+      this.lastFailure = `${error.code}: ${error.message}`
+      return { state: 'failed', code: `${error.code}` }
+    }
+    const callAll = async () => {
+      let last = outcome
+      for (const call of calls) last = await call().then((value) => ({ state: 'done', value }) as const, failed)
+      outcome = last
+      this.#attempts -= 1
+    }
+    this.#attempts += 1
+    await this.run(() => void callAll())
+    for (let ms = 0; ms < ATTEMPT_MS && outcome.state === 'running'; ms += 20) await scheduler.pass(20)
+    return outcome
+  }
+
   /** Records that the page has just made an edit. */
   edited(): Edit {
     const edit = this.options.ledger.begin(this.device.name, this.device.localStorage.isFull ? 'memory' : 'unflushed')
     edit.user = this.#user
+    if (this.device.isFormer) edit.loseLocalCopy()
     this.edits.push(edit)
     return edit
   }
@@ -143,7 +190,7 @@ export class Page {
     if (refused > 0) this.#noteRefused()
     this.wasLive ||= connection === 'live'
     if (connection === 'live' && !this.options.features.has('namedUsers')) this.#session = this.device.session
-    for (const edit of this.edits) {
+    for (const edit of this.device.isFormer ? [] : this.edits) {
       if (!this.client.status.storage.durable && edit.local === 'unflushed') edit.local = 'memory'
       if (edit.user === undefined || edit.user !== this.#user) continue
       if (this.client.status.storage.durable && durable === 0) edit.local = 'durable'
@@ -152,6 +199,7 @@ export class Page {
   }
 
   #noteRefused(): void {
+    if (this.device.isFormer) return
     const shown = this.doc.refused.export().edits.map(({ change, ...rest }) => atob(change) + JSON.stringify(rest))
     for (const { code } of this.doc.refused.list) this.options.ledger.refusals.add(code)
     if (shown.length > 0) this.options.ledger.refused(this.device.name, shown.join())
@@ -181,7 +229,14 @@ function createClient({ sdk, device, features }: PageOptions): Client {
   if (features.has('relay')) sdk.early.receiveEarly(client, { waitMsMax: 1_000 })
   if (features.has('encryption')) {
     const limits = isCompacting ? { looseEnvelopesMax: 3, changeBytesMax: 150, compactionDelayMsMax: 60 } : {}
-    sdk.encrypted.openEncryption(client, { documents: DOCUMENT, deviceKey: device.key, acceptFrom: () => true, limits })
+    const acceptFrom = () => device.acceptsStrangers
+    sdk.encrypted.openEncryption(client, {
+      documents: DOCUMENT,
+      deviceKey: device.key,
+      deviceName: name,
+      acceptFrom,
+      limits,
+    })
   }
   return client
 }

@@ -11,10 +11,11 @@ import type { Destination, ServerSocket, SocketListener } from '../runtime/line.
 import { Process, scheduler } from '../runtime/scheduler.ts'
 import { sessionsByService } from '../substitutes/sessions.ts'
 import { Auditor } from './auditor.ts'
-import { KEY, ORIGIN, TENANT } from './schema.ts'
+import { DOCUMENT, KEY, ORIGIN, TENANT } from './schema.ts'
 import { durableObjectSockets, nodeSockets, type Sockets } from './sockets.ts'
 
 export const BACK_END_KEY = 'back-end'
+const GRANT = new RegExp(`/docs/${DOCUMENT}/access/user:(\\w+)$`)
 
 interface Running {
   readonly process: Process
@@ -27,6 +28,8 @@ interface CallOptions {
   readonly user?: string
   /** The statuses of errors that are expected. */
   readonly tolerated?: readonly number[]
+  /** The statuses of errors that count as success. */
+  readonly accepted?: readonly number[]
 }
 
 export class Server implements Destination {
@@ -63,8 +66,10 @@ export class Server implements Destination {
   async respond(request: Request): Promise<Response> {
     const { sync, sockets } = this.#running!
     this.#requests += 1
+    const grantee = request.method === 'PUT' ? GRANT.exec(decodeURIComponent(request.url))?.[1] : undefined
     const response = await sync.fetch(request)
     this.#requests -= 1
+    if (grantee !== undefined && response.ok) this.auditor.granted(grantee)
     if (request.method !== 'GET') sockets.changed()
     return response
   }
@@ -103,7 +108,7 @@ export class Server implements Destination {
 
   /** Sends a request from the server's own machine. Returns the response's text, or undefined for an expected error. */
   async call(method: string, path: string, options: CallOptions = {}): Promise<string | undefined> {
-    const { body, user = BACK_END_KEY, tolerated = [] } = options
+    const { body, user = BACK_END_KEY, tolerated = [], accepted = [] } = options
     await this.resume()
     const request = new Request(`${ORIGIN}/v1/${path}`, {
       method,
@@ -118,6 +123,7 @@ export class Server implements Destination {
     return scheduler.call(this.#running!.process, async () => {
       const response = await this.respond(request)
       const text = await response.text()
+      if (accepted.includes(response.status)) return text
       if (!response.ok && !tolerated.includes(response.status)) throw new Error(`${method} ${path}: ${text}`)
       return response.ok ? text : undefined
     })

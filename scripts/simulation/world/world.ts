@@ -13,9 +13,10 @@ import { Device } from './device.ts'
 import { Operator } from './operator.ts'
 import { Page } from './page.ts'
 import { placesOf } from './page-places.ts'
-import { migrationOf, type Root, schemaOf, seedOf } from './schema.ts'
+import { DOCUMENT, migrationOf, type Root, schemaOf, seedOf } from './schema.ts'
 import { sdk as currentSdk } from './sdk.ts'
 import { Server } from './server.ts'
+import { Team } from './team.ts'
 
 /** Has no role once the steps begin, but may have one in a backup. */
 export const OUTSIDER = 'outsider'
@@ -42,6 +43,7 @@ export class World {
   readonly owner: Device
   /** The device on which users take turns. */
   readonly shared: Device
+  readonly team: Team | undefined
   pages: Page[] = []
   /** Whether pages that open from now on bring a migration. */
   hasMigration = false
@@ -52,15 +54,21 @@ export class World {
     this.backEnd = new BackEnd(new Line(this.server), this.ledger)
     this.operator = new Operator(this.server, this.ledger, features)
     this.owner = this.createDevice('owner')
-    this.shared = new Device('anna', this.server, features.has('signIns') ? ['arno'] : [])
+    this.shared = new Device('anna', this.server, features.has('signIns') ? ['anna', 'arno'] : ['anna'])
+    this.team = features.has('encryption') ? new Team(this) : undefined
+  }
+
+  /** The pages of the devices that have not been removed. */
+  get currentPages(): Page[] {
+    return this.pages.filter(({ device }) => !device.isFormer)
   }
 
   get devices(): Device[] {
-    return [...new Set(this.pages.map(({ device }) => device))]
+    return [...new Set(this.currentPages.map(({ device }) => device))]
   }
 
   get users(): string[] {
-    return [this.owner, ...this.devices].flatMap(({ users }) => users)
+    return [...new Set([this.owner, ...this.devices].flatMap(({ users }) => users))]
   }
 
   pagesOf(device: Device): Page[] {
@@ -85,7 +93,14 @@ export class World {
       ...(features.has('seed') && { seed: seedOf(sdk, schema, features, version) }),
       ...(this.hasMigration && { migrations: [migrationOf(sdk, schema)] }),
     }
-    return Page.open({ sdk, schema, device, sessionStorage, features, network, ledger, opening })
+    return Page.open({ sdk, schema, device, sessionStorage, features, network, ledger, id: DOCUMENT, opening })
+  }
+
+  /** Opens a page of the application that shows another document. */
+  openLobby(device: Device): Promise<Page> {
+    const { features, network, ledger } = this
+    const [sdk, sessionStorage, schema] = [currentSdk, new WebStorage(), schemaOf(currentSdk, 2)]
+    return Page.open({ sdk, schema, device, sessionStorage, features, network, ledger, id: 'lobby', opening: {} })
   }
 
   /** Opens a page in the tab of one that has ended. */
@@ -115,6 +130,7 @@ export class World {
     ]
     return statuses
       .map(([name, status]) => `${name} ${JSON.stringify({ ...status, lastError: status.lastError?.message })}`)
+      .concat(this.team ? this.pages.map((page) => `${page.device.name} ${page.lastSeen} ${page.lastFailure}`) : [])
       .join('\n')
   }
 }

@@ -1,0 +1,128 @@
+/** The people of an encrypted document: what they want, and how they answer its states, as the guides tell them to. */
+import type { DocumentEncryptionStatus, MemberRole } from '@joinery/client/encrypted'
+import type { Features } from '../history.ts'
+import type { Ledger } from '../oracle/ledger.ts'
+import type { Device } from './device.ts'
+import type { Operator } from './operator.ts'
+import type { Page } from './page.ts'
+import { sdk } from './sdk.ts'
+
+type Task = () => Promise<unknown>
+
+interface Surroundings {
+  readonly features: Features
+  readonly operator: Operator
+  readonly ledger: Ledger
+  readonly currentPages: readonly Page[]
+  readonly users: readonly string[]
+}
+
+export class Team {
+  /** The users who are to join without history. */
+  readonly withoutHistory = new Set<string>()
+  /** Each user's recovery codes, the latest first. */
+  readonly codes = new Map<string, readonly string[]>()
+  /** The devices that people no longer have. */
+  readonly gone = new Set<Device>()
+  readonly #world: Surroundings
+
+  constructor(world: Surroundings) {
+    this.#world = world
+  }
+
+  /** Returns the pages of the person's other devices. */
+  siblingsOf(device: Device): Page[] {
+    return this.#world.currentPages.filter((page) => page.device !== device && page.device.user === device.user)
+  }
+
+  /** Starts whatever a page asks of its user. Returns false if there is nothing to do. */
+  async attend(page: Page): Promise<boolean> {
+    if (page.device.isFormer) return false
+    if (page.isBusy) return true
+    if (await this.unlock(page)) return true
+    const tasks = await page.run(() => [...this.#deviceTasks(page), ...this.#documentTasks(page)])
+    if (tasks.length > 0) await page.attempt(...tasks)
+    return tasks.length > 0
+  }
+
+  /** Has a locked device approved or recovered, or else starts over. Returns false if it is not locked. */
+  async unlock(page: Page, prefers: 'approval' | 'code' = 'approval'): Promise<boolean> {
+    const { device, keys } = page
+    const state = await page.run(() => keys.status.state)
+    if (state === 'forked') await page.attempt(() => keys.resetIdentity())
+    if (state !== 'locked') return state === 'forked'
+    const approver = this.siblingsOf(device).find((each) => each.keys.status.state === 'ready')
+    const codes = this.codes.get(device.user) ?? []
+    if (approver && (prefers === 'approval' || codes.length === 0)) {
+      const request = await page.attempt(() => keys.requestApproval())
+      if (request.state === 'done') await approver.attempt(() => approver.keys.approveDevice(request.value))
+      return true
+    }
+    for (const code of codes) {
+      const recovery = await page.attempt(() => keys.recover(code))
+      if (recovery.state !== 'failed' || recovery.code !== 'ENCRYPTION_WRONG_CODE') return true
+    }
+    if (!approver) await page.attempt(() => keys.resetIdentity())
+    return true
+  }
+
+  /**
+   * An owner decides about the envelopes of removed members. They can hold edits that no member has salvaged only if the
+   * server has lost a removal, and another device is gone or its user is signed out.
+   */
+  async clearRejected(page: Page): Promise<void> {
+    const { features, ledger, operator } = this.#world
+    const { problems } = await page.run(() => page.sharing.status)
+    if (!problems.some(({ code }) => code === 'unauthorized')) return
+    const keeps = operator.hasLostChanges && (this.gone.size > 1 || features.has('signIns'))
+    if (keeps) ledger.removalsMayBeLost()
+    await page.attempt(() => (keeps ? page.sharing.keepRejected() : page.sharing.discardRejected()))
+  }
+
+  #deviceTasks({ keys }: Page): Task[] {
+    const gone = keys.status.devices.filter(({ name }) => [...this.gone].some((device) => device.name === name))
+    return keys.status.state === 'ready' ? gone.map((device) => () => keys.removeDevice(device.id)) : []
+  }
+
+  #documentTasks(page: Page): Task[] {
+    const { sharing, doc, options } = page
+    const { status } = sharing
+    page.lastSeen = JSON.stringify({ keys: page.keys.status.state, ...status, error: status.error?.message })
+    if (status.state === 'invited') return [() => sharing.accept()]
+    if (status.state === 'conflict') return [() => sharing.accept({ privateEdits: 'share' })]
+    if (status.state === 'forked') return [() => this.#resolveFork(page)]
+    const mayManage = status.state === 'ready' && doc.status.known && doc.access.role === 'owner' && options.sdk === sdk
+    return mayManage ? this.#memberTasks(page, status) : []
+  }
+
+  #resolveFork({ sharing }: Page): Promise<void> {
+    this.#world.ledger.removalsMayBeUndone()
+    return sharing.resolveFork()
+  }
+
+  #memberTasks(page: Page, { members, waiting, ungranted }: DocumentEncryptionStatus): Task[] {
+    const { operator, users, currentPages } = this.#world
+    const others = [...new Set([...operator.expelled, ...users])].filter((user) => user !== page.device.user)
+    return others.flatMap((user) => {
+      const isThem = ({ who }: { who: string }) => who === `user:${user}`
+      const [member, role] = [members.find(isThem), operator.roleOf(user)]
+      const isPending = waiting.some((each) => isThem(each) && each.needs === 'keys')
+      if (role === undefined) return member || isPending ? () => page.sharing.remove(`user:${user}`) : []
+      // The server may have lost the identity of a user who has yet to sign in again.
+      const isPresent = currentPages.some(({ device }) => device.user === user)
+      if (member?.identityChanged && !isPresent) return []
+      const isInLine = member ? member.role === role && !member.identityChanged && !ungranted.some(isThem) : isPending
+      return isInLine ? [] : () => this.#share(page, user, role)
+    })
+  }
+
+  /** People compare fingerprints when they are told that an identity has changed. */
+  async #share({ sharing, keys }: Page, user: string, role: MemberRole): Promise<void> {
+    const [who, options] = [`user:${user}`, { role, history: !this.withoutHistory.has(user), allowPending: true }]
+    if (role === 'owner') this.#world.operator.owners.add(user)
+    await sharing.share(who, options).catch(async (error: { code?: string }) => {
+      if (error.code !== 'ENCRYPTION_IDENTITY_CHANGED') throw error
+      await sharing.share(who, { ...options, fingerprint: await keys.fingerprintOf(who) })
+    })
+  }
+}
