@@ -150,12 +150,11 @@ export class Outbox {
     const { schema, type, types, seed, incarnationSuffix = '' } = replicas.options
     const options = { schema, type, types, seed, incarnationSuffix }
     const wasKnown = this.entries.has(id)
-    const changes = Math.min(pending, refused)
     this.#change(
       id,
       isDue
         ? { options, pending, changes: pending, parked: refused }
-        : { options, pending, changes, parked: refused - changes, state: 'refused' },
+        : { options, pending, changes: pending, parked: Math.max(0, refused - pending), state: 'refused' },
     )
     // Edits of closed pages are not pending in a handle until it has their dependencies.
     if (wasKnown && !pending) void this.read(id)

@@ -2,6 +2,7 @@
 /** What a device keeps back until it knows the key, and what a replaced key can still sign. */
 import { expect, it } from 'vitest'
 import { documentEncryption } from '../../src/encrypted.ts'
+import { collection } from '../../src/index.ts'
 import { bridgeOf, problemsOf } from './carriers.ts'
 import {
   addDevice,
@@ -10,6 +11,7 @@ import {
   expectState,
   ID,
   type Note,
+  schema,
   startDevice,
   startPeople,
   startShared,
@@ -120,4 +122,38 @@ it('an owner who has removed a device never writes with a key that it knows', as
   await doc.saved()
   await expectBody(bens, 'one two')
   await expect.poll(() => problemsOf(bens)).toEqual([])
+})
+
+it('lists a conflict after its document is closed, and lets a reader discard it', async () => {
+  const { at, ben, anns } = await startShared()
+  await documentEncryption(anns).share('user:ben', { role: 'reader' })
+  const phone = await addDevice(at, 'ben', ben, { limits: { listRefreshMsMin: 20 } })
+  const edited = await writeOffline(phone, 'two ')
+  const list = collection(phone.client, 'private/', { schema, fields: ['title'] }).find()
+  await phone.connect()
+  await expectState(edited, 'conflict')
+  await list.loaded
+  await edited.close()
+  expect([list.items[0]?.unreadable, phone.client.status.refused]).toEqual(['conflict', 1])
+  const doc = await phone.open()
+  await documentEncryption(doc).accept({ privateEdits: 'discard' })
+  await expectBody(doc, 'one')
+  await doc.saved()
+  expect(doc.status).toMatchObject({ pending: 0, refused: 0 })
+})
+
+it("an owner's list follows revocations, pending shares and new keys in closed documents", async () => {
+  const { at, ann, anns, bens } = await startShared({ limits: { identityCheckMs: 100, listRefreshMsMin: 20 } })
+  const lost = await addDevice(at, 'ann', ann)
+  await documentEncryption(anns).share('user:cat', { allowPending: true })
+  await documentEncryption(anns).share('user:ben', { role: 'reader' })
+  await anns.close()
+  await collection(ann.client, 'private/', { schema, fields: ['title'] }).find().loaded
+  const cats = await (await startDevice(at, 'cat', { acceptFrom: () => true })).open()
+  await expectBody(cats, 'one')
+  await bens.close()
+  await at.call('ann', 'DELETE', `docs/${encodeURIComponent(ID)}/access/user:ben`)
+  await expect.poll(() => documentEncryption(cats).status.members.length).toBe(2)
+  await ann.keys.removeDevice(idOf(lost))
+  await expect.poll(() => bridgeOf(cats).membership?.retired.size).toBe(1)
 })

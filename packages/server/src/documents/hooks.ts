@@ -70,6 +70,8 @@ export interface DocumentHooks extends Listeners {
   checkContent?(doc: Doc): void
   /** Runs before a client's change or snapshot is applied. Throws `SessionRefusal` to refuse. */
   beforeApply?(doc: Doc, incoming: Incoming): void
+  /** Runs within the change that records a new or revoked grant. */
+  withGrant?(doc: Doc): void
   /** Returns what the feature stores about a person, as additional members of the response to a lookup. */
   personalData?(tenant: string, who: string): Promise<object>
   /** Deletes what the feature stores about a person. */
@@ -137,6 +139,10 @@ export class Hooks {
 
   beforeApply(doc: Doc, incoming: Incoming): void {
     for (const hooks of this.#all) hooks.beforeApply?.(doc, incoming)
+  }
+
+  withGrant(doc: Doc): void {
+    for (const hooks of this.#all) hooks.withGrant?.(doc)
   }
 
   async personalData(tenant: string, who: string): Promise<object> {

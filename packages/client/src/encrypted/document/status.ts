@@ -47,8 +47,11 @@ export function problemsOf<S extends FieldSpecs>({
   const counts: Record<EncryptionProblem['code'], number> = {
     invalid: inbox.count('invalid'),
     unauthorized: inbox.count('unauthorized'),
-    // An invitation has come with its key.
-    'no-key': inbox.decision?.offer ? 0 : inbox.count('no-key'),
+    // Any other state explains the missing keys.
+    'no-key':
+      inbox.decision?.offer || inbox.state === 'locked' || inbox.state === 'waiting-for-key'
+        ? 0
+        : inbox.count('no-key'),
     unusable: plaintext.failures.size,
     missing: plaintext.waiting.length,
     removed: intake.removed,

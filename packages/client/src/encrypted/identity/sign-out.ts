@@ -1,11 +1,16 @@
 /** Takes a person's keys and encrypted documents off this device. */
+import { defineSchema, type FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { ClientParts } from '../../client/parts.ts'
 import { documentOf, recordPrefix } from '../../local/record-listing.ts'
 import { undoName } from '../../local/records.ts'
 import { storageError } from '../../local/storage-error.ts'
+import { outboxOf } from '../../outbox/outbox.ts'
 import { unsentIn } from '../../outbox/stored-edits.ts'
 import { forget } from '../../removal/removal.ts'
+import { replicaOfDocument } from '../client-encryption.ts'
+import type { EncryptedReplica } from '../document/replica.ts'
+import { isCompared } from '../document/restoring.ts'
 import { fail } from '../errors.ts'
 import { departureOf } from './departures.ts'
 import { activeHolders, includesKey } from './identity-log.ts'
@@ -23,7 +28,10 @@ export async function signOut(leaving: Leaving, { unsent, lastKeys }: SignOutOpt
   const { keyring } = leaving
   await keyring.update()
   if (lastKeys !== 'drop') requireOtherHolder(keyring)
-  if (unsent !== 'drop') await requireSent(leaving)
+  if (unsent !== 'drop') {
+    await requireSent(leaving)
+    for (const id of await documentsOf(leaving)) await requireOnServer(leaving, id)
+  }
   await forgetDocuments(leaving, unsent)
   await keyring.update(async ({ who, pair }) => {
     if (lastKeys !== 'drop') requireOtherHolder(keyring)
@@ -58,7 +66,44 @@ async function requireSent({ keyring, parts, isEncrypted }: Leaving): Promise<vo
     refuse('CLIENT_UNSENT', 'files are waiting to be uploaded')
 }
 
-async function forgetDocuments({ keyring, parts, isEncrypted }: Leaving, unsent: 'drop' | undefined): Promise<void> {
+/** A restored server may lack saved edits. Subscribing shows that, and gives them back where the role allows it. */
+async function requireOnServer(leaving: Leaving, id: string): Promise<void> {
+  const { keyring, parts } = leaving
+  const { context } = keyring.options
+  const open = [...parts.documents.living].findLast((each) => each.id === id && parts.documents.isOpen(id))
+  const { background } = outboxOf(parts)
+  const schemaless = { beforeMerge() {} }
+  const options = { id, context, schema: defineSchema({}), type: 'doc', types: undefined, seed: undefined, schemaless }
+  const lackingIn = async (replica: object): Promise<string | undefined> => {
+    const { bridge, loaded } = replica as EncryptedReplica<FieldSpecs>
+    await loaded
+    await bridge.until(() => isCompared(bridge.carrier) || !context.session.online)
+    // The server confirms a recovery in a frame of its own.
+    await bridge.expect(() => !bridge.carrier.access?.lacking)
+    if (!context.session.online) refuse('CLIENT_OFFLINE', 'signing out needs a connection')
+    return bridge.isClosed ? undefined : (bridge.carrier.access?.lacking ?? '')
+  }
+  const lacking = await (open
+    ? lackingIn(replicaOfDocument(open.facade))
+    : background.run(options, () => true, lackingIn))
+  // The document was opened or closed meanwhile.
+  if (lacking === undefined) return requireOnServer(leaving, id)
+  if (lacking !== '') refuse('CLIENT_UNSENT', `"${id}": ${lacking}`)
+}
+
+/** Returns the ids of the encrypted documents that are open or stored. */
+async function documentsOf({ keyring, parts, isEncrypted }: Leaving): Promise<Set<string>> {
+  const { context } = keyring.options
+  const stored = await (await context.storage())?.store.values(recordPrefix(context.scope)).catch(failInStorage)
+  const ids = [
+    ...[...parts.documents.living].map(({ id }) => id),
+    ...(stored ?? []).map(({ name }) => documentOf(name)),
+  ]
+  return new Set(ids.filter(isEncrypted))
+}
+
+async function forgetDocuments(leaving: Leaving, unsent: 'drop' | undefined): Promise<void> {
+  const { keyring, parts, isEncrypted } = leaving
   const { context } = keyring.options
   const { documents } = parts
   const living = [...documents.living].filter(({ id }) => isEncrypted(id))
@@ -72,9 +117,7 @@ async function forgetDocuments({ keyring, parts, isEncrypted }: Leaving, unsent:
       await document.close()
     }
   }
-  const stored = await (await context.storage())?.store.values(recordPrefix(context.scope)).catch(failInStorage)
-  const ids = [...living.map(({ id }) => id), ...(stored ?? []).map(({ name }) => documentOf(name))]
-  for (const id of new Set(ids.filter(isEncrypted))) {
+  for (const id of new Set([...living.map((each) => each.id), ...(await documentsOf(leaving))])) {
     await forget(parts, id, unsent || withoutEdits.has(id) ? { unsent: 'drop' } : undefined)
     await context.shelf?.write(undoName(context.scope, id), undefined)
   }

@@ -6,6 +6,7 @@ import type { Documents } from '../../document/documents.ts'
 import type { ListRequest } from '../../lists/device-lists.ts'
 import { replicaOfDocument } from '../client-encryption.ts'
 import type { Bridge } from '../document/bridge.ts'
+import { isCompared } from '../document/restoring.ts'
 
 export class BackgroundReader {
   readonly #documents: Documents
@@ -24,7 +25,7 @@ export class BackgroundReader {
     try {
       const { bridge, loaded, sharing } = replicaOfDocument(handle)
       await loaded
-      await bridge.until(() => bridge.carrier.isLive || bridge.carrier.refusal !== undefined)
+      await bridge.until(() => isCompared(bridge.carrier))
       if (!bridge.isClosed) await use(bridge)
       // Closing the document would interrupt a change of its members.
       await sharing.check()

@@ -13,6 +13,8 @@ export interface Row {
   /** The revision that this row is known to include. */
   readonly read?: number | undefined
   readonly isUnsent?: boolean
+  /** Whether this person has shared the document with somebody who had no keys. */
+  readonly hasPendingShares?: boolean
 }
 
 export class RowCache {

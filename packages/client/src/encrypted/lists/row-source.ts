@@ -10,6 +10,7 @@ import { replicaOfDocument } from '../client-encryption.ts'
 import { REVISION } from '../content/carrier.ts'
 import type { Bridge } from '../document/bridge.ts'
 import type { Keyring } from '../identity/keyring.ts'
+import { pendingSharesOf } from '../keys/pending-shares.ts'
 import { isOffline } from '../request-failures.ts'
 import { until } from '../waiting.ts'
 import type { BackgroundReader } from './background-reader.ts'
@@ -32,6 +33,8 @@ export class RowSource {
   readonly #options: RowSourceOptions
   /** The documents that have to be read, in order. */
   readonly #due = new Set<string>()
+  /** The documents that the server no longer lists. If a restore has lost one, opening it brings it back. */
+  readonly #vanished = new Set<string>()
   readonly #reading = new Set<string>()
   /** The documents that were read a moment ago, and must wait. */
   readonly #recent = new Set<string>()
@@ -81,6 +84,7 @@ export class RowSource {
     await this.cache.load()
     this.#isLoaded = true
     const stops = [
+      keyring.checked.add(() => this.#readAgain(({ hasPendingShares }) => hasPendingShares === true)),
       documents.begun.add((document) => this.#watch(document)),
       documents.ended.add((document, isWaiting) => {
         this.#look(document)
@@ -91,15 +95,19 @@ export class RowSource {
     for (const document of documents.living) this.#watch(document)
     this.#follow()
     while (!keyring.isClosed) {
-      // A new key or contact may make documents readable.
-      const { length } = keyring.listing.list
+      // A new key or contact may make documents readable. A new key must also replace the old one in their logs.
+      const [{ length }, key] = [keyring.listing.list, keyring.keys.at(-1)?.sign]
       await until(keyring.changed, () => keyring.listing.list.length !== length || keyring.isClosed)
-      for (const [id, { state }] of this.cache.rows) if (state !== 'ready') this.#due.add(id)
-      this.#readDue()
+      this.#readAgain(({ state }) => state !== 'ready' || key !== keyring.keys.at(-1)?.sign)
     }
     for (const stop of stops) stop()
     this.#cancelPause?.()
     this.#follow()
+  }
+
+  #readAgain(isDue: (row: Row) => boolean): void {
+    for (const [id, row] of this.cache.rows) if (isDue(row)) this.#due.add(id)
+    this.#readDue()
   }
 
   #follow(): void {
@@ -126,9 +134,14 @@ export class RowSource {
     const sent = new Map(rows.filter(([id]) => this.#covers(id)))
     for (const id of gone) this.#remove(id)
     for (const [id, { isUnsent, listed }] of isWhole ? this.cache.rows : []) {
-      if (!sent.has(id) && (listed !== undefined || !isUnsent)) this.#remove(id)
+      if (sent.has(id) || (listed === undefined && isUnsent)) continue
+      const wasRead = this.cache.rows.get(id)?.state === 'ready' && this.#covers(id)
+      this.#remove(id)
+      if (wasRead) this.#vanished.add(id)
     }
+    for (const id of this.#vanished) this.#due.add(id)
     for (const [id, [revision]] of sent) {
+      this.#vanished.delete(id)
       const row = this.cache.rows.get(id)
       if (row?.state !== 'ready' || row.read !== revision || row.isUnsent) this.#due.add(id)
       this.cache.update(id, { listed: Number(revision) })
@@ -145,7 +158,8 @@ export class RowSource {
   /** Stops showing edits that will never be sent. */
   #dropUnsent(id: string): void {
     const row = this.cache.rows.get(id)
-    if (!row?.isUnsent) return
+    // The edits of a conflict wait for the person, who must find the document.
+    if (!row?.isUnsent || row.state === 'conflict') return
     if (row.listed === undefined) this.#remove(id)
     else this.cache.update(id, { state: 'loading', fields: undefined, read: undefined, isUnsent: false })
     this.#due.add(id)
@@ -192,6 +206,7 @@ export class RowSource {
 
   /** Returns false if the document has to be read again. */
   async #refresh(id: string): Promise<boolean> {
+    if (this.#vanished.delete(id)) await this.#options.reader.read(id, this.#options.open, async () => {})
     const listed = this.cache.rows.get(id)?.listed
     if (listed === undefined) return true
     if (this.keyring.keys.length === 0) {
@@ -231,10 +246,11 @@ export class RowSource {
     }
   }
 
-  #rowOf({ state, plaintext }: Bridge<FieldSpecs>): Row {
+  #rowOf({ state, plaintext, membership }: Bridge<FieldSpecs>): Row {
     const { fields } = this.#options.query
     // The application may have the document open with a schema that lacks these fields.
     const find = (name: string) => plaintext.doc.find([name])
-    return { state, fields: state === 'ready' ? shownDocument(fields, find) : undefined }
+    const hasPendingShares = !!membership && pendingSharesOf(membership).some(({ by }) => by === membership.self?.id)
+    return { state, hasPendingShares, fields: state === 'ready' ? shownDocument(fields, find) : undefined }
   }
 }

@@ -1,5 +1,7 @@
 /** Accepts a key log that the device does not follow by itself. */
 import type { FieldSpecs } from '@joinery/core'
+import { ALL_UNSENT } from '../../recovery/all-unsent.ts'
+import type { Opened } from '../content/inspect.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { fail } from '../errors.ts'
 import { continues, pinContact } from '../identity/contacts.ts'
@@ -27,7 +29,7 @@ export async function accept<S extends FieldSpecs>(
     fail('ENCRYPTION_STATE', `${takeover.by.who} has taken over the document: pass \`takeover\` to accept that`)
   if (inbox.state === 'conflict') {
     const edits = inbox.accepted.filter(({ sender }) => membership.outside.has(sender.epoch))
-    if (privateEdits === 'discard') outbox.remove(edits)
+    if (privateEdits === 'discard') await discard(bridge, edits)
     else if (privateEdits !== 'share') fail('ENCRYPTION_STATE', 'pass `privateEdits` to share or discard your edits')
     else if (membership.self?.role === 'reader') fail('ENCRYPTION_STATE', 'a reader cannot share private edits')
     else for (const envelope of edits) outbox.write(envelope.part, [envelope], membership.sealer)
@@ -38,4 +40,13 @@ export async function accept<S extends FieldSpecs>(
   // A later takeover needs a confirmation of its own.
   inbox.trust.follow(takeover?.node ?? membership.head, carrier.doc.incarnation)
   await reread(bridge)
+}
+
+/** Drafts never leave the device, so that a reader can discard them too. */
+async function discard<S extends FieldSpecs>(bridge: Bridge<S>, edits: readonly Opened[]): Promise<void> {
+  const { carrier, inbox, outbox } = bridge
+  if (!edits.every(({ id }) => inbox.drafts.has(id))) return outbox.remove(edits)
+  await bridge.flush()
+  await carrier.discard(ALL_UNSENT)
+  outbox.noteSaved()
 }

@@ -1,5 +1,5 @@
 /** Recognizes encrypted documents by their root fields, and keeps plain content out of them. */
-import type { Doc, Struct } from '@joinery/core'
+import { type Doc, gCounter, type Struct } from '@joinery/core'
 import { fieldsOf } from '@joinery/core/internal'
 import { SessionRefusal } from '@joinery/sync'
 import { ContentError } from '../../documents/errors.ts'
@@ -20,6 +20,11 @@ const hasOtherFields = (doc: Doc): boolean => fieldsOf(doc.find([]) as Struct).s
 /** A document with other fields is plain, because earlier releases allowed any field name. */
 export function isEncrypted(doc: Doc): boolean {
   return hasMarker(doc) && !hasOtherFields(doc)
+}
+
+/** Makes lists read an encrypted document again, so that an owner's device notices a change of its grants. */
+export function announce(doc: Doc): void {
+  if (isEncrypted(doc)) doc.field(REVISION, gCounter()).increment()
 }
 
 export function requirePlain(doc: Doc): void {

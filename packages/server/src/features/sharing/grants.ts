@@ -67,10 +67,10 @@ export class GrantEditor implements DocumentAccess {
       const isSame = (grantsOf(head)?.[who] ?? 'none') === role
       if (isSame && withoutSuspended(head, request).suspended === undefined) return outcome
       const changed = this.#changed(caller, head, request)
-      const { nowMs, limits } = this.#options
+      const { nowMs, limits, hooks } = this.#options
       const moment = { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax }
       const op = { type: 'access', who, role, by: ownNameOf(caller) ?? null }
-      return { ...outcome, ...changed, entries: [entryOf(caller, doc, op, moment, () => {})] }
+      return { ...outcome, ...changed, entries: [entryOf(caller, doc, op, moment, () => hooks.withGrant(doc))] }
     })
   }
 

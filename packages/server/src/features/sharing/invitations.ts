@@ -179,7 +179,8 @@ export class InvitationEditor implements DocumentInvitations {
       const { op, event, ...attributes } = changed
       const audit = event && entryBy(caller, event)
       const moment = { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax }
-      return { doc, type, entries: [entryOf(caller, doc, op, moment, () => {})], ...attributes, audit, answer }
+      const entry = entryOf(caller, doc, op, moment, () => op.type === 'access' && this.#options.hooks.withGrant(doc))
+      return { doc, type, entries: [entry], ...attributes, audit, answer }
     }
     return committer.commitRequest({ caller, id, idempotency: undefined, again }, write)
   }
