@@ -68,6 +68,19 @@ it.each(['close', 'user switch'])('settles every call and leaves no timer after 
   }
 })
 
+it('reports an identity that cannot be stored, and stores it later', async () => {
+  const ann = await startDevice(await startPeople(), 'ann')
+  const { keyring } = bridgeOf(await ann.open())
+  const { store } = (await keyring.options.context.storage())!
+  const writes = vi.spyOn(store, 'setValue').mockRejectedValue(new Error('disk failed'))
+  await expect(ann.keys.createRecoveryCode()).rejects.toMatchObject({ code: 'CLIENT_STORAGE' })
+  writes.mockRestore()
+  await keyring.catchUp()
+  await ann.disconnect()
+  await ann.restart()
+  expect(ann.keys.status.hasRecoveryCode).toBe(true)
+})
+
 it('reports a pin that cannot be stored, keeps editing, and stores it later', async () => {
   const { ann, anns, bens } = await startShared({ limits: { identityCheckMs: 200 } })
   const store = vi.spyOn(bridgeOf(bens).keyring.device!.vault, 'write').mockRejectedValue(new Error('disk full'))

@@ -69,6 +69,8 @@ export class Keyring {
   #hasOtherKeys = false
   /** The storage that has the device's key and records. */
   #storage: OpenStorage | undefined
+  /** Lags behind `listing` after a failed write, which the next check repeats. */
+  #storedList: readonly string[] = []
   #wasOnline = false
   /** Whether a check is waiting for its turn, which makes another one pointless. */
   #isDue = false
@@ -248,6 +250,7 @@ export class Keyring {
       (await device.vault.read<string[]>(IDENTITY_RECORD)) ?? (await device.vault.read<string[]>(LOCKED_RECORD))
     if (list !== undefined) await this.#adopt(device, { list, identities: await readIdentities(who, list) })
     this.device = device
+    this.#storedList = list ?? []
     this.#storage = storage
   }
 
@@ -276,8 +279,7 @@ export class Keyring {
   }
 
   async #take(device: Device, there: Listing): Promise<void> {
-    const known = this.listing
-    const { listing, relation } = await reconcile(known, there, { who: device.who, sign: device.pair.sign })
+    const { listing, relation } = await reconcile(this.listing, there, { who: device.who, sign: device.pair.sign })
     this.rival = relation === 'same' ? undefined : there.identities.at(-1)
     await this.#adopt(device, listing, relation)
     const hasLeft = listing.identities.some(({ departed }) => departed.includes(device.pair.sign))
@@ -285,8 +287,9 @@ export class Keyring {
     // The list has keys that are wrapped for this device, so one that has left must not store it.
     if (this.keys.length === 0 && hasLeft) {
       if (isMember) await this.#erase(device)
-    } else if (listing.list.some((item, i) => item !== known.list[i])) {
+    } else if (listing.list.some((item, i) => item !== this.#storedList[i])) {
       await device.vault.write(isMember ? IDENTITY_RECORD : LOCKED_RECORD, listing.list)
+      this.#storedList = listing.list
     }
   }
 

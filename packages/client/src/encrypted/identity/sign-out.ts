@@ -3,7 +3,6 @@ import { refuse } from '@joinery/http-client/common'
 import type { ClientParts } from '../../client/parts.ts'
 import { documentOf, recordPrefix } from '../../local/record-listing.ts'
 import { undoName } from '../../local/records.ts'
-import { storageError } from '../../local/storage-error.ts'
 import { unsentIn } from '../../outbox/stored-edits.ts'
 import { forget } from '../../removal/removal.ts'
 import { fail } from '../errors.ts'
@@ -11,6 +10,7 @@ import { departureOf } from './departures.ts'
 import { activeHolders, includesKey } from './identity-log.ts'
 import type { Keyring } from './keyring.ts'
 import type { SignOutOptions } from './types.ts'
+import { failInStorage } from './vault.ts'
 
 interface Leaving {
   readonly keyring: Keyring
@@ -78,8 +78,4 @@ async function forgetDocuments({ keyring, parts, isEncrypted }: Leaving, unsent:
     await forget(parts, id, unsent || withoutEdits.has(id) ? { unsent: 'drop' } : undefined)
     await context.shelf?.write(undoName(context.scope, id), undefined)
   }
-}
-
-function failInStorage(error: unknown): never {
-  throw storageError(error)
 }

@@ -1,6 +1,7 @@
 /** Small records in the client's storage, encrypted with the device's key. Without a storage, they stay in memory. */
 import { refuse } from '@joinery/http-client/common'
 import type { ClientContext } from '../../client/context.ts'
+import { storageError } from '../../local/storage-error.ts'
 import type { KeyPair } from '../crypto/key-pair.ts'
 import { openJson, sealJson } from '../crypto/symmetric.ts'
 
@@ -10,6 +11,10 @@ const PREFIX = 'client/encrypted/'
 export const IDENTITY_RECORD = 'identity'
 /** Has the list until the device gets keys, so that a locked device does not count as a user of the device key. */
 export const LOCKED_RECORD = 'locked-identity'
+
+export function failInStorage(error: unknown): never {
+  throw storageError(error)
+}
 
 export class Vault {
   readonly #context: ClientContext
@@ -25,7 +30,7 @@ export class Vault {
 
   /** Throws `CLIENT_STORAGE_DAMAGED`. */
   async read<T>(name: string): Promise<T | undefined> {
-    const text = await (await this.#context.storage())?.store.value(this.#nameOf(name))
+    const text = await (await this.#context.storage())?.store.value(this.#nameOf(name)).catch(failInStorage)
     if (text === undefined) return this.#known.get(name) as T | undefined
     const value = this.open<T>(name, text) ?? refuse('CLIENT_STORAGE_DAMAGED', `cannot decrypt the record "${name}"`)
     this.#known.set(name, value)
@@ -37,7 +42,8 @@ export class Vault {
     const storage = await this.#context.storage()
     if (this.#isErased) return
     this.#known.set(name, value)
-    await storage?.store.setValue(this.#nameOf(name), value === undefined ? undefined : this.seal(name, value))
+    const text = value === undefined ? undefined : this.seal(name, value)
+    await storage?.store.setValue(this.#nameOf(name), text).catch(failInStorage)
   }
 
   /** Whether a record has been read or written. */
@@ -65,8 +71,8 @@ export class Vault {
     const storage = await this.#context.storage()
     const last = this.#nameOf(IDENTITY_RECORD)
     const others = (await this.#namesBelow(this.#nameOf(''))).filter((name) => name !== last)
-    await Promise.all(others.map((name) => storage?.store.setValue(name, undefined)))
-    await storage?.store.setValue(last, undefined)
+    await Promise.all(others.map((name) => storage?.store.setValue(name, undefined))).catch(failInStorage)
+    await storage?.store.setValue(last, undefined).catch(failInStorage)
     this.#known.clear()
   }
 
