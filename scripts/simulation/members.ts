@@ -68,6 +68,8 @@ export async function removeDevice(world: World, { device }: Page, { choices }: 
   const sibling = choose(world.team!.siblingsOf(device), choices[0])
   if (!sibling || !isPersonal(device)) return undefined
   giveUp(world, device)
+  // A device that learns of its removal stops using its keys.
+  if (choices[2] % 3 < 2) device.line.blocked = /\/identities\//
   await world.team!.attend(sibling)
   return choices[1] % 3 > 0 ? spreadNews(world, [device]) : undefined
 }

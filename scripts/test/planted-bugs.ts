@@ -69,6 +69,21 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: '{ envelopeMsMin: 0 }',
     replace: '{}',
   },
+  'removed-member-writes': {
+    file: `${client}/encrypted/content/inspect.ts`,
+    find: 'membership.mayWrite(sender)',
+    replace: 'true',
+  },
+  'removed-device-reads-later-edits': {
+    file: `${client}/encrypted/members/identities.ts`,
+    find: 'identity && isNewer &&',
+    replace: 'false &&',
+  },
+  'edit-depends-on-a-lost-removal': {
+    file: `${client}/encrypted/document/passes.ts`,
+    find: 'await this.#bridge.salvage.run()',
+    replace: '',
+  },
   'parked-envelope-shows-nothing': {
     file: `${client}/encrypted/document/refusals.ts`,
     find: 'edit.value === undefined',

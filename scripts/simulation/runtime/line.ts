@@ -32,6 +32,8 @@ export interface Destination {
 export class Line {
   readonly up = new Gate()
   readonly down = new Gate()
+  /** The requests that always fail. */
+  blocked: RegExp | undefined
   #isCut = false
   readonly #connections = new Set<() => void>()
   readonly #server: Destination
@@ -97,6 +99,7 @@ export class Line {
     new Promise((resolve, reject) => {
       const process = scheduler.current
       const fail = () => scheduler.after(1, () => reject(new TypeError('fetch failed')), process)
+      if (this.blocked?.test(`${url}`)) return void fail()
       const { toServer, toClient, end } = this.#connect(fail)
       signal?.addEventListener('abort', () => reject(signal.reason))
       toServer(async () => {

@@ -12,7 +12,7 @@ import type { WebStorage } from '../runtime/web-storage.ts'
 import type { Device } from './device.ts'
 import { type Lists, openLists } from './lists.ts'
 import { type Board, DOCUMENT, ORIGIN, type Schema, TENANT } from './schema.ts'
-import type { Sdk } from './sdk.ts'
+import { sdk as currentSdk, type Sdk } from './sdk.ts'
 
 export interface PageOptions {
   readonly sdk: Sdk
@@ -123,7 +123,9 @@ export class Page {
   async attempt<Value>(...calls: (() => Promise<Value>)[]): Promise<Attempt<Value>> {
     let outcome: Attempt<Value> = { state: 'running' }
     const failed = (error: Error & { code?: string }): Attempt<Value> => {
-      if (!/^(CLIENT|ENCRYPTION)_/.test(error.code ?? '')) throw error
+      // The released client passes the errors of its storage on.
+      const expected = this.options.sdk === currentSdk ? /^(CLIENT|ENCRYPTION)_/ : /^(CLIENT|ENCRYPTION|STORE)_/
+      if (!expected.test(error.code ?? '')) throw error
       this.lastFailure = `${error.code}: ${error.message}`
       return { state: 'failed', code: `${error.code}` }
     }
@@ -186,7 +188,8 @@ export class Page {
   }
 
   #noteStatus(): void {
-    const { durable, pending, refused, connection } = this.doc.status
+    const { durable, pending, refused, connection, lastError } = this.doc.status
+    const isAhead = /the server has lost changes/.test(lastError?.message ?? '')
     if (refused > 0) this.#noteRefused()
     this.wasLive ||= connection === 'live'
     if (connection === 'live' && !this.options.features.has('namedUsers')) this.#session = this.device.session
@@ -194,7 +197,7 @@ export class Page {
       if (!this.client.status.storage.durable && edit.local === 'unflushed') edit.local = 'memory'
       if (edit.user === undefined || edit.user !== this.#user) continue
       if (this.client.status.storage.durable && durable === 0) edit.local = 'durable'
-      if (connection === 'live' && pending + refused === 0) edit.isSaved = true
+      if (connection === 'live' && pending + refused === 0 && !isAhead) edit.isSaved = true
     }
   }
 
