@@ -67,8 +67,8 @@ export class Team {
   }
 
   /**
-   * An owner decides about the envelopes of removed members. They can hold edits that no member has salvaged only if the
-   * server has lost a removal, and another device is gone or its user is signed out.
+   * An owner decides about the envelopes of removed members. They can hold edits that no member has salvaged only if
+   * the server has lost a removal, and another device is gone or its user is signed out.
    */
   async clearRejected(page: Page): Promise<void> {
     const { features, ledger, operator } = this.#world

@@ -68,7 +68,7 @@ export class Salvage<S extends FieldSpecs> {
     plaintext.isBlank &&= accepted.length === 0
   }
 
-  /** Writes a snapshot if the valid envelopes no longer hold the document. A reload would lose it, so it cannot wait. */
+  /** Writes a snapshot if the valid envelopes no longer hold the document. A reload would lose the rest. */
   #sign(): void {
     const { carrier, compactor, inbox, membership, outbox, plaintext, isClosed } = this.#bridge
     const isWriter = (membership?.self?.role ?? 'reader') !== 'reader' && (!carrier.access || mayWrite(carrier.access))
