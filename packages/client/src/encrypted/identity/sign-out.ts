@@ -4,7 +4,6 @@ import { refuse } from '@joinery/http-client/common'
 import type { ClientParts } from '../../client/parts.ts'
 import { documentOf, recordPrefix } from '../../local/record-listing.ts'
 import { undoName } from '../../local/records.ts'
-import { storageError } from '../../local/storage-error.ts'
 import { outboxOf } from '../../outbox/outbox.ts'
 import { unsentIn } from '../../outbox/stored-edits.ts'
 import { forget } from '../../removal/removal.ts'
@@ -16,6 +15,7 @@ import { departureOf } from './departures.ts'
 import { activeHolders, includesKey } from './identity-log.ts'
 import type { Keyring } from './keyring.ts'
 import type { SignOutOptions } from './types.ts'
+import { failInStorage } from './vault.ts'
 
 interface Leaving {
   readonly keyring: Keyring
@@ -121,8 +121,4 @@ async function forgetDocuments(leaving: Leaving, unsent: 'drop' | undefined): Pr
     await forget(parts, id, unsent || withoutEdits.has(id) ? { unsent: 'drop' } : undefined)
     await context.shelf?.write(undoName(context.scope, id), undefined)
   }
-}
-
-function failInStorage(error: unknown): never {
-  throw storageError(error)
 }
