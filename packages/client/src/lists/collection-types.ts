@@ -46,9 +46,9 @@ type RootValues<S extends FieldSpecs, K extends string> = {
 }
 
 /** The field values that a list shows for one document. Unset and null values are omitted. */
-export type ShownFields<S extends FieldSpecs, K extends string> = RootValues<S, K> & {
-  readonly [F in Exclude<K, keyof S>]?: ValueOf<S, F>
-}
+export type ShownFields<S extends FieldSpecs, K extends string> = [Exclude<K, keyof S>] extends [never]
+  ? RootValues<S, K>
+  : RootValues<S, K> & { readonly [F in Exclude<K, keyof S>]?: ValueOf<S, F> }
 
 /** A value to match, a list of alternatives, or a comparison. Text is matched case-insensitively. */
 type ConditionOn<V> =
