@@ -12,11 +12,7 @@ import type { Refused } from './settle-tools.ts'
 /** @param which an edit's id, or `all`. Defaults to all parked edits and the first refused pending one. */
 export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: string): Promise<void> {
   const { copy, parked, subscription, onStatus } = refused
-  if (which === ALL_UNSENT) {
-    // Another tab may make an edit at the same moment.
-    while (copy.state.pending.length > 0 && !(await subscription.replace(refused.tools.storedState(copy))));
-    return
-  }
+  if (which === ALL_UNSENT) return void (await subscription.replace(refused.tools.storedState(copy)))
   const { refusal } = copy.state
   const id = which === 'all' ? undefined : which
   const index = id === undefined ? 0 : placeOf(refused, id)

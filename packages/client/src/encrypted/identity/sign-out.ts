@@ -2,13 +2,13 @@
 import { defineSchema, type FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { ClientParts } from '../../client/parts.ts'
+import type { DocReplica } from '../../client/storage-provider.ts'
 import { documentOf, recordPrefix } from '../../local/record-listing.ts'
 import { undoName } from '../../local/records.ts'
 import { outboxOf } from '../../outbox/outbox.ts'
 import { unsentIn } from '../../outbox/stored-edits.ts'
 import { forget } from '../../removal/removal.ts'
-import { replicaOfDocument } from '../client-encryption.ts'
-import type { EncryptedReplica } from '../document/replica.ts'
+import type { Bridge } from '../document/bridge.ts'
 import { isCompared } from '../document/restoring.ts'
 import { fail } from '../errors.ts'
 import { departureOf } from './departures.ts'
@@ -74,18 +74,16 @@ async function requireOnServer(leaving: Leaving, id: string): Promise<void> {
   const { background } = outboxOf(parts)
   const schemaless = { beforeMerge() {} }
   const options = { id, context, schema: defineSchema({}), type: 'doc', types: undefined, seed: undefined, schemaless }
-  const lackingIn = async (replica: object): Promise<string | undefined> => {
-    const { bridge, loaded } = replica as EncryptedReplica<FieldSpecs>
-    await loaded
+  const lackingIn = async (replica: DocReplica<FieldSpecs>): Promise<string | undefined> => {
+    const { bridge } = replica as typeof replica & { readonly bridge: Bridge<FieldSpecs> }
+    await replica.loaded
     await bridge.until(() => isCompared(bridge.carrier) || !context.session.online)
     // The server confirms a recovery in a frame of its own.
     await bridge.expect(() => !bridge.carrier.access?.lacking)
     if (!context.session.online) refuse('CLIENT_OFFLINE', 'signing out needs a connection')
     return bridge.isClosed ? undefined : (bridge.carrier.access?.lacking ?? '')
   }
-  const lacking = await (open
-    ? lackingIn(replicaOfDocument(open.facade))
-    : background.run(options, () => true, lackingIn))
+  const lacking = await (open ? lackingIn(open.replica) : background.run(options, () => true, lackingIn))
   // The document was opened or closed meanwhile.
   if (lacking === undefined) return requireOnServer(leaving, id)
   if (lacking !== '') refuse('CLIENT_UNSENT', `"${id}": ${lacking}`)

@@ -47,6 +47,7 @@ async function discard<S extends FieldSpecs>(bridge: Bridge<S>, edits: readonly 
   const { carrier, inbox, outbox } = bridge
   if (!edits.every(({ id }) => inbox.drafts.has(id))) return outbox.remove(edits)
   await bridge.flush()
-  await carrier.discard(ALL_UNSENT)
+  // The attempt is void if another tab makes an edit at the same moment.
+  while (carrier.pending > 0 && !bridge.isClosed) await carrier.discard(ALL_UNSENT)
   outbox.noteSaved()
 }
