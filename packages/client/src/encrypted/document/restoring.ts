@@ -1,7 +1,11 @@
-import type { DocReplica } from '../../client/storage-provider.ts'
-import type { CarrierFields } from '../content/carrier.ts'
+import type { FieldSpecs } from '@joinery/core'
+import { mayWrite } from '../../document/access.ts'
+import type { Bridge } from './bridge.ts'
 
-/** Whether the server has sent or refused a carrier, and has been offered whatever a restore has lost of it. */
-export function isCompared({ refusal, isLive, state }: DocReplica<CarrierFields>): boolean {
-  return refusal !== undefined || (isLive && !state?.remote?.isRestoring)
+/** Gives a live carrier some time to send what a restored server has lost of it. */
+export function whenRestored<S extends FieldSpecs>(bridge: Bridge<S>): Promise<void> {
+  return bridge.expect(() => {
+    const { access, refusal } = bridge.carrier
+    return refusal !== undefined || !access?.lacking || !mayWrite(access)
+  })
 }

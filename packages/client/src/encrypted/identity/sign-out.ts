@@ -9,7 +9,7 @@ import { outboxOf } from '../../outbox/outbox.ts'
 import { unsentIn } from '../../outbox/stored-edits.ts'
 import { forget } from '../../removal/removal.ts'
 import type { Bridge } from '../document/bridge.ts'
-import { isCompared } from '../document/restoring.ts'
+import { whenRestored } from '../document/restoring.ts'
 import { fail } from '../errors.ts'
 import { departureOf } from './departures.ts'
 import { activeHolders, includesKey } from './identity-log.ts'
@@ -77,9 +77,8 @@ async function requireOnServer(leaving: Leaving, id: string): Promise<void> {
   const lackingIn = async (replica: DocReplica<FieldSpecs>): Promise<string | undefined> => {
     const { bridge } = replica as typeof replica & { readonly bridge: Bridge<FieldSpecs> }
     await replica.loaded
-    await bridge.until(() => isCompared(bridge.carrier) || !context.session.online)
-    // The server confirms a recovery in a frame of its own.
-    await bridge.expect(() => !bridge.carrier.access?.lacking)
+    await bridge.until(() => bridge.carrier.isLive || !!bridge.carrier.refusal || !context.session.online)
+    await whenRestored(bridge)
     if (!context.session.online) refuse('CLIENT_OFFLINE', 'signing out needs a connection')
     return bridge.isClosed ? undefined : (bridge.carrier.access?.lacking ?? '')
   }

@@ -6,7 +6,7 @@ import type { Documents } from '../../document/documents.ts'
 import type { ListRequest } from '../../lists/device-lists.ts'
 import { replicaOfDocument } from '../client-encryption.ts'
 import type { Bridge } from '../document/bridge.ts'
-import { isCompared } from '../document/restoring.ts'
+import { whenRestored } from '../document/restoring.ts'
 
 export class BackgroundReader {
   readonly #documents: Documents
@@ -25,10 +25,10 @@ export class BackgroundReader {
     try {
       const { bridge, loaded, sharing } = replicaOfDocument(handle)
       await loaded
-      await bridge.until(() => isCompared(bridge.carrier))
+      await bridge.until(() => bridge.carrier.isLive || bridge.carrier.refusal !== undefined)
       if (!bridge.isClosed) await use(bridge)
-      // Closing the document would interrupt a change of its members.
-      await sharing.check()
+      // Closing the document would interrupt a change of its members, or its return to a restored server.
+      await Promise.all([sharing.check(), whenRestored(bridge)])
     } finally {
       if (!shared && this.#held.get(id) === handle) this.#release(id)
     }

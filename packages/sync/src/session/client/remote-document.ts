@@ -113,11 +113,6 @@ export class BareRemote {
     return this.#isLost
   }
 
-  /** Whether data that the server has lost is being uploaded. @internal */
-  get isRestoring(): boolean {
-    return this.#sender.window.isRecovering
-  }
-
   /** The server log position up to which all changes have been received; undefined if not known yet. */
   get position(): Position | undefined {
     return this.#log.position
