@@ -150,12 +150,8 @@ export class Outbox {
     const { schema, type, types, seed, incarnationSuffix = '' } = replicas.options
     const options = { schema, type, types, seed, incarnationSuffix }
     const wasKnown = this.entries.has(id)
-    this.#change(
-      id,
-      isDue
-        ? { options, pending, changes: pending, parked: refused }
-        : { options, pending, changes: pending, parked: Math.max(0, refused - pending), state: 'refused' },
-    )
+    const parked = isDue ? refused : Math.max(0, refused - pending)
+    this.#change(id, { options, pending, changes: pending, parked, state: isDue ? undefined : 'refused' })
     // Edits of closed pages are not pending in a handle until it has their dependencies.
     if (wasKnown && !pending) void this.read(id)
   }
