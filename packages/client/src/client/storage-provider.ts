@@ -113,7 +113,7 @@ export interface DocReplica<S extends FieldSpecs> {
   readonly incarnation?: string | undefined
   readonly doc: BareDoc<S, JsonValue>
   /** The document, its unsent changes and its subscription. @internal */
-  readonly state?: Pick<ReplicaState<S>, 'doc' | 'pending' | 'remote'>
+  readonly state?: Pick<ReplicaState<S>, 'doc' | 'pending' | 'refusal' | 'remote'>
   readonly pending: number
   /** Like `pending`, but consecutive edits to the same text or value count as one. */
   readonly unsaved?: number

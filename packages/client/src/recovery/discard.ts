@@ -5,14 +5,12 @@ import type { SessionRefusal } from '@joinery/sync'
 import type { ParkedEdit } from '../local/records.ts'
 import type { RebuiltState } from '../local/replica-state.ts'
 import type { ParkedEdits } from '../refusals/parked-edits.ts'
-import { ALL_UNSENT } from './all-unsent.ts'
 import { withoutEdit } from './settle-edit.ts'
 import type { Refused } from './settle-tools.ts'
 
 /** @param which an edit's id, or `all`. Defaults to all parked edits and the first refused pending one. */
 export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: string): Promise<void> {
   const { copy, parked, subscription, onStatus } = refused
-  if (which === ALL_UNSENT) return void (await subscription.replace(refused.tools.storedState(copy)))
   const { refusal } = copy.state
   const id = which === 'all' ? undefined : which
   const index = id === undefined ? 0 : placeOf(refused, id)

@@ -1,6 +1,6 @@
 /** Accepts a key log that the device does not follow by itself. */
 import type { FieldSpecs } from '@joinery/core'
-import { ALL_UNSENT } from '../../recovery/all-unsent.ts'
+import { SessionRefusal } from '@joinery/sync'
 import type { Opened } from '../content/inspect.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { fail } from '../errors.ts'
@@ -47,7 +47,10 @@ async function discard<S extends FieldSpecs>(bridge: Bridge<S>, edits: readonly 
   const { carrier, inbox, outbox } = bridge
   if (!edits.every(({ id }) => inbox.drafts.has(id))) return outbox.remove(edits)
   await bridge.flush()
-  // The attempt is void if another tab makes an edit at the same moment.
-  while (carrier.pending > 0 && !bridge.isClosed) await carrier.discard(ALL_UNSENT)
+  const { state, refused: parked } = carrier
+  // Only refused edits can be taken out of a replica, so the device refuses these itself.
+  if (state) state.refusal = new SessionRefusal('permission_denied', 'the edits were discarded')
+  await carrier.discard('all')
+  await carrier.park?.(parked)
   outbox.noteSaved()
 }
