@@ -238,6 +238,7 @@ function createClient({ sdk, device, features }: PageOptions): Client {
       deviceKey: device.key,
       deviceName: name,
       acceptFrom,
+      strictRoles: name !== 'cleo',
       limits,
     })
   }

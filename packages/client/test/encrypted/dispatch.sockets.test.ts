@@ -83,6 +83,16 @@ it('a removed device does not send what it wrote offline', async () => {
   expect(again.toJSON().body).toBe('one two')
 })
 
+it('a device that a reset has left behind sends what it wrote offline', async () => {
+  const { at, ben, anns } = await startShared()
+  const doc = await writeOffline(ben, ' two')
+  await (await startDevice(at, 'ben')).keys.resetIdentity()
+  await ben.connect()
+  await expectState(doc, 'locked')
+  await doc.saved()
+  await expectBody(anns, 'one two')
+})
+
 it('does not accept what a replaced key signs later', async () => {
   const { at, ann, anns, bens } = await startShared()
   const phone = await addDevice(at, 'ann', ann)

@@ -68,15 +68,16 @@ it.each(['close', 'user switch'])('settles every call and leaves no timer after 
   }
 })
 
-it('reports an identity that cannot be stored, and stores it later', async () => {
-  const ann = await startDevice(await startPeople(), 'ann')
+it('returns a recovery code although the identity cannot be stored, and stores that offline', async () => {
+  const ann = await startDevice(await startPeople(), 'ann', { limits: { identityCheckMs: 3_600_000 } })
   const { keyring } = bridgeOf(await ann.open())
   const { store } = (await keyring.options.context.storage())!
   const writes = vi.spyOn(store, 'setValue').mockRejectedValue(new Error('disk failed'))
-  await expect(ann.keys.createRecoveryCode()).rejects.toMatchObject({ code: 'CLIENT_STORAGE' })
-  writes.mockRestore()
-  await keyring.catchUp()
+  expect(await ann.keys.createRecoveryCode()).toMatch(/^SECRET-/)
+  expect(ann.keys.status.error).toMatchObject({ code: 'CLIENT_STORAGE' })
   await ann.disconnect()
+  writes.mockRestore()
+  await until(() => ann.keys.status.error === undefined)
   await ann.restart()
   expect(ann.keys.status.hasRecoveryCode).toBe(true)
 })

@@ -1,13 +1,24 @@
 // Integration test: many key exchanges.
 /** The key log follows the grants: at once where access shrinks, and after a confirmation where it grows. */
-import { expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { memberOf, newMemberId } from '../../src/encrypted/keys/next-entry.ts'
 import { postEntry } from '../../src/encrypted/members/post-entry.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
 import { bridgeOf, manual, readableWith } from './carriers.ts'
 import { expectMembers, grant, membersOf, PATH, statusOf } from './members.ts'
-import { addDevice, expectBody, type Note, startDevice, startPeople, startShared, until, write } from './support.ts'
+import {
+  addDevice,
+  expectBody,
+  expectState,
+  ID,
+  type Note,
+  startDevice,
+  startPeople,
+  startShared,
+  until,
+  write,
+} from './support.ts'
 import { startWorld } from './world.ts'
 
 const trusting = { acceptFrom: () => true }
@@ -44,6 +55,39 @@ it('lowers a role at once, and raises it only on request', async () => {
   await grant(at, 'ben', 'owner')
   await expectWaiting(anns, { who: 'user:ben', role: 'owner', needs: 'confirmation' })
   expect([membersOf(anns).ben, anns.toJSON().body, statusOf(anns).problems]).toEqual(['reader', 'one two', []])
+})
+
+it('without `strictRoles`, reports a revoked member, whom a new grant lets in again', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  const { at, ann, ben, anns, bens } = await startShared({ strictRoles: false })
+  await grant(at, 'ben', 'none')
+  await expect.poll(() => statusOf(anns).members[1]).toMatchObject({ who: 'user:ben', isRevoked: true })
+  await ann.keys.createRecoveryCode()
+  await ann.keys.createRecoveryCode()
+  await write(anns, ' two')
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/user:ben has lost a grant.*strictRoles/)]])
+  await bens.close()
+  await grant(at, 'ben', 'writer')
+  await expectBody(await ben.open(), 'one two')
+  await expect.poll(() => statusOf(anns).members[1]).not.toHaveProperty('isRevoked')
+})
+
+it.each([true, false])('with `strictRoles: %s`, closes an unshared document or warns', async (strictRoles) => {
+  const at = await startPeople()
+  const ann = await startDevice(at, 'ann', { strictRoles })
+  for (const id of [ID, 'private/other']) await write(await ann.open(id), 'one')
+  await expectState(await (await startDevice(at, 'ben')).open(), strictRoles ? 'no-access' : 'waiting-for-key')
+  expect(at.logged.filter((line) => line.includes('strictRoles'))).toHaveLength(strictRoles ? 0 : 1)
+})
+
+it('removes a revoked creator, on a device that never saw their grant', async () => {
+  const at = await startPeople()
+  const [ann, ben] = [await startDevice(at, 'ann'), await startDevice(at, 'ben', trusting)]
+  await documentEncryption(await ann.open()).share('user:ben', { role: 'owner' })
+  await ann.client.close()
+  await grant(at, 'ann', 'none')
+  await expectMembers(await ben.open(), { ben: 'owner' })
 })
 
 it.each(['revoked', 'erased'])('removes a member who was %s, on a device that never had the document', async (how) => {
@@ -128,7 +172,7 @@ it('keeps the edits of a removed member that the owner cannot read', async () =>
 
 it('keeps a founder who has no grant', async () => {
   const at = await startPeople()
-  const founder = await startDevice(at, 'backend', { person: 'user:ann' })
+  const founder = await startDevice(at, 'backend', { person: 'user:ann', strictRoles: false })
   const ben = await startDevice(at, 'ben', trusting)
   await documentEncryption(await founder.open()).share('user:ben', { role: 'owner' })
   const bens = await ben.open()

@@ -49,7 +49,10 @@ export async function startDevice(
     const { storage = memoryStore({ medium }), ...rest } = more?.(medium) ?? {}
     const client = at.client(user, { url: line.url, nodeId, storage, limits: quick, ...rest })
     const limits = { compactionDelayMsMax: 60, identityRetryMs: 50, ...options.limits }
-    return { client, keys: openEncryption(client, { documents: 'private/', deviceKey, ...options, limits }) }
+    return {
+      client,
+      keys: openEncryption(client, { documents: 'private/', deviceKey, strictRoles: true, ...options, limits }),
+    }
   }
   const device: Device = {
     ...start(),

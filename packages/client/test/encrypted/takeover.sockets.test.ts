@@ -24,6 +24,8 @@ it('gives the key back to an owner who has lost it, and asks the other members',
   const share = () => documentEncryption(bens).share('user:ann', { fingerprint: next.keys.status.fingerprint! })
   await expect(share()).rejects.toMatchObject(NOT_OWNER)
   await grant(at, 'ben', 'owner')
+  await expect(share()).rejects.toMatchObject(NOT_OWNER)
+  await documentEncryption(bens).takeOver()
   await share()
   await write(bens, ' two')
 
@@ -43,6 +45,16 @@ it('gives the key back to an owner who has lost it, and asks the other members',
     expect([membersOf(each), statusOf(each).problems]).toEqual([{ ann: 'owner', ben: 'owner', cat: 'writer' }, []])
     expect(bridgeOf(each).inbox.count('marker')).toBe(1)
   }
+})
+
+it('takes over by sharing if there is nobody else to ask', async () => {
+  const { at, ann, bens } = await startShared()
+  await ann.client.close()
+  const next = await startDevice(at, 'ann', trusting)
+  await next.keys.resetIdentity()
+  await grant(at, 'ben', 'owner')
+  await documentEncryption(bens).share('user:ann', { fingerprint: next.keys.status.fingerprint! })
+  await expectBody(await next.open(), 'one')
 })
 
 it('takes over only when no owner is left, and as a reader only when no writer is', async () => {

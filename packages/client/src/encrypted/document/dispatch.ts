@@ -51,8 +51,7 @@ export class Dispatch {
 
   /** Whether unsent edits need a decision or a key that only a person can provide. */
   get isBlocked(): boolean {
-    const { state } = this.#bridge
-    return this.#progress === 'current' && (state === 'locked' || (state !== 'ready' && this.#hasDrafts))
+    return this.#progress === 'current' && (this.#isShutOut || (this.#bridge.state !== 'ready' && this.#hasDrafts))
   }
 
   /** Set while the key log has a replaced key of this owner, which a removed device may know. Edits are drafts then. */
@@ -76,7 +75,13 @@ export class Dispatch {
   }
 
   get #isOpen(): boolean {
-    return this.#progress === 'current' && this.#bridge.state !== 'locked' && !this.#hasDrafts
+    return this.#progress === 'current' && !this.#isShutOut && !this.#hasDrafts
+  }
+
+  /** A device without keys has been removed, or cannot tell its drafts. One that a reset has left behind still can. */
+  get #isShutOut(): boolean {
+    const { state, keyring } = this.#bridge
+    return state === 'locked' && !keyring.isLeftBehind
   }
 
   get #hasDrafts(): boolean {

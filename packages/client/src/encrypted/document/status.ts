@@ -66,12 +66,12 @@ export function problemsOf<S extends FieldSpecs>({
 
 export function statusOf<S extends FieldSpecs>(
   bridge: Bridge<S>,
-  { waiting = [], ungranted = [], doubtful = new Set() }: Partial<Review> = {},
+  { waiting = [], ungranted = [], findings }: Partial<Review> = {},
 ): DocumentEncryptionStatus {
   const { state, error, inbox } = bridge
   const { inviter, takeover } = inbox.decision?.offer ?? {}
   const invitedBy = inviter && contactOf(inviter)
-  const members = membersOf(bridge, doubtful)
+  const members = membersOf(bridge, findings)
   return {
     state,
     members,
@@ -86,7 +86,7 @@ export function statusOf<S extends FieldSpecs>(
 
 function membersOf<S extends FieldSpecs>(
   { inbox, keyring, state }: Bridge<S>,
-  doubtful: ReadonlySet<string>,
+  findings: Review['findings'] | undefined,
 ): DocumentMember[] {
   const membership = (inbox.decision?.offer ?? inbox.decision)?.membership
   if (membership?.head === undefined) {
@@ -97,6 +97,7 @@ function membersOf<S extends FieldSpecs>(
     who: membership.names.get(id) ?? '',
     fingerprint: fingerprintOf(identity),
     role,
-    identityChanged: doubtful.has(membership.names.get(id) ?? ''),
+    identityChanged: false,
+    ...findings?.get(membership.names.get(id) ?? ''),
   }))
 }

@@ -15,14 +15,15 @@ import { type Relation, reconcile } from './branches.ts'
 import type { DeviceKey, DeviceKeySource } from './device-key.ts'
 import { defaultDeviceName } from './device-name.ts'
 import { Directory, type Listing } from './directory.ts'
-import { holderOf, type Identity, readIdentities, supersedes, unlock } from './identity-log.ts'
+import { holderOf, type Identity, includesKey, readIdentities, supersedes, unlock } from './identity-log.ts'
 import { type Author, nextIdentityEntry } from './next-entry.ts'
 import { confirmedPins } from './pins.ts'
 import type { IdentityStatus } from './types.ts'
 import { upkeepEntries } from './upkeep.ts'
 import { IDENTITY_RECORD, LOCKED_RECORD, Vault } from './vault.ts'
 
-export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom' | 'readPlain'> {
+export interface KeyringOptions
+  extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom' | 'readPlain' | 'strictRoles'> {
   /** The context of one person's turn. */
   readonly context: ClientContext
   readonly deviceKey: DeviceKeySource
@@ -69,8 +70,9 @@ export class Keyring {
   #hasOtherKeys = false
   /** The storage that has the device's key and records. */
   #storage: OpenStorage | undefined
-  /** Lags behind `listing` after a failed write, which the next check repeats. */
+  /** Lags behind `listing` after a failed write. */
   #storedList: readonly string[] = []
+  #storeFailure: Error | undefined
   #wasOnline = false
   /** Whether a check is waiting for its turn, which makes another one pointless. */
   #isDue = false
@@ -90,6 +92,12 @@ export class Keyring {
     if (this.state === 'forked') fail('ENCRYPTION_STATE', 'the identity is forked: call resetIdentity()')
     const identity = this.state === 'ready' ? this.listing.identities.at(-1) : undefined
     return identity ?? fail('ENCRYPTION_LOCKED', 'this device has not been approved')
+  }
+
+  /** Whether the device has the keys of an earlier identity, and has never belonged to the current one. */
+  get isLeftBehind(): boolean {
+    const { added = [] } = this.listing.identities.at(-1) ?? {}
+    return this.keys.length > 0 && !this.rival && !includesKey(added, this.device?.pair.sign ?? '')
   }
 
   /** Resolves when the keys are loaded, or are known to be unavailable for now. */
@@ -172,15 +180,13 @@ export class Keyring {
         this.#isDue = false
       })
       await this.update()
-      this.error = undefined
+      this.error = this.#storeFailure
       this.directory.expire()
       this.checked.emit()
     } catch (error) {
       this.error = error as Error
     }
     this.changed.emit()
-    this.#cancel?.()
-    if (this.isClosed) return
     // The interval grows slowly, because somebody may be typing the approval code on another device.
     const retryMs = Math.min(limits.identityRetryMs * 1.02 ** this.#retries++, limits.identityCheckMs)
     const waitMs = this.error || this.state === 'locked' ? retryMs : limits.identityCheckMs
@@ -195,6 +201,8 @@ export class Keyring {
 
   /** One check per parked period is enough, because a change of an identity wakes the connection. */
   #checkAfter(waitMs: number, parked: object | undefined): void {
+    this.#cancel?.()
+    if (this.isClosed) return
     this.#cancel = this.options.context.host.setTimer(waitMs, () => {
       if (parked && parked === this.#parked) this.#checkAfter(waitMs, parked)
       else this.#lastCheck = this.#check()
@@ -230,6 +238,7 @@ export class Keyring {
     const { context, isConnecting } = this.options
     await this.#load()
     await this.#restore()
+    if (this.#storeFailure && this.device) await this.#store(this.device)
     await until(this.changed, () => !isConnecting() || this.isClosed)
     this.#requireOpen()
     if (!context.session.online) refuse('CLIENT_OFFLINE', 'managing keys needs a connection')
@@ -283,13 +292,27 @@ export class Keyring {
     this.rival = relation === 'same' ? undefined : there.identities.at(-1)
     await this.#adopt(device, listing, relation)
     const hasLeft = listing.identities.some(({ departed }) => departed.includes(device.pair.sign))
-    const isMember = this.keys.length > 0 || device.vault.knows(IDENTITY_RECORD)
     // The list has keys that are wrapped for this device, so one that has left must not store it.
-    if (this.keys.length === 0 && hasLeft) {
-      if (isMember) await this.#erase(device)
-    } else if (listing.list.some((item, i) => item !== this.#storedList[i])) {
-      await device.vault.write(isMember ? IDENTITY_RECORD : LOCKED_RECORD, listing.list)
-      this.#storedList = listing.list
+    if (this.keys.length > 0 || !hasLeft) return this.#store(device)
+    this.#storeFailure = undefined
+    if (device.vault.knows(IDENTITY_RECORD)) await this.#erase(device)
+  }
+
+  /**
+   * A failure does not fail the change, which the server has: its caller may hold the only copy of a recovery code. The
+   * write is repeated soon, even offline, because stored documents may already need the new key.
+   */
+  async #store({ vault }: Device): Promise<void> {
+    const { list } = this.listing
+    try {
+      const name = this.keys.length > 0 || vault.knows(IDENTITY_RECORD) ? IDENTITY_RECORD : LOCKED_RECORD
+      if (list.some((item, i) => item !== this.#storedList[i])) await vault.write(name, list)
+      this.#storedList = list
+      this.#storeFailure = undefined
+    } catch (error) {
+      this.error = this.#storeFailure = error as Error
+      this.#checkAfter(this.options.limits.identityRetryMs, undefined)
+      this.changed.emit()
     }
   }
 

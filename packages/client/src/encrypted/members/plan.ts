@@ -31,6 +31,8 @@ export interface Situation {
   readonly identities: Identities
   readonly confirmation?: Confirmation | undefined
   readonly membersMax: number
+  /** Whether a lowered grant lowers the role in the key log, which only an owner can raise again. */
+  readonly strictRoles: boolean
 }
 
 export interface Plan {
@@ -58,22 +60,35 @@ export function planMembers(situation: Situation): Plan {
   const retired = membership.replaced
   const isSame = set.length + remove.length + joining.length + retired.length === 0
   const isInLine = isSame && JSON.stringify(pending) === JSON.stringify(pendingSharesOf(membership))
-  const change = { set: [...set, ...joining], remove, pending, ...(retired.length > 0 && { retired }) }
+  const change = {
+    set: [...set, ...unrecordedSelf(set, situation), ...joining],
+    remove,
+    pending,
+    ...(retired.length > 0 && { retired }),
+  }
   return { change: isInLine ? undefined : change, stopped }
 }
 
+/** A first entry precedes the creator's grant. Their next one records it, so that others can tell when it is revoked. */
+function unrecordedSelf(set: readonly Member[], situation: Situation): NamedMember[] {
+  const { self, names } = situation.membership
+  const next = self && nextMember({ ...self, who: names.get(self.id) ?? '' }, situation)
+  return next && next.granted !== self.granted && !set.some(({ id }) => id === self.id) ? [next] : []
+}
+
 /** Returns a present member as they should be, or undefined if they should be removed. */
-function nextMember(member: NamedMember, { grants, identities, confirmation }: Situation): NamedMember | undefined {
+function nextMember(member: NamedMember, situation: Situation): NamedMember | undefined {
+  const { grants, identities, confirmation, strictRoles } = situation
   const { who, id } = member
   if (confirmation?.who === who) {
     if (confirmation.role === 'none') return undefined
     const next = { id, role: confirmation.role, history: member.history || confirmation.history === true }
     return { ...(confirmation.identity ? memberOf(confirmation.identity, next) : member), granted: grants.period }
   }
-  const role = weaker(member.role, grants.lowered.get(who) ?? member.role)
+  const role = strictRoles ? allowedRole(member.role, who, grants) : member.role
   if (role === undefined) return undefined
   const identity = identities.trusted.get(who)
-  const granted = includesRole(grantOf(grants, who), role) ? grants.period : undefined
+  const granted = includesRole(grantOf(grants, who), role) ? grants.period : member.granted
   return { ...(identity ? memberOf(identity, member) : member), role, granted }
 }
 
@@ -100,6 +115,11 @@ function planShares(situation: Situation): { joining: NamedMember[]; pending: Pe
     else if (!isRevoked) pending.push(share)
   }
   return { joining, pending }
+}
+
+/** Returns what remains of a member's role after the revocations that are certain. */
+export function allowedRole(role: MemberRole, who: string, { lowered }: Grants): MemberRole | undefined {
+  return weaker(role, lowered.get(who) ?? role)
 }
 
 export const grantOf = ({ roles }: Grants, who: string): Role => roles.get(who) ?? 'none'

@@ -1,5 +1,6 @@
 /** On an owner's device, brings the key log in line with the grants and with the members' current keys. */
 import type { FieldSpecs } from '@joinery/core'
+import { putGrant, readGrants } from '../../sharing/grant-requests.ts'
 import type { Bridge } from '../document/bridge.ts'
 import type { Membership } from '../keys/membership.ts'
 import type { MemberChange } from '../keys/next-entry.ts'
@@ -12,6 +13,8 @@ import { readIdentitiesOf } from './identities.ts'
 import { type Confirmation, planMembers, type Situation } from './plan.ts'
 import { postEntry } from './post-entry.ts'
 import { EMPTY_REVIEW, type Review, reviewOf } from './review.ts'
+
+const REVOKED_ADVICE = 'call remove() or share(), or pass `strictRoles` to openEncryption()'
 
 export class Reconciler<S extends FieldSpecs> {
   /** Changes of members run one at a time. */
@@ -60,8 +63,17 @@ export class Reconciler<S extends FieldSpecs> {
     const bridge = this.#bridge
     return retryConflicts(async () => {
       const now = requireOwner(bridge, await (this.#bridge.lacksLog ? saved(bridge) : send(bridge)))
-      if (!now.head) await postEntry(bridge, now)
+      if (now.head) return
+      if (bridge.keyring.options.strictRoles) await this.#claim()
+      await postEntry(bridge, now)
     })
+  }
+
+  /** In a tenant without rules, everybody owns a document until it has a grant. */
+  async #claim(): Promise<void> {
+    const { keyring, options } = this.#bridge
+    const grants = await readGrants(options.context, options.id)
+    if (grants.length === 0) await putGrant(options.context, options.id, keyring.identity.who, 'owner')
   }
 
   /** Appends entries until the key log is in line. The caller must have its turn in `serial`. */
@@ -81,8 +93,7 @@ export class Reconciler<S extends FieldSpecs> {
         // The next entry must list their edits. An empty entry arrives after those, unlike an acknowledgement.
         if (await this.#append(now, {})) drained = stopped
       } else if (change === undefined) {
-        this.#review = reviewOf(situation, bridge.keyring.device?.who)
-        bridge.changed.emit()
+        this.#show(reviewOf(situation, bridge.keyring.device?.who))
         isInLine = true
       } else if (await this.#append(now, change)) {
         confirmation = undefined
@@ -90,6 +101,16 @@ export class Reconciler<S extends FieldSpecs> {
       }
     }
     while (!isInLine) await retryConflicts(step)
+  }
+
+  #show(review: Review): void {
+    const { options, changed } = this.#bridge
+    for (const [who, { isRevoked }] of review.findings) {
+      if (!isRevoked || this.#review.findings.get(who)?.isRevoked) continue
+      console.warn(`Joinery: ${who} has lost a grant but keeps the key of "${options.id}": ${REVOKED_ADVICE}`)
+    }
+    this.#review = review
+    changed.emit()
   }
 
   /** Appends an entry, and moves the content to its key. Returns false if the log has grown since it was planned. */
@@ -109,8 +130,8 @@ export class Reconciler<S extends FieldSpecs> {
     const isShared = (membership.head?.members.length ?? 0) > 1 || pendingSharesOf(membership).length > 0
     const grants = isShared || confirmation || this.#isWatched ? await this.#grantsOf(membership) : UNKNOWN_GRANTS
     const identities = await readIdentitiesOf(this.#bridge, membership)
-    const { membersMax } = this.#bridge.keyring.options.limits
-    return { membership, grants, identities, confirmation, membersMax }
+    const { limits, strictRoles = false } = this.#bridge.keyring.options
+    return { membership, grants, identities, confirmation, membersMax: limits.membersMax, strictRoles }
   }
 
   #grantsOf(now: Membership): Promise<Grants> {

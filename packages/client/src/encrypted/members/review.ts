@@ -3,26 +3,33 @@ import { includesRole } from '@joinery/sync/internal/device'
 import { isPerson } from '../identity/directory.ts'
 import { pendingSharesOf } from '../keys/pending-shares.ts'
 import { UNKNOWN_GRANTS } from './grants.ts'
-import { grantOf, type Situation, weaker } from './plan.ts'
-import type { UngrantedMember, WaitingPerson } from './types.ts'
+import { allowedRole, grantOf, type Situation, weaker } from './plan.ts'
+import type { DocumentMember, UngrantedMember, WaitingPerson } from './types.ts'
+
+type Findings = Pick<DocumentMember, 'identityChanged' | 'isRevoked'>
 
 export interface Review {
   readonly waiting: readonly WaitingPerson[]
   readonly ungranted: readonly UngrantedMember[]
-  /** The people for whom the server shows another identity than the expected one. */
-  readonly doubtful: ReadonlySet<string>
+  /** What the status adds to the members, by name. */
+  readonly findings: ReadonlyMap<string, Findings>
 }
 
-export const EMPTY_REVIEW: Review = { waiting: [], ungranted: [], doubtful: new Set() }
+export const EMPTY_REVIEW: Review = { waiting: [], ungranted: [], findings: new Map() }
 
 /** @param self this person, who is not among the members of a document without a key log. */
 export function reviewOf(
   { membership, grants, identities: { doubtful } }: Situation,
   self: string | undefined,
 ): Review {
-  if (grants === UNKNOWN_GRANTS) return { ...EMPTY_REVIEW, doubtful }
   const pending = new Map(pendingSharesOf(membership).map((share) => [share.who, share]))
   const members = new Map(membership.head?.members.map(({ id, role }) => [membership.names.get(id) ?? '', role]))
+  const findings = new Map<string, Findings>()
+  for (const [who, role] of members) {
+    const isRevoked = allowedRole(role, who, grants) !== role
+    findings.set(who, { identityChanged: doubtful.has(who), ...(isRevoked && { isRevoked }) })
+  }
+  if (grants === UNKNOWN_GRANTS) return { ...EMPTY_REVIEW, findings }
   const [waiting, ungranted]: [WaitingPerson[], UngrantedMember[]] = [[], []]
   for (const who of new Set([...grants.roles.keys(), ...pending.keys(), ...members.keys()])) {
     if (who === self || !isPerson(who)) continue
@@ -34,5 +41,5 @@ export function reviewOf(
       waiting.push({ who, role: granted, needs: 'confirmation' })
     } else if (held !== granted) ungranted.push({ who, granted: granted ?? 'none' })
   }
-  return { waiting, ungranted, doubtful }
+  return { waiting, ungranted, findings }
 }

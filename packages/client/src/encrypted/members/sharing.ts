@@ -118,11 +118,14 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     return now
   }
 
-  /** A member who confirms the new identity of an owner must take over to give that owner the key. */
+  /**
+   * A member who confirms the new identity of an owner must take over to give that owner the key. That would make the
+   * document read-only for any further member, so it then takes a call of `takeOver`.
+   */
   async #takeOverFor(who: string, fingerprint: string): Promise<void> {
     const now = await online(this.#bridge)
     const known = now.memberNamed(who)
-    if (now.self?.role === 'owner' || known?.role !== 'owner') return
+    if (now.self?.role === 'owner' || known?.role !== 'owner' || now.head?.members.length !== 2) return
     const identity = await lookUp(this.#bridge.keyring, who)
     if (identity.root === known.identity) return
     checkIdentity(identity, undefined, fingerprint)

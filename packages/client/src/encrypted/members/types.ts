@@ -10,6 +10,11 @@ export interface DocumentMember extends Contact {
   readonly role: MemberRole
   /** Whether the server now shows another identity for this person. Only the devices of owners check this. */
   readonly identityChanged: boolean
+  /**
+   * Set if the person's grant was revoked or lowered, and an owner should call `remove` or `share`. Only the devices of
+   * owners check this. With `strictRoles`, they make that change themselves.
+   */
+  readonly isRevoked?: boolean
 }
 
 /** A person whose grant gives more than the key log does. */
@@ -39,8 +44,8 @@ export interface DocumentEncryptionStatus {
   /** Who waits for the key or for a higher role, according to the server. Only the devices of owners check this. */
   readonly waiting: readonly WaitingPerson[]
   /**
-   * The members who lack their grant, but may not have been meant to lose access, as after a restore. Call `share` or
-   * `remove` for each. Only the devices of owners check this.
+   * The members who lack their grant, but still get new keys. They may not have been meant to lose access, as after a
+   * restore. Call `share` or `remove` for each. Only the devices of owners check this.
    */
   readonly ungranted: readonly UngrantedMember[]
   /** The member who has made themselves an owner, while this device has yet to accept that. */

@@ -4,15 +4,12 @@ import type { DocumentHead } from '@joinery/sync'
 import { mapErrors } from '@joinery/sync/internal'
 import type { ServiceParts } from '../../api/assemble.ts'
 import { entryOf } from '../../api/entries.ts'
-import { entryBy } from '../../audit/audit.ts'
 import { grantsOf, stateOf } from '../../documents/attributes.ts'
 import { excessError } from '../../documents/excess.ts'
-import type { Outcome } from '../../documents/outcome.ts'
 import { requireExisting } from '../../documents/since.ts'
 import { ServerError } from '../../errors.ts'
 import { denial } from '../../permissions/permission.ts'
 import { requireNone } from '../../permissions/require.ts'
-import { ownNameOf } from '../../permissions/who.ts'
 import type { Caller, DocumentState } from '../../types.ts'
 import { isEncrypted, KEYS, REVISION } from './fields.ts'
 import { keyEntryBytesMax, requireSize } from './limits.ts'
@@ -26,6 +23,7 @@ export async function appendKey(
   caller: Caller,
   id: string,
   { previous, hash, entry }: KeyLogAppend,
+  onUngranted: (caller: Caller) => void,
 ): Promise<DocumentState> {
   requireSize('an entry of a key log', entry, keyEntryBytesMax)
   const op = { type: 'keys', previous, hash }
@@ -45,6 +43,7 @@ export async function appendKey(
     requireLast(log.keys(), previous)
     const excess = await hooks.beforeCommit(caller.tenant, { documents: 0, bytes: Buffer.byteLength(key + entry) }, id)
     if (excess !== undefined) throw excessError(excess)
+    if (grantsOf(loaded?.head) === undefined) onUngranted(caller)
     const moment = { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax }
     const revision = doc.field(REVISION, gCounter())
     const append = (): void => {
@@ -52,23 +51,8 @@ export async function appendKey(
       // Tells lists that the document may have become readable.
       revision.increment()
     }
-    return {
-      ...outcome,
-      ...(previous === '' && claim(caller, id, loaded?.head)),
-      entries: [entryOf(caller, doc, op, moment, () => mapErrors(append))],
-    }
+    return { ...outcome, entries: [entryOf(caller, doc, op, moment, () => mapErrors(append))] }
   })
-}
-
-/** Without rules, a document that has no grants is open to everybody. Its first entry makes the sender its owner. */
-function claim(
-  caller: Caller,
-  document: string,
-  head: DocumentHead | undefined,
-): Pick<Outcome<never>, 'access' | 'audit'> {
-  const who = ownNameOf(caller)
-  if (who === undefined || grantsOf(head) !== undefined) return {}
-  return { access: { [who]: 'owner' }, audit: entryBy(caller, { event: 'grant', document, who, role: 'owner' }) }
 }
 
 function requireLast(keys: readonly string[], previous: string): void {
