@@ -49,6 +49,10 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
     tolerates: ['reordered-by-repetition'],
   },
   'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: ['revived-by-repetition'] },
+  'repeated-value-meets-the-one-it-replaced': {
+    features: ['relay', 'serverCrashes', 'register'],
+    tolerates: ['revived-by-repetition'],
+  },
   'encrypted-document-gets-both-seeds': { features: ['encryption', 'changedSeed', 'seed'] },
   'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: ['doubled', 'doubled-after-removal'] },
 }
