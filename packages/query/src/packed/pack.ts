@@ -4,7 +4,7 @@ import { sortIds } from '../natural-order.ts'
 import type { Analyzer } from '../words.ts'
 import { ColumnWriter } from './column.ts'
 import { type Packed, PackWriter } from './sections.ts'
-import { writeWords } from './word-list.ts'
+import { WordWriter } from './word-list.ts'
 
 /** Packs entries, numbering them in natural id order, which is also the tie-breaker for sorting. */
 export function pack(entries: Iterable<Entry>, wordsOf: Analyzer): Packed {
@@ -12,11 +12,11 @@ export function pack(entries: Iterable<Entry>, wordsOf: Analyzer): Packed {
   for (const entry of entries) byId.set(entry.id, entry)
   const ids = sortIds(byId.keys())
   const columns = new Map<string, ColumnWriter>()
-  const entriesOf = new Map<string, number[]>()
+  const words = new WordWriter()
   for (const [n, id] of ids.entries()) {
     const entry = byId.get(id) as Entry
-    for (const [field, value] of Object.entries(entry.fields)) obtain(columns, field, newColumn).add(n, value)
-    for (const word of wordsOf(entry)) obtain(entriesOf, word, newList).push(n)
+    for (const [field, value] of Object.entries(entry.fields)) columnOf(columns, field).add(n, value)
+    words.add(wordsOf(entry))
   }
   const writer = new PackWriter()
   writer.texts(ids)
@@ -24,17 +24,14 @@ export function pack(entries: Iterable<Entry>, wordsOf: Analyzer): Packed {
   writer.numbers(ids.toSorted().map((id) => numbers.get(id) as number))
   writer.texts([...columns.keys()])
   for (const column of columns.values()) column.write(writer, ids.length)
-  writeWords(writer, entriesOf, ids.length)
+  words.write(writer)
   return writer.finish()
 }
 
-const newColumn = (): ColumnWriter => new ColumnWriter()
-const newList = (): number[] => []
-
-function obtain<V>(map: Map<string, V>, key: string, make: () => V): V {
-  const known = map.get(key)
+function columnOf(columns: Map<string, ColumnWriter>, field: string): ColumnWriter {
+  const known = columns.get(field)
   if (known !== undefined) return known
-  const made = make()
-  map.set(key, made)
+  const made = new ColumnWriter()
+  columns.set(field, made)
   return made
 }

@@ -25,19 +25,17 @@ export class PackWriter {
   readonly #lists: Numbers[] = []
   readonly #texts: string[] = []
 
-  numbers(list: readonly number[]): void {
-    const largest = list.reduce((max, n) => Math.max(max, n), 0)
+  numbers(list: ArrayLike<number>): void {
+    let largest = 0
+    for (let i = 0; i < list.length; i += 1) largest = Math.max(largest, list[i] as number)
     const sized = largest < 0x100 ? Uint8Array : largest < 0x1_0000 ? Uint16Array : Uint32Array
-    this.#lists.push(Uint32Array.of(sized.BYTES_PER_ELEMENT, list.length), sized.from(list))
+    this.#lists.push(Uint32Array.of(sized.BYTES_PER_ELEMENT, list.length), new sized(list))
   }
 
   texts(list: readonly string[]): void {
-    let end = 0
-    const ends = list.map((text) => {
-      end += text.length
-      return end
-    })
-    this.numbers([0, ...ends])
+    const ends = new Uint32Array(list.length + 1)
+    for (let i = 0; i < list.length; i += 1) ends[i + 1] = (ends[i] as number) + (list[i] as string).length
+    this.numbers(ends)
     this.#texts.push(list.join(''))
   }
 
