@@ -16,14 +16,15 @@ const FREQUENT = '+'
 const FREQUENT_MIN = 3
 
 export function indexWordsOf(texts: Texts): Set<string> {
-  const counts = new Map<string, number>()
   const words = new Set<string>()
+  /** Most words occur once, and are not counted. */
+  const repeated = new Map<string, number>()
   for (const [i, [, text]] of texts.entries()) {
     for (const token of tokensOf(fold(text).text)) {
-      const count = (counts.get(token) ?? 0) + 1
-      counts.set(token, count)
-      if (count === 1) words.add(token)
-      if (count === 1 && i === 0) words.add(IN_FIRST_FIELD + token)
+      const { size } = words
+      const count = words.add(token).size > size ? 1 : (repeated.get(token) ?? 1) + 1
+      if (count > 1) repeated.set(token, count)
+      else if (i === 0) words.add(IN_FIRST_FIELD + token)
       if (count === FREQUENT_MIN) words.add(FREQUENT + token)
     }
   }

@@ -11,7 +11,7 @@ import { Looks } from '../looks.ts'
 import { firstMatches, type TablePart } from '../search.ts'
 import { expressionOf } from '../where.ts'
 import { fold } from './fold.ts'
-import { byScore, criteriaOf, indexWordsOf, type Texts } from './ranking.ts'
+import { byScore, criteriaOf, type Texts } from './ranking.ts'
 import { SectionedTable } from './sections.ts'
 import { type Snippet, snippetsOf } from './snippets.ts'
 import { termsOf } from './tokens.ts'
@@ -20,6 +20,8 @@ export type { Snippet, Texts }
 
 /** The maximum length of a search, in UTF-16 code units. */
 export const SEARCH_UNITS_MAX = 256
+/** The number of documents whose snippets are cached. */
+const SHOWN_MAX = 5_000
 
 /** A search that has been checked. */
 export interface TextQuery {
@@ -41,17 +43,9 @@ function refuse(message: string): never {
 }
 
 export class TextSearch {
-  /** The texts stay outside the table, whose packed columns would sort and index them as values. */
-  readonly #texts = new Map<string, Texts>()
-  /** The words of each entry until it is packed, so that the next edit changes only the differences in the index. */
-  readonly #words = new WeakMap<EntryFields, ReadonlySet<string>>()
-  readonly #entries = new SectionedTable(({ id, fields }) => {
-    const words = this.#words.get(fields) ?? indexWordsOf(this.#texts.get(id) as Texts)
-    this.#words.set(fields, words)
-    return words
-  })
+  readonly #entries = new SectionedTable()
   /** A live search shows mostly the same documents again. */
-  readonly #snippets = new WeakMap<TextQuery, WeakMap<Texts, Snippet[]>>()
+  readonly #snippets = new Map<string, WeakMap<TextQuery, Snippet[]>>()
   #units = 0
 
   /** The total length of the texts. */
@@ -61,26 +55,27 @@ export class TextSearch {
 
   /** Adds or replaces a document. Returns whether that has changed anything. */
   set(id: string, fields: EntryFields, texts: Texts): boolean {
-    const before = this.#texts.get(id)
+    const before = this.#entries.textsOf(id)
     if (before !== undefined && isSameJson([before, this.fieldsOf(id) ?? {}], [texts, fields])) return false
-    this.#texts.set(id, texts)
+    this.#snippets.delete(id)
     this.#units += unitsOf(texts) - unitsOf(before ?? [])
-    this.#entries.set(id, { ...fields })
+    this.#entries.set(id, fields, texts)
     return true
   }
 
   /** Returns false if the results of a search are the same whether or not a document is given these texts. */
   affects(id: string, texts: Texts, { terms }: TextQuery): boolean {
-    return [texts, this.#texts.get(id) ?? []].some((each) => {
+    const hasTerms = (each: Texts = []): boolean => {
       const folded = each.map(([, text]) => fold(text).text)
       return terms.every((term) => folded.some((text) => text.includes(term)))
-    })
+    }
+    return hasTerms(texts) || hasTerms(this.#entries.textsOf(id))
   }
 
   delete(id: string): boolean {
-    this.#entries.delete(id)
-    this.#units -= unitsOf(this.#texts.get(id) ?? [])
-    return this.#texts.delete(id)
+    this.#snippets.delete(id)
+    this.#units -= unitsOf(this.#entries.textsOf(id) ?? [])
+    return this.#entries.delete(id)
   }
 
   fieldsOf(id: string): EntryFields | undefined {
@@ -88,10 +83,10 @@ export class TextSearch {
   }
 
   snippetsOf(id: string, query: TextQuery): Snippet[] {
-    const texts = this.#texts.get(id) ?? []
-    const known = this.#snippets.get(query) ?? new WeakMap<Texts, Snippet[]>()
-    const snippets = known.get(texts) ?? snippetsOf(texts, query.terms)
-    this.#snippets.set(query, known.set(texts, snippets))
+    if (this.#snippets.size > SHOWN_MAX) this.#snippets.clear()
+    const known = this.#snippets.get(id) ?? new WeakMap<TextQuery, Snippet[]>()
+    const snippets = known.get(query) ?? snippetsOf(this.#entries.textsOf(id) ?? [], query.terms)
+    this.#snippets.set(id, known.set(query, snippets))
     return snippets
   }
 
