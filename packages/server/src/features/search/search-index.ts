@@ -8,6 +8,7 @@ import { searchedTextOf } from '@joinery/sync/internal'
 import type { ServiceParts } from '../../api/assemble.ts'
 import { labelOf } from '../../documents/document-name.ts'
 import { listedFieldsOf } from '../../documents/listed-fields.ts'
+import type { LoadedDocument } from '../../documents/loaded-document.ts'
 import { askAll } from '../../policy/ask-all.ts'
 import type { Directories } from '../lists/directories.ts'
 import type { Directory } from '../lists/directory.ts'
@@ -158,7 +159,7 @@ export class SearchIndex {
     await this.#pause()
     const key = { tenant: this.#options.tenant, id }
     try {
-      await readUncached(key, this.#options, (loaded) => this.#take(id, loaded?.doc, scope))
+      await readUncached(key, this.#options, (loaded) => this.#take(id, loaded, scope))
     } catch (error) {
       if (!this.#missing.has(id)) this.#options.onWarning?.(`${labelOf(key)} is missing from searches`, error)
       this.#remove(id)
@@ -166,10 +167,11 @@ export class SearchIndex {
     }
   }
 
-  #take(id: string, doc: Doc | undefined, scope: Scope): void {
+  #take(id: string, loaded: LoadedDocument | undefined, scope: Scope): void {
+    const doc = loaded?.doc
     const { fields: shown, searched = doc && rootNamesOf(doc), hasRoom } = this.#options
     this.#missing.delete(id)
-    if (doc === undefined || searched === undefined || !this.#isReadable(doc)) this.#remove(id)
+    if (loaded === undefined || doc === undefined || searched === undefined || !this.#isReadable(doc)) this.#remove(id)
     else if (!hasRoom()) {
       this.#remove(id)
       this.#missing.add(id)
@@ -182,7 +184,8 @@ export class SearchIndex {
       const values = Object.entries(listedFieldsOf(doc, Object.keys(shown)))
       const fields = values.map(([name, value]) => [name, value ?? shown[name]]).filter(([, value]) => value !== null)
       this.text.set(id, Object.fromEntries(fields), texts)
-      this.#incarnations.set(id, doc.incarnation)
+      // The document's own copy is decoded piecewise, and would keep seven strings on the heap.
+      this.#incarnations.set(id, loaded.head.incarnation)
     }
   }
 
