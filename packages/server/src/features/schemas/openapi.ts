@@ -4,14 +4,21 @@ import { isObject, type JsonObject } from '@joinery/core/internal'
 import type { FieldType, SchemaDescription } from '@joinery/core/json-schema'
 import { ID } from '../../content/records/record-ids.ts'
 import { elementsOf, initialValueOf, isRecord, nameOf } from './field-types.ts'
+import type { DescribedQuery } from './openapi-queries.ts'
 
 const STRING = { type: 'string' }
+const CALLER = ['X-Tenant-ID', 'X-Node-ID'].map((name) => ({ name, in: 'header', required: true, schema: STRING }))
+const REFUSED = { description: 'A refusal, as problem details (RFC 9457).' }
 /** The keywords that are copied from constraints. Others could refer to definitions that are not copied. */
 const COPIED = /^(?:type|enum|const|format|pattern|title|description|multipleOf|(?:m(?:in|ax)|exclusive)\w+)$/
 const DEPTH_MAX = 8
 const NODES_MAX = 5_000
 
-export function openApiOf(schemas: readonly SchemaDescription[], mountPath: string): JsonObject {
+export function openApiOf(
+  schemas: readonly SchemaDescription[],
+  queries: readonly DescribedQuery[],
+  mountPath: string,
+): JsonObject {
   const paths: Record<string, JsonValue> = {}
   const components: Record<string, JsonValue> = {}
   for (const schema of schemas) {
@@ -23,6 +30,12 @@ export function openApiOf(schemas: readonly SchemaDescription[], mountPath: stri
     components[name] = new Describer(schema.constraints as JsonObject | undefined).root(schema.types)
     components[`${name}Document`] = { type: 'object', required: ['value'], properties: { ...state, value } }
     paths[`/v1/docs/${encodeURIComponent(schema.prefix)}{name}`] = pathOf(name)
+  }
+  for (const { path, parameters, answer, ...about } of queries) {
+    const page = { description: 'One page, in order.', content: { 'application/json': { schema: answer } } }
+    paths[path] = {
+      get: { ...about, parameters: [...CALLER, ...parameters], responses: { 200: page, default: REFUSED } },
+    }
   }
   const securitySchemes = {
     key: { type: 'apiKey', in: 'header', name: 'X-API-Key' },
@@ -47,11 +60,9 @@ const optionalHeader = (name: string, description: string) => ({ name, in: 'head
 
 function pathOf(name: string): JsonObject {
   const content = { 'application/json': { schema: { $ref: `#/components/schemas/${name}Document` } } }
-  const parameter = (text: string, place: string) => ({ name: text, in: place, required: true, schema: STRING })
-  const refused = { description: 'A refusal, as problem details (RFC 9457).' }
   return {
-    parameters: [parameter('name', 'path'), parameter('X-Tenant-ID', 'header'), parameter('X-Node-ID', 'header')],
-    get: { operationId: `get${name}`, responses: { 200: { description: 'The document.', content }, default: refused } },
+    parameters: [{ name: 'name', in: 'path', required: true, schema: STRING }, ...CALLER],
+    get: { operationId: `get${name}`, responses: { 200: { description: 'The document.', content }, default: REFUSED } },
     put: {
       operationId: `put${name}`,
       description: 'With `version`, writes only what differs from that version, and merges it with concurrent edits.',
@@ -63,10 +74,10 @@ function pathOf(name: string): JsonObject {
       responses: {
         200: { description: 'Merged.', content },
         201: { description: 'Created.', content },
-        default: refused,
+        default: REFUSED,
       },
     },
-    delete: { operationId: `delete${name}`, responses: { 200: { description: 'Deleted.' }, default: refused } },
+    delete: { operationId: `delete${name}`, responses: { 200: { description: 'Deleted.' }, default: REFUSED } },
   }
 }
 

@@ -5,6 +5,7 @@ import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { jsonValue } from '../../http/schemas/operations.ts'
 import { flag, noQuery } from '../../http/schemas/requests.ts'
 import { openApiOf } from './openapi.ts'
+import { queriesIn } from './openapi-queries.ts'
 import type { TenantSchemas } from './types.ts'
 
 const SCHEMAS = '/v1/schemas'
@@ -83,6 +84,9 @@ function addOpenApiRoute(to: Endpoints, schemas: TenantSchemas): void {
     query: noQuery,
     answers: { 200: { description: 'OpenAPI 3.1.', schema: z.looseObject({}) } },
     refusals: [],
-    handle: async ({ caller }) => ({ status: 200, body: openApiOf(schemas.list(caller), to.options.mountPath ?? '') }),
+    handle: async ({ caller }) => ({
+      status: 200,
+      body: openApiOf(schemas.list(caller), queriesIn(to.added), to.options.mountPath ?? ''),
+    }),
   })
 }
