@@ -4,12 +4,11 @@
  */
 import {
   descriptionOf,
-  type FieldType,
-  type FieldTypes,
   type SchemaDescription,
   type SchemaRegistration,
   type Schemas,
 } from './json-schema/describe-schemas.ts'
+import type { FieldType, FieldTypes } from './json-schema/field-types.ts'
 import { specFrom } from './json-schema/from-schema.ts'
 import type { SchemaFor } from './json-schema/handle-types.ts'
 import type { AnyJsonSchema, JsonSchema } from './json-schema/keywords.ts'

@@ -7,6 +7,7 @@ export { readClientFrame } from './session/wire/frame-codec.ts'
 
 export { type FindField, listedValueOf, searchedTextOf } from './lists/field-values.ts'
 export { migrationField, migrationIn } from './lists/migration-field.ts'
+export { warningsOfPaths } from './lists/unknown-paths.ts'
 export { mapErrors } from './ops/apply-operation.ts'
 export { openPath, type PathTypes, putFields, resetField } from './ops/document-operations.ts'
 export { array, count, kindOf, member, onlyMembers, operation, stampOf, text } from './ops/operation.ts'

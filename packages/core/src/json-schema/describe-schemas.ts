@@ -1,10 +1,9 @@
 /** Describes an application's schemas as data, which a server stores. */
-import type { JsonValue } from '../codec/json.ts'
 import type { Migration } from '../document/migration.ts'
 import { refuse } from '../errors.ts'
 import { FORMAT_2_SUFFIX } from '../kernel/later-format.ts'
 import type { Spec } from '../kernel/spec.ts'
-import { tags } from '../types/tags.ts'
+import { type FieldTypes, fieldTypesOf } from './field-types.ts'
 import { schemaOf, sources } from './to-schema.ts'
 
 /** A schema, with what else the server should know about its documents. */
@@ -23,18 +22,6 @@ export interface SchemaRegistration {
 
 /** Schemas by the prefix of their documents' ids. */
 export type Schemas = Readonly<Record<string, Spec | SchemaRegistration>>
-
-/** The name of a type, a register with its default, a collection with the type of its elements, or a record. */
-export type FieldType =
-  | string
-  | readonly ['lww', JsonValue]
-  | readonly ['rga' | 'ormap' | 'tree', FieldType]
-  | FieldTypes
-
-/** The types of a record's fields. */
-export interface FieldTypes {
-  readonly [field: string]: FieldType
-}
 
 /** A registered schema as JSON. */
 export interface SchemaDescription extends Pick<SchemaRegistration, 'editor' | 'constraints' | 'enforce'> {
@@ -55,24 +42,10 @@ export function descriptionOf(
   if (schema?.fields === undefined) refuse('CORE_SCHEMA_INVALID', `expected a schema for the prefix "${prefix}"`)
   return {
     prefix,
-    types: typesOf(schema),
+    types: fieldTypesOf(schema),
     ...('suffix' in schema && schema.suffix === FORMAT_2_SUFFIX && { format: 2 }),
     ...(migrations.length > 0 && { migrations: migrations.map(({ name }) => name) }),
     ...(sources.has(schema) && { constraints: schemaOf(schema) }),
     ...options,
   }
-}
-
-function typesOf({ fields = {} }: Spec): FieldTypes {
-  return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, typeOf(field)]))
-}
-
-function typeOf(spec: Spec): FieldType {
-  const name = Object.entries(tags).find(([, tag]) => tag === spec.tag)?.[0] as string
-  const [inner, another] = spec.inner ?? []
-  if (name === 'struct') return 'anchoring' in spec ? 'richtext' : 'jsonSchema' in spec ? 'record' : typesOf(spec)
-  if ('default' in spec) return ['lww', spec.default as JsonValue]
-  // Only `json()` has values of several types.
-  if (another !== undefined) return 'json'
-  return inner === undefined ? name : [name as 'rga' | 'ormap' | 'tree', typeOf(inner)]
 }

@@ -186,3 +186,27 @@ test('reads, lists and searches show defaults, and a PUT does not store them', a
   const { json: merged } = await at.call('backend', 'PUT', DOC, { ...sent, value: { ...sent.value, votes: 1 } })
   expect([sent.value.status, merged.value.status]).toEqual(['open', 'done'])
 })
+
+test("the tenant's OpenAPI document has the routes for lists and search", async () => {
+  const { json } = await (await startIssues()).call('ben', 'GET', 'schemas/openapi.json')
+  const { parameters, responses } = json.paths['/v1/search'].get
+  const required = parameters.flatMap((each: { name: string; required: boolean }) => (each.required ? each.name : []))
+  expect(required).toEqual(['X-Tenant-ID', 'X-Node-ID', 'q'])
+  expect(parameters).toContainEqual(
+    expect.objectContaining({ name: 'limit', schema: expect.objectContaining({ type: 'integer' }) }),
+  )
+  expect(responses[200].content['application/json'].schema.required).toEqual(['items', 'total', 'isTotalExact'])
+  expect(json.paths['/v1/lists'].get.operationId).toBe('listFields')
+  expect(JSON.stringify(json)).not.toContain('_internal')
+})
+
+test('a search warns of fields and paths that the schema does not have', async () => {
+  const at = await startIssues()
+  const known = ['title', 'body', 'steps.text', 'steps.*', 'people.*.name', 'people.ann', 'outline.title', 'extra.a.b']
+  const unknown = ['titel', 'title.text', 'steps.txt', 'people.*.nam', 'outline.name', 'constructor']
+  const warningsOf = async (names: string[], prefix = 'issue/') =>
+    (await at.call('ben', 'GET', `search?prefix=${prefix}&q=a&in=${names}`)).json.warnings
+  expect(await warningsOf(known)).toBeUndefined()
+  expect(await warningsOf([...known, ...unknown])).toEqual(unknown.map((name) => expect.stringContaining(`"${name}"`)))
+  expect(await warningsOf(unknown, 'other/')).toBeUndefined()
+})

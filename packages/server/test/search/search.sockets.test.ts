@@ -1,7 +1,7 @@
 // Integration test: starts servers for many scenarios.
 import { collection, migrateDocuments } from '@joinery/client'
 import { enableDeviceSearch } from '@joinery/client/search'
-import { defineMigration, defineSchema, lww, orSet } from '@joinery/core'
+import { defineMigration, defineSchema, list, lww, orSet, struct } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startProxy } from '../../../client/test/support/proxy.ts'
@@ -136,6 +136,16 @@ test('refuses an oversized search', async () => {
   const list = issuesOf(at.client('ben')).find({ search: text })
   await list.loaded
   expect(list.refusal).toContain('at most 256 characters')
+})
+
+test('warns once of a searched path that the schema does not have', async () => {
+  const schema = defineSchema({ comments: list(struct({ text: lww<string>() })) })
+  const searched = ['comments.text', 'comments.txet'] as const
+  const notes = collection((await startPeople()).client('ben'), 'note/', { schema, fields: [], searched })
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  for (const search of ['a', 'ab']) await notes.find({ search }).loaded
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('"comments.txet"')]])
 })
 
 test('warns of documents that lack a migration, and migrates them without anybody opening them', async () => {

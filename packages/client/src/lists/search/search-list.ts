@@ -1,7 +1,8 @@
 /** A list with `search`. It shows the server's results while it sends them, and otherwise those of the device. */
 import { isSameJson, type JsonValue } from '@joinery/core'
+import { fieldTypesOf } from '@joinery/core/internal'
 import { type ListedValue, type ListUpdate, RemoteList } from '@joinery/sync'
-import { supports } from '@joinery/sync/internal'
+import { supports, warningsOfPaths } from '@joinery/sync/internal'
 import { Watched } from '../../client/listeners.ts'
 import { partsOf } from '../../client/parts.ts'
 import type { SearchStatus } from '../collection-types.ts'
@@ -12,6 +13,9 @@ import type { DeviceSearch, SearchRequest } from './types.ts'
 type State = Required<Pick<AnyList, 'items' | 'isLive' | 'refusal' | 'search'>>
 
 const LIMIT_DEFAULT = 50
+
+/** Each key that a person types starts a new search, which should not repeat a warning. */
+const warned = new Set<string>()
 
 /** Filled by `enableDeviceSearch`, so that other pages need not include the index. */
 export const deviceSearch: { start: DeviceSearch } = {
@@ -38,6 +42,10 @@ export class SearchList implements AnyList {
     const searched = request.searched.length > 0 ? request.searched : Object.keys(schema.fields)
     const query = { ...request.query, limit: request.query.limit ?? LIMIT_DEFAULT, arrays: true }
     this.#request = { ...request, query, searched }
+    for (const warning of warningsOfPaths([fieldTypesOf(schema)], prefix, searched)) {
+      if (!warned.has(warning)) console.warn(`Joinery: ${warning}`)
+      warned.add(warning)
+    }
     this.loaded = new Promise((resolve) => {
       this.#resolve = resolve
     })

@@ -1,4 +1,5 @@
 /** Registered schemas. */
+import { warningsOfPaths } from '@joinery/sync/internal'
 import type { Feature } from '../../feature.ts'
 import { invisibleWrites } from './invisible-writes.ts'
 import { PlainDocuments } from './plain-documents.ts'
@@ -15,6 +16,16 @@ export const schemasFeature: Feature<{ schemas?: SchemaBook | undefined }, { sch
       push: (caller, given, { dryRun = false } = {}) => editor.push(caller, given, dryRun),
       remove: (caller, prefix) => editor.remove(caller, prefix),
       defaults: ({ tenant }, id) => book.of({ tenant, id })?.listDefaults ?? Object.create(null),
+      searchWarnings({ tenant }, prefix, searched) {
+        const own = book.of({ tenant, id: prefix })
+        if (own === undefined) return []
+        const all = [own, ...book.all(tenant).filter(({ description }) => description.prefix.startsWith(prefix))]
+        return warningsOfPaths(
+          all.map(({ description }) => description.types),
+          prefix,
+          searched,
+        )
+      },
       covers: ({ tenant }, id) => book.of({ tenant, id }) !== undefined,
       get: (caller, id, { version } = {}) => documents.get(caller, id, version),
       put: (caller, id, request) => documents.put(caller, id, request),

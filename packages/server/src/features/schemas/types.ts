@@ -42,6 +42,8 @@ export interface TenantSchemas {
   remove(caller: Caller, prefix: string): Promise<void>
   /** Returns the values that lists show for the unwritten root fields of documents with a prefix. */
   defaults(caller: Caller, prefix: string): ListQuery['fields']
+  /** Returns a warning for each searched field or path that no schema of documents with a prefix has. */
+  searchWarnings(caller: Caller, prefix: string, searched: readonly string[]): string[]
   /** Whether a schema applies to a document id. */
   covers(caller: Caller, id: string): boolean
   /** Reads a document as plain JSON. */

@@ -4,6 +4,7 @@ import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { pageLimit, since } from '../../http/schemas/requests.ts'
 import type { DocumentSearch } from '../../session-documents.ts'
+import type { Caller } from '../../types.ts'
 import { answerList, type ListDefaults, listParameters, namesIn } from '../lists/routes.ts'
 
 const snippet = z.strictObject({
@@ -19,10 +20,18 @@ const results = z
     ),
     total: z.int().meta({ description: 'The number of matches that the caller may read.' }),
     isTotalExact: z.boolean().meta({ description: 'False if there may be more matches than `total`.' }),
+    warnings: z
+      .array(z.string())
+      .optional()
+      .meta({ description: 'Present if the registered schema lacks a field of `in`.' }),
   })
   .meta(component('SearchResults'))
 
-export function addSearchRoute(to: Endpoints, search: DocumentSearch, schemas?: ListDefaults): void {
+interface SearchSchemas extends ListDefaults {
+  searchWarnings(caller: Caller, prefix: string, searched: readonly string[]): string[]
+}
+
+export function addSearchRoute(to: Endpoints, search: DocumentSearch, schemas?: SearchSchemas): void {
   const { prefix, fields, sort } = listParameters
   addEndpoint(to, {
     method: 'get',
@@ -52,7 +61,10 @@ export function addSearchRoute(to: Endpoints, search: DocumentSearch, schemas?: 
       answerList(
         { ...rest, search: { text, ...(names && { in: namesIn(names) }) } },
         schemas?.defaults(caller, rest.prefix ?? ''),
-        (request) => search.read(caller, request, offset),
+        async (request) => {
+          const warnings = schemas?.searchWarnings(caller, request.prefix, request.query.search?.in ?? []) ?? []
+          return { ...(await search.read(caller, request, offset)), ...(warnings.length > 0 && { warnings }) }
+        },
       ),
   })
 }
