@@ -1,6 +1,7 @@
 /** Sends each read and write to the owners of its shards, and merges their results. */
 import type { Sharding, TokenContext } from '@joinery/node'
 import { type Gatherer, type Procedure, singleRule, viewPlacement } from '@joinery/node/internal'
+import { CatalogError } from '../errors.ts'
 import { checkId, checkMetadata } from '../model/checks.ts'
 import { mergeConflicts } from '../model/conflicts.ts'
 import { type EntryKey, kinds, membershipKey } from '../model/kinds.ts'
@@ -53,11 +54,19 @@ class Gathering implements GatheredCatalog {
       checkId(write.entry.id, limits)
       if (write.verb !== 'remove') checkMetadata(write.metadata, limits)
     }
-    return await this.#gatherer.ask(this.#operations.write, documentFor(write.entry), write, this.#context)
+    try {
+      return await this.#gatherer.ask(this.#operations.write, documentFor(write.entry), write, this.#context)
+    } catch (error) {
+      if (error instanceof CatalogError && error.code === 'CATALOG_NOT_FOUND') this.#gatherer.requireNoLoss()
+      throw error
+    }
   }
 
-  get: GatheredCatalog['get'] = (entry, { explain = false } = {}) =>
-    this.#gatherer.ask(this.#operations.get, documentFor(entry), { entry, explain }, this.#context)
+  get: GatheredCatalog['get'] = async (entry, { explain = false } = {}) => {
+    const found = await this.#gatherer.ask(this.#operations.get, documentFor(entry), { entry, explain }, this.#context)
+    if (found === undefined) this.#gatherer.requireNoLoss()
+    return found
+  }
 
   query: GatheredCatalog['query'] = async ({ changed, partial = false, ...request }) => {
     const unanswered: string[] = []

@@ -34,7 +34,7 @@ export interface EntryEvent extends EntryKey {
 
 /**
  * Reads and writes a catalog through the owners of its shards. The methods throw the errors of their namesakes in
- * `Catalog`, and `PLACEMENT_NO_OWNER`. Writes also throw `PLACEMENT_UNCONFIRMED`.
+ * `Catalog`, `PLACEMENT_NO_OWNER` and `PLACEMENT_LOST`. Writes also throw `PLACEMENT_UNCONFIRMED`.
  */
 export interface GatheredCatalog {
   /** Adds an entry, or updates the metadata of an existing one. */

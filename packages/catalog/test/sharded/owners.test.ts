@@ -1,4 +1,5 @@
 /** What each node of a sharded catalog stores, and what it says when it cannot answer. */
+import { rosterOf } from '@joinery/node'
 import { expect, test } from 'vitest'
 import { REQUEST } from '../../../sync/src/replication/placement/wire.ts'
 import { type Catalog, catalogSharding, type EntryEvent, gatherCatalog } from '../../src/index.ts'
@@ -79,6 +80,31 @@ test('an owner that returns with an empty disk does not answer before it has the
     expect(await whole()).toMatchObject(entries)
     return b.status().entries.images > 0 && catalogSharding(b).status()?.receiving === 0
   }, 'the node has its share again')
+})
+
+test('an entry whose only copy was lost is not reported as absent until the loss is accepted', async () => {
+  const { world, a, b } = await sharded(1)
+  const [lost, kept] = [true, false].map((is) => entries.find((entry) => stores(b, entry) === is))
+  if (lost === undefined || kept === undefined) throw new Error('expected entries on several nodes')
+  await world.stop('b')
+  world.loseDisk('b')
+  const replaced = await world.start('b')
+  await world.until(
+    () =>
+      rosterOf(a.node)
+        .status()
+        .nodes.some(({ lostShards }) => lostShards > 0),
+    'the loss is known',
+  )
+  await world.settled()
+  const gathered = gatherCatalog(a)
+  const uses = [() => gathered.get(lost), () => gathered.update(lost, { size: 1 }), () => gathered.remove(lost)]
+  const codes = () => world.finish(Promise.all(uses.map((use) => codeOf(use))))
+  expect(await codes()).toEqual(uses.map(() => 'PLACEMENT_LOST'))
+  expect(await world.finish(gathered.get(kept))).toMatchObject(kept)
+  await world.finish(rosterOf(replaced.node).acceptLoss())
+  await world.until(async () => (await codes())[0] === undefined, 'the loss is accepted')
+  expect(await codes()).toEqual([undefined, 'CATALOG_NOT_FOUND', 'CATALOG_NOT_FOUND'])
 })
 
 test('a forwarded write runs once, however often its request arrives', async () => {

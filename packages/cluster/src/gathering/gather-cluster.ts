@@ -148,7 +148,7 @@ export class Gathering implements GatheredCluster {
   async #requireNotLost(id: string): Promise<void> {
     const { gatherer, assignments } = runningOf(this.cluster)
     if (gatherer.incomplete([], true).incomplete === undefined || assignments.get(id)?.node === undefined) return
-    if (!(await this.getVms([id])).has(id)) gatherer.incomplete([], false)
+    if (!(await this.getVms([id])).has(id)) gatherer.requireNoLoss()
   }
 
   #commonConflicts() {

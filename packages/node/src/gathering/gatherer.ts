@@ -182,6 +182,11 @@ export class Gatherer {
     throw this.#refusal(code, describeGap(incomplete), { incomplete: { ...incomplete } })
   }
 
+  /** Throws `PLACEMENT_LOST` while a loss is reported. Call it before saying that something does not exist. */
+  requireNoLoss(): void {
+    this.incomplete([], false)
+  }
+
   /** Describes the documents for which no running node can answer, if there are any. */
   async unavailable(): Promise<Incomplete | undefined> {
     const { unanswered } = await this.gather(this.reach, [...this.view.documents], () => null)
