@@ -29,6 +29,12 @@ function get({ database, tables }: ReadContext, key: string, check: Check = tabl
   return database.getSync(key)
 }
 
+/** Reads what the caller keeps in memory itself, and what is large enough to displace everything else from the cache. */
+function getUncached({ database, tables }: ReadContext, key: string): Uint8Array | undefined {
+  tables.begin().key(key)
+  return database.getSync(key, { fillCache: false })
+}
+
 /** Returns a consistent view of up to `limit` keys and values in a range. */
 export async function scan(context: ReadContext, range: Scan): Promise<[string, Uint8Array][]> {
   const { gte, lt, limit = Infinity } = range
@@ -120,7 +126,7 @@ export const levelReads: Reads<ReadContext> = {
   },
 
   snapshot(context, key) {
-    const bytes = get(context, keys.snapshotKey(key))
+    const bytes = getUncached(context, keys.snapshotKey(key))
     return bytes && records.decodeSnapshot(bytes)
   },
 
@@ -176,7 +182,7 @@ export const levelReads: Reads<ReadContext> = {
   },
 
   value(context, name) {
-    const bytes = get(context, keys.valueKey(name))
+    const bytes = getUncached(context, keys.valueKey(name))
     return bytes && records.decodeValue(name, bytes)
   },
 
