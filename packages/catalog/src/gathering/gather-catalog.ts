@@ -15,7 +15,7 @@ import type { GatheredCatalog, GatheredPage } from './types.ts'
 
 /** Returns the controls of a catalog's shards. Throws `PLACEMENT_INVALID` unless it was started with `placement`. */
 export function catalogSharding(catalog: Catalog): Sharding {
-  return viewPlacement(operationsOf(catalog).gatherer, singleRule(PATTERN))
+  return viewPlacement(operationsOf(catalog).gatherer, singleRule(PATTERN, documents))
 }
 
 /**

@@ -3,7 +3,7 @@ import type { JoineryNode, ShardingRule } from '@joinery/node'
 import { placementOf } from '@joinery/node'
 import { type RuleChanges, singleRule } from '@joinery/node/internal'
 import { type PlacementChange, PlacementError } from '@joinery/sync/placement'
-import { homeOf, patternOf } from './names.ts'
+import { documentsOf, type Home, homeOf, patternOf } from './names.ts'
 
 export function homeRules(node: JoineryNode): RuleChanges {
   return (given) => {
@@ -13,13 +13,15 @@ export function homeRules(node: JoineryNode): RuleChanges {
     const dropped = earlier.flatMap(({ pattern }) => homeOf(pattern) ?? []).filter((each) => !regions.includes(each))
     // In this order, no document is under a wider rule than the old or the new one.
     return [
-      ...regions.map((region): PlacementChange => {
-        return { kind: 'place', rule: { ...rule, pattern: patternOf(region), regions: [region] } }
-      }),
-      ...singleRule(patternOf(undefined))(given && rule),
-      ...dropped.map((region): PlacementChange => ({ kind: 'unplace', pattern: patternOf(region) })),
+      ...regions.flatMap((region) => changesOf(region, { ...rule, regions: [region] })),
+      ...changesOf(undefined, given && rule),
+      ...dropped.flatMap((region) => changesOf(region, undefined)),
     ]
   }
+}
+
+function changesOf(home: Home, rule: ShardingRule | undefined): readonly PlacementChange[] {
+  return singleRule(patternOf(home), documentsOf(home))(rule)
 }
 
 /** Returns the regions that the rule allows, and that have a node to store them. */

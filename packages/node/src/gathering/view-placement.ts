@@ -1,5 +1,11 @@
 /** The placement of a cluster or catalog, which its operator controls with a single rule. */
-import { type PlacementChange, PlacementError, type PlacementPlan, type PlacementRule } from '@joinery/sync/placement'
+import {
+  type PlacementChange,
+  PlacementError,
+  type PlacementPlan,
+  type PlacementRule,
+  weightsOf,
+} from '@joinery/sync/placement'
 import { changePlacement } from '../placement/change.ts'
 import { hostOf } from '../placement/registry.ts'
 import type { NodePlacementStatus } from '../placement/types.ts'
@@ -7,7 +13,7 @@ import { describeGap } from './gaps.ts'
 import type { Gatherer } from './gatherer.ts'
 
 /** Where a cluster's machines or a catalog's entries are stored. */
-export interface ShardingRule extends Omit<PlacementRule, 'pattern' | 'confined'> {
+export interface ShardingRule extends Omit<PlacementRule, 'pattern' | 'confined' | 'weights'> {
   /** Stores each machine of a cluster in the region of the node that it is assigned to. A catalog refuses it. */
   readonly ownRegion?: boolean
 }
@@ -38,12 +44,12 @@ export interface Sharding {
 export type RuleChanges = (rule: ShardingRule | undefined) => readonly PlacementChange[]
 
 /** For a view whose documents all match one pattern. */
-export function singleRule(pattern: string): RuleChanges {
+export function singleRule(pattern: string, documents: readonly string[]): RuleChanges {
   return (given) => {
     if (given === undefined) return [{ kind: 'unplace', pattern }]
     const { ownRegion, ...rule } = given
     if (ownRegion) throw new PlacementError('PLACEMENT_INVALID', 'only the machines of a cluster have a region')
-    return [{ kind: 'place', rule: { ...rule, pattern } }]
+    return [{ kind: 'place', rule: { ...rule, pattern, weights: weightsOf(documents) } }]
   }
 }
 

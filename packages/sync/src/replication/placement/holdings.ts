@@ -25,6 +25,8 @@ export class Holdings {
   readonly #known = new Map<string, Known>()
   /** The documents that were fetched ahead of their shard, or that no other node has. */
   readonly #fetched = new Set<string>()
+  /** For each other node, the number of shards that it owns together with this one. */
+  readonly #shared = new Map<NodeId, number>()
 
   constructor(site: Site, reports: Reports, finder: Finder) {
     this.#site = site
@@ -44,6 +46,7 @@ export class Holdings {
   reset(): void {
     this.#known.clear()
     this.#fetched.clear()
+    this.#shared.clear()
   }
 
   #about(document: string): Known {
@@ -85,15 +88,27 @@ export class Holdings {
   }
 
   /**
-   * Returns this node and the others that respond, nearest first. The order is stable, so that a node reads from the
-   * owner that it has written to. It starts at another name on each node, which spreads the load.
+   * Returns this node and the others that respond: the nearest first, and among those the ones that best complement this
+   * node, so that few are needed. The order is stable, so that a node reads from the owner that it has written to. Ties
+   * are broken from another name on each node, which spreads the load.
    */
   candidates(): NodeId[] {
     const site = this.#site
     const { node: self } = site.options
-    const rank = (node: NodeId): number => 2 * Number(site.parts.choice.isForeign(node)) + Number(node < self)
+    const distance = (node: NodeId): number => Number(site.parts.choice.isForeign(node))
+    const overlap = (node: NodeId): number => 2 * this.#sharedWith(node) + Number(node < self)
     const others = site.others().filter((node) => site.isResponsive(node))
-    return [self, ...others.sort((a, b) => rank(a) - rank(b))]
+    return [self, ...others.sort((a, b) => distance(a) - distance(b) || overlap(a) - overlap(b))]
+  }
+
+  #sharedWith(node: NodeId): number {
+    let count = this.#shared.get(node)
+    if (count === undefined) {
+      const { layout, options } = this.#site
+      count = layout.shards.filter(({ owners }) => owners.includes(node) && owners.includes(options.node)).length
+      this.#shared.set(node, count)
+    }
+    return count
   }
 
   fetch(ticket: number, documents: readonly string[]): void {

@@ -5,10 +5,11 @@
 
 import type { NodeId } from '../messages/messages.ts'
 import type { Peer } from '../roster.ts'
+import { balance } from './balance.ts'
 import { hashName, ownerChoice } from './owners.ts'
 import type { PlacementRule } from './ports.ts'
 
-const SHARDS_PER_RULE = 256
+export const SHARDS_PER_RULE = 256
 const COPIES = 3
 
 export interface DeclaredNode extends Peer {
@@ -50,12 +51,10 @@ export class Layout {
   }
 
   #add(rule: PlacementRule): void {
-    const ownersOf = ownerChoice(eligible(rule, this.placement.nodes), copiesOf(rule))
-    const length = shardCount(rule)
-    const shards = Array.from({ length }, (_, number): Shard => {
-      const name = shardName(rule, number)
-      return { index: this.shards.length + number, name, rule, owners: ownersOf(name) }
-    })
+    const names = Array.from({ length: shardCount(rule) }, (_, number) => shardName(rule, number))
+    const shards = ownersOf(names, rule, eligible(rule, this.placement.nodes)).map(
+      (owners, number): Shard => ({ index: this.shards.length + number, name: names[number] as string, rule, owners }),
+    )
     this.shards.push(...shards)
     this.#byPattern.set(rule.pattern, shards)
   }
@@ -88,6 +87,14 @@ export class Layout {
   }
 }
 
+function ownersOf(shards: readonly string[], rule: PlacementRule, nodes: readonly Peer[]): NodeId[][] {
+  const choose = ownerChoice(nodes, copiesOf(rule))
+  const { weights } = rule
+  if (weights === undefined) return shards.map(choose)
+  const weighted = shards.map((name, number) => ({ name, weight: weights[number] ?? 0, owners: choose(name) }))
+  return balance(weighted, nodes)
+}
+
 export class Patterns {
   readonly #all: ReadonlySet<string>
   /** The lengths of the prefixes, longest first. */
@@ -113,6 +120,13 @@ export class Patterns {
 /** A document's bucket is the number of its shard under any rule with several shards. */
 export function bucketOf(document: string): number {
   return hashName(document).low % SHARDS_PER_RULE
+}
+
+/** Returns the `weights` of a rule for a fixed set of documents of about equal size. */
+export function weightsOf(documents: Iterable<string>): number[] {
+  const weights = ALL_BUCKETS.map(() => 0)
+  for (const document of documents) (weights[bucketOf(document)] as number) += 1
+  return weights
 }
 
 const ALL_BUCKETS = Array.from({ length: SHARDS_PER_RULE }, (_, bucket) => bucket)

@@ -8,7 +8,7 @@ import type { Peer } from '../roster.ts'
 /** A fixed key, because a new cluster secret must not move any data. */
 const PLACING = hashKey(new Uint8Array(16))
 
-interface Candidate {
+export interface Candidate {
   readonly node: NodeId
   readonly seed: number
 }
@@ -21,10 +21,10 @@ interface Ranked {
 /** Returns a function from the name of a shard to its owners. Expects the nodes sorted by name. */
 export function ownerChoice(nodes: readonly Peer[], copies: number): (shard: string) => NodeId[] {
   const regions = new Map<string, Candidate[]>()
-  for (const { node, region } of nodes) pushTo(regions, region, { node, seed: hashName(node).low | 0 })
+  for (const { node, region } of nodes) pushTo(regions, region, candidateOf(node))
   const count = Math.min(copies, nodes.length)
   return (shard) => {
-    const seed = hashName(shard).low | 0
+    const seed = seedOf(shard)
     const rankings = Array.from(regions.values(), (candidates) => best(candidates, seed, count))
     const owners: Ranked[] = []
     for (let turn = 0; owners.length < count; turn += 1) {
@@ -34,8 +34,16 @@ export function ownerChoice(nodes: readonly Peer[], copies: number): (shard: str
   }
 }
 
+export function candidateOf(node: NodeId): Candidate {
+  return { node, seed: seedOf(node) }
+}
+
+export function seedOf(name: string): number {
+  return hashName(name).low | 0
+}
+
 /** Returns the `count` heaviest candidates in order, without sorting the others. */
-function best(candidates: readonly Candidate[], shard: number, count: number): Ranked[] {
+export function best(candidates: readonly Candidate[], shard: number, count: number): Ranked[] {
   const ranking: Ranked[] = []
   let least = -1
   for (const { node, seed } of candidates) {

@@ -19,6 +19,11 @@ export interface PlacementRule {
   readonly lazy?: boolean
   /** Whether nodes outside `regions` and `nodes` are also forbidden to read, write and list the documents. */
   readonly confined?: boolean
+  /**
+   * The number of documents in each of the 256 shards, if it is fixed. The nodes of a region then get equal shares.
+   * Clusters and catalogs set it. Nodes of 0.3.0 would choose other owners.
+   */
+  readonly weights?: readonly number[]
 }
 
 /** A change of the placement. */
@@ -149,7 +154,7 @@ export interface PlacedOptions extends NodeOptions, CollectionOptions {
 }
 
 /** A rule and the state of its shards, as one node sees them. */
-export interface RuleStatus extends PlacementRule {
+export interface RuleStatus extends Omit<PlacementRule, 'weights'> {
   /** The number of nodes that should store each document. */
   readonly copies: number
   /** The number of shards into which the rule's documents are divided. */

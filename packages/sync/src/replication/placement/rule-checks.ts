@@ -1,12 +1,13 @@
 /** Validates placement rules. Each function returns a description of the first problem, or undefined. */
 import { encodeUtf8 } from '@joinery/core'
 import { isWellFormed } from '@joinery/core/internal'
-import { copiesOf, type DeclaredNode, eligible, shardCount } from './layout.ts'
+import { copiesOf, type DeclaredNode, eligible, SHARDS_PER_RULE, shardCount } from './layout.ts'
 import { copiesMax, patternBytesMax, rulesMax, shardsMax } from './limits.ts'
 import type { PlacementRule } from './ports.ts'
 
 const PATTERN = /^(?:[^*\p{Cc}]+\*?|\*)$/u
-const PROPERTIES = ['pattern', 'copies', 'regions', 'nodes', 'lazy', 'confined']
+const PROPERTIES = ['pattern', 'copies', 'regions', 'nodes', 'lazy', 'confined', 'weights']
+const WEIGHT_MAX = 255
 
 /** Checks a rule by itself. It may come from a peer or an untyped program, so its types are checked too. */
 export function formProblem(rule: PlacementRule): string | undefined {
@@ -18,7 +19,15 @@ export function formProblem(rule: PlacementRule): string | undefined {
   if (!isNameList(regions) || !isNameList(nodes)) return 'regions and nodes must be non-empty lists of distinct names'
   if (typeof lazy !== 'boolean' || typeof confined !== 'boolean') return 'lazy and confined must be true or false'
   if (confined && regions === undefined && nodes === undefined) return 'a confined rule must name regions or nodes'
-  return copiesProblem(rule)
+  return weightsProblem(rule.weights) ?? copiesProblem(rule)
+}
+
+function weightsProblem(weights: unknown): string | undefined {
+  if (weights === undefined) return undefined
+  const isWeight = (weight: number): boolean => Number.isInteger(weight) && weight >= 0 && weight <= WEIGHT_MAX
+  return Array.isArray(weights) && weights.length === SHARDS_PER_RULE && weights.every(isWeight)
+    ? undefined
+    : `weights must be a list of ${SHARDS_PER_RULE} integers from 0 to ${WEIGHT_MAX}`
 }
 
 function copiesProblem(rule: PlacementRule): string | undefined {

@@ -32,7 +32,7 @@ export function statusOf(site: Site, reports: Reports, handOver: HandOver): Plac
   }
 }
 
-function ruleStatus(site: Site, rule: PlacementRule): RuleStatus {
+function ruleStatus(site: Site, { weights: _, ...rule }: PlacementRule): RuleStatus {
   const copies = copiesOf(rule)
   const shards = site.layout.shardsOf(rule.pattern)
   const running = shards.map(({ owners }) => owners.filter((node) => site.isUp(node)).length)

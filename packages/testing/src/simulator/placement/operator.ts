@@ -68,6 +68,7 @@ export class Operator {
     return pick<PlacementRule>(random, [
       { pattern, copies: 1 + random.below(copies + 1) },
       { pattern, copies, lazy: true },
+      { pattern, copies, weights: Array.from({ length: 256 }, (_, i) => i % 3) },
       { pattern, copies, regions },
       { pattern, copies, regions, confined: true },
       { pattern, nodes: this.#someNodes() },
