@@ -10,6 +10,12 @@ interface Records {
   write(name: string, value: unknown): Promise<void>
 }
 
+/** A damaged record or a full storage must not keep a document from opening, so a failure is only a warning. */
+const warn =
+  (action: 'read' | 'store') =>
+  (error: unknown): undefined =>
+    void console.warn(`Joinery: cannot ${action} a cached key, which is unwrapped again instead`, error)
+
 export class KeyCache {
   readonly #records: () => Records
 
@@ -20,21 +26,10 @@ export class KeyCache {
   /** @param inputs everything that the result of `unwrap` depends on. */
   async get(inputs: readonly string[], unwrap: () => Promise<Uint8Array | undefined>): Promise<Uint8Array | undefined> {
     const name = `unwrapped/${digest(inputs.join())}`
-    const known = await this.#records()
-      .read<string>(name)
-      .catch(() => {
-        // The key is unwrapped again instead.
-        return undefined
-      })
+    const known = await this.#records().read<string>(name).catch(warn('read'))
     if (known !== undefined) return toBytes(known)
     const secret = await unwrap()
-    if (secret !== undefined) {
-      this.#records()
-        .write(name, toText(secret))
-        .catch(() => {
-          // A full storage must not keep a document from opening. The key is unwrapped again after a restart.
-        })
-    }
+    if (secret !== undefined) this.#records().write(name, toText(secret)).catch(warn('store'))
     return secret
   }
 }
