@@ -18,8 +18,8 @@ const budgets = [
 
 /** What encryption adds to the first load. */
 const encryptionBudgets = [
-  { page: 'text', bundler: 'esbuild', added: 93_000 },
-  { page: 'text', bundler: 'Vite', added: 87_000 },
+  { page: 'text', bundler: 'esbuild', added: 70_000 },
+  { page: 'text', bundler: 'Vite', added: 70_000 },
   { page: 'a map of records', bundler: 'esbuild', added: 70_000 },
   { page: 'a map of records', bundler: 'Vite', added: 70_000 },
 ]

@@ -1,6 +1,6 @@
 /** The importer's own replica of a document, which holds what was imported and none of the later edits. */
 import { actorId, CoreError, Doc, encodeUtf8, HybridClock, type ReplicaId, replicaId } from '@joinery/core'
-import { sha256 } from '@joinery/core/internal'
+import { sha256 } from '@joinery/core/sha256'
 import { ImportError } from './errors.ts'
 import { type Content, EMPTY, type OpenSource, type Roots, readContent } from './source.ts'
 import { type MapValue, mapOf } from './value.ts'

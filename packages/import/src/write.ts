@@ -24,8 +24,8 @@ import {
   matchElements,
   type Origin,
   replaceMember,
-  textChanges,
 } from '@joinery/core/internal'
+import { textChanges } from '@joinery/core/internal/diff'
 import { ImportError } from './errors.ts'
 import { writeRich } from './rich/write.ts'
 import { EMPTY } from './source.ts'

@@ -1,4 +1,4 @@
-import { sha256 as portable } from '@joinery/core/internal'
+import { sha256 as portable } from '@joinery/core/sha256'
 
 /** Looked up instead of imported, so that the server core also loads in runtimes without this module. */
 const native = globalThis.process?.getBuiltinModule?.('node:crypto')

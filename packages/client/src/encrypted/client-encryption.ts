@@ -102,6 +102,7 @@ export class ClientEncryption {
     const { isEncrypted } = this
     const migrate = (id: string, change: Uint8Array) =>
       withCredentials(context, (options) => migrateDocument(id, change, options))
+    const loadPruner = async () => (await loadOnline()).Pruner
     Object.assign(limits, { presenceBytesMax: limits.presenceBytesMax - SIGNAL_OVERHEAD_BYTES })
     attach(recovery)
     attach({
@@ -110,7 +111,7 @@ export class ClientEncryption {
         (!options.schemaless || options.type === 'doc') &&
         !Object.is(options.schema, carrierSchema)
           ? new EncryptedReplica(
-              { ...options, repairerOf: (bridge) => new Repairer(bridge, migrate) },
+              { ...options, repairerOf: (bridge) => new Repairer(bridge, migrate), loadPruner },
               this.#keyringOf(options.context),
               open,
             )

@@ -9,8 +9,8 @@ export type OnlineCode = typeof Online
 export const loadOnline = (): Promise<OnlineCode> => loadLater(() => import('./online.ts'))
 
 /**
- * Fetches the code once the client is connected. A stored document that this device has never opened needs HPKE even
- * offline, and some browsers never retry an import that has failed.
+ * Fetches the code once the client is connected. Lists need it even offline, as does a stored document that this device
+ * has never opened, and some browsers never retry an import that has failed.
  */
 export function prefetchWhenOnline(client: Client): void {
   const stop = client.onStatus(prefetch)

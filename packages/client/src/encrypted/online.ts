@@ -1,8 +1,11 @@
-/** The code that is of no use without a connection, as one module that is loaded on demand. */
-import { carrierMigration, envelopeMigration } from './document/migrate.ts'
+/** The code that opening and editing a document do not need, as one module that is fetched once a client is online. */
+import { carrierMigration } from './document/migrate.ts'
+import { Pruner } from './document/pruner.ts'
 import { decryptHistory, decryptVersion } from './history/read-history.ts'
+import { lookUp } from './identity/contacts.ts'
 import { approveDevice, createRecoveryCode, recover, removeDevice, requestApproval } from './identity/devices.ts'
 import { signOut } from './identity/sign-out.ts'
+import { listFinder } from './lists/list-finder.ts'
 import { Sharing } from './members/sharing.ts'
 
 export {
@@ -11,7 +14,9 @@ export {
   createRecoveryCode,
   decryptHistory,
   decryptVersion,
-  envelopeMigration,
+  listFinder,
+  lookUp,
+  Pruner,
   recover,
   removeDevice,
   requestApproval,

@@ -7,7 +7,6 @@ import type { Client } from '../client/types.ts'
 import { deviceLists } from '../lists/device-lists.ts'
 import { ClientEncryption } from './client-encryption.ts'
 import { fingerprintOf } from './crypto/codes.ts'
-import { lookUp } from './identity/contacts.ts'
 import type { Keyring } from './identity/keyring.ts'
 import { pinOf } from './identity/pins.ts'
 import { statusOf } from './identity/status.ts'
@@ -71,7 +70,7 @@ function facadeOf(client: ClientEncryption, parts: ClientParts): Encryption {
         : client.thenRead(manage((all, keyring) => all.removeDevice(keyring, id))),
     signOut: leave,
     resetIdentity: () => client.thenRead(client.keyring.reset()),
-    fingerprintOf: async (who) => fingerprintOf((await lookUp(client.keyring, who)).root),
+    fingerprintOf: async (who) => fingerprintOf((await manage((all, keyring) => all.lookUp(keyring, who))).root),
     knownFingerprintOf(who) {
       const pin = pinOf(client.keyring, who)
       return pin && fingerprintOf(pin.identity)

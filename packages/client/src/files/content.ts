@@ -1,20 +1,7 @@
-/** Hashing, MIME type filtering and validation of files. */
-import { sha256 } from '@joinery/core/sha256'
+/** Validates files, and filters their MIME types. */
 import { refuse } from '@joinery/http-client/common'
 import type { FileValue } from './storage.ts'
 import type { FileContent } from './types.ts'
-
-interface Platform {
-  readonly crypto?: { readonly subtle?: { digest(name: 'SHA-256', bytes: Uint8Array): Promise<ArrayBuffer> } }
-}
-
-/** Returns the SHA-256 hash in hex. Uses a JavaScript fallback in insecure contexts, which lack `crypto.subtle`. */
-export async function hashOf(content: Blob | ArrayBuffer): Promise<string> {
-  const bytes = new Uint8Array('arrayBuffer' in content ? await content.arrayBuffer() : content)
-  const { subtle } = (globalThis as Platform).crypto ?? {}
-  const digest = subtle === undefined ? sha256(bytes) : new Uint8Array(await subtle.digest('SHA-256', bytes))
-  return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('')
-}
 
 /** MIME types that browsers display without running scripts. */
 const SHOWN =

@@ -1,6 +1,6 @@
 /** Downloads files from the server. Concurrent readers of one file share a download. */
 import { ClientError } from '@joinery/http-client/common'
-import { hashOf } from './content.ts'
+import { hashOf } from './hash.ts'
 import type { FileValue } from './storage.ts'
 import { type FileKey, nameOfKey } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'

@@ -3,7 +3,7 @@
  * fails: only `remove` drops an unsent file, and content is returned only if it matches the hash in its key.
  */
 import { ClientError } from '@joinery/http-client/common'
-import { hashOf } from './content.ts'
+import { hashOf } from './hash.ts'
 import { bytesOf, fits, hasRoomFor, isFull, spareFiles } from './room.ts'
 import {
   type FileKey,

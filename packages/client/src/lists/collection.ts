@@ -9,7 +9,7 @@
 import { type Container, type FieldSpecs, HybridClock, type Schema } from '@joinery/core'
 import { BareDoc } from '@joinery/core/internal'
 import { facadeOf, unproxied } from '@joinery/http-client/internal'
-import type { ListQuery, PlainValue } from '@joinery/sync'
+import { type ListQuery, type PlainValue, RemoteList } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
@@ -21,7 +21,7 @@ import { KeptDocuments } from './kept-documents.ts'
 import { ListSource, type ListSourceOptions } from './list-source.ts'
 import { LiveList, queryOf } from './live-list.ts'
 import { SearchList } from './search/search-list.ts'
-import { rowReader } from './shown-fields.ts'
+import { rowReader, shownDocument } from './shown-fields.ts'
 import { warnOfUnmigrated } from './unmigrated.ts'
 
 /** Creates a collection for an id prefix, such as `card/`. Throws `CLIENT_ARGUMENT` for an invalid client. */
@@ -44,7 +44,7 @@ export function collection<S extends FieldSpecs, K extends ListField<S>>(
       const kept = keep ? new KeptDocuments(open) : undefined
       const query = { fields: shown, ...asked } as ListQuery
       const askServer = (sent: ListQuery, held?: KeptDocuments) => new LiveList<FieldSpecs, never>(source, sent, held)
-      const request = { prefix, query, kept, open, queryOf, askServer }
+      const request = { prefix, query, kept, open, queryOf, RemoteList, shownDocument, askServer }
       const onDevice = deviceLists.get(partsOf(client).documents)
       const list = search?.trim()
         ? new SearchList({ ...request, client, source, schema: schema as Schema, text: search, searched })

@@ -2,12 +2,12 @@
 
 import type { FieldSpecs } from '@joinery/core'
 import type { LiveQuery } from '@joinery/query'
-import type { ListQuery } from '@joinery/sync'
+import type { ListQuery, RemoteList } from '@joinery/sync'
 import type { Documents } from '../document/documents.ts'
 import type { OpenDoc } from '../document/types.ts'
 import type { DocumentList } from './collection-types.ts'
 import type { KeptDocuments } from './kept-documents.ts'
-import type { Shown } from './shown-fields.ts'
+import type { Shown, shownDocument } from './shown-fields.ts'
 
 /** A list of any schema. */
 export type AnyList = DocumentList<FieldSpecs, never>
@@ -19,6 +19,8 @@ export interface ListRequest {
   readonly kept: KeptDocuments | undefined
   readonly open: (id: string) => Pick<OpenDoc, 'close'>
   readonly queryOf: (query: ListQuery) => LiveQuery<Shown>
+  readonly RemoteList: typeof RemoteList
+  readonly shownDocument: typeof shownDocument
   readonly askServer: (query: ListQuery) => AnyList
 }
 

@@ -135,7 +135,10 @@ test('an entry of an earlier release stays, and a list that one has left behind 
   const world = await start()
   const [pinned, left] = ['a'.repeat(64), 'b'.repeat(64)]
   const { carrier } = replicaOfDocument(world.doc).bridge
-  carrier.change((root) => root[FILES].set(pinned, true).set('x'.repeat(32), [left]))
+  carrier.change((root) => {
+    root[FILES].setLww(pinned, true)
+    root[FILES].setLww('x'.repeat(32), [left])
+  })
   await expect.poll(() => listedIn(world.doc)).not.toContain(left)
   for (const hash of [pinned, world.file.hash]) expect(listedIn(world.doc)).toContain(hash)
 })

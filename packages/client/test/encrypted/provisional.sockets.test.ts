@@ -1,15 +1,18 @@
 // Integration test: many key exchanges.
-import { Doc, defineMigration, defineSchema, HybridClock, list, lww, readChangeRecord, struct } from '@joinery/core'
-import { describe, expect, it } from 'vitest'
 import {
-  type Carrier,
-  carrierSchema,
-  ENVELOPES,
-  FILES,
-  KEYS,
-  piecesOf,
-  SALTS,
-} from '../../src/encrypted/content/carrier.ts'
+  Doc,
+  defineMigration,
+  defineSchema,
+  type Fields,
+  HybridClock,
+  list,
+  lww,
+  orMap,
+  readChangeRecord,
+  struct,
+} from '@joinery/core'
+import { describe, expect, it } from 'vitest'
+import { carrierSchema, ENVELOPES, FILES, KEYS, piecesOf, SALTS } from '../../src/encrypted/content/carrier.ts'
 import { sealPart } from '../../src/encrypted/document/outbox.ts'
 import { bridgeOf, compact, kindsOf, manual } from './carriers.ts'
 import { bodyOf, converge, type Peer, startRoom, type } from './room.ts'
@@ -104,13 +107,15 @@ it('removes a refused change, and parks an edit inside it: readable, and sealed 
   expect(JSON.stringify(stored) + Buffer.from(stored.change, 'base64')).not.toContain('renamed')
 })
 
+/** A carrier as a program sees it that knows all types. */
+const fullSchema = defineSchema({ ...carrierSchema.fields, [ENVELOPES]: orMap(), [SALTS]: orMap(), [FILES]: orMap() })
+type FullCarrier = Fields<typeof fullSchema.fields>
+
 /** Returns a change with the dots of the next one of the peer's carrier. */
-function nextChange({ doc }: Peer, mutate: (root: Carrier) => void) {
+function nextChange({ doc }: Peer, mutate: (root: FullCarrier) => void) {
   const carrier = bridgeOf(doc).carrier.doc
   const actor = { id: carrier.actor.id, clock: new HybridClock(Date.now) }
-  return readChangeRecord(
-    Doc.load(carrier.snapshot(), { actor, schema: carrierSchema }).change(mutate) ?? expect.fail(),
-  )
+  return readChangeRecord(Doc.load(carrier.snapshot(), { actor, schema: fullSchema }).change(mutate) ?? expect.fail())
 }
 
 it('repeats edits if the server contradicts a change while the page is loading', async () => {
@@ -138,7 +143,7 @@ it('takes only new envelopes with edits', async () => {
   const [snapshot = expect.fail()] = piecesOf(
     sealPart(outbox.sealer ?? expect.fail(), compactor.snapshot() ?? expect.fail()),
   )
-  const others: ((root: Carrier) => void)[] = [
+  const others: ((root: FullCarrier) => void)[] = [
     (root) => root[KEYS].setLww('entry', 'text'),
     (root) => root[ENVELOPES].remove(id),
     (root) => root[ENVELOPES].setLww(id, 'other'),

@@ -22,7 +22,15 @@ import { SELF } from '../kernel/site.ts'
 import { jsonBy } from '../kernel/spec.ts'
 import { type ChangeRecord, checkIncarnation, checkNote, copyOf } from './change.ts'
 import { ChangeWriter, NO_NOTE } from './change-writer.ts'
-import type { ApplyOptions, ApplyResult, ChangeOptions, DocEvent, NewDocOptions, Observed } from './doc-types.ts'
+import type {
+  ApplyOptions,
+  ApplyResult,
+  ChangeOptions,
+  DocEvent,
+  DocOptions,
+  NewDocOptions,
+  Observed,
+} from './doc-types.ts'
 import { findContainer } from './find.ts'
 import { PAST_ACTOR, patchesOf, replay } from './history.ts'
 import { Replica } from './replica.ts'
@@ -223,6 +231,14 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
   toJSON(): J {
     return jsonBy(this.#schema, this.#replica.root) as J
   }
+}
+
+/** Like `SchemaDoc.load`, for code in pages, which need not have that class. */
+export function loadBareDoc<S extends FieldSpecs = FieldSpecs>(
+  parts: Uint8Array | readonly Uint8Array[],
+  options: DocOptions<S>,
+): BareDoc<S> {
+  return new BareDoc<S>({ ...options, incarnation: '' }).resume(parts)
 }
 
 /** Bases the current change on the older version that its author had observed. */

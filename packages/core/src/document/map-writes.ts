@@ -6,7 +6,7 @@ import { Decoder } from '../kernel/codec.ts'
 import * as $ from '../kernel/members.ts'
 import { readWrites, writesOf } from '../kernel/registers/writes-delta.ts'
 import * as limits from '../limits.ts'
-import { OrMap } from '../types/or-map.ts'
+import { PlainMap } from '../map/plain-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Change } from './change.ts'
 import type { FieldName } from './change-fields.ts'
@@ -28,7 +28,7 @@ const claim = { has: () => true, covers: () => true }
  * @param actor any actor. Nothing is written under it.
  */
 export function mapWritesIn({ bytes, payloadAt, actors, header }: Change, actor: Actor): MapWrites[] {
-  const { site } = new OrMap(actor)[$.place]
+  const { site } = new PlainMap(actor)[$.place]
   const frame = { actors: actors.map((_, i) => i + 1), claim, time: header.timeMicros, ownLast: 0 }
   const root = new Reader(bytes, payloadAt)
   return Array.from({ length: root.count(3) }, () => {

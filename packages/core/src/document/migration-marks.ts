@@ -8,9 +8,6 @@ import { migrationName } from '../causality/reserved-actors.ts'
 import type { VersionVector } from '../causality/version-vector.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { encodeUtf8 } from '../codec/utf8.ts'
-import { BareDoc } from './bare-doc.ts'
-import { openChange } from './change.ts'
-import { CONTENT_MICROS, changeBy, contentActor, unnamedActor } from './content-actor.ts'
 
 /** The part of a document that shows which migrations have run. */
 export interface Versioned {
@@ -38,11 +35,4 @@ export function hasMigration(doc: Versioned, migration: ReplicaId): boolean {
 export function hasAuthor(doc: Versioned, replica: ReplicaId): boolean {
   for (const [actor] of doc.version().entries()) if (replicaOf(actor) === replica) return true
   return false
-}
-
-/** Returns an empty migration change with no dependencies. */
-export function emptyMigration(replica: ReplicaId, incarnation: string): Uint8Array {
-  const doc = new BareDoc({ actor: unnamedActor(replica), incarnation })
-  const made = openChange(doc.change(() => {}, { timeMicros: CONTENT_MICROS, evenIfEmpty: true }) as Uint8Array)
-  return changeBy(contentActor(made), made, incarnation)
 }

@@ -3,10 +3,9 @@
  * content-addressed actor, so equal replicas produce the same change. Replicas that differ produce different changes,
  * which would both take effect after a merge, so a host accepts only the first migration of each name.
  */
-import { type ActorId, replicaOf } from '../causality/actor.ts'
+import { replicaOf } from '../causality/actor.ts'
 import { isMigrationActor, migrationReplica, unnamed } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { offsetsOf, overwritten } from '../codec/replace-bytes.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
@@ -14,16 +13,10 @@ import type { Spec } from '../kernel/spec.ts'
 import { LwwRegister } from '../types/lww-register.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { readableSnapshot } from './bare-doc.ts'
-import { type Change, openChange } from './change.ts'
-import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent } from './content-actor.ts'
-import {
-  beganWith,
-  emptyMigration,
-  hasAuthor,
-  hasMigration,
-  incarnationSuffix,
-  type Versioned,
-} from './migration-marks.ts'
+import type { Change } from './change.ts'
+import { CONTENT_MICROS, isNamedByContent } from './content-actor.ts'
+import { emptyMigration, migrationChange, withIdsOf } from './migration-change.ts'
+import { hasAuthor, hasMigration, incarnationSuffix, type Versioned } from './migration-marks.ts'
 import { type MigrationPlan, PLAN } from './migration-plan.ts'
 import { absentRecords, loadCopy, migrateDeletedNodes, SCRATCH } from './migration-trees.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
@@ -100,15 +93,11 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
       return written(tag, place)
     })
     migration.deleted = absentRecords(after)
-    const { doc } = after
     const migrate = (root: Fields<To>): void => {
       refusePromise(step(root, before.doc.root as RootFields<From>))
       migrateDeletedNodes(before, after, () => loadCopy(snapshot, to, SCRATCH, written), step, onUnconverted)
     }
-    // Record the migration even if it changed nothing, so that it does not run again.
-    const options = { timeMicros: CONTENT_MICROS, evenIfEmpty: true }
-    const made = openChange(doc.change(migrate, options) as Uint8Array)
-    return changeBy(contentActor(made), made, doc.incarnation)
+    return migrationChange(after.doc, migrate)
   }
   const isDone = (doc: Versioned): boolean => hasMigration(doc, replica)
   const plan: MigrationPlan = {
@@ -150,23 +139,4 @@ function typeIn(schema: Spec, tag: number, { parent, step }: Place): Spec | unde
 export function isMigration(change: Change): boolean {
   const { actor } = change.header
   return isMigrationActor(actor) && isNamedByContent(withIdsOf(change, actor, unnamed(replicaOf(actor))))
-}
-
-/**
- * Returns the change that a server stores for a received migration. Element ids in the migration's values are updated
- * with the final actor id, which was unknown when it ran. If the document never needed the migration, returns an empty
- * change, because older clients ignore the incarnation suffix and wait for a change by the migration's actor.
- */
-export function storedMigration(change: Change): { readonly bytes: Uint8Array; readonly isSkipped: boolean } {
-  const { actor, incarnation } = change.header
-  const replica = replicaOf(actor)
-  const isSkipped = beganWith(replica, incarnation)
-  const bytes = isSkipped ? emptyMigration(replica, incarnation) : withIdsOf(change, unnamed(replica), actor).bytes
-  return { bytes, isSkipped }
-}
-
-/** Returns the change with `before` replaced by `after` in element ids that its payload stores as strings. */
-function withIdsOf(change: Change, before: ActorId, after: ActorId): Change {
-  const { bytes, payloadAt } = change
-  return { ...change, bytes: overwritten(bytes, offsetsOf(bytes, `@${before}`, payloadAt), `@${after}`) }
 }

@@ -29,3 +29,14 @@ export interface Reseeder {
   /** Whether the history must be repeated even on the same seed. Missing if this reseeder cannot repeat edits. */
   wouldUpgrade?<S extends FieldSpecs>(stored: BareDoc<S>, history: readonly Uint8Array[]): boolean
 }
+
+export const RESEED: unique symbol = Symbol.for('joinery.reseed')
+
+interface Attached {
+  readonly [RESEED]?: Reseeder
+}
+
+/** Returns a seed's reseeder. It is attached to the seed so that bundlers can drop it when no seed is used. */
+export function reseederOf(seed: object | undefined): Reseeder | undefined {
+  return (seed as Attached | undefined)?.[RESEED]
+}

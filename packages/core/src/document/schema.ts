@@ -14,7 +14,6 @@ import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { enableDeferral } from '../kernel/deferral.ts'
 import { Handle } from '../kernel/handle.ts'
 import { classFor, laterFormat } from '../kernel/later-format.ts'
-import { enableAssignments } from '../kernel/lists/assign.ts'
 import * as $ from '../kernel/members.ts'
 import { type HandleOf, recordSpecs, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import { rewriteNodes } from '../map/rewrite.ts'
@@ -174,8 +173,6 @@ type Removable<H> = Unless<
 /** A map with removable keys. Throws `CORE_SCHEMA_INVALID` for values that cannot be reset. */
 export function orMap<H = unknown>(values?: Spec<H> & Removable<H>): Spec<OrMap<H, PlainJson<H>>> {
   if (values !== undefined) requireResettable(values)
-  // Needed because `OrMap.set` can assign to the elements of nested lists.
-  enableAssignments()
   return {
     tag: tags.ormap,
     resettable: true,

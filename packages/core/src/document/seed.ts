@@ -10,7 +10,7 @@ import { BareDoc } from './bare-doc.ts'
 import { type Change, openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent, NOWHERE, unnamedActor } from './content-actor.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
-import type { Reseeder } from './reseeder.ts'
+import { RESEED } from './reseeder.ts'
 import type { FieldSpecs, Fields, Schema } from './schema.ts'
 import { addSeed } from './separate-seed.ts'
 
@@ -22,17 +22,6 @@ export interface Seed<S extends FieldSpecs = FieldSpecs> {
   readonly actor: ActorId
   /** Encodes the seed as a change for the given incarnation. Apply it before any other change. */
   change(incarnation: string): Uint8Array
-}
-
-export const RESEED: unique symbol = Symbol.for('joinery.reseed')
-
-interface Attached {
-  readonly [RESEED]?: Reseeder
-}
-
-/** Returns a seed's reseeder. It is attached to the seed so that bundlers can drop it when no seed is used. */
-export function reseederOf(seed: Seed | undefined): Reseeder | undefined {
-  return (seed as Attached | undefined)?.[RESEED]
 }
 
 /**

@@ -1,14 +1,10 @@
 /** Format 2 appends an extension to the format 1 body of a list, text or map. It never begins with a zero. */
 import type { JsonValue } from '../codec/json.ts'
-import type { Decoder } from '../kernel/codec.ts'
-import type { Container, Decoder as ContainerDecoder, Encoder, Place } from '../kernel/container.ts'
+import type { Container, Decoder, Encoder, Place } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
+import { hasExtension } from '../kernel/parts.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Rga } from '../types/rga.ts'
-
-/** Whether a part continues after its body. A part that a state omits is read as zeros. */
-export const hasExtension = ({ reader, partEnd, format }: Decoder): boolean =>
-  format === 2 && reader.at < partEnd && reader.bytes[reader.at] !== 0
 
 export const known: unique symbol = Symbol.for('joinery.knownExtension')
 export const extension: unique symbol = Symbol.for('joinery.extension')
@@ -55,16 +51,16 @@ export function withExtension<C extends Container, E extends { writePending(out:
  */
 export function skippingExtension<T extends typeof Rga | typeof OrMap>(
   Base: T,
-  affectsValue?: (input: ContainerDecoder) => boolean,
+  affectsValue?: (input: Decoder) => boolean,
 ): T {
   return class extends (Base as typeof Rga) {
-    override [$.pass](input: ContainerDecoder): boolean {
+    override [$.pass](input: Decoder): boolean {
       const passes = super[$.pass](input)
       if (hasExtension(input)) input.reader.at = input.partEnd
       return passes
     }
 
-    override [$.jsonIn](input: ContainerDecoder): JsonValue | undefined {
+    override [$.jsonIn](input: Decoder): JsonValue | undefined {
       const json = super[$.jsonIn](input)
       if (!hasExtension(input)) return json
       const isAffected = affectsValue?.(input)

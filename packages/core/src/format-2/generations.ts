@@ -1,12 +1,11 @@
 /** The extension of a map: the generation of each value that has been removed. */
 import type { Decoder, Encoder } from '../kernel/container.ts'
-import { emptyPart } from '../kernel/parts.ts'
+import { emptyPart, hasExtension } from '../kernel/parts.ts'
 import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
 import type { WritesDelta } from '../kernel/registers/writes-delta.ts'
 import type { Site } from '../kernel/site.ts'
 import { isRegister } from '../types/registers.ts'
 import type { Slot } from '../types/slots.ts'
-import { hasExtension } from './extension.ts'
 import { type Generation, generationOf } from './generation.ts'
 
 type SlotName = Pick<Slot, 'key' | 'tag'>

@@ -1,10 +1,10 @@
 /** Renames the dots in extensions, for `branches.ts`. */
 import { dotActor, packDot } from '../causality/dot.ts'
+import { hasExtension } from '../kernel/parts.ts'
 import { firstWhere } from '../lists.ts'
 import { copyWrites } from '../renaming/bodies.ts'
 import { type Copying, type Extensions, readers } from '../renaming/sequences.ts'
 import { type Order, receivedOrder } from './elements.ts'
-import { hasExtension } from './extension.ts'
 import { readRows, writeRows } from './mark-codec.ts'
 import { clip } from './marks.ts'
 import { markedRuns, toRows } from './state-rows.ts'

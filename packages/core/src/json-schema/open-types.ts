@@ -7,6 +7,7 @@ import { isSameJson } from '../codec/difference.ts'
 import { definedEntries, type JsonValue } from '../codec/json.ts'
 import type { JsonArray } from '../codec/json-shapes.ts'
 import { list, lww, orMap, type StructSpec } from '../document/schema.ts'
+import { enableAssignments } from '../kernel/lists/assign.ts'
 import * as $ from '../kernel/members.ts'
 import { bare, type FillingSpec, type Spec } from '../kernel/spec.ts'
 import { type List, type Members, memberOf, rewrite, rewriteList } from '../map/rewrite.ts'
@@ -107,6 +108,7 @@ export function openMap(inner: Spec, schema: JsonSchema | undefined): Spec {
 }
 
 export function openList(inner: Spec, schema: JsonSchema | undefined): Spec {
+  enableAssignments()
   const typeFor = (value: JsonValue): Spec | undefined => (isOtherKind(value, inner, schema) ? undefined : inner)
   return writing(list(inner), {
     fill(container, values) {

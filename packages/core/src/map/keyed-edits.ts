@@ -4,8 +4,14 @@ import type { JsonValue } from '../codec/json.ts'
 import { type Container, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import { copyOf, pasteValue } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
-import { type CopiedWrites, withTime } from '../kernel/registers/register.ts'
-import { after, compareWrites, repeatedTime, type Write } from '../kernel/registers/writes.ts'
+import {
+  after,
+  type CopiedWrites,
+  compareWrites,
+  repeatedTime,
+  type Write,
+  withTime,
+} from '../kernel/registers/writes.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import {
   type ContainerCopy,

@@ -1,7 +1,8 @@
 import type { NoPromise } from '../document/no-promise.ts'
 import type { Reseeder } from '../document/reseeder.ts'
+import { RESEED } from '../document/reseeder.ts'
 import type { FieldSpecs, Fields, Schema } from '../document/schema.ts'
-import { defineSeed as definePlainSeed, RESEED, type Seed } from '../document/seed.ts'
+import { defineSeed as definePlainSeed, type Seed } from '../document/seed.ts'
 import { reseed, wouldUpgrade } from './reseed.ts'
 
 const reseeder: Reseeder = /* @__PURE__ */ Object.assign(reseed, { wouldUpgrade })

@@ -18,6 +18,7 @@ import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { copyOf } from '../kernel/copying.ts'
 import { NONE } from '../kernel/key-rows.ts'
+import { enableAssignments } from '../kernel/lists/assign.ts'
 import * as $ from '../kernel/members.ts'
 import { checkStamp, replicaOfWrite, type Stamp, withoutFallbacks } from '../kernel/registers/writes.ts'
 import { hasContent } from '../kernel/shared-edit-marks.ts'
@@ -63,6 +64,8 @@ export class OrMap<
    */
   constructor(at: Actor | Place, values?: Spec<H>, types?: TypeTable) {
     super(at, values, types)
+    // `set` can assign to the elements of nested lists.
+    enableAssignments()
   }
 
   /** Restores a value from the output of `encode`. Further edits are made as `actor`. */

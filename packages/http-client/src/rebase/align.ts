@@ -1,6 +1,7 @@
 /** Finds the elements of a list or text in a later value. The API has no ids for nested ones, so content decides. */
 import type { JsonValue } from '@joinery/core'
-import { diff, type Hunk, isObject, matchElements, wordChanges } from '@joinery/core/internal'
+import { isObject, matchElements } from '@joinery/core/internal'
+import { diff, type Hunk, wordChanges } from '@joinery/core/internal/diff'
 
 /** The new index of each old element, or undefined if it was not found. */
 export type Alignment = (number | undefined)[]

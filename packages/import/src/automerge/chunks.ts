@@ -1,5 +1,5 @@
 /** Checks the chunks of an Automerge file, because Automerge can load a damaged one without an error. */
-import { sha256 } from '@joinery/core/internal'
+import { sha256 } from '@joinery/core/sha256'
 
 const MAGIC = '856f4a83'
 /** A chunk has the magic bytes, a checksum of the rest, its type, a length in LEB128, and its content. */

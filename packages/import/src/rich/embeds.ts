@@ -1,5 +1,6 @@
 /** Diffs the text of a block, in which all embeds are stored as the same character. */
-import { canonicalJson, type TextChange, textChanges, toUnits } from '@joinery/core/internal'
+import { canonicalJson, toUnits } from '@joinery/core/internal'
+import { type TextChange, textChanges } from '@joinery/core/internal/diff'
 import type { SourceBlock } from './outline.ts'
 
 export function changesBetween(was: SourceBlock, now: SourceBlock): TextChange[] {

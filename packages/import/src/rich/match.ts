@@ -3,7 +3,8 @@
  * none, and y-prosemirror creates an element again to change its type, and exchanges the texts of two to move them.
  */
 import { type Block, type JsonValue, textDifference } from '@joinery/core'
-import { ascending, matchElements, pushTo } from '@joinery/core/internal'
+import { matchElements, pushTo } from '@joinery/core/internal'
+import { ascending } from '@joinery/core/internal/diff'
 import { isInTable, type SourceBlock } from './outline.ts'
 
 /** Maps the index of each surviving block to its earlier index, with the most certain matches first. */

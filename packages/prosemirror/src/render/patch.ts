@@ -1,6 +1,6 @@
 /** Computes small steps between old and new nodes, so that selections and decorations keep their positions. */
 import { textDifference } from '@joinery/core'
-import { diff } from '@joinery/core/internal'
+import { diff } from '@joinery/core/internal/diff'
 import { Fragment, Mark, type Node, Slice } from 'prosemirror-model'
 import { ReplaceStep, type Step, Transform } from 'prosemirror-transform'
 import { EMBED } from '../layout/units.ts'

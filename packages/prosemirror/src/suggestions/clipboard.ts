@@ -3,7 +3,8 @@
  * the clipboard gets only one version. Pasting into the same editor restores the suggestions.
  */
 import type { RichText } from '@joinery/core'
-import { type CopiedPart, copySuggestions, diff, offsetsOf, pasteSuggestions } from '@joinery/core/internal'
+import { type CopiedPart, copySuggestions, offsetsOf, pasteSuggestions } from '@joinery/core/internal'
+import { diff } from '@joinery/core/internal/diff'
 import { suggestions } from '@joinery/core/suggestions'
 import type { Slice } from 'prosemirror-model'
 import type { EditorState } from 'prosemirror-state'

@@ -1,6 +1,7 @@
 /** Finds the unchanged text between the ranges that an edit modifies. */
 import type { Block } from '@joinery/core'
-import { type Cut, diff, unitsOf } from '@joinery/core/internal'
+import { type Cut, unitsOf } from '@joinery/core/internal'
+import { diff } from '@joinery/core/internal/diff'
 import { Mapping, type StepMap } from 'prosemirror-transform'
 import type { Layout } from '../layout/layout.ts'
 import type { Edit, Replacement } from '../write/edit.ts'

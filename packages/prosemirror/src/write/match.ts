@@ -1,6 +1,7 @@
 /** Tells core's writer which block became which. Text alone cannot show which of several equal cells is new. */
 import type { Block } from '@joinery/core'
-import { ascending, type BlockMatch, unitsOf } from '@joinery/core/internal'
+import { type BlockMatch, unitsOf } from '@joinery/core/internal'
+import { ascending } from '@joinery/core/internal/diff'
 
 /** A block's index before (`former`) and after (`wanted`) an edit. */
 export interface Kept {

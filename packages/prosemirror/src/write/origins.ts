@@ -1,6 +1,7 @@
 /** Matches nodes after an edit to nodes before it: by step mapping, or by content if the steps replaced them. */
 
-import { ascending, diff, pushTo } from '@joinery/core/internal'
+import { pushTo } from '@joinery/core/internal'
+import { ascending, diff } from '@joinery/core/internal/diff'
 import type { Node } from 'prosemirror-model'
 import type { StepMap } from 'prosemirror-transform'
 import type { Leaf, Located } from '../layout/leaves.ts'

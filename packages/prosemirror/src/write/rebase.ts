@@ -3,7 +3,7 @@
  * They never delete content that the editor had not shown.
  */
 
-import { diff } from '@joinery/core/internal'
+import { diff } from '@joinery/core/internal/diff'
 import type { Node } from 'prosemirror-model'
 import { Mapping, ReplaceStep, type Step, StepMap, Transform } from 'prosemirror-transform'
 import { type Range, refit, targetOf } from './refit.ts'

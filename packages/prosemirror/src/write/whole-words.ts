@@ -3,7 +3,7 @@
  * replacing 100 with both 300 and 150 would give 350.
  */
 import { textDifference } from '@joinery/core'
-import { isLetter, type TextChange, wordChanges } from '@joinery/core/internal'
+import { isLetter, type TextChange, wordChanges } from '@joinery/core/internal/diff'
 
 /** What the editor's steps say about an edited text, by offsets in that text. */
 interface Replacing {

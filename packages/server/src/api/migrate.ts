@@ -1,6 +1,6 @@
 /** Applies migrations that clients submit. A document accepts only the first migration with a given name. */
 import { type Change, CoreError, encodeBundle, isMigration, openChange } from '@joinery/core'
-import { storedMigration } from '@joinery/core/internal'
+import { storedMigration } from '@joinery/core/internal/migration-change'
 import { quotaExceeded, SessionRefusal } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import { type RefusalCode, refusalOf } from '../refusals.ts'

@@ -8,7 +8,8 @@ import {
   type Struct,
   type Tree,
 } from '@joinery/core'
-import { childOf, containerSpec, keepParent, pinPlaces, unmoved } from '@joinery/core/internal'
+import { childOf, containerSpec, keepParent, pinPlaces } from '@joinery/core/internal'
+import { unmoved } from '@joinery/core/internal/diff'
 import {
   invalid,
   kindOf,

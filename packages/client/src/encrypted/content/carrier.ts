@@ -1,15 +1,6 @@
 /** The carrier is the ordinary document that the server and the storage see. It holds envelopes and the key log. */
-import {
-  defineSchema,
-  type Fields,
-  type GCounter,
-  gCounter,
-  type OrMap,
-  orMap,
-  type Patch,
-  type Schema,
-  type Spec,
-} from '@joinery/core'
+import { defineSchema, type Fields, type GCounter, gCounter, type Patch, type Schema, type Spec } from '@joinery/core'
+import { type PlainValues, plainMap } from '@joinery/core/internal'
 
 export const ENVELOPES = 'joinery:envelopes'
 export const KEYS = 'joinery:keys'
@@ -17,15 +8,15 @@ export const SALTS = 'joinery:salts'
 export const FILES = 'joinery:files'
 export const REVISION = 'joinery:revision'
 
-export type CarrierFields = Record<typeof ENVELOPES | typeof KEYS | typeof SALTS | typeof FILES, Spec<OrMap>> &
+export type CarrierFields = Record<typeof ENVELOPES | typeof KEYS | typeof SALTS | typeof FILES, Spec<PlainValues>> &
   Record<typeof REVISION, Spec<GCounter>>
 export type Carrier = Fields<CarrierFields>
 
 export const carrierSchema: Schema<CarrierFields> = defineSchema<CarrierFields>({
-  [ENVELOPES]: orMap(),
-  [KEYS]: orMap(),
-  [SALTS]: orMap(),
-  [FILES]: orMap(),
+  [ENVELOPES]: plainMap(),
+  [KEYS]: plainMap(),
+  [SALTS]: plainMap(),
+  [FILES]: plainMap(),
   [REVISION]: gCounter(),
 })
 
@@ -88,7 +79,7 @@ export function saltsOf(carrier: Carrier): string[] {
   return carrier[SALTS].keys().sort()
 }
 
-function textAt(map: OrMap, key: string): string {
+function textAt(map: PlainValues, key: string): string {
   const value = map.getLww(key)
   return typeof value === 'string' ? value : ''
 }

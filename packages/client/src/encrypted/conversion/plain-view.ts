@@ -1,12 +1,12 @@
 /** Shows a plain document whose id is among the encrypted ones. Nobody has signed it, so it is only for reading. */
-import { CoreError, type FieldSpecs, HybridClock, SchemaDoc } from '@joinery/core'
-import { wholeParts } from '@joinery/core/internal'
+import { CoreError, type FieldSpecs, HybridClock } from '@joinery/core'
+import { type BareDoc, loadBareDoc, wholeParts } from '@joinery/core/internal'
 import { weightOf } from '../content/replay.ts'
 import type { Bridge } from '../document/bridge.ts'
 
 export class PlainView<S extends FieldSpecs> {
   /** Undefined unless the application has asked for plain documents, and this is one. */
-  doc: SchemaDoc<S> | undefined
+  doc: BareDoc<S> | undefined
   readonly #bridge: Bridge<S>
   #shown: { readonly carrier: object; readonly weight: number } | undefined
 
@@ -26,12 +26,12 @@ export class PlainView<S extends FieldSpecs> {
     options.onChange({ origin: 'reset', patches: [] })
   }
 
-  #load(): SchemaDoc<S> | undefined {
+  #load(): BareDoc<S> | undefined {
     const { context, schema, types } = this.#bridge.options
     const actor = { id: context.drawActorId(), clock: new HybridClock(context.clock.nowMs) }
     try {
       const parts = wholeParts(this.#bridge.carrier.doc)
-      return SchemaDoc.load(parts, { schema, actor, keepUnknownTypes: true, ...(types && { types }) })
+      return loadBareDoc(parts, { schema, actor, keepUnknownTypes: true, ...(types && { types }) })
     } catch (error) {
       if (!(error instanceof CoreError)) throw error
       this.#bridge.error = error

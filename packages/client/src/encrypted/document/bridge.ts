@@ -15,7 +15,7 @@ import { isOffline } from '../request-failures.ts'
 import type { EncryptionState } from '../types.ts'
 import { Unconfirmed } from '../unconfirmed/unconfirmed.ts'
 import { until } from '../waiting.ts'
-import { Compactor } from './compactor.ts'
+import { Compactor, type LoadPruner } from './compactor.ts'
 import { Dispatch } from './dispatch.ts'
 import { Edits } from './edits.ts'
 import { Inbox } from './inbox.ts'
@@ -35,6 +35,7 @@ export interface Repairs {
 
 export interface BridgeOptions<S extends FieldSpecs> extends ReplicaOptions<S> {
   readonly repairerOf: (bridge: Bridge<S>) => Repairs
+  readonly loadPruner: LoadPruner
 }
 
 export class Bridge<S extends FieldSpecs> {
@@ -186,6 +187,7 @@ export class Bridge<S extends FieldSpecs> {
   /** Makes any due repair, and then takes one step of compaction. */
   async compact(): Promise<void> {
     if (this.repairer.isDue) await this.repairer.run()
+    if (this.carrier.isLive) await this.compactor.load().catch((error: Error) => this.report(error))
     await this.read()
     if (!this.canMaintain) return
     this.outbox.flush()

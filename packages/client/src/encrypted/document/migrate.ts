@@ -1,7 +1,6 @@
 /** Only the server can accept a migration once per name, so a migration of the carrier delivers its envelope. */
 import {
   type ChangeRecord,
-  defineMigration,
   type FieldSpecs,
   type Migration,
   openChange,
@@ -9,9 +8,10 @@ import {
   replicaOf,
   restampChanges,
 } from '@joinery/core'
-import { storedMigration } from '@joinery/core/internal'
+import { hasMigration, migrationReplica } from '@joinery/core/internal'
+import { editingMigration, storedMigration } from '@joinery/core/internal/migration-change'
 import { refuse } from '@joinery/http-client/common'
-import { type CarrierFields, carrierSchema, ENVELOPES, idOf, piecesOf } from '../content/carrier.ts'
+import { type Carrier, carrierSchema, ENVELOPES, idOf, piecesOf } from '../content/carrier.ts'
 import type { Sealer } from '../content/envelope.ts'
 import { INCARNATION } from '../content/parts.ts'
 import { digest } from '../crypto/symmetric.ts'
@@ -44,13 +44,17 @@ export function envelopeMigration(
   sealer: Sealer,
   key: string | number,
   records: readonly ChangeRecord[],
-): Migration<CarrierFields> {
+): Pick<Migration, 'isDone' | 'change'> {
   const part = { kind: 'changes', records } as const
   const text = sealPart(sealer, part)
-  const name = digest(JSON.stringify([sealer.document, key]))
-  return defineMigration({ name, from: carrierSchema, to: carrierSchema }, (root) => {
+  const replica = migrationReplica(digest(JSON.stringify([sealer.document, key])))
+  function addEnvelope(root: Carrier): void {
     for (const piece of piecesOf(text)) root[ENVELOPES].setLww(...piece)
     listFiles(root, sealer.document, idOf(text), part)
     stamp(root, sealer)
-  })
+  }
+  return {
+    isDone: (doc) => hasMigration(doc, replica),
+    change: (snapshot) => editingMigration(replica, { snapshot, schema: carrierSchema }, addEnvelope),
+  }
 }

@@ -1,13 +1,6 @@
 /** The decrypted document that the application reads and edits. It exists only in memory. */
-import {
-  type ActorId,
-  CoreError,
-  type DocEvent,
-  type FieldSpecs,
-  HybridClock,
-  SchemaDoc,
-  type Seed,
-} from '@joinery/core'
+import { type ActorId, CoreError, type DocEvent, type FieldSpecs, HybridClock, type Seed } from '@joinery/core'
+import { BareDoc } from '@joinery/core/internal'
 import type { ReplicaOptions } from '../../client/context.ts'
 import { INCARNATION, type Part } from '../content/parts.ts'
 import { includesPart, type Known, replay } from '../content/replay.ts'
@@ -16,7 +9,7 @@ import type { LastDot } from './actor-record.ts'
 export type DocSettings<S extends FieldSpecs> = Pick<ReplicaOptions<S>, 'schema' | 'types' | 'context'>
 
 /** Reports the carrier's incarnation, which tells migrations and undo which document this is. */
-class InnerDoc<S extends FieldSpecs> extends SchemaDoc<S> {
+class InnerDoc<S extends FieldSpecs> extends BareDoc<S> {
   carrierIncarnation: string = INCARNATION
 
   override get incarnation(): string {

@@ -1,5 +1,6 @@
 /** The replica behind the handle of an encrypted document. Its carrier stores, syncs and shares it among tabs. */
-import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
+import type { ChangeNote, FieldSpecs, JsonValue, Seed } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import { type AccessState, SessionRefusal } from '@joinery/sync'
 import { everythingAllowed, includesRole } from '@joinery/sync/internal/device'
@@ -66,7 +67,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     this.loaded = this.#load()
   }
 
-  get doc(): SchemaDoc<S, JsonValue> {
+  get doc(): BareDoc<S, JsonValue> {
     return this.plain.doc ?? this.bridge.plaintext.doc
   }
 
@@ -106,7 +107,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     return this.refused.length
   }
 
-  change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean {
+  change(mutate: (root: BareDoc<S>['root']) => void, note?: ChangeNote): boolean {
     this.requireWritable()
     return this.doc.change(mutate, note) !== undefined
   }

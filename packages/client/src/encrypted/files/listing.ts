@@ -20,9 +20,10 @@ interface FileList {
 }
 
 export function fileLists(root: Carrier): FileList[] {
-  return [...root[FILES]].flatMap(([key, hashes]) =>
-    Array.isArray(hashes) ? { key, envelope: idOf(key), hashes } : [],
-  )
+  return root[FILES].keys().flatMap((key) => {
+    const hashes = root[FILES].getLww(key)
+    return Array.isArray(hashes) ? { key, envelope: idOf(key), hashes } : []
+  })
 }
 
 /** Lists the files of an envelope that the same change adds. */

@@ -1,18 +1,11 @@
 /** Repeats the edits of a deleted list record in its restored copy, as the server does in plain documents. */
-import { type FieldSpecs, HybridClock, readChangeRecord, type SchemaDoc } from '@joinery/core'
-import { formatOf } from '@joinery/core/format-2'
-import { inTurns, watchCopies } from '@joinery/core/internal'
-import type { Round } from '@joinery/core/internal/forward-rounds'
-import { randomBytes } from '@noble/hashes/utils.js'
+import type { FieldSpecs, SchemaDoc } from '@joinery/core'
+import { formatOf, watchCopies } from '@joinery/core/internal'
 import { loadLater } from '../../full/load-later.ts'
-import { INCARNATION } from '../content/parts.ts'
-import { replay, type Step } from '../content/replay.ts'
 import type { Bridge, Repairs } from '../document/bridge.ts'
-import { loadOnline } from '../on-demand.ts'
 import { isOffline } from '../request-failures.ts'
 import { Serial } from '../waiting.ts'
 
-const ACTOR_EPOCH_BYTES = 12
 /** A repair that keeps failing must not block compaction, which may be what frees the space for it. */
 const FAILURES_MAX = 3
 
@@ -50,11 +43,12 @@ export class Repairer<S extends FieldSpecs> implements Repairs {
     const bridge = this.#bridge
     return this.#serial.run(async () => {
       await bridge.read()
-      // A round must depend only on what the server has.
-      if (!this.isDue || !bridge.canMaintain || bridge.carrier.pending > 0 || bridge.inbox.hasNews) return
+      if (!this.#mayRun) return
       const alerts = this.#alerts
       try {
-        if (await this.#attempt()) this.#handled = alerts
+        const { submitRound } = await loadLater(() => import('./round.ts'))
+        const onRound = (isWaiting: boolean) => this.#watchInsertions(isWaiting)
+        if (this.#mayRun && (await submitRound(bridge, this.#migrate, onRound))) this.#handled = alerts
         this.#failures = 0
       } catch (error) {
         if (!isOffline(error)) this.#failures += 1
@@ -65,50 +59,18 @@ export class Repairer<S extends FieldSpecs> implements Repairs {
     })
   }
 
-  /** Returns false if the device must look again, because another one may have won the round with fewer edits. */
-  async #attempt(): Promise<boolean> {
-    const bridge = this.#bridge
-    const { carrier, inbox, options, outbox, plaintext } = bridge
-    const { sealer } = outbox
-    if (sealer === undefined || outbox.unsealed.length > 0) return false
-    const parts = inbox.accepted.map(({ part }) => part).filter((part) => !plaintext.failures.has(part))
-    const [snapshot, version, { incarnation }] = [carrier.doc.snapshot(), carrier.doc.version(), carrier.doc]
-    const { doc } = carrier
-    const { number, changes, isWaiting } = await this.#nextRound(replay(parts).steps)
-    this.#stopWaiting?.()
-    this.#stopWaiting = isWaiting ? this.#watchInsertions() : undefined
-    if (changes.length === 0) return true
-    const { envelopeMigration } = await loadOnline()
-    const migration = envelopeMigration(sealer, number, changes.map(readChangeRecord))
-    // This device cannot read the round that has the number, and so cannot tell what is still missing.
-    if (migration.isDone({ version: () => version, incarnation })) return true
-    if (!bridge.canMaintain) return false
-    if (bridge.unconfirmed && !((await bridge.unconfirmed.confirm()) && doc === carrier.doc)) return false
-    await this.#migrate(options.id, migration.change(snapshot))
-    await bridge.expect(() => migration.isDone(carrier.doc))
-    return false
-  }
-
-  async #nextRound(steps: readonly Step[]): Promise<Round> {
-    const { clock, host } = this.#bridge.options.context
-    const { nextRound } = await loadLater(() => import('@joinery/core/internal/forward-rounds'))
-    const start = steps.findLastIndex(({ part }) => part.kind === 'snapshot') + 1
-    const log = steps.map(({ bytes }) => bytes)
-    const work = nextRound({
-      parts: log.slice(0, start),
-      changes: log.slice(start),
-      like: this.#bridge.plaintext.doc,
-      incarnation: INCARNATION,
-      clock: new HybridClock(clock.nowMs),
-      epoch: randomBytes(ACTOR_EPOCH_BYTES),
-      onError: (error) => this.#bridge.report(error as Error),
-    })
-    return inTurns(work, clock.nowMs, () => new Promise((resolve) => host.setTimer(0, resolve)))
+  /** A round must depend only on what the server has. */
+  get #mayRun(): boolean {
+    const { canMaintain, carrier, inbox } = this.#bridge
+    return this.isDue && canMaintain && carrier.pending === 0 && !inbox.hasNews
   }
 
   /** `watchCopies` does not report an undo on this device. */
-  #watchInsertions(): () => void {
-    return this.#bridge.plaintext.doc.subscribe(({ origin, patches }) => {
+  #watchInsertions(isWanted: boolean): void {
+    this.#stopWaiting?.()
+    this.#stopWaiting = undefined
+    if (!isWanted) return
+    this.#stopWaiting = this.#bridge.plaintext.doc.subscribe(({ origin, patches }) => {
       if (origin === 'local' && patches.some((patch) => patch.type === 'insert' && Array.isArray(patch.value)))
         this.#alerts += 1
     })

@@ -1,6 +1,6 @@
 /** Decrypts a document at an earlier version, and replays later entries of the carrier's history on it. */
-import { type ChangeHeader, type FieldSpecs, HybridClock, type Patch, SchemaDoc } from '@joinery/core'
-import { readableSnapshot } from '@joinery/core/internal'
+import { type ChangeHeader, type FieldSpecs, HybridClock, type Patch } from '@joinery/core'
+import { BareDoc, loadBareDoc, readableSnapshot } from '@joinery/core/internal'
 import {
   type CarrierFields,
   carrierSchema,
@@ -36,7 +36,7 @@ const counts = (envelope: Inspected): envelope is Opened => envelope.part !== un
 export class Past {
   readonly #bridge: Bridge<FieldSpecs>
   readonly #membership: Membership
-  readonly #carrier: SchemaDoc<CarrierFields>
+  readonly #carrier: BareDoc<CarrierFields>
   readonly #plaintext: Plaintext<FieldSpecs>
   readonly #envelopes: Inspected[] = []
   readonly #authors = new Map<Part, string | undefined>()
@@ -60,7 +60,7 @@ export class Past {
       schema: carrierSchema,
       actor: { id: options.context.drawActorId(), clock: new HybridClock(() => 0) },
     }
-    this.#carrier = bytes ? SchemaDoc.load(bytes, settings) : new SchemaDoc({ ...settings, incarnation: 'past' })
+    this.#carrier = bytes ? loadBareDoc(bytes, settings) : new BareDoc({ ...settings, incarnation: 'past' })
     this.#plaintext = new Plaintext(options, ({ header, patches }, source) => {
       if (header && source?.kind === 'changes') this.#edits.push({ who: this.#authors.get(source), header, patches })
     })

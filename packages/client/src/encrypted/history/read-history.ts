@@ -1,6 +1,6 @@
 /** Turns the carrier's history, whose patches contain the envelopes, into that of the decrypted document. */
 import { isReservedActor, replicaOf } from '@joinery/core'
-import { idRangesOf, joinPatches } from '@joinery/core/internal'
+import { idRangesOf, joinPatches } from '@joinery/core/internal/summary'
 import { ClientError } from '@joinery/http-client/common'
 import type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import { fetchVersion } from '@joinery/http-client/internal'

@@ -3,12 +3,7 @@ import { fingerprintOf, normalizeCode } from '../crypto/codes.ts'
 import { fail } from '../errors.ts'
 import type { Identity } from './identity-log.ts'
 import type { Keyring } from './keyring.ts'
-import { type KnownKey, nextPin, pinOf } from './pins.ts'
-
-/** Returns whether `identity` is the known one, and has not been rolled back to an earlier key. */
-export function continues(identity: Identity | undefined, known: KnownKey | undefined): boolean {
-  return known !== undefined && identity?.root === known.identity && identity.generations.includes(known.sign)
-}
+import { continues, type KnownKey, nextPin, pinOf } from './pins.ts'
 
 export function pinContact(keyring: Keyring, identity: Identity): Promise<void> {
   return keyring.update(async () => nextPin(keyring, identity))

@@ -39,6 +39,11 @@ const ID_LENGTH = 22
 const CONFIRMED_MAX = 1_000
 const isPin = shape({ who: isText, identity: isText, sign: isText, number: Number.isFinite })
 
+/** Returns whether `identity` is the known one, and has not been rolled back to an earlier key. */
+export function continues(identity: Identity | undefined, known: KnownKey | undefined): boolean {
+  return known !== undefined && identity?.root === known.identity && identity.generations.includes(known.sign)
+}
+
 export function pinOf(owner: PinOwner, who: string): Pin | undefined {
   return pinsOf(owner).get(who)
 }

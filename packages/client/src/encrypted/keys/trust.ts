@@ -5,10 +5,9 @@
 
 import { ClientError } from '@joinery/http-client/common'
 import { fingerprintOf } from '../crypto/codes.ts'
-import { continues } from '../identity/contacts.ts'
 import type { Identity } from '../identity/identity-log.ts'
 import type { Keyring } from '../identity/keyring.ts'
-import { pinOf } from '../identity/pins.ts'
+import { continues, pinOf } from '../identity/pins.ts'
 import type { Contact, EncryptionState } from '../types.ts'
 import type { HeldKeys } from './document-keys.ts'
 import { isEndorsed } from './endorsement.ts'

@@ -4,15 +4,17 @@ import type { FieldSpecs } from '@joinery/core'
 import type { ClientParts } from '../../client/parts.ts'
 import type { Documents } from '../../document/documents.ts'
 import type { ListRequest } from '../../lists/device-lists.ts'
-import { replicaOfDocument } from '../client-encryption.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { whenRestored } from '../document/restoring.ts'
+import type { ReplicaOf } from './types.ts'
 
 export class BackgroundReader {
   readonly #documents: Documents
+  readonly #replicaOf: ReplicaOf
   readonly #held = new Map<string, ReturnType<ListRequest['open']>>()
 
-  constructor({ documents, attach }: ClientParts) {
+  constructor({ documents, attach }: ClientParts, replicaOf: ReplicaOf) {
+    this.#replicaOf = replicaOf
     this.#documents = documents
     attach({ beforeUse: (id) => this.#release(id) })
   }
@@ -23,7 +25,7 @@ export class BackgroundReader {
     const handle = shared ? shared.facade : open(id)
     if (!shared) this.#held.set(id, handle)
     try {
-      const { bridge, loaded, sharing } = replicaOfDocument(handle)
+      const { bridge, loaded, sharing } = this.#replicaOf(handle)
       await loaded
       await bridge.until(() => bridge.carrier.isLive || bridge.carrier.refusal !== undefined)
       if (!bridge.isClosed) await use(bridge)

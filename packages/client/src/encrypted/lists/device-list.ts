@@ -3,11 +3,11 @@ import type { LiveQuery } from '@joinery/query'
 import { Watched } from '../../client/listeners.ts'
 import type { AnyList, ListRequest } from '../../lists/device-lists.ts'
 import { isSameRow, type Shown } from '../../lists/shown-fields.ts'
-import type { ClientEncryption } from '../client-encryption.ts'
 import type { RowSource } from './row-source.ts'
+import type { ListEncryption } from './types.ts'
 
 interface DeviceListOptions extends ListRequest {
-  readonly encryption: ClientEncryption
+  readonly encryption: ListEncryption
   /** Whether the prefix may also cover plain documents. */
   readonly hasPlain: boolean
   /** Returns the rows of the person who is signed in. */

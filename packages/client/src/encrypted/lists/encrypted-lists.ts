@@ -1,38 +1,26 @@
 /** Takes over the lists of a client that may include encrypted documents. */
 import type { ClientParts } from '../../client/parts.ts'
-import type { DeviceLists, ListRequest } from '../../lists/device-lists.ts'
-import type { ClientEncryption } from '../client-encryption.ts'
+import type { DeviceLists } from '../../lists/device-lists.ts'
+import { type ClientEncryption, replicaOfDocument } from '../client-encryption.ts'
+import { loadOnline } from '../on-demand.ts'
 import type { EncryptionOptions } from '../types.ts'
-import { BackgroundReader } from './background-reader.ts'
-import { DeviceList } from './device-list.ts'
-import { RowSource } from './row-source.ts'
+import { LazyList } from './lazy-list.ts'
+import type { ListFinder } from './list-finder.ts'
 
 export function encryptedLists(
   encryption: ClientEncryption,
   parts: ClientParts,
   selected: EncryptionOptions['documents'],
 ): DeviceLists {
-  const { isEncrypted } = encryption
-  const { documents } = parts
-  const reader = new BackgroundReader(parts)
-  const sources = new Map<string, RowSource>()
-
-  function sourceFor(request: ListRequest): RowSource {
-    const { keyring } = encryption
-    const name = JSON.stringify([request.prefix, request.query.fields])
-    let source = sources.get(name)
-    if (source?.keyring !== keyring)
-      source = new RowSource({ ...request, name, documents, reader, isEncrypted }, keyring)
-    sources.set(name, source)
-    return source
+  let finder: ListFinder | undefined
+  async function load(): Promise<ListFinder> {
+    const { listFinder } = await loadOnline()
+    finder ??= listFinder({ encryption, parts, selected, replicaOf: replicaOfDocument })
+    return finder
   }
-
   return {
-    hides: isEncrypted,
+    hides: encryption.isEncrypted,
     covers: (prefix) => typeof selected !== 'string' || prefix.startsWith(selected) || selected.startsWith(prefix),
-    find(request) {
-      const hasPlain = typeof selected !== 'string' || !request.prefix.startsWith(selected)
-      return new DeviceList({ ...request, encryption, hasPlain, source: () => sourceFor(request) })
-    },
+    find: (request) => finder?.(request) ?? new LazyList(request, load, encryption.changed),
   }
 }

@@ -1,12 +1,10 @@
 /** Keeps one person's rows of a collection up to date. The server is asked only for ids and revisions. */
 import type { FieldSpecs } from '@joinery/core'
-import { type ListUpdate, RemoteList } from '@joinery/sync'
+import type { ListUpdate, RemoteList } from '@joinery/sync'
 import { supports } from '@joinery/sync/internal'
 import { Listeners } from '../../client/listeners.ts'
 import type { Document, Documents } from '../../document/documents.ts'
 import type { ListRequest } from '../../lists/device-lists.ts'
-import { shownDocument } from '../../lists/shown-fields.ts'
-import { replicaOfDocument } from '../client-encryption.ts'
 import { REVISION } from '../content/carrier.ts'
 import type { Bridge } from '../document/bridge.ts'
 import type { Keyring } from '../identity/keyring.ts'
@@ -15,11 +13,13 @@ import { isOffline } from '../request-failures.ts'
 import { until } from '../waiting.ts'
 import type { BackgroundReader } from './background-reader.ts'
 import { type Row, RowCache } from './row-cache.ts'
+import type { ReplicaOf } from './types.ts'
 
-interface RowSourceOptions extends Pick<ListRequest, 'prefix' | 'query' | 'open'> {
+interface RowSourceOptions extends Pick<ListRequest, 'prefix' | 'query' | 'open' | 'RemoteList' | 'shownDocument'> {
   readonly name: string
   readonly documents: Documents
   readonly reader: BackgroundReader
+  readonly replicaOf: ReplicaOf
   readonly isEncrypted: (id: string) => boolean
 }
 
@@ -118,7 +118,7 @@ export class RowSource {
       this.cache.flush()
     } else if (this.#isLoaded && this.#remote === undefined) {
       const query = { fields: { [REVISION]: 0 } }
-      this.#remote = new RemoteList(
+      this.#remote = new this.#options.RemoteList(
         { prefix: this.#options.prefix, query, isServed: () => supports(session.welcome, 'lists') },
         { onUpdate: (update) => this.#take(update), onStatus: () => this.#readSoon() },
       )
@@ -235,7 +235,7 @@ export class RowSource {
   /** Updates a row from its open document, unless that is an older copy. */
   #look({ id, facade, isReady }: Document): void {
     if (!isReady || !this.#covers(id)) return
-    const { bridge, unsaved } = replicaOfDocument(facade)
+    const { bridge, unsaved } = this.#options.replicaOf(facade)
     if (bridge.keyring !== this.keyring) return
     const row = this.cache.rows.get(id)
     const isRefused = bridge.carrier.refusal !== undefined
@@ -247,10 +247,10 @@ export class RowSource {
   }
 
   #rowOf({ state, plaintext, membership }: Bridge<FieldSpecs>): Row {
-    const { fields } = this.#options.query
+    const { query, shownDocument } = this.#options
     // The application may have the document open with a schema that lacks these fields.
     const find = (name: string) => plaintext.doc.find([name])
     const hasPendingShares = !!membership && pendingSharesOf(membership).some(({ by }) => by === membership.self?.id)
-    return { state, hasPendingShares, fields: state === 'ready' ? shownDocument(fields, find) : undefined }
+    return { state, hasPendingShares, fields: state === 'ready' ? shownDocument(query.fields, find) : undefined }
   }
 }

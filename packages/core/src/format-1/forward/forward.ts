@@ -3,7 +3,7 @@
  * to the copy. Exactly one replica may do so, or text and counter edits would be duplicated.
  */
 import { counterpart } from '../../document/address.ts'
-import type { SchemaDoc } from '../../document/doc.ts'
+import type { BareDoc } from '../../document/bare-doc.ts'
 import { PAST_ACTOR } from '../../document/history.ts'
 import type { Container } from '../../kernel/container.ts'
 import { assignElement, type Content } from '../../kernel/lists/assign.ts'
@@ -41,7 +41,7 @@ export interface Forwarded {
  * Replays the changes once to find missing edits, and at least once more if there are any.
  * @param doc the document to write to. It must contain all the changes and have no undo manager.
  */
-export function* forwardEdits(doc: SchemaDoc, options: ForwardOptions): Work<Forwarded> {
+export function* forwardEdits(doc: BareDoc, options: ForwardOptions): Work<Forwarded> {
   const replay = new Replay(options.parts, options.changes, {
     actor: { ...doc.actor, id: PAST_ACTOR },
     types: typesOfDoc(doc),
@@ -102,7 +102,7 @@ function isShown(container: Container): boolean {
 }
 
 /** `was` and `is` are the document before and after the edits (`is` defaults to the latest). `to` is the target. */
-type Versions = { readonly was: SchemaDoc; readonly is: SchemaDoc | undefined; readonly to: SchemaDoc }
+type Versions = { readonly was: BareDoc; readonly is: BareDoc | undefined; readonly to: BareDoc }
 
 function write(batch: readonly Missed[], versions: Versions, { onChange, onError }: ForwardOptions): void {
   const { site } = (versions.to.find([]) as Container)[$.place]
@@ -126,7 +126,7 @@ function write(batch: readonly Missed[], versions: Versions, { onChange, onError
 type Element = Pick<Missed, 'list' | 'element'>
 
 /** Returns the corresponding element in another version of the document, or undefined if it cannot be resolved. */
-function elementIn(doc: SchemaDoc, { list, element }: Element): Element | undefined {
+function elementIn(doc: BareDoc, { list, element }: Element): Element | undefined {
   const there = counterpart(list, doc) as Rga | undefined
   const id = there && findElementId(there[$.place].site, formatElementId(list[$.place].site, element))
   return there && id !== undefined ? { list: there, element: id } : undefined

@@ -1,8 +1,8 @@
 /** Replays a log. Lists keep the containers of deleted elements until a snapshot, so no edit to them is lost. */
 import type { Actor, ActorId } from '../../causality/actor.ts'
 import { dotActor, dotCounter } from '../../causality/dot.ts'
+import { type BareDoc, loadBareDoc } from '../../document/bare-doc.ts'
 import { type ChangeHeader, openChange } from '../../document/change.ts'
-import { SchemaDoc } from '../../document/doc.ts'
 import { refuse } from '../../errors.ts'
 import type { Container, TypeTable } from '../../kernel/container.ts'
 import * as $ from '../../kernel/members.ts'
@@ -24,19 +24,19 @@ interface ReplaySettings {
 }
 
 /** Returns the types that a document supports. Using `allTypes` instead would put them all into a page. */
-export const typesOfDoc = (doc: Pick<SchemaDoc, 'find'>): TypeTable =>
+export const typesOfDoc = (doc: Pick<BareDoc, 'find'>): TypeTable =>
   (doc.find([]) as Container)[$.place].site.types as TypeTable
 
 export class Replay {
   readonly changes: readonly Uint8Array[]
-  readonly #load: () => SchemaDoc
+  readonly #load: () => BareDoc
   readonly #headers: readonly ChangeHeader[]
   readonly #pasts = new Map<number, Version>()
 
   /** @param parts the document before the first change. */
   constructor(parts: readonly Uint8Array[], changes: readonly Uint8Array[], settings: ReplaySettings) {
     this.changes = changes
-    this.#load = () => SchemaDoc.load(parts, { ...settings, history: true, keepUnknownTypes: true })
+    this.#load = () => loadBareDoc(parts, { ...settings, history: true, keepUnknownTypes: true })
     this.#headers = changes.map((change) => openChange(change).header)
   }
 
@@ -50,7 +50,7 @@ export class Replay {
   }
 
   /** Returns a new document in the state before the first change. */
-  start(listener?: ListListener): SchemaDoc {
+  start(listener?: ListListener): BareDoc {
     const doc = this.#load()
     const { actors } = (doc.find([]) as Container)[$.place].site
     // Intern actors in a fixed order, so that packed dots are comparable between versions.
@@ -73,7 +73,7 @@ export class Replay {
 /** A document that advances from version to version. Replay restarts only if the target omits an applied change. */
 export class Branch {
   readonly #replay: Replay
-  #doc: SchemaDoc | undefined
+  #doc: BareDoc | undefined
   #version: Version = () => false
   #starts = 0
 
@@ -82,7 +82,7 @@ export class Branch {
   }
 
   /** Returns the document at `version`. Throws `CORE_LIMIT_EXCEEDED` if more than `BRANCHES_MAX` replays are needed. */
-  *moveTo(version: Version): Work<SchemaDoc> {
+  *moveTo(version: Version): Work<BareDoc> {
     const { changes } = this.#replay
     if (this.#doc === undefined || changes.some((_, index) => this.#version(index) && !version(index))) {
       this.#starts += 1

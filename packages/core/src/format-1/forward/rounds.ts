@@ -4,8 +4,8 @@
  */
 import { type ActorId, actorId, type ReplicaId, replicaOf } from '../../causality/actor.ts'
 import type { HybridClock } from '../../causality/hybrid-clock.ts'
+import { BareDoc, loadBareDoc } from '../../document/bare-doc.ts'
 import { openChange } from '../../document/change.ts'
-import { SchemaDoc } from '../../document/doc.ts'
 import type { TypeTable } from '../../kernel/container.ts'
 import * as $ from '../../kernel/members.ts'
 import * as tags from '../../types/tag-numbers.ts'
@@ -16,7 +16,7 @@ const REPAIR = 'joinery:repair' as ReplicaId
 
 interface RoundOptions extends Pick<ForwardOptions, 'parts' | 'changes' | 'onError'> {
   /** A document that supports the types to use. */
-  readonly like: Pick<SchemaDoc, 'find'>
+  readonly like: Pick<BareDoc, 'find'>
   readonly incarnation: string
   readonly clock: HybridClock
   /** The random part of the round's actor id. */
@@ -45,7 +45,7 @@ const isByRepair = (change: Uint8Array): boolean => isRepair(openChange(change).
 export function* nextRound(options: RoundOptions): Work<Round> {
   const { incarnation, clock, epoch, onError } = options
   const actor = { id: actorId(REPAIR, epoch), clock }
-  const parts = [new SchemaDoc({ actor, incarnation }).snapshot(), ...options.parts]
+  const parts = [new BareDoc({ actor, incarnation }).snapshot(), ...options.parts]
   const log = orderByRounds(options.changes)
   let isReadable = true
   const types: TypeTable = (tag, place) => {
@@ -53,7 +53,7 @@ export function* nextRound(options: RoundOptions): Work<Round> {
     if (!container && (place.parent?.[$.place].parent || CONTAINERS.includes(tag))) isReadable = false
     return container
   }
-  const doc = SchemaDoc.load(parts, { actor, types, keepUnknownTypes: true })
+  const doc = loadBareDoc(parts, { actor, types, keepUnknownTypes: true })
   for (const change of log) {
     doc.apply(change)
     yield

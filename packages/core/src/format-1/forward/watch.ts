@@ -1,6 +1,6 @@
 /** Reports which list elements are copied or edited by incoming changes. */
 import { packDot } from '../../causality/dot.ts'
-import type { SchemaDoc } from '../../document/doc.ts'
+import type { BareDoc } from '../../document/bare-doc.ts'
 import type { Container } from '../../kernel/container.ts'
 import { isMark } from '../../kernel/lists/restored.ts'
 import { firstDot, type Ids, type Run } from '../../kernel/lists/runs.ts'
@@ -27,7 +27,7 @@ export interface ListListener {
 export const isList = (container: Container): container is Rga => container[$.tag] === tags.rga
 
 /** Sets the document's list listener, replacing any previous one. It hears nothing in format 2. */
-export function watchLists(doc: Pick<SchemaDoc, 'find'>, listener: ListListener): void {
+export function watchLists(doc: Pick<BareDoc, 'find'>, listener: ListListener): void {
   const { site } = (doc.find([]) as Container)[$.place]
   site.listener = {
     edited(list, element, container) {
@@ -50,7 +50,7 @@ interface CopyListener {
 }
 
 /** Reports the incoming changes after which a copy may lack edits. Replaces the document's list listener. */
-export function watchCopies(doc: Pick<SchemaDoc, 'find'>, listener: CopyListener): void {
+export function watchCopies(doc: Pick<BareDoc, 'find'>, listener: CopyListener): void {
   watchLists(doc, {
     edited(list, element) {
       if (isReplaced(list, element)) listener.superseded(list)

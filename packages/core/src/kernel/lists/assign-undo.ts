@@ -1,4 +1,4 @@
-/** Hook for undoing a list assignment. Set by `json()` and `orMap()`, so bundles without them omit `assign.ts`. */
+/** Hook for undoing a list assignment. Set by the types that assign, so other bundles omit `assign.ts`. */
 import type { JsonValue } from '../../codec/json.ts'
 import type { Inverse } from '../container.ts'
 import type { ListContent } from './list-content.ts'

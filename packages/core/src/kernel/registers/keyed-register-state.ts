@@ -67,6 +67,6 @@ export class KeyedRegisterState implements RegisterState {
   }
 }
 
-function byItsMap(): never {
+export function byItsMap(): never {
   return refuse('CORE_PRECONDITION_FAILED', 'call this on the map, not a field')
 }

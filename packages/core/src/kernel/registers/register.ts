@@ -26,6 +26,7 @@ import { readRegister } from './register-block.ts'
 import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
 import {
   after,
+  type CopiedWrites,
   checkStamp,
   FALLBACK,
   isRestored,
@@ -36,6 +37,7 @@ import {
   type Stamp,
   type Write,
   withoutFallbacks,
+  withTime,
 } from './writes.ts'
 
 /**
@@ -48,13 +50,6 @@ export const UNWRITTEN = 'unwritten'
 export function isUnwritten({ dot, by, value }: Write): boolean {
   return dot === 0 || (by === UNWRITTEN && value === null)
 }
-
-/** The values of concurrent writes, winner first. Includes the winner's time if a removal can race with a write. */
-export type CopiedWrites = readonly JsonValue[] | TimedValues
-type TimedValues = { readonly values: readonly JsonValue[]; readonly time?: number }
-
-export const withTime = (copied: CopiedWrites): TimedValues =>
-  Array.isArray(copied) ? { values: copied } : (copied as TimedValues)
 
 /**
  * The undo record of a write: the written value, the previous values, whether other users wrote any of those, how many

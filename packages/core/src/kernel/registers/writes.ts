@@ -104,3 +104,10 @@ export function withoutFallbacks<W extends Pick<Write, 'by'> & { readonly value?
 export function replicaOfWrite(by: string | undefined, actor: ActorId): string {
   return by === undefined || isRestored(by) ? replicaOf(actor) : by
 }
+
+/** The values of concurrent writes, winner first. Includes the winner's time if a removal can race with a write. */
+export type CopiedWrites = readonly JsonValue[] | TimedValues
+type TimedValues = { readonly values: readonly JsonValue[]; readonly time?: number }
+
+export const withTime = (copied: CopiedWrites): TimedValues =>
+  Array.isArray(copied) ? { values: copied } : (copied as TimedValues)

@@ -1,5 +1,5 @@
 import type { Rga } from '@joinery/core'
-import { unmoved } from '@joinery/core/internal'
+import { unmoved } from '@joinery/core/internal/diff'
 
 /**
  * Rearranges a list into the target order with as few moves as possible, and deletes all other elements.

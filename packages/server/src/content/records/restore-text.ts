@@ -1,6 +1,7 @@
 /** Restores a text to another version. Characters never move, so those in both versions are in the same order. */
 import type { Text } from '@joinery/core'
-import { presentIndices, reinstate, rewriteText } from '@joinery/core/internal'
+import { presentIndices, reinstate } from '@joinery/core/internal'
+import { rewriteText } from '@joinery/core/internal/diff'
 
 /** A range where the texts differ: `present` at `from` in the target, and `wanted` at `to` in the source. */
 interface Gap {

@@ -1,6 +1,7 @@
 /** Replaces a plain text by applying a diff, so that concurrent edits in unchanged parts are preserved. */
 import type { Text } from '@joinery/core'
-import { isWellFormed, rewriteText } from '@joinery/core/internal'
+import { isWellFormed } from '@joinery/core/internal'
+import { rewriteText } from '@joinery/core/internal/diff'
 import { refuse } from './context.ts'
 
 /** Replaces the content of a text. Throws `VALUE_INVALID` for a lone surrogate. */

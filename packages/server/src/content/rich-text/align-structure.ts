@@ -2,7 +2,7 @@
  * Aligns two rich texts from the top down: first containers and sections, then the lines within each matched pair. An
  * empty or duplicate line is thus identified by its container, never by its position in the whole text.
  */
-import { unmoved } from '@joinery/core/internal'
+import { unmoved } from '@joinery/core/internal/diff'
 import { Aligner, type Alignment, type AlignOptions } from './align.ts'
 import { LIST, TABLE } from './block-kinds.ts'
 import { type FlatText, type Line, NONE, range } from './flat-text.ts'

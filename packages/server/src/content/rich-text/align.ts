@@ -1,6 +1,6 @@
 /** Matches the characters of two rich texts, by comparing whole blocks first, then words, then letters. */
 import type { Block } from '@joinery/core'
-import { commonPairs, gapsOf, keptEnds, type Pair, tokensOf } from '@joinery/core/internal'
+import { commonPairs, gapsOf, keptEnds, type Pair, tokensOf } from '@joinery/core/internal/diff'
 import { addressOf, isBlank, isLeaf } from './block-kinds.ts'
 import { contentOf, type FlatText, type Line, NONE, range } from './flat-text.ts'
 

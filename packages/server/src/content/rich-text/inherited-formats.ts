@@ -1,6 +1,7 @@
 /** Chooses marks and block types for plain text that replaces formatted text. */
 import type { Block, Marks, NodeHead, PlacedBlock, Run } from '@joinery/core'
-import { commonRanges, sliceRuns } from '@joinery/core/internal'
+import { sliceRuns } from '@joinery/core/internal'
+import { commonRanges } from '@joinery/core/internal/diff'
 import { refuse } from '../records/context.ts'
 
 /** Replaces `deleted`, which starts at position `from`, with `inserted`. */

@@ -1,6 +1,7 @@
 /** Tells core's writer which lines and characters the merged blocks come from. */
 import type { PlacedBlock, RichText } from '@joinery/core'
-import { ascending, type TextChange, writeBlocks } from '@joinery/core/internal'
+import { writeBlocks } from '@joinery/core/internal'
+import { ascending, type TextChange } from '@joinery/core/internal/diff'
 import { homesOf } from './deleted-cells.ts'
 import { type Line, type MergedBlock, NONE, range } from './flat-text.ts'
 

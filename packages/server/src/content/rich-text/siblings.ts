@@ -1,5 +1,5 @@
 /** Matches the children of two versions of a container, such as table rows or list items. */
-import { commonPairs, gapsOf, type Pair, uniqueKeys, unmoved } from '@joinery/core/internal'
+import { commonPairs, gapsOf, type Pair, uniqueKeys, unmoved } from '@joinery/core/internal/diff'
 
 export interface Sibling {
   readonly kind: string

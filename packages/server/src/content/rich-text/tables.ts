@@ -1,5 +1,5 @@
 /** Matches the cells of two versions of a table. Cells match if both their rows and their columns match. */
-import type { Pair } from '@joinery/core/internal'
+import type { Pair } from '@joinery/core/internal/diff'
 import { type Part, wordsIn } from './outline.ts'
 import { byName, byPlace, inOrder, Pairs, type Sibling } from './siblings.ts'
 

@@ -1,6 +1,6 @@
 /** Groups log entries into history entries for display. An author's edits under a minute apart form one entry. */
 import { isReservedActor, isSnapshot, openChange } from '@joinery/core'
-import { idRangesOf } from '@joinery/core/internal'
+import { idRangesOf } from '@joinery/core/internal/summary'
 import type { LogEntry } from '@joinery/sync'
 import { authorOf } from '../../documents/attributes.ts'
 import { hasAuthor } from './thinning.ts'

@@ -1,6 +1,6 @@
 /** Reads a document's edit history, newest first. */
 import type { Patch } from '@joinery/core'
-import { joinPatches } from '@joinery/core/internal'
+import { joinPatches } from '@joinery/core/internal/summary'
 import { type DocumentHead, type LogEntry, readLog, type Store } from '@joinery/sync'
 import type { StoredReading } from '../../api/read-stored.ts'
 import { documentAttributes, stateOf } from '../../documents/attributes.ts'

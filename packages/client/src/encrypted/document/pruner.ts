@@ -1,0 +1,97 @@
+/**
+ * Keeps a carrier small, which the server cannot do. Packing loses nothing. A snapshot does, so the envelopes that it
+ * replaces are removed only by a device that has computed the same bytes from them.
+ */
+import { CoreError, type FieldSpecs } from '@joinery/core'
+import { purgeExpired } from '@joinery/core/format-2'
+import { equalBytes } from '@noble/ciphers/utils.js'
+import type { Opened } from '../content/inspect.ts'
+import type { Part, Snapshot } from '../content/parts.ts'
+import { includesPart, lastOf, replay, weightOf } from '../content/replay.ts'
+import { UnusedFiles } from '../files/unused-files.ts'
+import { type Compactor, type CompactorParts, isSnapshot, type Pruning, partsOf, recordsOf } from './compactor.ts'
+import { loadDoc } from './plaintext.ts'
+
+/** Larger envelopes are not packed again, which bounds how often a change is rewritten. */
+const LOOSE_LENGTH_MAX = 16_384
+
+const replacedBy = (snapshot: Snapshot, all: readonly Opened[]): Opened[] =>
+  all.filter(({ part }) => part !== snapshot && includesPart((actor) => snapshot.version.get(actor), part))
+
+export class Pruner<S extends FieldSpecs> implements Pruning {
+  readonly #parts: CompactorParts<S>
+  readonly #compactor: Compactor<S>
+  readonly #unusedFiles: UnusedFiles
+
+  constructor(parts: CompactorParts<S>, compactor: Compactor<S>) {
+    this.#parts = parts
+    this.#compactor = compactor
+    this.#unusedFiles = new UnusedFiles(parts, () => compactor.snapshot())
+  }
+
+  step(all: readonly Opened[], current: readonly Opened[]): void {
+    // All devices order snapshots alike, so two cannot each remove the one that the other keeps.
+    const [latest] = current
+      .filter(isSnapshot)
+      .sort((a, b) => weightOf(b.part) - weightOf(a.part) || (a.id < b.id ? 1 : -1))
+    if (this.#compactor.mayDropHistory && (this.#shrink(all, latest) || this.#check(all, latest))) return
+    this.#pack(this.#parts.outbox.savedOf(current))
+  }
+
+  /** Removes the envelopes that the latest snapshot replaces, if they lead to the same bytes. */
+  #check(all: readonly Opened[], latest: Opened<Snapshot> | undefined): boolean {
+    const { carrier, outbox } = this.#parts
+    // The server could refuse an unsent snapshot, and then accept the removal.
+    if (latest === undefined || (latest.part.device === this.#compactor.device && carrier.pending > 0)) return false
+    const others = all.filter((envelope) => envelope !== latest)
+    const replaced = replacedBy(latest.part, all)
+    const own = replaced.length > 0 ? this.#compactor.snapshot() : undefined
+    if (own === undefined) return false
+    this.#compactor.hasFoundFault = !this.#agrees(latest.part, partsOf(others))
+    if (this.#compactor.hasFoundFault) outbox.write(own, [latest])
+    else outbox.remove(replaced)
+    return true
+  }
+
+  #agrees(snapshot: Snapshot, history: readonly Part[]): boolean {
+    const { options } = this.#parts
+    try {
+      // Encode the snapshot again, since another release may have written it.
+      const claimed = loadDoc(options, [])
+      claimed.apply(snapshot.bytes)
+      const { steps } = replay([...history, snapshot], { upTo: snapshot.version })
+      return equalBytes(claimed.snapshot(), loadDoc(options, steps).snapshot())
+    } catch (error) {
+      if (error instanceof CoreError) return false
+      throw error
+    }
+  }
+
+  /** Replaces the history by a snapshot if it is much larger than the document, or keeps an unused file. */
+  #shrink(all: readonly Opened[], latest: Opened<Snapshot> | undefined): boolean {
+    const { outbox, plaintext } = this.#parts
+    const later = recordsOf(all).filter(({ header }) => lastOf(header) > (latest?.part.version.get(header.actor) ?? 0))
+    const isLong = (): boolean => this.#compactor.outgrowsDocument(later)
+    // The snapshot waits for the next step, when the purge has been sent.
+    if (isLong() && purgeExpired(plaintext.doc).length > 0) return true
+    const saved = outbox.savedOf(all)
+    // Making a snapshot updates the size of the document.
+    const made = isLong() ? this.#compactor.snapshot() : undefined
+    const snapshot = isLong() ? made : this.#unusedFiles.snapshotThatFrees(saved)
+    if (snapshot === undefined) return false
+    this.#compactor.hasFoundFault = !this.#agrees(snapshot, partsOf(all))
+    if (!this.#compactor.hasFoundFault) outbox.write(snapshot, replacedBy(snapshot, saved))
+    return true
+  }
+
+  /** Packs only envelopes of the current epoch, because some members may not read earlier ones. */
+  #pack(current: readonly Opened[]): void {
+    const loose = current.filter((envelope) => !isSnapshot(envelope) && envelope.text.length < LOOSE_LENGTH_MAX)
+    if (loose.length < Math.max(2, this.#parts.keyring.options.limits.looseEnvelopesMax)) return
+    const unique = new Map(
+      recordsOf(loose).map((record) => [`${record.header.actor} ${record.header.first} ${record.check}`, record]),
+    )
+    const records = [...unique.values()].sort((a, b) => a.header.timeMicros - b.header.timeMicros)
+    this.#parts.outbox.write({ kind: 'pack', records }, loose)
+  }
+}

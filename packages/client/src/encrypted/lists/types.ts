@@ -1,0 +1,21 @@
+/** What lists need of the client's encryption. Their code loads on demand, and does not import the rest. */
+import type { FieldSpecs } from '@joinery/core'
+import type { Listeners } from '../../client/listeners.ts'
+import type { Bridge } from '../document/bridge.ts'
+import type { Keyring } from '../identity/keyring.ts'
+
+export interface ListEncryption {
+  readonly isEncrypted: (id: string) => boolean
+  /** The keys of the person who is signed in. */
+  readonly keyring: Keyring
+  /** Emitted when the status of the current keyring may have changed. */
+  readonly changed: Listeners<[]>
+}
+
+/** Returns the replica behind a document handle. */
+export type ReplicaOf = (document: object) => {
+  readonly bridge: Bridge<FieldSpecs>
+  readonly loaded: Promise<void>
+  readonly unsaved: number
+  readonly sharing: { check(): Promise<void> }
+}
