@@ -1,12 +1,11 @@
 /**
- * Caps V8's young generation. Creating long-lived objects makes V8 grow it permanently to 2 x 16 MiB, which doubles the
+ * Caps V8's young generation. Creating long-lived objects makes V8 grow it to 2 x 16 MiB, which doubles the
  * apparent memory use of 400 connections. Garbage collection is just as fast at half that size.
  */
+import { PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
 const BYTES_MAX = 16 * 1024 * 1024
-/** How often the size of the young generation is checked. */
-const LOOK_MS = 250
 
 /**
  * Stops the young generation from growing while it has `bytesMax`. V8 shrinks it in an idle process, and it must then
@@ -14,17 +13,21 @@ const LOOK_MS = 250
  */
 export function boundYoungGeneration(bytesMax: number = BYTES_MAX): () => void {
   let factor: number | undefined
-  const growBy = (wanted: number): void => {
+  const check = (): void => {
+    // The capacity is slightly less than a power of two.
+    const wanted = 1.5 * youngBytes() < bytesMax ? 2 : 1
     // V8 reads this flag before every growth step, whereas the maximum size flag is read only at startup.
     if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${wanted}`)
     factor = wanted
   }
-  // A host that is starting would grow it by several steps before the first check.
-  growBy(1)
-  const timer = setInterval(() => growBy(youngBytes() < bytesMax ? 2 : 1), LOOK_MS).unref()
-  return () => clearInterval(timer)
+  check()
+  const observer = new PerformanceObserver(check)
+  observer.observe({ entryTypes: ['gc'] })
+  return () => observer.disconnect()
 }
 
+/** Returns the capacity of both halves. Their size would not do, because V8 releases one after a full collection. */
 export function youngBytes(): number {
-  return getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space')?.space_size ?? 0
+  const space = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space')
+  return space === undefined ? 0 : 2 * (space.space_used_size + space.space_available_size)
 }
