@@ -20,6 +20,8 @@ interface Copy {
   readonly weight: number
   /** The number of earlier copies of the shard in the same region. */
   readonly turn: number
+  /** The number of copies of the shard in the same region. Shards with more have less choice, and are placed first. */
+  readonly count: number
   /** Each turn starts at another shard, so that full groups do not all leave the same shards to the others. */
   readonly position: number
   /** The owners of the shard that have been chosen so far. */
@@ -39,8 +41,9 @@ export function balance(shards: readonly WeightedShard[], nodes: readonly Peer[]
     const regions = former.map((node) => regionOf.get(node))
     for (const [i, region] of regions.entries()) {
       const turn = regions.slice(0, i).filter((each) => each === region).length
+      const count = regions.filter((each) => each === region).length
       const position = (number + Math.floor((turn * shards.length) / former.length)) % shards.length
-      pushTo(copies, region, { seed: seedOf(name), weight, turn, position, owners })
+      pushTo(copies, region, { seed: seedOf(name), weight, turn, count, position, owners })
     }
     return owners
   })
@@ -63,7 +66,7 @@ function fill(bins: readonly Bin[], copies: readonly Copy[]): void {
     copy.owners.push(bin.node)
     return true
   }
-  let left = copies.toSorted((a, b) => a.position - b.position)
+  let left = copies.toSorted((a, b) => b.count - a.count || a.position - b.position)
   left = left.filter((copy) => !place(copy, groups.get(copy.turn) ?? [], capacity))
   for (let loadMax = capacity; left.length > 0; loadMax += 1) left = left.filter((copy) => !place(copy, bins, loadMax))
 }

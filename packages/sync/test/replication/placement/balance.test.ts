@@ -18,7 +18,9 @@ function ownersUnder(rule: Omit<PlacementRule, 'pattern'>, nodes: ReturnType<typ
 }
 
 it('keeps the owners of version 4', () => {
-  expect(ownersUnder({ copies: 2, weights }, nodesOf(5)).slice(0, 6).join(' ')).toMatchInlineSnapshot()
+  expect(ownersUnder({ copies: 2, weights }, nodesOf(5)).slice(0, 6).join(' ')).toMatchInlineSnapshot(
+    `"n12,n14 n14,n13 n13,n11 n12,n10 n13,n14 n11,n10"`,
+  )
 })
 
 it('gives each shard distinct owners in the same regions as without weights, and the nodes of a region equal shares', () => {
