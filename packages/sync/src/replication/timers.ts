@@ -21,6 +21,11 @@ export class Timers<T> {
     return this.#heap[0]?.atMs ?? Infinity
   }
 
+  /** The task that is due first. */
+  get next(): T | undefined {
+    return this.#heap[0]?.task
+  }
+
   add(atMs: number, task: T): void {
     const heap = this.#heap
     this.#order += 1

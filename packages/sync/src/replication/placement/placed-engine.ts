@@ -160,8 +160,7 @@ export class PlacedEngine {
   /** Reacts to an output, and returns whether to hide it from the host. */
   #intercept(output: PlacedOutput, run: (task: () => void) => void): boolean {
     const { options, delays, parts } = this.#site
-    if (output.type === 'member')
-      run(() => (output.state === 'alive' ? this.#reports.reached(output.node) : this.#reports.review()))
+    if (output.type === 'member') run(() => this.#reports.memberChanged(output.node, output.state === 'alive'))
     if (output.type === 'write' && this.#watchers.has(output.write.document))
       run(() => this.#watchers.writing(output.write))
     if (output.type === 'send' && output.to === options.node && isOwnKind(output.bytes)) {

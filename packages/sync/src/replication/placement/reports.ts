@@ -132,6 +132,13 @@ export class Reports {
     this.#completion.reviewSoon()
   }
 
+  /** A node that is first heard of as a suspect must be asked too, or shards would wait until it is declared dead. */
+  memberChanged(node: NodeId, isAlive: boolean): void {
+    const isUnasked = this.#site.isUp(node) && this.#reporters.get(node)?.isCalm === undefined
+    if (isAlive || isUnasked) this.reached(node)
+    else this.review()
+  }
+
   /** Asks a node that has become reachable, or is known to have news. */
   reached(node: NodeId): void {
     const reporter = this.#reporters.get(node)

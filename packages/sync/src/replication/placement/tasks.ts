@@ -26,6 +26,8 @@ export class Delays {
   wake(): void {
     const { nowMs } = this.#context
     for (let timer = this.#timers.take(nowMs); timer !== undefined; timer = this.#timers.take(nowMs)) timer.task?.()
+    // Each finished call leaves a cancelled timer, which would otherwise wake the engine.
+    while (this.#timers.size > 0 && this.#timers.next?.task === undefined) this.#timers.take(Infinity)
   }
 }
 
