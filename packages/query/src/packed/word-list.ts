@@ -6,7 +6,7 @@ import type { Numbers, PackReader, PackWriter, Texts } from './sections.ts'
 /** Words in more than this fraction of entries use a bitmap (1 bit per entry), not a list (16 bits per match). */
 export const FREQUENT_SHARE: number = 1 / 16
 
-/** Collects the words of entries. An array per word would spend most of the time of packing in the garbage collector. */
+/** Collects the words of entries. With an array per word, garbage collection would take most of the time. */
 export class WordWriter {
   /** Words are numbered as they first occur. */
   readonly #numbers = new Map<string, number>()

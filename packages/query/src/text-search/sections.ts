@@ -1,6 +1,6 @@
 /**
- * A table of documents with their texts. Changed documents move to a new section, so that packing them costs nothing for
- * the unchanged ones. A section that has lost most of its entries is dissolved.
+ * A table of documents with their texts. Changed documents move to a new section, so that packing them costs nothing
+ * for the unchanged ones. A section that has lost most of its entries is dissolved.
  */
 import { combineSections } from '../combined/combine.ts'
 import type { Entry, EntryFields } from '../entry.ts'

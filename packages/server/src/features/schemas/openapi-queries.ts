@@ -5,7 +5,7 @@ import { answersOf } from '../../http/describe.ts'
 import type { AddedEndpoint } from '../../http/endpoint.ts'
 
 const QUERIES = ['listFields', 'searchDocuments']
-/** The dialect, the metadata of `component`, and the patterns of numeric parameters, which are described as integers. */
+/** The dialect, the metadata of `component`, and the patterns of parameters that are described as integers. */
 const OMITTED = ['$schema', '_internal', 'pattern']
 
 export interface DescribedQuery {
