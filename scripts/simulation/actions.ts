@@ -3,7 +3,18 @@ import { damageDevice, damageServer, damageSyncedServer } from './damage.ts'
 import { editInPage, editOverHttp, revert, wishes } from './edits.ts'
 import { attach, damageFiles } from './files.ts'
 import { choose, type Feature, type Step } from './history.ts'
-import { addDevice, demote, expel, join, loseDevice, PAGES_MAX, removeDevice, replaceCode, signOut } from './members.ts'
+import {
+  addDevice,
+  demote,
+  expel,
+  join,
+  loseDevice,
+  PAGES_MAX,
+  removeDevice,
+  repeatRemovals,
+  replaceCode,
+  signOut,
+} from './members.ts'
 import { scheduler } from './runtime/scheduler.ts'
 import { shareTicket, TICKETS, writeTicket } from './world/lists.ts'
 import type { Page } from './world/page.ts'
@@ -168,6 +179,7 @@ export const actions: Readonly<Record<string, Action>> = {
   signOut: action(1, ['encryption', 'turnover'], signOut),
   replaceCode: action(2, ['encryption', 'turnover'], replaceCode),
   expel: action(1, ['encryption', 'turnover'], expel),
+  repeatRemovals: action(2, ['encryption', 'turnover', 'restore'], repeatRemovals),
   demote: action(2, ['encryption', 'revocation'], demote),
 }
 

@@ -67,6 +67,9 @@ async function explain(history: History): Promise<void> {
 
 // Few functions are hot enough to repay their optimization. Later versions of V8 do not have this flag.
 if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=2000000')
+// Some devices do without `strictRoles` on purpose.
+const { warn } = console
+console.warn = (...parts) => void (`${parts[0]}`.includes('`strictRoles`') || warn(...parts))
 // Browsers have no such limit.
 setMaxListeners(0)
 for (const history of histories()) {

@@ -124,20 +124,41 @@ function giveUp({ team, ledger }: World, device: Device): void {
   for (const edit of ledger.editsOf(device.name)) edit.loseLocalCopy()
 }
 
-/** Gives all other devices the time to learn of a removal. If they could, it holds for every later edit. */
+/** After a restore, people repeat the removals that it has lost. */
+export async function repeatRemovals(world: World) {
+  const { operator, team, users } = world
+  if (!operator.hasLostChanges || team!.removed.size === 0) return undefined
+  for (const user of users) await operator.admit(user)
+  return spreadNews(world, [])
+}
+
+/** Gives everybody else the time to learn of all removals. If they could, these hold for every later edit. */
 async function spreadNews(world: World, removed: readonly Device[]) {
-  const { team, ledger } = world
+  const { features, ledger, operator, shared, team } = world
+  for (const device of removed) team!.removed.add(device)
+  if (!(await learn(world))) return undefined
+  // A user who is signed out learns nothing. The device returns to the present one.
+  const present = shared.user
+  for (const user of world.takesTurns ? [...shared.users.filter((each) => each !== present), present] : []) {
+    await world.switchUser(user)
+    if (!(await learn(world))) return undefined
+  }
+  // The released client accepts what a removed device signs, unless its person was removed too.
+  for (const { name, user } of team!.removed)
+    ledger.shutOut(name, !features.has('released') || operator.expelled.has(user))
+  return 'which everybody learns'
+}
+
+/** Returns whether all pages are up to date and have nothing left to do, including an owner's. */
+async function learn(world: World): Promise<boolean> {
+  const team = world.team!
   await world.heal()
   await scheduler.pass(ROUND_MS)
-  for (const page of world.currentPages) await team!.attend(page)
+  for (const page of world.currentPages) await team.attend(page)
   await scheduler.pass(NEWS_MS)
   const pages = world.currentPages
-  for (const page of pages) if (page.doc.status.connection !== 'live' || (await team!.attend(page))) return undefined
-  if (!pages.some(({ doc, options }) => doc.access.role === 'owner' && options.sdk === sdk)) return undefined
-  // Users who are not signed in, and earlier releases, may still accept what a removed device signs.
-  const isEnforced = !world.features.has('signIns') && !world.features.has('released')
-  if (!world.features.has('signIns')) for (const { name } of removed) ledger.shutOut(name, isEnforced)
-  return 'which everybody learns'
+  for (const page of pages) if (page.doc.status.connection !== 'live' || (await team.attend(page))) return false
+  return pages.some(({ doc, options }) => doc.access.role === 'owner' && options.sdk === sdk)
 }
 
 /** A removed device reads no later edit, even if the server gives it the document. */

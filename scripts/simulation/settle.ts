@@ -35,9 +35,8 @@ export async function settle(world: World): Promise<Page> {
     if (world.pagesOf(device).every(({ options }) => options.sdk !== sdk)) world.pages.push(await world.open(device))
   }
   // Unsent edits wait for their user to return.
-  for (const user of features.has('signIns') && world.devices.includes(shared) ? shared.users : []) {
-    await shared.signIn(user)
-    for (const page of world.pagesOf(shared)) if (features.has('namedUsers')) await world.reload(page)
+  for (const user of world.takesTurns ? shared.users : []) {
+    await world.switchUser(user)
     await world.heal()
     await converge(world, witness)
   }

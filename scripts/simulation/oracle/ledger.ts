@@ -59,6 +59,7 @@ export class Ledger {
   readonly refusals = new Set<string>()
   /** The removed devices of which all others know, and whether all of them reject their edits. */
   readonly #shutOut = new Map<string, boolean>()
+  #backedUp: readonly string[] = []
 
   begin(author: string, local: Edit['local']): Edit {
     const edit = new Edit(author, local)
@@ -72,16 +73,26 @@ export class Ledger {
     this.#shutOut.set(device, isRejected)
   }
 
-  /** The server has lost changes, so a device that has been away may not learn of a removal in time. */
-  removalsMayBeLost(): void {
-    this.#shutOut.clear()
-    for (const edit of this.edits) edit.isForbidden = false
+  /** A backup has the removals that hold now, so they outlast restores and forks. */
+  removalsAreBackedUp(): void {
+    this.#backedUp = [...this.#shutOut.keys()]
   }
 
-  /** Somebody has accepted another key log, which may share everything with a removed device again. */
+  /** The server has lost changes, so a device that has been away may not learn of the later removals in time. */
+  removalsMayBeLost(): void {
+    for (const device of this.#shutOut.keys()) if (!this.#backedUp.includes(device)) this.#shutOut.delete(device)
+    for (const edit of this.edits) edit.isForbidden &&= this.#shutOut.has(edit.author)
+  }
+
+  /** Somebody has accepted another key log, which may share everything with the devices of later removals again. */
   removalsMayBeUndone(): void {
     this.removalsMayBeLost()
-    for (const edit of this.edits) edit.hiddenFrom = []
+    for (const edit of this.edits) edit.hiddenFrom = edit.hiddenFrom.filter((device) => this.#shutOut.has(device))
+  }
+
+  /** An owner has made all rejected edits valid. */
+  rejectedAreKept(): void {
+    for (const edit of this.edits) edit.isForbidden = false
   }
 
   editsOf(author: string): Edit[] {

@@ -87,6 +87,8 @@ export class Operator {
     const { disk } = this.#server
     if (disk.contents.isDamaged(KEY)) return
     const edits = this.#ledger.edits.filter(({ isSaved, author }) => isSaved && (author !== 'back-end' || isQueueEmpty))
+    // Damage can lose a removal whatever the backup has.
+    if (!this.#features.has('damage')) this.#ledger.removalsAreBackedUp()
     this.#backup = { edits, disk: await copy(disk, new Disk()) }
   }
 

@@ -24,6 +24,8 @@ export class Team {
   readonly codes = new Map<string, readonly string[]>()
   /** The devices that people no longer have. */
   readonly gone = new Set<Device>()
+  /** Those of them that were removed from their person's identity, or with their person. */
+  readonly removed = new Set<Device>()
   readonly #world: Surroundings
 
   constructor(world: Surroundings) {
@@ -75,7 +77,7 @@ export class Team {
     const { problems } = await page.run(() => page.sharing.status)
     if (!problems.some(({ code }) => code === 'unauthorized')) return
     const keeps = operator.hasLostChanges && (this.gone.size > 1 || features.has('signIns'))
-    if (keeps) ledger.removalsMayBeLost()
+    if (keeps) ledger.rejectedAreKept()
     await page.attempt(() => (keeps ? page.sharing.keepRejected() : page.sharing.discardRejected()))
   }
 

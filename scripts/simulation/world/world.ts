@@ -71,6 +71,17 @@ export class World {
     return [...new Set([this.owner, ...this.devices].flatMap(({ users }) => users))]
   }
 
+  /** Whether two users still take turns on the shared device. */
+  get takesTurns(): boolean {
+    return this.features.has('signIns') && this.devices.includes(this.shared)
+  }
+
+  /** Signs a user in on the shared device, whose line stays cut. */
+  async switchUser(user: string): Promise<void> {
+    await this.shared.signIn(user)
+    if (this.features.has('namedUsers')) for (const page of this.pagesOf(this.shared)) await this.reload(page)
+  }
+
   pagesOf(device: Device): Page[] {
     return this.pages.filter((page) => page.device === device)
   }
