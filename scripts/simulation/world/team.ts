@@ -113,7 +113,8 @@ export class Team {
       // The server may have lost the identity of a user who has yet to sign in again.
       const isPresent = currentPages.some(({ device }) => device.user === user)
       if (member?.identityChanged && !isPresent) return []
-      const isInLine = member ? member.role === role && !member.identityChanged && !ungranted.some(isThem) : isPending
+      const lacksGrant = member?.isSuspended || ungranted.some(isThem)
+      const isInLine = member ? member.role === role && !member.identityChanged && !lacksGrant : isPending
       return isInLine ? [] : () => this.#share(page, user, role)
     })
   }

@@ -16,7 +16,7 @@ import type { LiveLimits } from './limits.ts'
 import type { DocReplica, OpenStorage, Shelf, Tabs } from './storage-provider.ts'
 import type { ClientOptions } from './types.ts'
 
-/** Translates between an encrypted document and what the server or the device stores of it. */
+/** Translates between a document and what the server or the device stores of it. */
 export interface ContentCipher {
   history(read: (query: HistoryQuery) => Promise<HistoryPage>, query: HistoryQuery): Promise<HistoryPage>
   snapshot(stored: Uint8Array): Promise<Uint8Array>
@@ -27,8 +27,8 @@ export interface ContentCipher {
 }
 
 export interface StoredForm {
-  /** False for a plain document that is shown under the id of an encrypted one. */
-  readonly isEncrypted: boolean
+  /** Whether the content is hidden from the server. */
+  readonly isOpaque: boolean
   readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'incarnation'> & {
     readonly doc: Pick<BareDoc, 'incarnation' | 'known'>
     readonly state?: Pick<NonNullable<DocReplica<FieldSpecs>['state']>, 'remote'> | undefined

@@ -102,6 +102,12 @@ export interface TabReplica<S extends FieldSpecs> extends DocReplica<S> {
 /** `seen` once this device has received the server's copy or learned there is none; `refused` if access is denied. */
 export type ServerContact = 'none' | 'seen' | 'refused'
 
+/**
+ * The id of a refused edit, or `all` of them. `withheld` stands for all pending changes, which `maySend` must have kept
+ * from the server.
+ */
+export type Discarded = string | { readonly withheld: true }
+
 /** The interface through which a document handle uses its local replica. */
 export interface DocReplica<S extends FieldSpecs> {
   /** Resolves when the document is loaded from the storage. */
@@ -141,7 +147,7 @@ export interface DocReplica<S extends FieldSpecs> {
   durable(): Promise<void>
   /** Resends the refused edit `id`, or all refused edits if `id` is omitted. */
   retry(id?: string): Promise<void>
-  discard(id?: string): Promise<void>
+  discard(which?: Discarded): Promise<void>
   /** Retries a subscription that was denied. The refusal stays in place until the server accepts. */
   askForRole?(): void
   /** Moves the document to a new storage after the previous one was lost. */

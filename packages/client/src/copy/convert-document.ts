@@ -30,6 +30,6 @@ export async function convertDocument<S extends FieldSpecs>(
   options: CopyOptions = {},
 ): Promise<Conversion<S>> {
   const doc = await copyAs(client, original, id, { ...options, form: 'other' })
-  const plain = storedFormOf(partsOfDocument(doc)).isEncrypted ? original : doc
+  const plain = storedFormOf(partsOfDocument(doc)).isOpaque ? original : doc
   return { doc, plainId: plain.id, remains: await remaindersOf(plain) }
 }

@@ -100,7 +100,7 @@ async function fill(client: Client, source: Document, target: Document, options:
 /** Returns whether either document is encrypted. */
 function requireForms(source: Document, target: Document, { form }: CopyPlan): boolean {
   if (target.replica.doc.version().size > 0) refuseId(target.id)
-  const [from, to] = [storedFormOf(source).isEncrypted, storedFormOf(target).isEncrypted]
+  const [from, to] = [storedFormOf(source).isOpaque, storedFormOf(target).isOpaque]
   if (form === 'same' && from !== to) {
     refuse('CLIENT_ARGUMENT', `only one of "${source.id}" and "${target.id}" is encrypted: use convertDocument()`)
   }
@@ -130,7 +130,7 @@ async function create(target: Document): Promise<void> {
   await target.saved()
   const stored = target.replica.doc
   // Encrypted documents that are created at the same time merge instead.
-  const isShared = storedFormOf(target).isEncrypted ? stored.version().size > 1 : stored.incarnation !== doc.incarnation
+  const isShared = storedFormOf(target).isOpaque ? stored.version().size > 1 : stored.incarnation !== doc.incarnation
   if (isShared) refuseId(target.id)
 }
 

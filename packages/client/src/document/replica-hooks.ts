@@ -1,7 +1,9 @@
 /** The hooks through which features take part in a replica. */
+
 import type { FieldSpecs } from '@joinery/core'
 import type { SessionRefusal } from '@joinery/sync'
 import type { ClientContext, ReplicaOptions } from '../client/context.ts'
+import type { Discarded } from '../client/storage-provider.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import type { ParkedEdits } from '../refusals/parked-edits.ts'
 import type { ReplicaExtension } from './extension.ts'
@@ -26,7 +28,7 @@ export interface Recovery {
   correctTimes(isLoaded?: true): boolean
   /** Returns false if the edit cannot be sent ahead of the others. */
   retryFirst(id: string): Promise<boolean>
-  discard(id?: string): Promise<void>
+  discard(which?: Discarded): Promise<void>
   /** Replaces a forked state if some of its edits can be kept. */
   unfork(refusal: SessionRefusal): Promise<void>
   /** Called when the application is about to learn of a refusal. */

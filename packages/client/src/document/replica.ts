@@ -6,7 +6,7 @@ import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import { type AccessState, quotaExceeded, type SessionRefusal } from '@joinery/sync'
 import type { ReplicaOptions } from '../client/context.ts'
 import { hookOf, missing } from '../client/features.ts'
-import type { DocReplica, OpenStorage, ServerContact } from '../client/storage-provider.ts'
+import type { Discarded, DocReplica, OpenStorage, ServerContact } from '../client/storage-provider.ts'
 import { countEdits, countForPeople, unwritten } from '../local/pending-changes.ts'
 import { Persistence } from '../local/persistence.ts'
 import type { ParkedEdit } from '../local/records.ts'
@@ -200,9 +200,9 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return this.saved()
   }
 
-  async discard(id?: string): Promise<void> {
+  async discard(which?: Discarded): Promise<void> {
     await this.loaded
-    return this.recovery?.discard(id) ?? missing('recovery')
+    return this.recovery?.discard(which) ?? missing('recovery')
   }
 
   async close(): Promise<void> {

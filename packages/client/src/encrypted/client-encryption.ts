@@ -136,7 +136,7 @@ export class ClientEncryption {
         this.#isShownPlain(id) ? bytes : (await loadOnline()).decryptVersion(this.replicaOf(id), bytes),
       stored: () => {
         const { bridge, plain } = this.replicaOf(id)
-        return { isEncrypted: plain.doc === undefined, replica: bridge.carrier, read: () => bridge.read() }
+        return { isOpaque: plain.doc === undefined, replica: bridge.carrier, read: () => bridge.read() }
       },
       shelf: (plain) => encryptedShelf(plain, this.keyring),
     }

@@ -1,15 +1,18 @@
 /** Discards refused edits. */
+
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/internal/errors'
 import type { SessionRefusal } from '@joinery/sync'
+import type { Discarded } from '../client/storage-provider.ts'
 import type { ParkedEdit } from '../local/records.ts'
 import type { RebuiltState } from '../local/replica-state.ts'
 import type { ParkedEdits } from '../refusals/parked-edits.ts'
 import { withoutEdit } from './settle-edit.ts'
 import type { Refused } from './settle-tools.ts'
 
-/** @param which an edit's id, or `all`. Defaults to all parked edits and the first refused pending one. */
-export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: string): Promise<void> {
+/** @param which defaults to all parked edits and the first refused pending one. */
+export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: Discarded): Promise<void> {
+  if (typeof which === 'object') return dropPending(refused)
   const { copy, parked, subscription, onStatus } = refused
   const { refusal } = copy.state
   const id = which === 'all' ? undefined : which
@@ -24,6 +27,11 @@ export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?:
   const [isWritten] = await Promise.all([replaced, hadParked && unpark(refused, removed)])
   // Another tab has made an edit at the same moment, which the next attempt takes into account.
   if (isWritten === false && copy.state.refusal === refusal) await discard(refused, which)
+}
+
+async function dropPending<S extends FieldSpecs>({ copy, subscription, tools }: Refused<S>): Promise<void> {
+  // The write fails if another tab has made an edit at the same moment.
+  while (copy.state.pending.length > 0 && !(await subscription.replace(tools.storedState(copy))));
 }
 
 /** Removes one or all parked edits from memory. Returns them. */

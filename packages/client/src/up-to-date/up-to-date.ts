@@ -53,7 +53,7 @@ export async function catchUp(document: Document, signal: AbortSignal | undefine
 }
 
 export function storedFormOf({ context, id, replica }: Document): StoredForm {
-  return contentCipherOf(context, id)?.stored() ?? { isEncrypted: false, replica, read: async () => {} }
+  return contentCipherOf(context, id)?.stored() ?? { isOpaque: false, replica, read: async () => {} }
 }
 
 /** Returns false if the subscription ended first: the next one may be to a restored server, or for another user. */

@@ -41,5 +41,8 @@ export function nameWhenWriting(actor: ActorId): ActorId {
   return isReservedActor(actor) ? unnamed(replicaOf(actor)) : actor
 }
 
+/** Begins the epoch of the actor that a server uses after it has lost a part of a document. */
+export const SUCCESSOR_MARK = '~repaired'
+
 /** The `author` that a server records in a change's note when it restores an earlier version. */
 export const RESTORE_AUTHOR = 'joinery:restore'

@@ -3,10 +3,9 @@
  * old actor. If the server kept that actor, it would reject those changes and reuse their dots.
  */
 import { type Actor, type ActorId, parseActorId, replicaOf } from '@joinery/core'
+import { SUCCESSOR_MARK } from '@joinery/core/internal'
 import { sha256 } from '../sha256.ts'
 
-/** The epoch prefix of successor actors. It identifies a server actor even if all of its changes are lost. */
-const MARK = '~repaired'
 const HASH_LENGTH = 8
 
 /**
@@ -15,9 +14,10 @@ const HASH_LENGTH = 8
  */
 export function successorOf({ id, clock }: Actor, reason: number | string): Actor {
   const hash = sha256('base64url', `${id}\n${reason}`).slice(0, HASH_LENGTH)
-  return { id: parseActorId(`${replicaOf(id)}${MARK}${hash}`), clock }
+  return { id: parseActorId(`${replicaOf(id)}${SUCCESSOR_MARK}${hash}`), clock }
 }
 
+/** The mark identifies a server actor even if all of its changes are lost. */
 export function isSuccessor(actor: ActorId): boolean {
-  return actor.endsWith(MARK, actor.length - HASH_LENGTH)
+  return actor.endsWith(SUCCESSOR_MARK, actor.length - HASH_LENGTH)
 }

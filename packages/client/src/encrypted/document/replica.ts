@@ -303,6 +303,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
       bridge.compactSoon()
       void this.sharing.check()
     } else if (this.isLive && this.#presence && before !== this.#membership) this.present(this.#presence.state)
+    if (state === 'forked' && !this.sharing.isLoaded && !bridge.error) void this.sharing.check()
     this.#watchLateEdits()
     bridge.options.onStatus()
   }

@@ -1,6 +1,5 @@
 /** Accepts a key log that the device does not follow by itself. */
 import type { FieldSpecs } from '@joinery/core'
-import { SessionRefusal } from '@joinery/sync'
 import type { Opened } from '../content/inspect.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { fail } from '../errors.ts'
@@ -47,10 +46,6 @@ async function discard<S extends FieldSpecs>(bridge: Bridge<S>, edits: readonly 
   const { carrier, inbox, outbox } = bridge
   if (!edits.every(({ id }) => inbox.drafts.has(id))) return outbox.remove(edits)
   await bridge.flush()
-  const { state, refused: parked } = carrier
-  // Only refused edits can be taken out of a replica, so the device refuses these itself.
-  if (state) state.refusal = new SessionRefusal('permission_denied', 'the edits were discarded')
-  await carrier.discard('all')
-  await carrier.park?.(parked)
+  await carrier.discard({ withheld: true })
   outbox.noteSaved()
 }

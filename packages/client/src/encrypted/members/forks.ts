@@ -12,15 +12,30 @@ import { online, reread } from './connection.ts'
 import { readIdentitiesOf } from './identities.ts'
 import { postEntry } from './post-entry.ts'
 
-export async function resolveFork<S extends FieldSpecs>(bridge: Bridge<S>): Promise<void> {
-  const { inbox, carrier } = bridge
-  const { held, head } = await online(bridge)
-  if (inbox.state !== 'forked') return
+export interface Fork {
+  readonly heads: readonly LogNode[]
+  /** The end of the device's branch, even if another branch has abandoned it. */
+  readonly own: Membership
+  readonly others: readonly LogNode[]
+}
+
+export function forkOf({ held, head }: Membership): Fork {
   const heads = headsOf(held.log)
-  // Parents come first, so this is the end of the device's branch, even if another branch has abandoned it.
+  // Parents come first.
   const tip = [...held.log.nodes, ...heads].findLast((each) => head && descendsFrom(each, head.hash))
-  const own = new Membership(held, tip)
-  const others = heads.filter((each) => each !== tip)
+  return { heads, own: new Membership(held, tip), others: heads.filter((each) => each !== tip) }
+}
+
+/** @param isWanted is asked about the fork as it is once the device has caught up. */
+export async function resolveFork<S extends FieldSpecs>(
+  bridge: Bridge<S>,
+  isWanted: (pinned: Membership) => boolean = () => true,
+): Promise<void> {
+  const { inbox, carrier } = bridge
+  const pinned = await online(bridge)
+  if (inbox.state !== 'forked' || !isWanted(pinned)) return
+  const { heads, own, others } = forkOf(pinned)
+  const [{ held, head }, tip] = [pinned, own.head]
   if (heads.length > 1 || (tip && !others.every((each) => mayFollow(each, own)))) {
     if (tip === undefined) fail('ENCRYPTION_STATE', 'resolve the fork on a device that had the document before')
     if (unconfirmedTakeover(own, head?.hash))
@@ -40,7 +55,7 @@ export async function resolveFork<S extends FieldSpecs>(bridge: Bridge<S>): Prom
   await bridge.compact()
 }
 
-const entriesOnlyIn = (branch: LogNode, own: Membership): LogNode[] =>
+export const entriesOnlyIn = (branch: LogNode, own: Membership): LogNode[] =>
   chainOf(branch).filter((node) => !own.chain.includes(node))
 
 /** Returns whether a branch was begun by somebody who is still an owner in `own`, and signed by no former owner. */
@@ -55,7 +70,7 @@ function isByOwners(branch: LogNode, own: Membership): boolean {
 }
 
 /** Returns whether to give up `own` for a branch. A removed device could have signed it with a replaced key. */
-function mayFollow(branch: LogNode, own: Membership): boolean {
+export function mayFollow(branch: LogNode, own: Membership): boolean {
   const entries = entriesOnlyIn(branch, own)
   const current = own.self?.role === 'owner' ? own.generationOf(own.self) : 0
   const isDoubtful = entries.some(({ signer }) => own.pairOf(signer) && own.generationOf(signer) < current)

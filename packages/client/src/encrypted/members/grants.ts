@@ -3,6 +3,7 @@
  * not: a restore may have lost it, an earlier release may be about to make it, or a rule or group may replace it.
  */
 import { type FieldSpecs, replicaOf } from '@joinery/core'
+import { SUCCESSOR_MARK } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import type { Role } from '@joinery/sync'
 import { includesRole } from '@joinery/sync/internal/device'
@@ -21,9 +22,11 @@ export interface Grants {
   readonly roles: ReadonlyMap<string, Role>
   /** The highest role that a member can still have, by name, for those whose grant was certainly lowered. */
   readonly lowered: ReadonlyMap<string, Role>
+  /** The people whose grant the server has suspended after a restore. */
+  readonly suspended: readonly string[]
 }
 
-export const UNKNOWN_GRANTS: Grants = { period: undefined, roles: new Map(), lowered: new Map() }
+export const UNKNOWN_GRANTS: Grants = { period: undefined, roles: new Map(), lowered: new Map(), suspended: [] }
 
 interface GrantList {
   readonly storeId: string
@@ -37,9 +40,6 @@ interface Witnessed {
   readonly period: string
   readonly members: readonly string[]
 }
-
-/** Begins the epoch of the actor that a server uses after it has lost a part of the document. */
-const REPAIRED = '~repaired'
 
 export class GrantReader<S extends FieldSpecs> {
   readonly #bridge: Bridge<S>
@@ -64,7 +64,7 @@ export class GrantReader<S extends FieldSpecs> {
     const { context, id } = this.#bridge.options
     const revision = this.revisionAt(now)
     const { storeId, grants: list, suspended } = await request<GrantList>(context, 'GET', `${documentPath(id)}/access`)
-    const repairs = this.#serverDots.filter(([actor]) => actor.includes(REPAIRED)).length
+    const repairs = this.#serverDots.filter(([actor]) => actor.includes(SUCCESSOR_MARK)).length
     const period = suspended ? undefined : `${storeId}.${repairs}`
     const roles = new Map(list.map(({ who, role }) => [who, role]))
     const lowered = new Map<string, Role>()
@@ -72,7 +72,7 @@ export class GrantReader<S extends FieldSpecs> {
       const role = await this.#highestRoleOf(who)
       if (role !== undefined) lowered.set(who, role)
     }
-    this.#last = { revision, grants: { period, roles, lowered } }
+    this.#last = { revision, grants: { period, roles, lowered, suspended: suspended?.map(({ who }) => who) ?? [] } }
     return this.#last.grants
   }
 

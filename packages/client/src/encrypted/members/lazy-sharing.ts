@@ -14,6 +14,10 @@ export class LazySharing<S extends FieldSpecs> {
     this.#bridge = bridge
   }
 
+  get isLoaded(): boolean {
+    return this.#sharing !== undefined
+  }
+
   async load(): Promise<Sharing<S>> {
     if (this.#sharing) return this.#sharing
     const code = await loadOnline()

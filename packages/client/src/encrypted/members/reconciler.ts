@@ -2,13 +2,16 @@
 import type { FieldSpecs } from '@joinery/core'
 import { putGrant, readGrants } from '../../sharing/grant-requests.ts'
 import type { Bridge } from '../document/bridge.ts'
+import { headsOf } from '../keys/key-log.ts'
 import type { Membership } from '../keys/membership.ts'
 import type { MemberChange } from '../keys/next-entry.ts'
 import { pendingSharesOf } from '../keys/pending-shares.ts'
 import { retryConflicts } from '../request-failures.ts'
 import { Serial } from '../waiting.ts'
 import { online, requireOwner, saved, send } from './connection.ts'
+import { resolveFork } from './forks.ts'
 import { GrantReader, type Grants, UNKNOWN_GRANTS } from './grants.ts'
+import { isHarmless } from './harmless-forks.ts'
 import { readIdentitiesOf } from './identities.ts'
 import { type Confirmation, planMembers, type Situation } from './plan.ts'
 import { postEntry } from './post-entry.ts'
@@ -32,7 +35,7 @@ export class Reconciler<S extends FieldSpecs> {
     this.#bridge = bridge
     this.#grants = new GrantReader(bridge)
     bridge.changed.add(() => {
-      if (this.#isAble && this.#checked !== this.#revision) void this.check()
+      if ((this.#isAble || this.#mayMerge) && this.#checked !== this.#revision) void this.check()
     })
   }
 
@@ -49,10 +52,11 @@ export class Reconciler<S extends FieldSpecs> {
 
   /** Runs the routine if this device can. A failure is reported in the status. */
   check(): Promise<void> {
-    if (!this.#isAble) return Promise.resolve()
+    if (!this.#isAble && !this.#mayMerge) return Promise.resolve()
     this.#checked = this.#revision
     this.#due ??= this.serial.run(async () => {
       this.#due = undefined
+      if (this.#mayMerge) await this.#merge().catch((error: Error) => this.#report(error))
       if (this.#isAble) await this.run().catch((error: Error) => this.#report(error))
     })
     return this.#due
@@ -67,6 +71,14 @@ export class Reconciler<S extends FieldSpecs> {
       if (bridge.keyring.options.strictRoles) await this.#claim()
       await postEntry(bridge, now)
     })
+  }
+
+  /** Another device of an owner may be doing the same, and then only one entry is appended. */
+  #merge(): Promise<void> {
+    const bridge = this.#bridge
+    const mayAppend = bridge.carrier.access?.role === 'owner'
+    const isWanted = (pinned: Membership) => isHarmless(pinned) && (mayAppend || headsOf(pinned.held.log).length === 1)
+    return retryConflicts(() => resolveFork(bridge, isWanted))
   }
 
   /** In a tenant without rules, everybody owns a document until it has a grant. */
@@ -144,11 +156,22 @@ export class Reconciler<S extends FieldSpecs> {
 
   /** The document's state already explains a failure after it was closed, or after the person stopped owning it. */
   #report(error: Error): void {
-    if (this.#isAble) this.#bridge.report(error)
+    if (this.#isAble || this.#mayMerge) this.#bridge.report(error)
   }
 
   get #revision(): string {
-    return `${this.#bridge.lacksLog} ${this.#bridge.membership?.needsRenewal} ${this.#grants.revisionAt(this.#bridge.membership)}`
+    const { lacksLog, membership } = this.#bridge
+    return [
+      lacksLog,
+      membership?.needsRenewal,
+      membership?.held.log.nodes.length,
+      this.#grants.revisionAt(membership),
+    ].join()
+  }
+
+  get #mayMerge(): boolean {
+    const { state, keyring } = this.#bridge
+    return state === 'forked' && keyring.options.strictRoles === true && this.#isCurrent
   }
 
   get #isOwner(): boolean {
@@ -158,7 +181,11 @@ export class Reconciler<S extends FieldSpecs> {
   }
 
   get #isAble(): boolean {
+    return this.#isOwner && this.#isCurrent
+  }
+
+  get #isCurrent(): boolean {
     const { isClosed, keyring, passes } = this.#bridge
-    return !isClosed && keyring.state === 'ready' && this.#isOwner && passes.progress.isLive
+    return !isClosed && keyring.state === 'ready' && passes.progress.isLive
   }
 }

@@ -6,7 +6,7 @@ import { UNKNOWN_GRANTS } from './grants.ts'
 import { allowedRole, grantOf, type Situation, weaker } from './plan.ts'
 import type { DocumentMember, UngrantedMember, WaitingPerson } from './types.ts'
 
-type Findings = Pick<DocumentMember, 'identityChanged' | 'isRevoked'>
+type Findings = Pick<DocumentMember, 'identityChanged' | 'isRevoked' | 'isSuspended'>
 
 export interface Review {
   readonly waiting: readonly WaitingPerson[]
@@ -27,7 +27,12 @@ export function reviewOf(
   const findings = new Map<string, Findings>()
   for (const [who, role] of members) {
     const isRevoked = allowedRole(role, who, grants) !== role
-    findings.set(who, { identityChanged: doubtful.has(who), ...(isRevoked && { isRevoked }) })
+    const isSuspended = grants.suspended.includes(who)
+    findings.set(who, {
+      identityChanged: doubtful.has(who),
+      ...(isRevoked && { isRevoked }),
+      ...(isSuspended && { isSuspended }),
+    })
   }
   if (grants === UNKNOWN_GRANTS) return { ...EMPTY_REVIEW, findings }
   const [waiting, ungranted]: [WaitingPerson[], UngrantedMember[]] = [[], []]
@@ -39,7 +44,7 @@ export function reviewOf(
       waiting.push({ who, role: role ?? share.role, needs: role && !doubtful.has(who) ? 'keys' : 'confirmation' })
     } else if (granted && !includesRole(held ?? 'none', granted)) {
       waiting.push({ who, role: granted, needs: 'confirmation' })
-    } else if (held !== granted) ungranted.push({ who, granted: granted ?? 'none' })
+    } else if (held !== granted && !grants.suspended.includes(who)) ungranted.push({ who, granted: granted ?? 'none' })
   }
   return { waiting, ungranted, findings }
 }

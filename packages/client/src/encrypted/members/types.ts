@@ -15,6 +15,11 @@ export interface DocumentMember extends Contact {
    * owners check this. With `strictRoles`, they make that change themselves.
    */
   readonly isRevoked?: boolean
+  /**
+   * Set while the server shuts the person out after a restore, although nobody has removed them. Reopening the document
+   * or `share` lets them in. Only the devices of owners check this.
+   */
+  readonly isSuspended?: boolean
 }
 
 /** A person whose grant gives more than the key log does. */

@@ -1,0 +1,80 @@
+// Integration test: many key exchanges.
+/** An owner changes the members after a restore, before another has brought back the end of the key log. */
+import { expect, it } from 'vitest'
+import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
+import { bridgeOf, readableWith } from './carriers.ts'
+import { expectMembers, statusOf } from './members.ts'
+import { expectBody, expectState, until, write } from './support.ts'
+import { type Browser, startWorld } from './world.ts'
+
+/** Only Ann's device has the change that the backup lacks. Ben is another owner. */
+async function loseChange(change: (ann: Browser) => Promise<void>) {
+  const world = await startWorld({})
+  const [ann, ben, cat, dan] = [
+    await world.add('ann'),
+    await world.add('ben'),
+    await world.add('cat'),
+    await world.add('dan'),
+  ]
+  await ann.tab.sharing.share('user:ben', { role: 'owner' })
+  for (const who of ['user:cat', 'user:dan']) await ann.tab.sharing.share(who)
+  await write(ann.tab.doc, 'a')
+  for (const each of [ben, cat, dan]) await expectBody(each.tab.doc, 'a').then(() => each.setOnline(false))
+  await world.backUp()
+  await change(ann)
+  await world.restore()
+  return { world, ann, ben, cat, dan }
+}
+
+const demoteCat = ({ tab }: Browser) => tab.sharing.share('user:cat', { role: 'reader' })
+
+it('tells members whom the server has shut out from removed ones', async () => {
+  const { ann } = await loseChange(demoteCat)
+  await ann.setOnline(true)
+  const suspended = () => statusOf(ann.tab.doc).members.flatMap(({ who, isSuspended }) => (isSuspended ? who : []))
+  await expect.poll(suspended).toEqual(['user:ben', 'user:cat', 'user:dan'])
+  expect(statusOf(ann.tab.doc).ungranted).toEqual([])
+  await ann.tab.sharing.share('user:ben')
+  expect(suspended()).toEqual(['user:cat', 'user:dan'])
+})
+
+it.each([
+  ['a demotion', demoteCat, { cat: 'reader' }],
+  ['another removal', ({ tab }: Browser) => tab.sharing.remove('user:cat'), {}],
+])('merges a removal with %s that the server had lost', async (_, change, rest) => {
+  const { world, ann, ben, dan } = await loseChange(change)
+  await ben.setOnline(true)
+  await ben.tab.sharing.remove('user:dan')
+  await write(ben.tab.doc, 'b')
+  await ann.setOnline(true)
+  await until(() => bridgeOf(ann.tab.doc).carrier.isLive && !bridgeOf(ann.tab.doc).carrier.access?.lacking)
+  await world.grant('ben', 'owner')
+  await ben.restart()
+  for (const { tab } of [ann, ben]) {
+    await expectMembers(tab.doc, { ann: 'owner', ben: 'owner', ...rest })
+    await expectState(tab.doc, 'ready')
+    await expectBody(tab.doc, 'ab')
+  }
+  await write(ann.tab.doc, ' secret')
+  await expectBody(ben.tab.doc, 'ab secret')
+  expect(await readableWith(bridgeOf(dan.tab.doc).keyring.keys, ann.tab.doc)).not.toContain('secret')
+})
+
+it.each([
+  ['a change of role', (ben: Browser) => ben.tab.sharing.share('user:dan', { role: 'reader' })],
+  ['the removal of the other owner', (ben: Browser) => ben.tab.sharing.remove('user:ann')],
+])('leaves the decision to an owner if merging would lose %s', async (_, change) => {
+  const { world, ann, ben } = await loseChange(demoteCat)
+  await ben.setOnline(true)
+  await change(ben)
+  await world.grant('ann', 'owner')
+  await ann.setOnline(true)
+  await until(() => bridgeOf(ann.tab.doc).carrier.isLive && !bridgeOf(ann.tab.doc).carrier.access?.lacking)
+  await world.grant('ben', 'owner')
+  await ben.restart()
+  for (const { tab } of [ann, ben]) {
+    await expectState(tab.doc, 'forked')
+    await replicaOfDocument(tab.doc).sharing.check()
+    expect(statusOf(tab.doc).state).toBe('forked')
+  }
+})
