@@ -22,6 +22,8 @@ export interface Content<S extends FieldSpecs> {
   attach(provisional: { readonly isEmpty: boolean }): void
   /** Whether the change may be provisional. Throws `CoreError`. */
   admits(change: ChangeRecord): boolean
+  /** Whether an own change must reach other devices through the server, if at all. */
+  withholds(change: ChangeRecord): boolean
   /** Calls `remove` within `exclusively`, at a moment when `repeat` can run, unless the document is closed first. */
   prepare(remove: () => void, exclusively: (task: () => void) => void): void
   repeat(loss: Loss<S>): Repeated

@@ -12,6 +12,7 @@ import { isSame } from '../local/stored-document.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { actionFor, type RefusalAction } from '../refusals/refusal-policy.ts'
 import { beginningsOf } from './changes.ts'
+import type { CarrierOptions, Content } from './content.ts'
 import { LateChanges } from './late-changes.ts'
 import { Ledger } from './ledger.ts'
 import { provisionalLimits } from './limits.ts'
@@ -31,6 +32,7 @@ const RETRIES: readonly RefusalAction[] = ['wait', 'resubscribe', 'another-conne
 export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtension, ProvisionalDocument {
   readonly options: ReplicaOptions<FieldSpecs>
   readonly #copy: LocalCopy<S>
+  readonly #content: Content<S> | undefined
   readonly #ledger: Ledger<S>
   readonly #late: LateChanges
   readonly #courier: Courier | undefined
@@ -41,10 +43,11 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   #wasRefused = false
   #isScheduled = false
 
-  constructor(options: ReplicaOptions<S>, parts: ReplicaParts<S>, { sources, courier, waitMsMax }: Settings) {
+  constructor(options: CarrierOptions<S>, parts: ReplicaParts<S>, { sources, courier, waitMsMax }: Settings) {
     const { copy, subscription } = parts
     this.options = options as unknown as ReplicaOptions<FieldSpecs>
     this.#copy = copy
+    this.#content = options.content
     this.#ledger = new Ledger(options, parts)
     this.#courier = courier?.(this)
     this.#late = new LateChanges({
@@ -103,7 +106,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   ownSince(version: VersionVector): readonly ChangeRecord[] {
     if (!this.#isExchanging) return []
-    return forPeer({ doc: this.#copy.state.doc, pending: this.#ledger.pending.own }, this.#node, version)
+    return forPeer({ doc: this.#copy.state.doc, pending: this.#ledger.pending.own }, this.#node, version, this.#content)
   }
 
   name(authors: readonly AuthorName[]): void {

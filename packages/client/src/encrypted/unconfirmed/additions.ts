@@ -27,10 +27,17 @@ const piecesIn = (fields: readonly MapWrites[]) =>
   fields.flatMap(({ name, entries }) => (name === ENVELOPES ? entries : []))
 
 /** A draft refers to no entry of the key log. Passed on, it would reach the server before its author seals it again. */
-function isForMembers(root: Carrier, header: Header | undefined): boolean {
-  if (header?.kind !== 'changes') return false
+function isDraft(root: Carrier, { reference }: Header): boolean {
   const entries = root[KEYS].keys()
-  return entries.length === 0 || entries.some((key) => key.includes(`.${header.reference}`))
+  return entries.length > 0 && !entries.some((key) => key.includes(`.${reference}`))
+}
+
+/** Release 0.3.0 would take a draft of its own person from a peer, and report a conflict. */
+export function addsDraft({ root, actor }: CarrierDoc, change: ChangeRecord): boolean {
+  return piecesIn(mapWritesIn(change, actor)).some(([key, value]) => {
+    const header = key === idOf(key) && readHeader(key + value)
+    return header && isDraft(root, header)
+  })
 }
 
 /** Whether a change adds only new envelopes with edits, and what goes with them. Throws `CoreError`. */
@@ -38,7 +45,8 @@ export function addsOnlyEdits({ root, actor }: CarrierDoc, change: ChangeRecord)
   const fields = mapWritesIn(change, actor)
   const isNewEdit = ([key, value]: MapWrites['entries'][number]): boolean => {
     if (typeof value !== 'string' || root[ENVELOPES].has(key) || root[ENVELOPES].has(idOf(key))) return false
-    return key !== idOf(key) || isForMembers(root, readHeader(key + value))
+    const header = readHeader(key + value)
+    return key !== idOf(key) || (header?.kind === 'changes' && !isDraft(root, header))
   }
   return fields.every((field) => isAddition(root, field)) && piecesIn(fields).every(isNewEdit)
 }

@@ -7,7 +7,7 @@ import type { Repeated } from '../../provisional/repeat.ts'
 import { type CarrierFields, ENVELOPES, envelopeIds } from '../content/carrier.ts'
 import type { Reading } from '../document/inbox.ts'
 import type { EncryptionState } from '../types.ts'
-import { addedBy, addsOnlyEdits } from './additions.ts'
+import { addedBy, addsDraft, addsOnlyEdits } from './additions.ts'
 import { type ResealParts, reseal } from './reseal.ts'
 
 interface UnconfirmedParts<S extends FieldSpecs> extends ResealParts<S> {
@@ -39,6 +39,10 @@ export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields>
 
   admits(change: ChangeRecord): boolean {
     return addsOnlyEdits(this.#bridge.carrier.doc, change)
+  }
+
+  withholds(change: ChangeRecord): boolean {
+    return addsDraft(this.#bridge.carrier.doc, change)
   }
 
   prepare(remove: () => void, exclusively: (task: () => void) => void): void {
