@@ -6,6 +6,7 @@ import type { ContentCipher } from '../client/context.ts'
 import { type ClientContext, ofPresentPerson } from '../client/context.ts'
 import { Listeners } from '../client/listeners.ts'
 import { type ClientParts, partsOf } from '../client/parts.ts'
+import type { DocReplica } from '../client/storage-provider.ts'
 import type { Client } from '../client/types.ts'
 import type { Turn } from '../connection/device-user.ts'
 import { partsOfDocument } from '../document/parts.ts'
@@ -20,12 +21,16 @@ import { deviceKeySource } from './identity/device-key.ts'
 import { Keyring, type KeyringOptions } from './identity/keyring.ts'
 import { defaultEncryptionLimits } from './limits.ts'
 import { loadOnline, prefetchWhenOnline } from './on-demand.ts'
+import type { Holdings } from './restore/stored-documents.ts'
 import { encryptedShelf } from './shelf.ts'
 import type { EncryptionOptions } from './types.ts'
 
 /** Returns the replica behind a document handle. Throws `CLIENT_ARGUMENT` if the document is not encrypted. */
 export function replicaOfDocument(document: object): EncryptedReplica<FieldSpecs> {
-  const { replica } = partsOfDocument(document)
+  return encrypted(partsOfDocument(document).replica)
+}
+
+function encrypted(replica: DocReplica<FieldSpecs>): EncryptedReplica<FieldSpecs> {
   if (replica instanceof EncryptedReplica) return replica
   return refuse('CLIENT_ARGUMENT', 'the document is not among the `documents` of openEncryption()')
 }
@@ -74,6 +79,10 @@ export class ClientEncryption {
     return replicaOfDocument(document?.facade ?? refuse('CLIENT_CLOSED', `"${id}" is not open`))
   }
 
+  holdingsOf(keyring: Keyring): Holdings {
+    return { keyring, parts: this.#parts, isEncrypted: this.isEncrypted, bridgeOf: (each) => encrypted(each).bridge }
+  }
+
   /** Waits for a change of the person's keys, and then until the open documents use them. */
   async thenRead(change: Promise<void>): Promise<void> {
     await change
@@ -90,6 +99,15 @@ export class ClientEncryption {
     if (keyring === undefined || keyring.isErased) {
       keyring = new Keyring({ ...this.#options, context: ofPresentPerson(context) })
       keyring.changed.add(() => this.changed.emit())
+      const holdings = this.holdingsOf(keyring)
+      keyring.checked.add(() =>
+        loadOnline().then(
+          (code) => code.followStore(holdings),
+          () => {
+            // The next check loads the code again, and whatever else needs it reports the failure.
+          },
+        ),
+      )
       this.#keyrings.set(context.turn, keyring)
       if (context.turn.isOver || this.#parts.closed) keyring.close()
     }

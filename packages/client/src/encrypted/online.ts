@@ -7,6 +7,7 @@ import { approveDevice, createRecoveryCode, recover, removeDevice, requestApprov
 import { signOut } from './identity/sign-out.ts'
 import { listFinder } from './lists/list-finder.ts'
 import { Sharing } from './members/sharing.ts'
+import { followStore } from './restore/stored-documents.ts'
 
 export {
   approveDevice,
@@ -14,6 +15,7 @@ export {
   createRecoveryCode,
   decryptHistory,
   decryptVersion,
+  followStore,
   listFinder,
   lookUp,
   Pruner,

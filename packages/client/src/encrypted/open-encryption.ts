@@ -2,7 +2,7 @@
 
 import { refuse } from '@joinery/http-client/common'
 import { unproxied } from '@joinery/http-client/internal'
-import { type ClientParts, partsOf } from '../client/parts.ts'
+import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { deviceLists } from '../lists/device-lists.ts'
 import { ClientEncryption } from './client-encryption.ts'
@@ -35,12 +35,12 @@ export function openEncryption(client: Client, options?: EncryptionOptions): Enc
   const attached = new ClientEncryption(own, options)
   const parts = partsOf(own)
   deviceLists.set(parts.documents, encryptedLists(attached, parts, options.documents))
-  const encryption = facadeOf(attached, parts)
+  const encryption = facadeOf(attached)
   opened.set(own, encryption)
   return encryption
 }
 
-function facadeOf(client: ClientEncryption, parts: ClientParts): Encryption {
+function facadeOf(client: ClientEncryption): Encryption {
   const status = watchStatus(() => statusOf(client.keyring))
   client.changed.add(() => status.touch())
   /** Acts for the person who is signed in at the call, even if another one is when the code has loaded. */
@@ -49,7 +49,7 @@ function facadeOf(client: ClientEncryption, parts: ClientParts): Encryption {
     return act(await loadOnline(), keyring)
   }
   async function leave(options?: SignOutOptions): Promise<void> {
-    await manage((all, keyring) => all.signOut({ keyring, parts, isEncrypted: client.isEncrypted }, options))
+    await manage((all, keyring) => all.signOut(client.holdingsOf(keyring), options))
     await client.keyring.settled()
   }
   return {

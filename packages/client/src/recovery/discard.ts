@@ -12,12 +12,12 @@ import type { Refused } from './settle-tools.ts'
 
 /** @param which defaults to all parked edits and the first refused pending one. */
 export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: Discarded): Promise<void> {
-  if (typeof which === 'object') return dropPending(refused)
   const { copy, parked, subscription, onStatus } = refused
+  if (typeof which === 'object') return void (await subscription.replace(refused.tools.storedState(copy)))
   const { refusal } = copy.state
   const id = which === 'all' ? undefined : which
   const index = id === undefined ? 0 : placeOf(refused, id)
-  const isWaiting = refusal !== undefined && copy.state.pending.length > 0 && index >= 0
+  const isWaiting = refusal && copy.state.pending.length > 0 && index >= 0
   const rebuilt = isWaiting && tryWithout(refused, index, which)
   const removed = removeParked(parked, id)
   const hadParked = removed.length > 0
@@ -27,11 +27,6 @@ export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?:
   const [isWritten] = await Promise.all([replaced, hadParked && unpark(refused, removed)])
   // Another tab has made an edit at the same moment, which the next attempt takes into account.
   if (isWritten === false && copy.state.refusal === refusal) await discard(refused, which)
-}
-
-async function dropPending<S extends FieldSpecs>({ copy, subscription, tools }: Refused<S>): Promise<void> {
-  // The write fails if another tab has made an edit at the same moment.
-  while (copy.state.pending.length > 0 && !(await subscription.replace(tools.storedState(copy))));
 }
 
 /** Removes one or all parked edits from memory. Returns them. */

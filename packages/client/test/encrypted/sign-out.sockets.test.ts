@@ -73,19 +73,22 @@ it('waits for other tabs to close their documents, and locks them too', async ()
   await until(() => second.keys.status.state === 'locked')
 })
 
-it.each(['signing out', 'a list'])('%s gives a restored server the closed document that it has lost', async (how) => {
-  const world = await startWorld({ listRefreshMsMin: 20 })
-  const [laptop, phone] = [await world.add('ann'), await world.add('ann')]
-  await phone.close()
-  await world.backUp()
-  const { client, doc, keys } = laptop.tab
-  await write(doc, 'one')
-  if (how === 'a list') await collection(client, 'private/', { schema, fields: ['title'] }).find().loaded
-  await doc.close()
-  await world.restore()
-  await laptop.setOnline(true)
-  if (how === 'signing out') await keys.signOut()
-  await phone.setOnline(true)
-  await phone.restart()
-  await expectBody(phone.tab.doc, 'one')
-})
+it.each(['signing out', 'a list', 'connecting'])(
+  '%s gives a restored server the closed document that it has lost',
+  async (how) => {
+    const world = await startWorld({ listRefreshMsMin: 20 })
+    const [laptop, phone] = [await world.add('ann'), await world.add('ann')]
+    await phone.close()
+    await world.backUp()
+    const { client, doc, keys } = laptop.tab
+    await write(doc, 'one')
+    if (how === 'a list') await collection(client, 'private/', { schema, fields: ['title'] }).find().loaded
+    await doc.close()
+    await world.restore()
+    await laptop.setOnline(true)
+    if (how === 'signing out') await keys.signOut()
+    await phone.setOnline(true)
+    await phone.restart()
+    await expectBody(phone.tab.doc, 'one')
+  },
+)

@@ -46,6 +46,7 @@ async function discard<S extends FieldSpecs>(bridge: Bridge<S>, edits: readonly 
   const { carrier, inbox, outbox } = bridge
   if (!edits.every(({ id }) => inbox.drafts.has(id))) return outbox.remove(edits)
   await bridge.flush()
-  await carrier.discard({ withheld: true })
+  // An edit that another tab makes at the same moment keeps the changes in place.
+  while (carrier.pending > 0) await carrier.discard({ withheld: true })
   outbox.noteSaved()
 }

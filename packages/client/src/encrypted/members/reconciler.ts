@@ -66,7 +66,8 @@ export class Reconciler<S extends FieldSpecs> {
   startLog(): Promise<void> {
     const bridge = this.#bridge
     return retryConflicts(async () => {
-      const now = requireOwner(bridge, await (this.#bridge.lacksLog ? saved(bridge) : send(bridge)))
+      const exists = bridge.lacksLog || bridge.membership?.head !== undefined
+      const now = requireOwner(bridge, await (exists ? saved(bridge) : send(bridge)))
       if (now.head) return
       if (bridge.keyring.options.strictRoles) await this.#claim()
       await postEntry(bridge, now)
