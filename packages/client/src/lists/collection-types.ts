@@ -124,6 +124,11 @@ export interface ListItem<S extends FieldSpecs, K extends ListField<S>> {
    * field values, ignore `where`, and come last.
    */
   readonly unreadable?: string
+  /**
+   * For an owner of an encrypted document, the people who have a grant and wait for `share`, for example after they have
+   * redeemed an invitation. Absent if there are none, and in the results of `search`.
+   */
+  readonly waiting?: readonly string[]
   /** With `search`, a passage of each searched field that has a match. */
   readonly snippets?: readonly Snippet[]
 }

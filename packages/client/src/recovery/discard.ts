@@ -12,19 +12,18 @@ import type { Refused } from './settle-tools.ts'
 
 /** @param which defaults to all parked edits and the first refused pending one. */
 export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: Discarded): Promise<void> {
-  const { copy, parked, subscription, onStatus } = refused
-  if (typeof which === 'object') return void (await subscription.replace(refused.tools.storedState(copy)))
+  const { copy, parked, subscription, onStatus, tools } = refused
+  if (typeof which === 'object') return void (await subscription.replace(tools.storedState(copy)))
   const { refusal } = copy.state
   const id = which === 'all' ? undefined : which
   const index = id === undefined ? 0 : placeOf(refused, id)
-  const isWaiting = refusal && copy.state.pending.length > 0 && index >= 0
+  const isWaiting = refusal && copy.state.pending[0] && index >= 0
   const rebuilt = isWaiting && tryWithout(refused, index, which)
   const removed = removeParked(parked, id)
-  const hadParked = removed.length > 0
-  if (id !== undefined && !hadParked && !isWaiting) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
+  if (id !== undefined && !removed[0] && !isWaiting) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
   const replaced = isWaiting ? subscription.replace(rebuilt || parkOthers(refused, index, refusal)) : undefined
   onStatus()
-  const [isWritten] = await Promise.all([replaced, hadParked && unpark(refused, removed)])
+  const [isWritten] = await Promise.all([replaced, removed[0] && unpark(refused, removed)])
   // Another tab has made an edit at the same moment, which the next attempt takes into account.
   if (isWritten === false && copy.state.refusal === refusal) await discard(refused, which)
 }

@@ -5,6 +5,7 @@ import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { memberOf, newMemberId } from '../../src/encrypted/keys/next-entry.ts'
 import { postEntry } from '../../src/encrypted/members/post-entry.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
+import { collection } from '../../src/index.ts'
 import { bridgeOf, manual, readableWith } from './carriers.ts'
 import { expectMembers, grant, membersOf, PATH, statusOf } from './members.ts'
 import {
@@ -13,6 +14,7 @@ import {
   expectState,
   ID,
   type Note,
+  schema,
   startDevice,
   startPeople,
   startShared,
@@ -45,6 +47,22 @@ it.each([
   expect(membersOf(anns)).toEqual({ ann: 'owner', ben: given })
   expect(sharing.status.waiting.length).toBe(Number(shown !== given))
   expect((await at.call('ann', 'GET', `${PATH}/access/user:ben`)).json.role).toBe(invited)
+})
+
+it('shows a redeemed invitation in the list of an owner who has closed the document', async () => {
+  const at = await startPeople()
+  const ann = await startDevice(at, 'ann', { limits: { listRefreshMsMin: 20 } })
+  const anns = await ann.open()
+  await write(anns, 'one')
+  const { token } = (await at.call('ann', 'POST', `${PATH}/invitations`, { role: 'reader' })).json
+  await anns.close()
+  const list = collection(ann.client, 'private/', { schema, fields: ['body'] }).find()
+  await list.loaded
+  await startDevice(at, 'ben')
+  await at.call('ben', 'POST', `${PATH}/access`, { invitation: token })
+  await expect.poll(() => list.items).toEqual([{ id: ID, fields: { body: 'one' }, waiting: ['user:ben'] }])
+  await documentEncryption(await ann.open()).share('user:ben')
+  await expect.poll(() => list.items).toEqual([{ id: ID, fields: { body: 'one' } }])
 })
 
 it('lowers a role at once, and raises it only on request', async () => {

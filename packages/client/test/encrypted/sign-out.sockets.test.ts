@@ -3,6 +3,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import { expect, it } from 'vitest'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { collection } from '../../src/index.ts'
+import { bridgeOf } from './carriers.ts'
 import { addDevice, type Device, expectBody, schema, startDevice, startPeople, until, write } from './support.ts'
 import { startWorld } from './world.ts'
 
@@ -83,8 +84,12 @@ it.each(['signing out', 'a list', 'connecting'])(
     const { client, doc, keys } = laptop.tab
     await write(doc, 'one')
     if (how === 'a list') await collection(client, 'private/', { schema, fields: ['title'] }).find().loaded
+    const { vault } = bridgeOf(doc).keyring.device!
+    await until(() => vault.knows('store'))
     await doc.close()
     await world.restore()
+    // Without this record, the device cannot tell that the store is another one.
+    if (how !== 'connecting') await vault.write('store', undefined)
     await laptop.setOnline(true)
     if (how === 'signing out') await keys.signOut()
     await phone.setOnline(true)

@@ -6,6 +6,7 @@ import type { Documents } from '../../document/documents.ts'
 import type { ListRequest } from '../../lists/device-lists.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { whenRestored } from '../document/restoring.ts'
+import type { Review } from '../members/review.ts'
 import type { ReplicaOf } from './types.ts'
 
 export class BackgroundReader {
@@ -19,8 +20,15 @@ export class BackgroundReader {
     attach({ beforeUse: (id) => this.#release(id) })
   }
 
-  /** Calls `use` once the server has sent or refused the document, unless it is closed before. */
-  async read(id: string, open: ListRequest['open'], use: (bridge: Bridge<FieldSpecs>) => Promise<void>): Promise<void> {
+  /**
+   * Calls `use` once the server has sent or refused the document, unless it is closed before. Returns the review of its
+   * members, unless that has failed.
+   */
+  async read(
+    id: string,
+    open: ListRequest['open'],
+    use: (bridge: Bridge<FieldSpecs>) => Promise<void>,
+  ): Promise<Review | undefined> {
     const shared = this.#documents.isOpen(id) && [...this.#documents.living].findLast((each) => each.id === id)
     const handle = shared ? shared.facade : open(id)
     if (!shared) this.#held.set(id, handle)
@@ -29,8 +37,10 @@ export class BackgroundReader {
       await loaded
       await bridge.until(() => bridge.carrier.isLive || bridge.carrier.refusal !== undefined)
       if (!bridge.isClosed) await use(bridge)
+      sharing.watch()
       // Closing the document would interrupt a change of its members, or its return to a restored server.
       await Promise.all([sharing.check(), whenRestored(bridge)])
+      return bridge.isClosed || bridge.error || !bridge.carrier.isLive ? undefined : sharing.watch()
     } finally {
       if (!shared && this.#held.get(id) === handle) this.#release(id)
     }

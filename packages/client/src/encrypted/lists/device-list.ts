@@ -15,12 +15,14 @@ interface DeviceListOptions extends ListRequest {
 }
 
 type State = Pick<AnyList, 'items' | 'isLive' | 'refusal'>
+type Item = State['items'][number]
 
 export class DeviceList implements AnyList {
   readonly loaded: Promise<void>
   readonly #options: DeviceListOptions
   readonly #query: LiveQuery<Shown>
-  readonly #unreadable = new Map<string, State['items'][number]>()
+  readonly #unreadable = new Map<string, Item>()
+  readonly #extended = new WeakMap<Item, Item>()
   readonly #plain: AnyList | undefined
   readonly #watched: Watched<State>
   #source: RowSource
@@ -109,12 +111,23 @@ export class DeviceList implements AnyList {
     else if (!isSameRow(row, this.#query.get(id))) this.#query.set(id, row)
   }
 
+  /** An item keeps its identity while neither its fields nor the waiting people change. */
+  #withWaiting(item: Item): Item {
+    const waiting = this.#source.cache.rows.get(item.id)?.waiting
+    if (waiting === undefined) return item
+    const known = this.#extended.get(item)
+    const extended = known && `${known.waiting}` === `${waiting}` ? known : { ...item, waiting }
+    this.#extended.set(item, extended)
+    return extended
+  }
+
   #read(): State {
     const { isLive, isConnected, refusal = this.#plain?.refusal } = this.#source
     // A document that is about to be read would only flicker.
     const isReading = isConnected && refusal === undefined
     const others = [...this.#unreadable.values()].filter(({ unreadable }) => unreadable !== 'loading' || !isReading)
-    const items = [...this.#query.items, ...others].slice(0, this.#options.query.limit)
+    const readable = this.#query.items.map((item) => this.#withWaiting(item))
+    const items = [...readable, ...others].slice(0, this.#options.query.limit)
     if (items.length !== this.#items.length || items.some((item, i) => item !== this.#items[i])) this.#items = items
     return { items: this.#items, isLive: isLive && this.#plain?.isLive !== false, refusal }
   }

@@ -1,6 +1,7 @@
 /** Creates the lists of a client. Those with the same prefix and fields share their rows. */
 import type { ClientParts } from '../../client/parts.ts'
 import type { DeviceLists, ListRequest } from '../../lists/device-lists.ts'
+import { compareSoon } from '../restore/stored-documents.ts'
 import type { EncryptionOptions } from '../types.ts'
 import { BackgroundReader } from './background-reader.ts'
 import { DeviceList } from './device-list.ts'
@@ -26,8 +27,9 @@ export function listFinder({ encryption, parts, selected, replicaOf }: FinderOpt
     const { keyring } = encryption
     const name = JSON.stringify([request.prefix, request.query.fields])
     let source = sources.get(name)
+    const onVanished = (ids: readonly string[]) => compareSoon(encryption.holdingsOf(keyring), ids)
     if (source?.keyring !== keyring)
-      source = new RowSource({ ...request, name, documents, reader, replicaOf, isEncrypted }, keyring)
+      source = new RowSource({ ...request, name, documents, reader, replicaOf, isEncrypted, onVanished }, keyring)
     sources.set(name, source)
     return source
   }

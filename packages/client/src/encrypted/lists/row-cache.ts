@@ -15,6 +15,8 @@ export interface Row {
   readonly isUnsent?: boolean
   /** Whether this person has shared the document with somebody who had no keys. */
   readonly hasPendingShares?: boolean
+  /** The people who wait for this person to confirm their grant, if any. */
+  readonly waiting?: readonly string[] | undefined
 }
 
 export class RowCache {

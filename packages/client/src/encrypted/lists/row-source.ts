@@ -21,6 +21,8 @@ interface RowSourceOptions extends Pick<ListRequest, 'prefix' | 'query' | 'open'
   readonly reader: BackgroundReader
   readonly replicaOf: ReplicaOf
   readonly isEncrypted: (id: string) => boolean
+  /** Called, outside the handling of a frame, with the readable documents that the server no longer lists. */
+  readonly onVanished: (ids: readonly string[]) => void
 }
 
 const revisionOf = ({ carrier }: Bridge<FieldSpecs>): number => Number(carrier.doc.root[REVISION].toJSON())
@@ -33,8 +35,6 @@ export class RowSource {
   readonly #options: RowSourceOptions
   /** The documents that have to be read, in order. */
   readonly #due = new Set<string>()
-  /** The documents that the server no longer lists. If a restore has lost one, opening it brings it back. */
-  readonly #vanished = new Set<string>()
   readonly #reading = new Set<string>()
   /** The documents that were read a moment ago, and must wait. */
   readonly #recent = new Set<string>()
@@ -133,15 +133,15 @@ export class RowSource {
   #take({ isWhole, rows, gone }: ListUpdate): void {
     const sent = new Map(rows.filter(([id]) => this.#covers(id)))
     for (const id of gone) this.#remove(id)
+    const vanished: string[] = []
     for (const [id, { isUnsent, listed }] of isWhole ? this.cache.rows : []) {
       if (sent.has(id) || (listed === undefined && isUnsent)) continue
       const wasRead = this.cache.rows.get(id)?.state === 'ready' && this.#covers(id)
       this.#remove(id)
-      if (wasRead) this.#vanished.add(id)
+      if (wasRead) vanished.push(id)
     }
-    for (const id of this.#vanished) this.#due.add(id)
+    if (vanished.length > 0) void Promise.resolve(vanished).then(this.#options.onVanished)
     for (const [id, [revision]] of sent) {
-      this.#vanished.delete(id)
       const row = this.cache.rows.get(id)
       if (row?.state !== 'ready' || row.read !== revision || row.isUnsent) this.#due.add(id)
       this.cache.update(id, { listed: Number(revision) })
@@ -206,7 +206,6 @@ export class RowSource {
 
   /** Returns false if the document has to be read again. */
   async #refresh(id: string): Promise<boolean> {
-    if (this.#vanished.delete(id)) await this.#options.reader.read(id, this.#options.open, async () => {})
     const listed = this.cache.rows.get(id)?.listed
     if (listed === undefined) return true
     if (this.keyring.keys.length === 0) {
@@ -214,13 +213,15 @@ export class RowSource {
       return true
     }
     let isCurrent = false
-    await this.#options.reader.read(id, this.#options.open, async (bridge) => {
+    const review = await this.#options.reader.read(id, this.#options.open, async (bridge) => {
       const { isLive } = bridge.carrier
       isCurrent = bridge.keyring === this.keyring && (!isLive || revisionOf(bridge) >= listed)
       await bridge.read()
       if (!isCurrent || !this.cache.rows.has(id)) return
       this.cache.update(id, { ...this.#rowOf(bridge), read: isLive ? listed : undefined })
     })
+    const waiting = review?.waiting.flatMap(({ who, needs }) => (needs === 'confirmation' ? who : []))
+    if (waiting && this.cache.rows.has(id)) this.cache.update(id, { waiting: waiting.length > 0 ? waiting : undefined })
     return isCurrent
   }
 

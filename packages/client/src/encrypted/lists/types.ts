@@ -3,6 +3,8 @@ import type { FieldSpecs } from '@joinery/core'
 import type { Listeners } from '../../client/listeners.ts'
 import type { Bridge } from '../document/bridge.ts'
 import type { Keyring } from '../identity/keyring.ts'
+import type { Review } from '../members/review.ts'
+import type { Holdings } from '../restore/stored-documents.ts'
 
 export interface ListEncryption {
   readonly isEncrypted: (id: string) => boolean
@@ -10,6 +12,7 @@ export interface ListEncryption {
   readonly keyring: Keyring
   /** Emitted when the status of the current keyring may have changed. */
   readonly changed: Listeners<[]>
+  holdingsOf(keyring: Keyring): Holdings
 }
 
 /** Returns the replica behind a document handle. */
@@ -17,5 +20,5 @@ export type ReplicaOf = (document: object) => {
   readonly bridge: Bridge<FieldSpecs>
   readonly loaded: Promise<void>
   readonly unsaved: number
-  readonly sharing: { check(): Promise<void> }
+  readonly sharing: { check(): Promise<void>; watch(): Review | undefined }
 }

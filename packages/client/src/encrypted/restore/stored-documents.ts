@@ -41,12 +41,21 @@ export async function followStore(holdings: Holdings): Promise<void> {
     await vault.write(RECORD, storeId)
   } catch (error) {
     // The next check of the identity repeats the comparison.
-    if (keyring.isClosed || isOffline(error as Error)) return
-    keyring.error = error as Error
-    keyring.changed.emit()
+    report(keyring, error as Error)
   } finally {
     following.delete(keyring)
   }
+}
+
+/** Compares documents that the server no longer lists, which shows a restore even if the store has kept its id. */
+export function compareSoon(holdings: Holdings, ids: readonly string[]): void {
+  compare(holdings, ids).catch((error: Error) => report(holdings.keyring, error))
+}
+
+function report(keyring: Keyring, error: Error): void {
+  if (keyring.isClosed || isOffline(error)) return
+  keyring.error = error
+  keyring.changed.emit()
 }
 
 /** Returns the ids of the encrypted documents that are open or stored. */
