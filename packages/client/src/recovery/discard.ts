@@ -12,8 +12,8 @@ import type { Refused } from './settle-tools.ts'
 
 /** @param which defaults to all parked edits and the first refused pending one. */
 export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: Discarded): Promise<void> {
-  const { copy, parked, subscription, onStatus, tools } = refused
-  if (typeof which === 'object') return void (await subscription.replace(tools.storedState(copy)))
+  const { copy, parked, subscription, onStatus } = refused
+  if (typeof which === 'object') return void (await subscription.replace(refused.tools.storedState(copy)))
   const { refusal } = copy.state
   const id = which === 'all' ? undefined : which
   const index = id === undefined ? 0 : placeOf(refused, id)
@@ -21,11 +21,11 @@ export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?:
   const rebuilt = isWaiting && tryWithout(refused, index, which)
   const removed = removeParked(parked, id)
   if (id !== undefined && !removed[0] && !isWaiting) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
-  const replaced = isWaiting ? subscription.replace(rebuilt || parkOthers(refused, index, refusal)) : undefined
+  const replaced = isWaiting && subscription.replace(rebuilt || parkOthers(refused, index, refusal))
   onStatus()
   const [isWritten] = await Promise.all([replaced, removed[0] && unpark(refused, removed)])
   // Another tab has made an edit at the same moment, which the next attempt takes into account.
-  if (isWritten === false && copy.state.refusal === refusal) await discard(refused, which)
+  if (isWaiting && !isWritten && copy.state.refusal === refusal) await discard(refused, which)
 }
 
 /** Removes one or all parked edits from memory. Returns them. */
@@ -36,15 +36,18 @@ export function removeParked<S extends FieldSpecs>(edits: ParkedEdits<S>, id?: s
 }
 
 /** Removes parked edits from the storage. */
-async function unpark<S extends FieldSpecs>({ copy, tools }: Refused<S>, edits: readonly ParkedEdit[]): Promise<void> {
+function unpark<S extends FieldSpecs>(
+  { copy, tools }: Refused<S>,
+  edits: readonly ParkedEdit[],
+): Promise<void> | undefined {
   const ids = new Set(edits.map(({ id }) => id))
   const apply = (all: readonly ParkedEdit[]) => all.filter(({ id }) => !ids.has(id))
-  await copy.log?.changeParked({
+  return copy.log?.changeParked({
     apply,
     async write({ store, parkedPrefix }) {
       for (const { name, value } of await store.values(parkedPrefix)) {
         const kept = apply(tools.readParked(value))
-        await store.setValue(name, kept.length > 0 ? JSON.stringify(kept) : undefined)
+        await store.setValue(name, kept[0] && JSON.stringify(kept))
       }
     },
   })
