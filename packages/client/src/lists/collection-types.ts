@@ -125,8 +125,8 @@ export interface ListItem<S extends FieldSpecs, K extends ListField<S>> {
    */
   readonly unreadable?: string
   /**
-   * For an owner of an encrypted document, the people who have a grant and wait for `share`, for example after they have
-   * redeemed an invitation. Absent if there are none, and in the results of `search`.
+   * For an owner of an encrypted document, the people who have a grant and wait for `share`, for example after they
+   * have redeemed an invitation. Absent if there are none, and in the results of `search`.
    */
   readonly waiting?: readonly string[]
   /** With `search`, a passage of each searched field that has a match. */

@@ -69,7 +69,7 @@ export function planMembers(situation: Situation): Plan {
   return { change: isInLine ? undefined : change, stopped }
 }
 
-/** A first entry precedes the creator's grant. Their next one records it, so that others can tell when it is revoked. */
+/** A first entry precedes the creator's grant. The next one records it, so that others can tell if it is revoked. */
 function unrecordedSelf(set: readonly Member[], situation: Situation): NamedMember[] {
   const { self, names } = situation.membership
   const next = self && nextMember({ ...self, who: names.get(self.id) ?? '' }, situation)
