@@ -88,8 +88,11 @@ export async function measureServed(store, rounds) {
     async function addedCpuTime(what) {
       // A median would hide the rounds in which postponed edits are indexed.
       const times = []
-      for (let round = -2; round < rounds; round += 1)
-        times.push(await Promise.all([type(server, docs), type(plain, others)]))
+      for (let round = -2; round < rounds; round += 1) {
+        // The server that gets each key first uses about 5 % more CPU time, even without a search. So they take turns.
+        const early = round % 2 === 0 ? type(plain, others) : undefined
+        times.push(await Promise.all([type(server, docs), early ?? type(plain, others)]))
+      }
       const [indexing, without] = [0, 1].map((side) => times.slice(2).reduce((sum, each) => sum + each[side], 0))
       const value = (indexing / without - 1) * 100
       return { metric: `CPU time per key added by ${what}`, value, unit: '%', runs: rounds }
