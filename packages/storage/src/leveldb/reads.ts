@@ -29,7 +29,7 @@ function get({ database, tables }: ReadContext, key: string, check: Check = tabl
   return database.getSync(key)
 }
 
-/** Reads what the caller keeps in memory itself, and what is large enough to displace everything else from the cache. */
+/** Reads a value that the caller keeps in memory itself, and that could displace all others from the cache. */
 function getUncached({ database, tables }: ReadContext, key: string): Uint8Array | undefined {
   tables.begin().key(key)
   return database.getSync(key, { fillCache: false })

@@ -88,9 +88,9 @@ export class Holdings {
   }
 
   /**
-   * Returns this node and the others that respond: the nearest first, and among those the ones that best complement this
-   * node, so that few are needed. The order is stable, so that a node reads from the owner that it has written to. Ties
-   * are broken from another name on each node, which spreads the load.
+   * Returns this node and the others that respond. The nearest come first, and among them those that share the fewest
+   * shards with this node, so that few are needed. The order is stable, so that a node reads from the owner that it has
+   * written to. Each node breaks ties differently, which spreads the load.
    */
   candidates(): NodeId[] {
     const site = this.#site
