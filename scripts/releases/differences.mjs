@@ -206,5 +206,9 @@ export const differences = {
       reason: 'Edits on another seed are repeated on the stored one, so the content appears once.',
       tests: { 'client/test/live/seeds.sockets': /of another release stays beside the first/ },
     },
+    {
+      reason: "An offline edit of a person's own document is merged, instead of making all their devices read-only.",
+      tests: { 'client/test/encrypted/identity.sockets': /^asks before it shares offline edits/ },
+    },
   ],
 }
