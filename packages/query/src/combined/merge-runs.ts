@@ -19,17 +19,26 @@ export interface Run<Key> {
 interface Head<Key> {
   /** The position of the item's run among all runs. */
   readonly index: number
-  readonly at: number
-  readonly key: Key
+  at: number
+  key: Key
   /** The item's combined number. */
-  readonly n: number
+  n: number
 }
 
-function headOf<Key>(runs: readonly Run<Key>[], index: number, at: number): Head<Key> | undefined {
-  const run = runs[index] as Run<Key>
-  if (at === run.length) return undefined
-  const item = run.order?.[at] ?? at
-  return { index, at, key: run.keyOf(item), n: run.offset + item }
+function firstOf<Key>(run: Run<Key>, index: number): Head<Key> | undefined {
+  if (run.length === 0) return undefined
+  const item = run.order?.[0] ?? 0
+  return { index, at: 0, key: run.keyOf(item), n: run.offset + item }
+}
+
+/** Reuses the head. V8 sees the first ones survive, and would allocate millions more in its old generation. */
+function advance<Key>(head: Head<Key>, run: Run<Key>): Head<Key> | undefined {
+  head.at += 1
+  if (head.at === run.length) return undefined
+  const item = run.order?.[head.at] ?? head.at
+  head.key = run.keyOf(item)
+  head.n = run.offset + item
+  return head
 }
 
 /** Returns the combined numbers of all items, in order. A tournament tree needs half the comparisons of a heap. */
@@ -39,16 +48,17 @@ export function* mergeRuns<Key>(
 ): Steps<Uint32Array> {
   const merged = new Uint32Array(runs.reduce((sum, { length }) => sum + length, 0))
   // The leaves are in the second half. Node `i` holds the earlier of nodes `2i` and `2i + 1`.
-  const tree = [...runs.map(() => undefined), ...runs.map((_, index) => headOf(runs, index, 0))]
+  const tree = [...runs.map(() => undefined), ...runs.map(firstOf)]
   const play = (node: number): void => {
     const a = tree[2 * node]
     const b = tree[2 * node + 1]
     tree[node] = a === undefined || (b !== undefined && isBefore(b, a)) ? b : a
   }
   const take = (): number => {
-    const { index, at, n } = tree[1] as Head<Key>
+    const head = tree[1] as Head<Key>
+    const { index, n } = head
     const leaf = runs.length + index
-    tree[leaf] = headOf(runs, index, at + 1)
+    tree[leaf] = advance(head, runs[index] as Run<Key>)
     for (let node = leaf >>> 1; node > 0; node >>>= 1) play(node)
     return n
   }
