@@ -36,7 +36,6 @@ import { readTokenOptions, type TokenFlags } from './token-flags.ts'
 import { type TraceFlags, traceOptionsOf } from './trace-flags.ts'
 import type { WebRtcFlags } from './webrtc-flags.ts'
 import { webRtcOptionsOf } from './webrtc-options.ts'
-import { boundYoungGeneration } from './young-generation.ts'
 
 const DAY_MS = 86_400_000
 
@@ -142,12 +141,10 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
     })
     announce(server, url, options, environment)
     logger.info({ url: server.url, loopbackOnly: server.loopbackOnly, storeId: store.identity.storeId }, 'listening')
-    const stopChecks = boundYoungGeneration()
     const companion = options.command && startCompanion(options.command, server.url, environment)
     const code = await Promise.race([stop, storeLoss(store, logger), companion?.ended ?? stop])
     await companion?.stop()
     const clean = await server.close()
-    stopChecks()
     await opened.close()
     logger.info({ clean }, 'stopped')
     return clean ? code : 1

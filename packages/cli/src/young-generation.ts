@@ -8,22 +8,19 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 const BYTES_MAX = 16 * 1024 * 1024
 
 /**
- * Stops the young generation from growing while it has `bytesMax`. V8 shrinks it in an idle process, and it must then
- * be able to grow again. Returns a function that ends the checks.
+ * Stops the young generation from growing while it is at the limit. V8 shrinks it in an idle process, and it must then
+ * be able to grow again. Call this early, because loading the modules of a host already exceeds the limit.
  */
-export function boundYoungGeneration(bytesMax: number = BYTES_MAX): () => void {
+export function boundYoungGeneration(): void {
   let factor: number | undefined
   const check = (): void => {
     // The capacity is slightly less than a power of two.
-    const wanted = 1.5 * youngBytes() < bytesMax ? 2 : 1
+    const wanted = 1.5 * youngBytes() < BYTES_MAX ? 2 : 1
     // V8 reads this flag before every growth step, whereas the maximum size flag is read only at startup.
     if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${wanted}`)
     factor = wanted
   }
-  check()
-  const observer = new PerformanceObserver(check)
-  observer.observe({ entryTypes: ['gc'] })
-  return () => observer.disconnect()
+  new PerformanceObserver(check).observe({ entryTypes: ['gc'] })
 }
 
 /** Returns the capacity of both halves. Their size would not do, because V8 releases one after a full collection. */

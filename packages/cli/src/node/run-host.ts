@@ -24,7 +24,6 @@ import { withLog } from '../log-metrics.ts'
 import { defined } from '../options.ts'
 import { stopRequest, storeLoss } from '../stop-request.ts'
 import { readTls } from '../tls.ts'
-import { boundYoungGeneration } from '../young-generation.ts'
 import { serveBackups } from './backup-socket.ts'
 import { openHostKeys } from './host-keys.ts'
 import type { Peering, PeeringParts } from './peering.ts'
@@ -80,7 +79,6 @@ export async function runHost(options: HostOptions, environment: Environment, ki
   if (peering.transports.length > 0) await Promise.all(options.listen.map(tryListening))
   const store = await kind.open(logger)
   const backups = await serveBackups(parseStoreUrl(options.store), { store, logger }, environment)
-  const stopChecks = boundYoungGeneration()
   try {
     const node = withLog(nodeMetrics(), stderr)
     const observer = observers([node, nodeLog({ logger, scheduler })])
@@ -116,7 +114,6 @@ export async function runHost(options: HostOptions, environment: Environment, ki
     logger.info('stopped')
     return code
   } finally {
-    stopChecks()
     await backups?.close()
     await store.close()
   }
