@@ -4,7 +4,7 @@ import { Agent, request } from 'node:http'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { residentBytes, startHost, stopHost } from '../lib/hosts.mjs'
+import { collectedBytes, residentBytes, startHost, stopHost } from '../lib/hosts.mjs'
 import { idle } from '../lib/idle.mjs'
 import { queries } from './queries.mjs'
 import { newDirectory, percentiles, secret } from './stage.mjs'
@@ -132,12 +132,16 @@ async function compareQueries(single, sharded, runs) {
 }
 
 async function shares(stage, { empty, single, nodes }, when) {
-  const measures = { disk: (node) => stage.diskBytes(node), 'resident memory': residentBytes }
+  const measures = {
+    disk: (node) => stage.diskBytes(node),
+    'resident memory': residentBytes,
+    'resident memory without garbage': collectedBytes,
+  }
   const rows = []
   for (const [name, bytesOf] of Object.entries(measures)) {
     const [base, whole, ...own] = await Promise.all([empty, single, ...nodes].map(bytesOf))
     const [most, all] = [Math.max(...own) - base, whole - base]
-    const metric = `${name} of the fullest node ${when}, ${Math.round(most / 1e6)} MB against ${Math.round(all / 1e6)}`
+    const metric = `the fullest node ${when}: ${name}, ${Math.round(most / 1e6)} MB against ${Math.round(all / 1e6)}`
     rows.push({ metric, value: most / all, unit: '× one node', runs: 1, atMost: SHARE_MAX })
   }
   return rows
@@ -223,8 +227,8 @@ export async function measureSharded(sample, count, runs) {
     const stored = await shares(stage, { empty, single, nodes }, 'after a start')
     const times = await compareQueries(single, nodes[0], runs)
     await loadDocuments([single, ...nodes])
-    const [, loaded] = await shares(stage, { empty, single, nodes }, 'with its documents loaded')
-    return [...stored, loaded, ...times, ...(await replace(stage, nodes, count))]
+    const [, ...loaded] = await shares(stage, { empty, single, nodes }, 'with its documents loaded')
+    return [...stored, ...loaded, ...times, ...(await replace(stage, nodes, count))]
   } finally {
     await stage.end()
   }
