@@ -2,6 +2,7 @@
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, it } from 'vitest'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
+import { documentEncryption } from '../../src/encrypted/document-encryption.ts'
 import { collection } from '../../src/index.ts'
 import { bridgeOf } from './carriers.ts'
 import { addDevice, type Device, expectBody, schema, startDevice, startPeople, until, write } from './support.ts'
@@ -34,6 +35,19 @@ it('leaves nothing on the device, and another device replaces the key', async ()
   await borrowed.restart()
   await laptop.keys.approveDevice(await borrowed.keys.requestApproval())
   await expectBody(await borrowed.open(), 'one')
+})
+
+it('empties and locks the documents that the application still shows', async () => {
+  const device = await startDevice(await startPeople(), 'ann')
+  const doc = await device.open()
+  await write(doc, 'one')
+  const shown = { value: doc.toJSON(), mayWrite: true, state: documentEncryption(doc).status.state }
+  doc.subscribe(() => Object.assign(shown, { value: doc.toJSON() }))
+  doc.access.subscribe(() => Object.assign(shown, { mayWrite: doc.access.mayWrite() }))
+  documentEncryption(doc).subscribe(() => Object.assign(shown, { state: documentEncryption(doc).status.state }))
+  await device.keys.signOut({ lastKeys: 'drop' })
+  expect(shown).toEqual({ value: {}, mayWrite: false, state: 'locked' })
+  expect(doc.toJSON()).toEqual({})
 })
 
 it('keeps the last keys unless told otherwise, and returns with the recovery code', async () => {

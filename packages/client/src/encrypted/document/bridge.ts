@@ -59,6 +59,8 @@ export class Bridge<S extends FieldSpecs> {
   readonly changed: Listeners<[]> = new Listeners()
   /** The last failure of background work. */
   error: Error | undefined
+  /** Set when the device signs out, while the application may still show the document. */
+  isConcealed = false
   isClosed = false
   #hadPending = false
   #cancelCompaction: (() => void) | undefined
@@ -109,7 +111,7 @@ export class Bridge<S extends FieldSpecs> {
     // The server, or the carrier itself, has found fields that do not belong in a carrier.
     if (refusal?.code === 'schema_mismatch') return 'not-encrypted'
     // Keys of an abandoned identity still read, but the person's other devices could not open what they write.
-    if (this.keyring.state === 'locked' && this.inbox.decision) return 'locked'
+    if (this.isConcealed || (this.keyring.state === 'locked' && this.inbox.decision)) return 'locked'
     const isUnsupported = [...this.plaintext.failures.values()].some(({ code }) => code === 'CORE_FORMAT_UNSUPPORTED')
     return isUnsupported || this.inbox.count('unsupported') > 0 ? 'unsupported' : this.inbox.state
   }

@@ -1,8 +1,10 @@
 /** Takes a person's keys and encrypted documents off this device. */
+import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { undoName } from '../../local/records.ts'
 import { unsentIn } from '../../outbox/stored-edits.ts'
 import { forget } from '../../removal/removal.ts'
+import type { Bridge } from '../document/bridge.ts'
 import { fail } from '../errors.ts'
 import { compare, documentsOf, type Holdings } from '../restore/stored-documents.ts'
 import { departureOf } from './departures.ts'
@@ -63,6 +65,7 @@ async function forgetDocuments(leaving: Holdings, unsent: 'drop' | undefined): P
   // What such a document has left to send is upkeep, such as compaction.
   const withoutEdits = new Set<string>()
   for (const document of living) {
+    await conceal(leaving.bridgeOf(document.replica))
     while (!document.isClosed && documents.isOpen(document.id)) {
       const { isReady, id, status } = document
       if (isReady && status.pending + status.refused === 0) withoutEdits.add(id)
@@ -74,4 +77,15 @@ async function forgetDocuments(leaving: Holdings, unsent: 'drop' | undefined): P
     await forget(parts, id, unsent || withoutEdits.has(id) ? { unsent: 'drop' } : undefined)
     await context.shelf?.write(undoName(context.scope, id), undefined)
   }
+}
+
+/** A closed document tells its listeners nothing, so the application would go on showing it. */
+async function conceal(bridge: Bridge<FieldSpecs>): Promise<void> {
+  if (bridge.isClosed) return
+  await bridge.read()
+  await bridge.flush()
+  bridge.isConcealed = true
+  bridge.plaintext.rebuild([], undefined, undefined)
+  bridge.options.onChange({ origin: 'reset', patches: [] })
+  bridge.changed.emit()
 }
