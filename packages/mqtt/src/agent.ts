@@ -5,6 +5,7 @@ import type { Store } from '@joinery/sync'
 import type { IClientOptions } from 'mqtt'
 import { Broker } from './broker.ts'
 import { MqttError } from './errors.ts'
+import { Glitches } from './fields/glitches.ts'
 import { Mapper } from './fields/mapper.ts'
 import { mqttLimits } from './limits.ts'
 import { Relay } from './link/relay.ts'
@@ -28,6 +29,8 @@ export interface AgentOptions {
   readonly tenant: string
   readonly nodeId: string
   readonly map: Mapping | undefined
+  /** How long the broker queues messages for the agent while it is away, in milliseconds. Default: not at all. */
+  readonly keepSession?: number | undefined
   readonly relay: boolean
   readonly insecure: boolean
   readonly logger: Logger
@@ -45,7 +48,7 @@ export async function startAgent(options: AgentOptions): Promise<Agent> {
   const { server, tenant, nodeId, map } = options
   if (options.relay && !options.insecure) requireTls(options.broker)
   const report = new Report(options.logger)
-  const broker = new Broker({ ...options.broker, clientId: `${nodeId}-${tenant}` }, report)
+  const broker = new Broker({ ...options.broker, clientId: `${nodeId}-${tenant}` }, report, options.keepSession)
   // The relay subscribes first, so that no rule can copy the credentials in its messages to a document.
   const relay = options.relay ? new Relay(broker, report, server, tenant) : undefined
   const mapper = map && (await startMapper(options, map, broker, report))
@@ -76,7 +79,8 @@ async function startMapper(options: AgentOptions, { rules, store, auth }: Mappin
   const client = createClient({ url, tenant, nodeId, storage: store, openSocket, limits, ...(auth && { auth }) })
   try {
     const usage = { fields: 0, waitingBytes: 0 }
-    return new Mapper({ client, store, broker, report, tenant, nodeId, usage }, rules, await client.unsent())
+    const context = { client, store, broker, report, glitches: new Glitches(), tenant, nodeId, usage }
+    return new Mapper(context, rules, await client.unsent())
   } catch (error) {
     await client.close()
     throw error

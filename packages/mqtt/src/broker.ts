@@ -1,39 +1,68 @@
 /** The agent's connection to the broker: subscribes after each connect, and hides the agent's own messages. */
+import { randomInt } from 'node:crypto'
 import { Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
+import { backoffMs } from '@joinery/sync/backoff'
 import { connect, type IClientOptions, type MqttClient } from 'mqtt'
-import { fail } from './errors.ts'
+import { fail, MqttError } from './errors.ts'
 import { mqttLimits } from './limits.ts'
 import type { Report } from './report.ts'
-import { matchTopic, packetOverhead } from './topics.ts'
+import { matchTopic, packetOverhead, subscriptionOf } from './topics.ts'
 
 export interface Message {
   readonly topic: string
   readonly payload: Buffer
   /** Whether the broker replayed it for a new subscription, so that its age is unknown. */
   readonly isRetained: boolean
+  /** Whether it waited in the session while the agent was away. */
+  readonly isQueued: boolean
   /** Whether the broker is known to keep it. Only MQTT 5 reports this for live messages. */
   readonly isKept: boolean
 }
+
+/** `done` also covers a message that can never be published. `disconnected` means that it was unacknowledged then. */
+export type Outcome = 'done' | 'failed' | 'disconnected'
+
+interface Sent {
+  readonly outcome: Outcome
+  readonly error?: unknown
+}
+
+interface Subscription {
+  readonly filters: readonly (readonly string[])[]
+  readonly receive: (message: Message) => void
+  /** Whether the broker queues messages while the agent is away, if the session is kept. */
+  readonly kind: 'persistent' | 'live'
+}
+
+const SUBSCRIPTION_ID_MAX = 268_435_455
+const RECONNECT = { minMs: mqttLimits.retryMs, maxMs: mqttLimits.reconnectMsMax }
 
 export class Broker {
   readonly client: MqttClient
   /** Why messages cannot be received, if so. */
   trouble: string | undefined = 'not connected to the broker'
   readonly #report: Report
-  readonly #subscriptions: { filters: (readonly string[])[]; receive: (message: Message) => void }[] = []
+  readonly #subscriptions: Subscription[] = []
   /** By topic, the payloads that the broker will send back. MQTT 3.1.1 has no "no local" option. */
   readonly #echoes = new Map<string, string[]>()
   /** Each lane publishes one message at a time. */
   readonly #lanes: Promise<unknown>[] = []
   #nextLane = 0
+  /** Marks the live messages of this connection. Those that were queued have the identifier of an earlier one. */
+  #subscriptionId = 0
+  /** The number of connections in a row that have failed or ended early. */
+  #failures = 0
+  #connectedMs = Number.POSITIVE_INFINITY
 
-  constructor(options: IClientOptions, report: Report) {
+  /** @param sessionMs how long the broker keeps the session of an absent agent. Default: not at all. */
+  constructor(options: IClientOptions, report: Report, sessionMs?: number) {
     this.#report = report
     this.client = connect({
       ...options,
+      ...(sessionMs !== undefined && { properties: { sessionExpiryInterval: sessionMs / 1000 } }),
       manualConnect: true,
-      clean: true,
+      clean: sessionMs === undefined,
       resubscribe: false,
       queueQoSZero: false,
       keepalive: 20,
@@ -41,25 +70,31 @@ export class Broker {
       reconnectOnConnackError: true,
     })
     this.client.on('connect', () => void this.#connected())
+    // This must run before the library schedules its next attempt.
+    this.client.prependListener('close', () => this.#backOff())
     this.client.on('close', () => this.#closed())
     this.client.on('error', (error) => report.fail('brokerErrors', error))
-    this.client.on('message', (topic, payload, { retain, properties }) =>
-      this.#receive({ topic, payload, isKept: retain, isRetained: retain && !properties?.subscriptionIdentifier }),
-    )
+    this.client.on('message', (topic, payload, { retain, properties }) => {
+      const ids = [properties?.subscriptionIdentifier ?? []].flat()
+      const [isRetained, isQueued] = [retain && ids.length === 0, sessionMs !== undefined && this.#wasQueued(ids)]
+      this.#receive({ topic, payload, isKept: retain, isRetained, isQueued })
+    })
   }
 
   /** Must be called before `client.connect()`. */
-  subscribe(filters: (readonly string[])[], receive: (message: Message) => void): void {
-    this.#subscriptions.push({ filters, receive })
+  subscribe(filters: Subscription['filters'], receive: Subscription['receive'], kind: Subscription['kind']): void {
+    this.#subscriptions.push({ filters, receive, kind })
   }
 
-  /** Resolves when the broker acknowledges the message. Rejects if the connection ends first. */
-  publish(topic: string, payload: string, retain: boolean): Promise<void> {
-    const lanes = Math.min(mqttLimits.publicationsMax, this.client.serverProperties?.receiveMaximum ?? Infinity)
-    const lane = this.#nextLane++ % lanes
-    const send = () => this.#send(topic, payload, retain)
-    const sent = (this.#lanes[lane] ?? Promise.resolve()).then(send, send)
-    this.#lanes[lane] = sent
+  /**
+   * Resolves when the broker has acknowledged the message, or with the error.
+   * @param isAlone whether to send nothing else meanwhile, so that a disconnect can be attributed to this message.
+   */
+  publish(topic: string, payload: string, { retain, isAlone }: { retain: boolean; isAlone: boolean }): Promise<Sent> {
+    const count = Math.min(mqttLimits.publicationsMax, this.client.serverProperties?.receiveMaximum ?? Infinity)
+    const lanes = isAlone ? Array.from({ length: count }, (_, lane) => lane) : [this.#nextLane++ % count]
+    const sent = Promise.all(lanes.map((lane) => this.#lanes[lane])).then(() => this.#trySend(topic, payload, retain))
+    for (const lane of lanes) this.#lanes[lane] = sent
     return sent
   }
 
@@ -70,10 +105,25 @@ export class Broker {
     client.stream.destroy()
   }
 
+  /** Without identifiers, only the messages that arrive before the subscriptions are renewed are known to be old. */
+  #wasQueued(ids: readonly number[]): boolean {
+    return ids.length > 0 ? !ids.includes(this.#subscriptionId) : this.#connectedMs === Number.POSITIVE_INFINITY
+  }
+
+  async #trySend(topic: string, payload: string, retain: boolean): Promise<Sent> {
+    if (!this.client.connected) return { outcome: 'failed', error: this.trouble }
+    try {
+      await this.#send(topic, payload, retain)
+      return { outcome: 'done' }
+    } catch (error) {
+      if (error instanceof MqttError) return { outcome: 'done', error }
+      return { outcome: this.client.connected ? 'failed' : 'disconnected', error }
+    }
+  }
+
   async #send(topic: string, payload: string, retain: boolean): Promise<void> {
-    const { connected, options, serverProperties = {} } = this.client
+    const { options, serverProperties = {} } = this.client
     const { maximumPacketSize = Infinity, maximumQoS, retainAvailable } = serverProperties
-    if (!connected) throw new Error(this.trouble)
     const bytesMax = Math.min(mqttLimits.payloadBytesMax, maximumPacketSize - packetOverhead(topic))
     if (Buffer.byteLength(payload) > bytesMax) fail('MQTT_LIMIT', `the payload exceeds ${bytesMax} bytes`)
     if (retain && payload === '') fail('MQTT_VALUE', 'an empty payload would clear the retained message; use as=json')
@@ -99,28 +149,40 @@ export class Broker {
   async #connected(): Promise<void> {
     const { client } = this
     if (client.stream instanceof Socket) client.stream.setNoDelay()
-    const topics = new Set(this.#subscriptions.flatMap(({ filters }) => filters.map((filter) => filter.join('/'))))
-    const results = await Promise.all(Array.from(topics, (topic) => this.#trySubscribe(topic)))
+    this.#subscriptionId = randomInt(1, SUBSCRIPTION_ID_MAX)
+    const topics = new Map(
+      this.#subscriptions.flatMap(({ filters, kind }) => filters.map((filter) => [subscriptionOf(filter), kind])),
+    )
+    const results = await Promise.all(Array.from(topics, ([topic, kind]) => this.#trySubscribe(topic, kind)))
     if (!client.connected) return
+    this.#connectedMs = performance.now()
     this.trouble = results.includes(false) ? 'the broker refused a subscription' : undefined
     this.#report.logger.info({ host: client.options.host, port: client.options.port }, 'connected to the broker')
   }
 
-  async #trySubscribe(topic: string): Promise<boolean> {
+  async #trySubscribe(topic: string, kind: Subscription['kind']): Promise<boolean> {
     const { client } = this
     const rap =
       client.options.protocolVersion === 5 && client.serverProperties?.subscriptionIdentifiersAvailable !== false
     // QoS 1 adds nothing to a clean session, and brokers drop what exceeds their queue for it.
-    const options = { qos: 0, nl: true, rap } as const
+    const qos = kind === 'persistent' && !client.options.clean ? 1 : 0
     try {
-      await client.subscribeAsync(topic, options)
+      await client.subscribeAsync(topic, { qos: rap ? 0 : qos, nl: true, rap })
       // "Retain as published" makes live messages look replayed, so mark them by subscribing again without a replay.
-      if (rap) await client.subscribeAsync(topic, { ...options, rh: 2, properties: { subscriptionIdentifier: 1 } })
+      const properties = { subscriptionIdentifier: this.#subscriptionId }
+      if (rap) await client.subscribeAsync(topic, { qos, nl: true, rap, rh: 2, properties })
       return true
     } catch (error) {
       this.#report.fail('brokerErrors', error, { topic })
       return false
     }
+  }
+
+  /** Some brokers ban a client that connects too often. */
+  #backOff(): void {
+    if (performance.now() - this.#connectedMs >= mqttLimits.reconnectMsMax) this.#failures = 0
+    this.#connectedMs = Number.POSITIVE_INFINITY
+    this.client.options.reconnectPeriod = backoffMs(this.#failures++, RECONNECT)
   }
 
   #closed(): void {

@@ -18,8 +18,18 @@ export const mqttLimits = {
   batchMsMax: 10_000,
   /** A saved document without outgoing rules is closed after this long without a message. */
   idleMsMax: 60_000,
-  /** Interval for retrying connections and publications, and for storing the values last exchanged. */
+  /** Interval for retrying publications and storing the values last exchanged, and the first pause to reconnect. */
   retryMs: 1_000,
+  /** Maximum pause between attempts to connect to the broker. */
+  reconnectMsMax: 8_000,
+  /** How often a value is published in quick succession if the connection ends each time. */
+  attemptsMax: 3,
+  /** Interval for publishing such a value afterwards. */
+  refusedValueRetryMs: 600_000,
+  /** How long after a publication a report of the same value counts as its confirmation. */
+  confirmationMsMax: 10_000,
+  /** How long after an unconfirmed publication other reports of its field wait. */
+  reportDelayMsMax: 2_000,
   /** Interval for requesting a document that the server has refused. */
   refusedRetryMs: 10_000,
   /** Maximum number of publications that wait for the broker's acknowledgement. */

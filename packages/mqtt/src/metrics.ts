@@ -16,6 +16,8 @@ const rows: readonly (readonly [name: string, source: Gauge | Counter, help: str
   ['refused_total', 'refused', 'Changes that the server refused.'],
   ['published_total', 'published', 'Values published to the broker.'],
   ['unpublished_total', 'unpublished', 'Failed attempts to publish a value.'],
+  ['resets_total', 'resets', 'Totals that fell below half of the last one.'],
+  ['glitches_total', 'glitches', 'Totals that the next one has shown to be wrong.'],
   ['broker_errors_total', 'brokerErrors', 'Failures of broker connections and subscriptions.'],
   ['sync_errors_total', 'syncErrors', 'Failures of the server connection or the local store.'],
   ['link_errors_total', 'linkErrors', 'Failures of relayed connections.'],

@@ -7,6 +7,8 @@ const warnings = {
   rejected: 'value rejected',
   refused: 'the server refused a change, which was discarded',
   unpublished: 'value not published',
+  resets: 'total counted as a restart from zero',
+  glitches: 'meter glitch',
   brokerErrors: 'broker connection failed',
   syncErrors: 'cannot store or sync',
   linkErrors: 'device link failed',

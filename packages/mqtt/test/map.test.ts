@@ -1,12 +1,16 @@
+import type { JsonValue } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { codeBlocks } from '../../../scripts/vitest/guides.ts'
 import { section } from '../../core/test/source-tables.ts'
+import { Glitches } from '../src/fields/glitches.ts'
 import { Totals } from '../src/fields/totals.ts'
 import { encodeMessage, kinds, requireTls } from '../src/link/wire.ts'
 import { parseMap } from '../src/map/parse-map.ts'
-import { decodePayload, encodePayload } from '../src/map/payload.ts'
+import { canCombine, decodePayload, deviceValueOf, encodePayload } from '../src/map/payload.ts'
+import type { Rule } from '../src/map/rule.ts'
 import { instruments } from '../src/metrics.ts'
 import { Report } from '../src/report.ts'
+import { fillTopic, matchTopic, subscriptionOf } from '../src/topics.ts'
 
 const rule = (options: string) => parseMap(`t -> d f ${options}`)[0]!
 
@@ -19,7 +23,8 @@ test('accepts a BOM, CRLF, quotes and comments', () => {
 test.each([
   ['a -> d', 'expected TOPIC'],
   ['a => d g', 'expected one of ->'],
-  ['a/# -> d g', 'wildcard #'],
+  ['a/#/b/# -> d g', 'only one #'],
+  ['a/b# -> d g', 'topic level'],
   ['a+ -> d g', 'topic level'],
   ['"a -> d g', 'quote'],
   ['a/+ -> $2 g', 'no wildcard'],
@@ -60,9 +65,52 @@ test.each([
   expect(() => decodePayload(rule(options), Buffer.from(payload, 'latin1'))).toThrow(reason)
 })
 
+const encode = (...parts: [options: string, value: JsonValue][]) =>
+  encodePayload(parts.map(([options, value]) => ({ rule: rule(options), value: deviceValueOf(rule(options), value) })))
+
 test('encodes only values of the right format', () => {
-  expect(encodePayload(rule('json=a.b scale=0.1'), 0.3)).toBe('{"a":{"b":3}}')
-  expect(() => encodePayload(rule('words=ON,OFF'), 'false')).toThrow('expected a boolean')
+  expect(encode(['json=a.b scale=0.1', 0.3])).toBe('{"a":{"b":3}}')
+  expect(() => encode(['words=ON,OFF', 'false'])).toThrow('expected a boolean')
+})
+
+test('combines members that do not overlap', () => {
+  expect(encode(['json=a.b', 1], ['json=c', 'x'], ['json=a.d', 2])).toBe('{"a":{"b":1,"d":2},"c":"x"}')
+  const fit = (a: string, b: string) => [canCombine(rule(a), rule(b)), canCombine(rule(b), rule(a))]
+  expect(fit('json=a.b', 'json=a.c')).toEqual([true, true])
+  for (const other of ['', 'json=a', 'json=a.b']) expect(fit('json=a.b', other)).toEqual([false, false])
+})
+
+test('# stands for one level or several, in any position', () => {
+  const [{ filter, document }] = parseMap('+/#/set <- d/$2/$1 f') as [Rule]
+  expect(matchTopic(filter, ['z', 'a', 'b', 'set'])).toEqual(['z', 'a/b'])
+  for (const topic of ['z/set', 'z/a/get', '$SYS/a/set']) expect(matchTopic(filter, topic.split('/'))).toBeUndefined()
+  expect(fillTopic(filter, document.match('d/a/b/z') ?? [])).toBe('z/a/b/set')
+  expect(() => fillTopic(filter, ['z', 'a/+'])).toThrow('not a valid topic level')
+  expect(subscriptionOf(filter)).toBe('+/#')
+})
+
+test.each([
+  [[41.3, 41.4, 550, 41.5, 41.7], 41.7],
+  [[41.3, 41.4, 0, 0, 41.5, 41.7], 41.7],
+  [[40, 3, 41, 900, 42], 42],
+  [[40, 41, 0, 2, 41], 82],
+  [[1, 4, 1, 2], 6],
+])('the totals %j add up to %d, wherever batches end', (values, sum) => {
+  for (let ends = 0; ends < 2 ** values.length; ends += 1) {
+    const glitches = new Glitches()
+    let [counted, last] = [0, 0]
+    let batch: Totals | undefined
+    for (const [i, value] of values.entries()) {
+      if (batch === undefined) batch = new Totals(value, false)
+      else batch.add(value, false)
+      const step = glitches.observe('d', 'f', value)
+      if (step.kind === 'glitch') batch.excess += step.excess
+      if (i + 1 < values.length && (ends >> i) % 2 === 0) continue
+      const { growth, total } = batch.since(last)
+      ;[counted, last, batch] = [counted + growth, total, undefined]
+    }
+    expect(counted).toBeCloseTo(sum)
+  }
 })
 
 test('totals give the same sum wherever a batch ends', () => {

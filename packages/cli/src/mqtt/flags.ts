@@ -10,6 +10,7 @@ export interface MqttFlags {
   readonly store: string
   readonly nodeId: string
   readonly mqttVersion: '5' | '3.1.1'
+  readonly keepSession?: number
   readonly user?: string
   readonly passwordFile?: string
   readonly tlsCa?: string

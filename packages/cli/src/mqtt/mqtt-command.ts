@@ -2,13 +2,14 @@
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
-import { choice, logLevelFlag } from '../options.ts'
+import { choice, durationMs, logLevelFlag } from '../options.ts'
 import { URL_HELP } from '../tenant-flags.ts'
 import { keepAliveFlag } from '../timeouts.ts'
 import type { MqttFlags } from './flags.ts'
 
 export function addMqtt(program: Command, environment: Environment, done: (status: number) => void): void {
   const version = (text: string) => choice('--mqtt-version', text, ['5', '3.1.1'])
+  const duration = (text: string) => durationMs('--keep-session', text)
   const command = program
     .command('mqtt')
     .description('connect MQTT devices to documents')
@@ -21,6 +22,7 @@ export function addMqtt(program: Command, environment: Environment, done: (statu
     .option('--store <url>', 'local store for mapped documents (env MQTT_STORE, default sqlite:joinery-mqtt.sqlite)')
     .option('--node-id <name>', 'unique, permanent name of this agent (env NODE_ID, default joinery-mqtt)')
     .option('--mqtt-version <version>', '5 or 3.1.1 (env MQTT_VERSION, default 5)', version)
+    .option('--keep-session <duration>', 'have the broker queue messages for so long, such as 1d', duration)
     .option('--user <name>', 'user name at the broker (env MQTT_USER)')
     .option('--password-file <file>', 'file with the password; or set MQTT_PASSWORD')
     .option('--tls-ca <file>', "certificate authority that signed the broker's certificate")

@@ -2,6 +2,7 @@ import type { Client } from '@joinery/client'
 import type { Store } from '@joinery/sync'
 import type { Broker } from '../broker.ts'
 import type { Report } from '../report.ts'
+import type { Glitches } from './glitches.ts'
 
 /** What all mapped documents share. */
 export interface Context {
@@ -9,6 +10,7 @@ export interface Context {
   readonly store: Store
   readonly broker: Broker
   readonly report: Report
+  readonly glitches: Glitches
   readonly tenant: string
   readonly nodeId: string
   /** Current usage, for `fieldsMax` and `waitingBytesMax`. */

@@ -7,6 +7,7 @@ export interface Field {
   readonly value: JsonValue | undefined
   set(value: JsonValue): void
   increment(by: number): void
+  decrement(by: number): void
 }
 
 export function pathOf({ path }: Rule, captures: readonly string[]): string[] {
@@ -17,16 +18,24 @@ export function fieldAt(root: unknown, rule: Rule, path: readonly string[]): Fie
   return rule.path.reduce((parent, step, i) => childOf(parent, step, path[i] as string), root) as Field
 }
 
-/** Yields the captures for each existing combination of the map keys in a path. */
-export function* capturesIn(parent: unknown, [step, ...rest]: readonly Step[], known: string[]): Generator<string[]> {
-  if (step === undefined) yield known
-  else if (typeof step === 'string') yield* capturesIn(childOf(parent, step, step), rest, known)
-  else {
-    for (const key of (parent as OrMap).keys()) {
-      const captures = step.match(key, known)
-      if (captures) yield* capturesIn(childOf(parent, step, key), rest, captures)
-    }
+/** Yields the captures for each existing combination of a rule's map keys whose path starts with `within`. */
+export function capturesIn(root: unknown, rule: Rule, id: string, within: readonly string[]): Iterable<string[]> {
+  function* below(parent: unknown, depth: number, known: string[]): Generator<string[]> {
+    const [step, wanted] = [rule.path[depth], within[depth]]
+    if (step === undefined) yield known
+    else if (typeof step !== 'string') {
+      for (const key of keysOf(parent as OrMap, wanted)) {
+        const captures = step.match(key, known)
+        if (captures) yield* below(childOf(parent, step, key), depth + 1, captures)
+      }
+    } else if (step === (wanted ?? step)) yield* below(childOf(parent, step, step), depth + 1, known)
   }
+  return below(root, 0, rule.document.match(id) ?? [])
+}
+
+function keysOf(map: OrMap, wanted: string | undefined): readonly string[] {
+  if (wanted === undefined) return map.keys()
+  return map.has(wanted) ? [wanted] : []
 }
 
 function childOf(parent: unknown, step: Step, name: string): unknown {

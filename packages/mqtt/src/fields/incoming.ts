@@ -7,38 +7,43 @@ import { mqttLimits } from '../limits.ts'
 import { type Rule, takesTotals } from '../map/rule.ts'
 import { TOTALS } from '../map/schema.ts'
 import { type Baseline, digestOf } from './baseline.ts'
+import type { Commands } from './commands.ts'
 import type { Context } from './context.ts'
 import { fieldAt } from './field.ts'
 import { applyTotals, Totals, totalOf } from './totals.ts'
 
-interface Reading extends Pick<Message, 'topic' | 'isRetained'> {
+interface Reading extends Pick<Message, 'topic' | 'isRetained' | 'isQueued'> {
   readonly rule: Rule
   readonly path: readonly string[]
   readonly value: JsonValue | Totals
   readonly bytes: number
+  /** Whether the device only repeats what it was told. A later edit may be on its way, so this is never written. */
+  readonly isConfirmation: boolean
   /** The last retained message among those that this reading combines. */
   readonly kept: readonly [topic: string, digest: string] | undefined
 }
 
-/** Totals and retained values depend on the document's content, so they wait while the local copy may be outdated. */
-function mustWait({ value, isRetained }: Reading, { connection, pending }: DocStatus): boolean {
+/** Totals and old messages depend on the document's content, so they wait while the local copy may be outdated. */
+function mustWait({ value, isRetained, isQueued }: Reading, { connection, pending }: DocStatus): boolean {
   if (connection === 'refused') return false
   // An unsaved change may still be refused, together with the last total in it.
   if (value instanceof Totals) return connection !== 'live' || pending > 0
-  return isRetained && connection !== 'live'
+  return (isRetained || isQueued) && connection !== 'live'
 }
 
 export class Incoming {
   readonly #context: Context
   readonly #doc: OpenDoc
   readonly #baseline: Baseline
+  readonly #commands: Commands
   readonly #waiting = new Map<string, Reading>()
   readonly #seen = new Set<string>()
 
-  constructor(context: Context, doc: OpenDoc, baseline: Baseline) {
+  constructor(context: Context, doc: OpenDoc, baseline: Baseline, commands: Commands) {
     this.#context = context
     this.#doc = doc
     this.#baseline = baseline
+    this.#commands = commands
   }
 
   get size(): number {
@@ -46,7 +51,8 @@ export class Incoming {
   }
 
   /** Queues a value in place of the one that waits for the same field. Throws `MQTT_LIMIT` or `MQTT_VALUE`. */
-  add({ topic, payload, isRetained, isKept }: Message, rule: Rule, path: readonly string[], received: JsonValue): void {
+  add(message: Message, rule: Rule, path: readonly string[], received: JsonValue): void {
+    const { topic, payload, isRetained, isQueued, isKept } = message
     const total = takesTotals(rule.type) ? totalOf(rule, received as number) : undefined
     const key = JSON.stringify(total === undefined ? path : [path, topic, ...rule.member])
     const before = this.#waiting.get(key)
@@ -57,8 +63,22 @@ export class Incoming {
       this.#reserve(key, bytes - (before?.bytes ?? 0))
       const value = total === undefined ? received : new Totals(total, isRetained)
       const kept = isKept ? ([topic, digestOf(payload.toString())] as const) : before?.kept
-      this.#waiting.set(key, { topic, isRetained, rule, path, value, bytes, kept })
+      const isConfirmation = !isRetained && !isQueued && this.#commands.confirm(key, received)
+      this.#waiting.set(key, { topic, isRetained, isQueued, isConfirmation, rule, path, value, bytes, kept })
     }
+    if (total !== undefined && !isRetained) this.#observe(key, total)
+  }
+
+  #observe(key: string, total: number): void {
+    const { glitches, report } = this.#context
+    const { topic, rule, value } = this.#waiting.get(key) as Reading
+    const step = glitches.observe(this.#doc.id, key, total)
+    const where = { topic, line: rule.line, document: this.#doc.id }
+    if (step.kind === 'reset') report.fail('resets', 'the total fell below half of the last one', where)
+    if (step.kind !== 'glitch') return
+    ;(value as Totals).excess += step.excess
+    const outcome = rule.type === 'gCounter' ? 'a gCounter keeps what it has added' : 'it was taken back'
+    report.fail('glitches', `the last total was wrong; ${outcome}`, where)
   }
 
   #reserve(key: string, bytes: number): void {
@@ -93,7 +113,7 @@ export class Incoming {
       if (connection === 'refused') throw lastError
       return this.#doc.change(() => this.#writeAll(batch), { undo: false })
     } catch (error) {
-      for (const reading of batch.values()) this.#reject(reading, error)
+      for (const [key, reading] of batch) this.#reject(key, reading, error)
       return false
     }
   }
@@ -109,7 +129,7 @@ export class Incoming {
     let bytes = 0
     for (const [key, reading] of this.#waiting) {
       if (bytes >= mqttLimits.batchBytesMax) break
-      if (mustWait(reading, status)) continue
+      if (mustWait(reading, status) || this.#commands.isAwaited(key)) continue
       bytes += reading.bytes
       batch.set(key, reading)
       this.#remove(key)
@@ -122,12 +142,12 @@ export class Incoming {
       try {
         this.#context.report.count(this.#write(key, reading) ? 'written' : 'ignored')
       } catch (error) {
-        this.#reject(reading, error)
+        this.#reject(key, reading, error)
       }
     }
   }
 
-  #write(key: string, { rule, path, value, isRetained, kept }: Reading): boolean {
+  #write(key: string, { rule, path, value, isRetained, isQueued, isConfirmation, kept }: Reading): boolean {
     const { root } = this.#doc
     const { type } = rule
     this.#requireAccess(path)
@@ -147,8 +167,10 @@ export class Incoming {
         if (origin === 'edit') this.#baseline.set(key, current, 'device')
         return false
       }
-      if (isRetained && origin !== 'device') return false
+      if ((isRetained || isQueued) && origin !== 'device') return false
     }
+    if (isConfirmation) return false
+    this.#commands.forget(key)
     field.set(value)
     this.#baseline.set(key, field.value as JsonValue, 'device')
     return true
@@ -158,7 +180,8 @@ export class Incoming {
     if (!this.#doc.access.mayWrite(path)) fail('MQTT_REFUSED', `the agent may not write ${path.join('.')}`)
   }
 
-  #reject({ topic, rule }: Reading, error: unknown): void {
+  #reject(key: string, { topic, rule }: Reading, error: unknown): void {
+    this.#context.glitches.forget(this.#doc.id, key)
     this.#context.report.fail('rejected', error, { topic, line: rule.line, document: this.#doc.id })
   }
 }

@@ -5,6 +5,7 @@ import { mqttLimits } from '../limits.ts'
 import type { Rule } from '../map/rule.ts'
 import { schemaOf } from '../map/schema.ts'
 import { Baseline } from './baseline.ts'
+import { Commands } from './commands.ts'
 import type { Context } from './context.ts'
 import { Incoming } from './incoming.ts'
 import { Outgoing } from './outgoing.ts'
@@ -15,6 +16,7 @@ export class MappedDocument {
   readonly #context: Context
   readonly #doc: OpenDoc
   readonly #baseline: Baseline
+  readonly #commands = new Commands()
   /** Loading or discarding, during which the document is left alone. */
   #task: Promise<void> | undefined
   #saving: Promise<void> | undefined
@@ -34,9 +36,9 @@ export class MappedDocument {
       this.#status = this.#doc.status
     })
     this.#baseline = new Baseline(context, id)
-    this.incoming = new Incoming(context, this.#doc, this.#baseline)
+    this.incoming = new Incoming(context, this.#doc, this.#baseline, this.#commands)
     const outgoing = rules.filter((rule) => rule.isOutgoing)
-    this.outgoing = new Outgoing(context, this.#doc, this.#baseline, outgoing)
+    this.outgoing = new Outgoing(context, this.#doc, this.#baseline, this.#commands, outgoing)
     this.#pauseFor(this.#baseline.load().finally(() => this.#doc.ready))
   }
 
@@ -60,7 +62,7 @@ export class MappedDocument {
     this.#lastError = lastError
     if (this.isRefused) this.#retry(nowMs)
     if (pending === 0) this.#unsavedChanges = 0
-    this.outgoing.flush(nowMs)
+    this.outgoing.flush()
     const delayMs = Math.min(this.#unsavedChanges * mqttLimits.batchMs, mqttLimits.batchMsMax)
     this.#write(nowMs, delayMs)
     if (this.#baseline.isDirty && nowMs - this.#savedMs >= mqttLimits.retryMs) this.#saving ??= this.#save()
@@ -70,6 +72,7 @@ export class MappedDocument {
   async drain(isOnline: boolean): Promise<void> {
     await this.#task
     await this.#saving
+    this.#commands.clear()
     this.#writeAll()
     do {
       if (this.#baseline.isDirty) await this.#save()
@@ -109,6 +112,7 @@ export class MappedDocument {
   async #discard(): Promise<void> {
     const { id, refused } = this.#doc
     this.#context.report.fail('refused', refused.list[0] ?? 'refused', { document: id })
+    this.#context.glitches.forget(id)
     await this.outgoing.withoutPublishing(() => refused.discard())
   }
 

@@ -6,7 +6,7 @@ import { fail, MqttError } from '../errors.ts'
 import { mqttLimits } from '../limits.ts'
 import { decodePayload } from '../map/payload.ts'
 import type { Rule } from '../map/rule.ts'
-import { matchTopic, topicLevel } from '../topics.ts'
+import { capturedLevels, matchTopic, topicLevel } from '../topics.ts'
 import type { Context } from './context.ts'
 import { pathOf } from './field.ts'
 import { MappedDocument } from './mapped-document.ts'
@@ -27,7 +27,7 @@ export class Mapper {
     this.#context = context
     this.#rules = rules
     const filters = rules.filter((rule) => rule.isIncoming).map((rule) => rule.filter)
-    broker.subscribe(filters, (message) => this.#receive(message))
+    broker.subscribe(filters, (message) => this.#receive(message), 'persistent')
     broker.client.on('connect', () => {
       for (const { outgoing } of this.documents.values()) outgoing.reconnected()
     })
@@ -79,16 +79,22 @@ export class Mapper {
     report.count('messages')
     for (const rule of this.#rules) {
       const captures = rule.isIncoming && matchTopic(rule.filter, levels)
-      if (!captures) continue
+      if (!captures || (rule.filter.includes('#') && this.#isCommand(levels))) continue
       try {
         const value = decodePayload(rule, message.payload)
-        const id = rule.document.fill(captures.map(topicLevel))
+        capturedLevels(rule.filter, captures).forEach(topicLevel)
+        const id = rule.document.fill(captures)
         if (value === undefined) report.count('ignored')
         else this.#open(id).incoming.add(message, rule, pathOf(rule, captures), value)
       } catch (error) {
         report.fail('rejected', error, { topic: message.topic, line: rule.line })
       }
     }
+  }
+
+  /** `lamps/#` also matches `lamps/desk/set`, where other programs may publish. That is not a device of its own. */
+  #isCommand(levels: readonly string[]): boolean {
+    return this.#rules.some((rule) => !rule.isIncoming && matchTopic(rule.filter, levels))
   }
 
   #open(id: string): MappedDocument {

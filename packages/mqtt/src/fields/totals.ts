@@ -7,7 +7,7 @@ import { leaves } from '../map/schema.ts'
 import type { Field } from './field.ts'
 
 /** A smaller decrease is a repeated message or jitter. */
-const isReset = (last: number, total: number): boolean => total < last / 2
+export const isReset = (last: number, total: number): boolean => total < last / 2
 
 /** The totals of one topic since the last change, in constant space. */
 export class Totals {
@@ -25,6 +25,8 @@ export class Totals {
   #ceiling = 0
   /** The highest retained total after the last live one. */
   #replayed = 0
+  /** What wrong readings have added. */
+  excess = 0
 
   constructor(total: number, isRetained: boolean) {
     this.add(total, isRetained)
@@ -60,7 +62,7 @@ export class Totals {
     const live = this.#latest ?? peak
     const nextCeiling = Math.max(ceiling, this.#ceiling, base < start || this.#latest !== undefined ? start : 0)
     const total = this.#replayed > nextCeiling ? Math.max(live, this.#replayed) : live
-    const growth = start - last + (peak - base) + this.#between + (this.#latest ?? 0) + (total - live)
+    const growth = start - last + (peak - base) + this.#between + (this.#latest ?? 0) + (total - live) - this.excess
     return { growth, total, ceiling: nextCeiling }
   }
 }
@@ -97,6 +99,7 @@ export function applyTotals(totals: Totals, { field, type, ledger, key, agent }:
     if (ceiling > lastCeiling) member('ceiling').set(ceiling)
   } else {
     if (growth > 0) field.increment(growth)
+    else if (growth < 0 && type === 'pnCounter') field.decrement(-growth)
     if (total !== last) member(total > last ? 'up' : 'down').increment(Math.abs(total - last))
     if (ceiling > lastCeiling) member('ceiling').increment(ceiling - lastCeiling)
   }

@@ -17,7 +17,7 @@ export class Relay {
     this.#broker = broker
     this.#report = report
     this.#url = `${server.replace(/\/+$/, '').replace(/^http/, 'ws')}/v1/sync`
-    broker.subscribe([linkTopic(tenant, '+', 'up').split('/')], (message) => this.#receive(message))
+    broker.subscribe([linkTopic(tenant, '+', 'up').split('/')], (message) => this.#receive(message), 'live')
     broker.client.on('close', () => this.endLinks())
   }
 

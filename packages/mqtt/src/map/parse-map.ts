@@ -1,6 +1,6 @@
 /** Parses map files. Each line is `TOPIC DIRECTION DOCUMENT FIELD [OPTION...]`. */
 import { fail, MqttError } from '../errors.ts'
-import { topicLevel } from '../topics.ts'
+import { isWildcard, topicLevel } from '../topics.ts'
 import { fieldTypes, formats, type Rule, type Step, takesTotals } from './rule.ts'
 import { schemaOf, TOTALS } from './schema.ts'
 import { Template } from './template.ts'
@@ -34,15 +34,17 @@ function wordsOf(line: string): string[] {
 function parseRule([topic, arrow = '', document, field, ...options]: readonly string[], line: number): Rule {
   if (!topic || !document || !field) refuse('expected TOPIC DIRECTION DOCUMENT FIELD')
   const direction = oneOf(arrow, ['->', '<-', '<->'])
-  if (topic.includes('#')) refuse('the wildcard # is not supported: use + for each level')
   if (topic.startsWith('$share/')) refuse('shared subscriptions are not supported')
+  const filter = topic.split('/').map((level) => (isWildcard(level) || level === '' ? level : topicLevel(level)))
+  if (filter.indexOf('#') !== filter.lastIndexOf('#')) refuse('a topic can have only one #')
+  const deep = filter.filter(isWildcard).indexOf('#')
   const rule: Rule = {
     line,
-    filter: topic.split('/').map((level) => (level === '+' || level === '' ? level : topicLevel(level))),
+    filter,
     isIncoming: direction !== '<-',
     isOutgoing: direction !== '->',
-    document: new Template(document, 'id'),
-    path: parsePath(field),
+    document: new Template(document, 'id', deep),
+    path: parsePath(field, deep),
     ...parseOptions(options),
   }
   if (rule.retain && !rule.isOutgoing) refuse('retain requires <- or <->')
@@ -52,20 +54,20 @@ function parseRule([topic, arrow = '', document, field, ...options]: readonly st
 }
 
 function checkWildcards({ filter, document, path, isOutgoing }: Rule): void {
-  const count = filter.filter((level) => level === '+').length
+  const count = filter.filter(isWildcard).length
   const templates = [document, ...path.filter((step) => typeof step !== 'string')]
   const used = new Set(templates.flatMap(({ uses }) => uses))
   for (const index of used) if (index < 0 || index >= count) refuse(`the topic has no wildcard for $${index + 1}`)
   if (!isOutgoing) return
-  if (used.size < count) refuse('to publish, each + of the topic must appear in the document or field')
+  if (used.size < count) refuse('to publish, each wildcard of the topic must appear in the document or field')
   if (templates.some(({ text }) => /\$\d[^/]*\$\d/.test(text))) refuse('to publish, separate $1 and $2 with a slash')
 }
 
-function parsePath(field: string): Step[] {
+function parsePath(field: string, deep: number): Step[] {
   if (!/^[^.[\]$]+(?:\.[^.[\]$]+|\[[^[\]]+\])*$/.test(field))
     refuse(`expected a field such as temp, pump.speed or rooms[$1].temp, got "${field}"`)
   const path = Array.from(field.matchAll(/\[([^\]]+)\]|[^.[]+/g), ([name, key]) =>
-    key ? new Template(key, 'key') : name,
+    key ? new Template(key, 'key', deep) : name,
   )
   if (path[0] === TOTALS) refuse(`the field ${TOTALS} is reserved`)
   return path

@@ -65,12 +65,35 @@ function toBoolean(text: string, words: Rule['words']): boolean {
 /** Removes the error of binary arithmetic, as in 0.1 + 0.2. */
 export const rounded = (number: number): number => (Number.isInteger(number) ? number : Number(number.toPrecision(14)))
 
-/** Throws `MQTT_VALUE` if the value does not have the rule's format. */
-export function encodePayload({ format, words, scale, member }: Rule, value: JsonValue): string {
+/** Returns a field's value as the device takes it. Throws `MQTT_VALUE` if it does not have the rule's format. */
+export function deviceValueOf({ format, words, scale }: Rule, value: JsonValue): JsonValue {
   const found: string = typeof value
   if (format !== 'auto' && format !== 'json' && found !== format)
     fail('MQTT_VALUE', `expected a ${format} in the field, got ${found}`)
-  const plain = words?.[value ? 0 : 1] ?? (scale === 1 ? value : rounded(Number(value) / scale))
-  const payload = member.reduceRight<JsonValue>((inner, name) => ({ [name]: inner }), plain)
-  return typeof payload === 'string' && format !== 'json' ? payload : JSON.stringify(payload)
+  return words?.[value ? 0 : 1] ?? (scale === 1 ? value : rounded(Number(value) / scale))
+}
+
+/** A result of `deviceValueOf`, with its rule. */
+export interface PayloadPart {
+  readonly rule: Rule
+  readonly value: JsonValue
+}
+
+/** Whether the values of two rules can be members of one JSON payload. */
+export function canCombine({ member: a }: Rule, { member: b }: Rule): boolean {
+  return a.some((name, i) => i < b.length && name !== b[i])
+}
+
+/** Expects a single part, or parts that can all be combined. */
+export function encodePayload(parts: readonly PayloadPart[]): string {
+  const payload = objectOf(parts, 0)
+  return typeof payload === 'string' && parts[0]?.rule.format !== 'json' ? payload : JSON.stringify(payload)
+}
+
+function objectOf(parts: readonly PayloadPart[], depth: number): JsonValue {
+  const whole = parts.find(({ rule }) => rule.member.length === depth)
+  if (whole !== undefined) return whole.value
+  const names = new Set(parts.map(({ rule }) => rule.member[depth] as string))
+  const below = (name: string) => parts.filter(({ rule }) => rule.member[depth] === name)
+  return Object.fromEntries(Array.from(names, (name) => [name, objectOf(below(name), depth + 1)]))
 }

@@ -5,13 +5,17 @@ export class Template {
   readonly uses: readonly number[]
   readonly #pattern: RegExp
 
-  /** @param kind a key also matches with empty or extra levels, so that the failure to publish it can be reported. */
-  constructor(text: string, kind: 'id' | 'key') {
+  /**
+   * @param kind a key also matches with empty or extra levels, so that the failure to publish it can be reported.
+   * @param deep the index of the wildcard that stands for several levels, if any.
+   */
+  constructor(text: string, kind: 'id' | 'key', deep: number) {
     this.text = text
     this.uses = Array.from(text.matchAll(/\$(\d)/g), ([, digit]) => Number(digit) - 1)
     const literals = text.split(/\$\d/).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
     const [inner, last] = kind === 'key' ? ['([^/]*)', '(.*)'] : ['([^/]+)', '([^/]+)']
-    const source = literals.reduce((before, literal, i) => before + (i < this.uses.length ? inner : last) + literal)
+    const groups = this.uses.map((index, i) => (index === deep ? '(.+)' : i + 1 < this.uses.length ? inner : last))
+    const source = literals.reduce((before, literal, i) => before + groups[i - 1] + literal)
     this.#pattern = new RegExp(`^${source}$`, 's')
   }
 
