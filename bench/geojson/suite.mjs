@@ -4,6 +4,7 @@ import { rowsOf } from '../lib/recorder.mjs'
 import { runRows } from '../lib/rows.mjs'
 import { weigh } from '../lib/weigh.mjs'
 import { files, sizes } from './files.mjs'
+import { track } from './track.mjs'
 
 const sized = (count) => rowsOf(new URL('size.mjs', import.meta.url), count)
 
@@ -28,6 +29,7 @@ const cases = [
   { name: 'small', run: (quick) => sized(quick ? 1_000 : 10_000) },
   { name: 'large', run: (quick) => sized(quick ? 10_000 : 100_000) },
   { name: 'shape', run: (quick) => circle(quick ? 1_000 : 100_000) },
+  { name: 'track', run: (quick) => track(quick ? [1_000, 2_000] : [2_000, 10_000, 50_000]) },
   { name: 'weight', run: weight },
   { name: 'files', run: files },
 ]

@@ -12,7 +12,9 @@ export type {
   FeatureProblem,
   FeatureRef,
   Geometry,
+  GeometryOptions,
   ImportOptions,
   Position,
   Properties,
+  VertexPath,
 } from './geojson/types.ts'

@@ -16,11 +16,21 @@ export function canRemove(geometry: Geometry | null, vertex: Vertex): boolean {
 }
 
 export function writeEdit(map: Features, key: string, edit: Edit): void {
-  const geometry = map.get(key)?.geometry
   if (edit.kind === 'translate') map.translate(key, edit.by)
-  else if (geometry) map.update(key, { geometry: edited(geometry, edit) })
+  else writeVertexEdit(map, key, edit)
 }
 
+function writeVertexEdit(map: Features, key: string, edit: VertexEdit): void {
+  const path = pathsOf(map.get(key)?.geometry ?? null)[edit.vertex.path]
+  const { index } = edit.vertex
+  if (path?.positions[index] === undefined) return
+  const positions = editedPath(path, edit)
+  if (edit.kind === 'remove') map.deleteVertex(key, path.at(index))
+  else if (edit.kind === 'move') map.moveVertex(key, path.at(index), positions[index] as Position)
+  else map.insertVertex(key, path.at(index + 1), positions[index + 1] as Position)
+}
+
+/** Returns a preview of an edit that is still under way. */
 export function edited(geometry: Geometry, edit: Edit): Geometry {
   let count = 0
   return mapPaths(geometry, (path) => {

@@ -1,40 +1,45 @@
 /** Addresses the vertices of any geometry. */
-import type { Geometry, Position } from '@joinery/core/geojson'
+import type { Geometry, Position, VertexPath } from '@joinery/core/geojson'
 
 /** A ring without its closing position, a line, or a set of points. */
 export interface Path {
   readonly kind: 'ring' | 'line' | 'points'
   readonly positions: Position[]
+  /** Returns the indices that lead to one of the positions in the geometry. */
+  at(index: number): VertexPath
 }
 
 /** The index of a path in `pathsOf`, and of a position in that path. */
 export type Vertex = { readonly path: number; readonly index: number }
 
 /** Returns a copy of a geometry with the positions of each path replaced. */
-export function mapPaths(geometry: Geometry, replace: (path: Path) => Position[]): Geometry {
-  const points = (positions: Position[]) => replace({ kind: 'points', positions })
-  const line = (positions: Position[]) => replace({ kind: 'line', positions })
-  const ring = (closed: Position[]) => {
-    const open = replace({ kind: 'ring', positions: closed.slice(0, -1) })
+export function mapPaths(geometry: Geometry, replace: (path: Path) => Position[], outer: VertexPath = []): Geometry {
+  const path = (kind: Path['kind'], positions: Position[], ...parts: number[]) =>
+    replace({ kind, positions, at: (index) => (geometry.type === 'Point' ? outer : [...outer, ...parts, index]) })
+  const ring = (closed: Position[], ...parts: number[]) => {
+    const open = path('ring', closed.slice(0, -1), ...parts)
     return [...open, ...open.slice(0, 1)]
   }
   switch (geometry.type) {
     case 'Point':
       return geometry.coordinates.length === 0
         ? geometry
-        : { ...geometry, coordinates: points([geometry.coordinates]).flat() }
+        : { ...geometry, coordinates: path('points', [geometry.coordinates]).flat() }
     case 'MultiPoint':
-      return { ...geometry, coordinates: points(geometry.coordinates) }
+      return { ...geometry, coordinates: path('points', geometry.coordinates) }
     case 'LineString':
-      return { ...geometry, coordinates: line(geometry.coordinates) }
+      return { ...geometry, coordinates: path('line', geometry.coordinates) }
     case 'MultiLineString':
-      return { ...geometry, coordinates: geometry.coordinates.map(line) }
+      return { ...geometry, coordinates: geometry.coordinates.map((line, i) => path('line', line, i)) }
     case 'Polygon':
-      return { ...geometry, coordinates: geometry.coordinates.map(ring) }
+      return { ...geometry, coordinates: geometry.coordinates.map((each, i) => ring(each, i)) }
     case 'MultiPolygon':
-      return { ...geometry, coordinates: geometry.coordinates.map((rings) => rings.map(ring)) }
+      return {
+        ...geometry,
+        coordinates: geometry.coordinates.map((rings, i) => rings.map((each, j) => ring(each, i, j))),
+      }
     case 'GeometryCollection':
-      return { ...geometry, geometries: geometry.geometries.map((part) => mapPaths(part, replace)) }
+      return { ...geometry, geometries: geometry.geometries.map((part, i) => mapPaths(part, replace, [...outer, i])) }
   }
 }
 

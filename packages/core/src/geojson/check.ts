@@ -86,7 +86,7 @@ export function isPosition(value: unknown): value is Position {
   return Array.isArray(value) && value.length >= 2 && value.findIndex((number) => !Number.isFinite(number)) < 0
 }
 
-function checkPosition(value: unknown, place: string): Position {
+export function checkPosition(value: unknown, place: string): Position {
   if (!isPosition(value)) expected(place, 'a position of at least two numbers', value)
   const [x = 0, y = 0] = value
   // Values slightly out of range are common in real files, and `problems()` lists them.

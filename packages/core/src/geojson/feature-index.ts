@@ -2,27 +2,12 @@
 import type { KeyObserver } from '../types/keyed-values.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { Entries } from './entries.ts'
-import type { Box } from './geometry/boxes.ts'
-import type { Problem } from './geometry/problems.ts'
+import { featureKeys, Row } from './row.ts'
 import { StoredFeature } from './stored-feature.ts'
-import type { Feature, FeatureConflict, FeatureRef } from './types.ts'
-
-export interface Row {
-  readonly key: string
-  readonly rank: number
-  readonly isDeleted: boolean
-  readonly feature: Feature
-  // These are computed on first use.
-  boxes: readonly Box[] | undefined
-  problems: readonly Problem[] | undefined
-  conflicts: readonly FeatureConflict[] | undefined
-}
+import type { FeatureRef } from './types.ts'
 
 const FEATURE_KEY = /^[0-9a-z]*/
 const SHAPE_TOMBSTONE = /^[0-9a-z]+\/.*-$/
-
-/** The keys of the features that maps have returned. */
-const keys = /* @__PURE__ */ new WeakMap<object, string>()
 
 const byRank = (a: Row, b: Row): number => a.rank - b.rank || (a.key < b.key ? -1 : 1)
 
@@ -32,8 +17,8 @@ export class FeatureIndex implements KeyObserver {
   /** The paths of each feature's entries, apart from its content. */
   readonly #paths = new Map<string, Set<string>>()
   readonly #unreadable = new Set<string>()
-  /** The features to read again. */
-  readonly #stale = new Set<string>()
+  /** The features to read again, with the paths that have changed. The empty path stands for all. */
+  readonly #stale = new Map<string, Set<string>>()
   /** The map keys that have changed. Undefined means all. */
   #changed: Set<string> | undefined
   #byId: Map<unknown, Set<Row>> | undefined
@@ -67,6 +52,11 @@ export class FeatureIndex implements KeyObserver {
     return new Entries(this.#map, key, this.#paths.get(key))
   }
 
+  /** Like `entries`, but without `paths`, whose cost grows with the feature. */
+  unlisted(key: string): Entries {
+    return new Entries(this.#map, key)
+  }
+
   stored({ key }: Row): StoredFeature {
     return StoredFeature.read(this.entries(key)) as StoredFeature
   }
@@ -88,7 +78,7 @@ export class FeatureIndex implements KeyObserver {
 
   /** Returns several features only for a repeated id. */
   find(ref: FeatureRef, isDeleted = false): Row[] {
-    const name = typeof ref === 'object' && ref !== null ? (keys.get(ref) ?? ref.id) : ref
+    const name = typeof ref === 'object' && ref !== null ? (featureKeys.get(ref) ?? ref.id) : ref
     const row = this.row(name as string)
     if (row?.isDeleted === isDeleted) return [row]
     if (this.#byId === undefined) {
@@ -129,12 +119,12 @@ export class FeatureIndex implements KeyObserver {
     this.#map.has('')
     if (this.#changed?.size === 0) return
     if (this.#changed === undefined) {
-      for (const key of [...this.#rows.keys(), ...this.#unreadable]) this.#stale.add(key)
+      for (const key of [...this.#rows.keys(), ...this.#unreadable]) setMember(this.#stale, key, '', true)
       this.#paths.clear()
     }
     for (const mapKey of this.#changed ?? this.#map.keys()) {
       const key = FEATURE_KEY.exec(mapKey)?.[0] ?? ''
-      if (key !== '') this.#stale.add(key)
+      if (key !== '') setMember(this.#stale, key, mapKey.slice(key.length), true)
       if (key !== mapKey) setMember(this.#paths, key, mapKey.slice(key.length), this.#map.has(mapKey))
     }
     this.#changed = new Set()
@@ -142,13 +132,15 @@ export class FeatureIndex implements KeyObserver {
 
   #refresh(): void {
     this.#refreshPaths()
-    for (const key of this.#stale) this.#reread(key)
+    for (const [key, changed] of this.#stale) {
+      if (!this.#rows.get(key)?.extend(this.unlisted(key), changed)) this.#reread(key, changed)
+    }
     this.#stale.clear()
   }
 
-  #reread(key: string): void {
+  #reread(key: string, changed: ReadonlySet<string>): void {
     const [former, stored] = [this.#rows.get(key), StoredFeature.read(this.entries(key))]
-    if (former && this.#byId) setMember(this.#byId, former.feature.id, former, false)
+    if (former && this.#byId) setMember(this.#byId, former.id, former, false)
     if (former?.rank !== stored?.rank || former?.isDeleted !== stored?.isDeleted) this.#visible = undefined
     this.#unreadable.delete(key)
     if (stored === undefined) {
@@ -156,19 +148,17 @@ export class FeatureIndex implements KeyObserver {
       if (this.#map.has(key)) this.#unreadable.add(key)
       return
     }
-    const { rank, isDeleted } = stored
-    const feature = freeze(stored.toJSON())
-    const fresh = { key, rank, isDeleted, feature, boxes: undefined, problems: undefined, conflicts: undefined }
     // Updating the row in place keeps the sorted list valid.
-    const row = former ? Object.assign(former, fresh) : fresh
-    keys.set(feature, key)
+    former?.read(stored)
+    const row = former ?? new Row(key, stored)
+    if (former && !changed.has('') && [...changed].some((path) => path.includes('+'))) row.track = stored.track()
     this.#rows.set(key, row)
     this.#addId(row)
-    this.#lastRank = Math.max(this.#lastRank, rank)
+    this.#lastRank = Math.max(this.#lastRank, row.rank)
   }
 
   #addId(row: Row): void {
-    if (this.#byId && row.feature.id !== undefined) setMember(this.#byId, row.feature.id, row, true)
+    if (this.#byId && row.id !== undefined) setMember(this.#byId, row.id, row, true)
   }
 }
 
@@ -176,10 +166,4 @@ function setMember<K, V>(sets: Map<K, Set<V>>, key: K, value: V, isMember: boole
   const set = sets.get(key) ?? new Set()
   if (isMember) sets.set(key, set.add(value))
   else if (set.delete(value) && set.size === 0) sets.delete(key)
-}
-
-export function freeze<T>(value: T): T {
-  if (typeof value !== 'object' || value === null) return value
-  for (const member of Array.isArray(value) ? value : Object.values(value)) freeze(member)
-  return Object.freeze(value)
 }

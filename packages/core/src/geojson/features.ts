@@ -4,16 +4,19 @@ import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import { takenIds } from '../types/new-ids.ts'
 import type { OrMap } from '../types/or-map.ts'
-import { checkFeature, isGeometry, isPosition, objectAt } from './check.ts'
+import { checkFeature, checkPosition, isGeometry, isPosition, objectAt } from './check.ts'
 import { isSameConflict } from './conflicts.ts'
 import { nameFor } from './entries.ts'
-import { FeatureIndex, freeze, type Row } from './feature-index.ts'
+import { FeatureIndex } from './feature-index.ts'
 import { boxesOf, touching } from './geometry/boxes.ts'
 import { problemsOf } from './geometry/problems.ts'
 import { shapeOf, shiftedShape, toGeometry } from './geometry/shape.ts'
+import { checkTolerance } from './geometry/snap.ts'
+import { appendedTo, checkVertexPath, type VertexEdit } from './geometry/vertex-edits.ts'
 import { inBatches, planImport, reorder, type Write } from './import.ts'
 import { MEMBER, readMembers, withBounds } from './members.ts'
 import { ranksFor } from './ranks.ts'
+import { freeze, type Row } from './row.ts'
 import { contentOf, createFeature, deleteFeature, restoreFeature } from './stored-feature.ts'
 import type {
   Feature,
@@ -23,8 +26,11 @@ import type {
   FeatureProblem,
   FeatureRef,
   Geometry,
+  GeometryOptions,
   ImportOptions,
+  Position,
   Properties,
+  VertexPath,
 } from './types.ts'
 
 /**
@@ -83,9 +89,40 @@ export class Features<P = Properties> extends Handle {
   }
 
   /** Writes the given geometry, properties or other members of a feature, and leaves the rest unchanged. */
-  update(ref: FeatureRef, changes: FeatureChanges<P> | Geometry): void {
+  update(ref: FeatureRef, changes: FeatureChanges<P> | Geometry, options: GeometryOptions = {}): void {
     const row = this.#editable(ref)
-    this.#index.stored(row).write(row.feature, changed(row.feature, changes))
+    this.#index.stored(row).write(row.feature, changed(row.feature, changes), checkTolerance(options.tolerance))
+  }
+
+  /** Moves one vertex. A ring's first and closing positions are the same vertex. */
+  moveVertex(ref: FeatureRef, at: VertexPath, position: Position): void {
+    this.#editVertex(ref, { kind: 'move', at: checkVertexPath(at), position: checkPosition(position, 'position') })
+  }
+
+  /** Inserts a vertex before the one at `at`, or at the end if the last index is the length of a line. */
+  insertVertex(ref: FeatureRef, at: VertexPath, position: Position): void {
+    this.#editVertex(ref, { kind: 'insert', at: checkVertexPath(at), position: checkPosition(position, 'position') })
+  }
+
+  /** Deletes one vertex. A line keeps at least two, and a ring three. */
+  deleteVertex(ref: FeatureRef, at: VertexPath): void {
+    this.#editVertex(ref, { kind: 'delete', at: checkVertexPath(at) })
+  }
+
+  #editVertex(ref: FeatureRef, edit: VertexEdit): void {
+    const row = this.#editable(ref)
+    this.#index.stored(row).editVertex(row.feature, edit)
+  }
+
+  /** Appends vertices to a LineString, a MultiPoint or the last line of a MultiLineString, at any length in O(1). */
+  appendVertices(ref: FeatureRef, positions: readonly Position[]): void {
+    const row = this.#editable(ref)
+    if (!Array.isArray(positions)) refuse('CORE_VALUE_INVALID', 'expected an array of positions')
+    const added = Array.from(positions, (position, i) => checkPosition(position, `positions[${i}]`))
+    if (added.length === 0) return
+    row.track ??= this.#index.stored(row).track()
+    if (row.track) row.track.append(this.#index.unlisted(row.key), added)
+    else this.update(row.key, appendedTo(row.feature.geometry, added))
   }
 
   /** Moves a whole feature by degrees of longitude and latitude. Concurrently edited vertices move along. */
@@ -116,8 +153,7 @@ export class Features<P = Properties> extends Handle {
 
   #only(ref: FeatureRef, isDeleted = false): Row | undefined {
     const [row, other] = this.#index.find(ref, isDeleted)
-    if (other)
-      refuse('CORE_POSITION_INVALID', `several features have the id ${JSON.stringify(other.feature.id)}: pass a key`)
+    if (other) refuse('CORE_POSITION_INVALID', `several features have the id ${JSON.stringify(other.id)}: pass a key`)
     return row
   }
 

@@ -2,11 +2,13 @@
 import { isSameJson } from '../codec/difference.ts'
 import { checkCollection, checkFeature } from './check.ts'
 import { nameFor } from './entries.ts'
-import type { FeatureIndex, Row } from './feature-index.ts'
+import type { FeatureIndex } from './feature-index.ts'
+import { checkTolerance } from './geometry/snap.ts'
 import { expected } from './invalid.ts'
 import { matchFeatures } from './match.ts'
 import { MEMBER, membersOf, readMembers, writeMembers } from './members.ts'
 import { ranksFor } from './ranks.ts'
+import type { Row } from './row.ts'
 import { contentOf, createFeature, deleteFeature, restoreFeature } from './stored-feature.ts'
 import type { Feature, ImportOptions, Properties } from './types.ts'
 
@@ -24,6 +26,7 @@ const BATCH_BYTES = 1_000_000
 export function planImport(index: FeatureIndex, value: unknown, options: ImportOptions, isComplete: boolean): Write[] {
   const { layer, matchBy } = options
   if (layer !== undefined && typeof layer !== 'string') expected('layer', 'a string', layer)
+  const tolerance = checkTolerance(options.tolerance)
   const collection = checkCollection(value)
   const wanted =
     layer === undefined ? collection.features : collection.features.map((each) => checkFeature({ ...each, layer }))
@@ -42,7 +45,7 @@ export function planImport(index: FeatureIndex, value: unknown, options: ImportO
       const [row, rank] = [matches[i], ranks[i] as number]
       if (row === undefined) return create(feature, rank)
       const kept = isComplete || row.feature.layer === undefined ? feature : { layer: row.feature.layer, ...feature }
-      return [...rewrite(row, kept), ...(keepsOrder ? [] : reorder(row, rank))]
+      return [...rewrite(row, kept, tolerance), ...(keepsOrder ? [] : reorder(row, rank))]
     }),
     ...(isComplete ? removed : []).map((from) => remove(rows[from] as Row)),
   ]
@@ -81,11 +84,11 @@ function creator(index: FeatureIndex): (feature: Feature, rank: number) => Write
   }
 }
 
-function rewrite({ key, feature }: Row, wanted: Feature): Write[] {
+function rewrite({ key, feature }: Row, wanted: Feature, tolerance: number): Write[] {
   if (isSameJson(contentOf(feature), contentOf(wanted))) return []
   const run = (to: FeatureIndex): void => {
     const row = to.row(key)
-    if (row) to.stored(row).write(row.feature, wanted)
+    if (row) to.stored(row).write(row.feature, wanted, tolerance)
   }
   return [{ bytes: JSON.stringify([feature, wanted]).length, run }]
 }

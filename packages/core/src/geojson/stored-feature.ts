@@ -6,6 +6,8 @@ import { checkFeature, objectAt } from './check.ts'
 import { type Choice, hiddenDrawings, hiddenWrites } from './conflicts.ts'
 import type { Entries } from './entries.ts'
 import { Drawings, drawingOf } from './geometry/drawings.ts'
+import type { Track } from './geometry/track.ts'
+import type { VertexEdit } from './geometry/vertex-edits.ts'
 import { MEMBER, membersOf, PROPERTY, readMembers, withBounds, writeMembers } from './members.ts'
 import type { Feature, Properties } from './types.ts'
 
@@ -70,14 +72,23 @@ export class StoredFeature {
   }
 
   /** @param present the result of `toJSON`. */
-  write(present: Feature, wanted: Feature): void {
+  write(present: Feature, wanted: Feature, tolerance = 0): void {
     const entries = this.#entries
     const { properties, geometry } = wanted
     writeMembers(entries, MEMBER, this.#members, membersOf(wanted))
     writeMembers(entries, PROPERTY, this.#properties ?? {}, properties ?? {})
     const isEmptied = Object.keys(properties ?? {}).length === 0 && !isSameJson(this.#properties, properties)
     if (isEmptied) entries.edit('?', properties === null)
-    if (!isSameJson(present.geometry, geometry)) this.#drawings.write(geometry)
+    if (!isSameJson(present.geometry, geometry)) this.#drawings.write(geometry, tolerance)
+  }
+
+  /** @param present the result of `toJSON`. */
+  editVertex(present: Feature, edit: VertexEdit): void {
+    this.#drawings.editVertex(present.geometry, edit)
+  }
+
+  track(): Track | undefined {
+    return this.#drawings.track()
   }
 
   choices(): Choice[] {

@@ -76,8 +76,23 @@ export interface FeatureChanges<P = Properties> {
   readonly properties?: { readonly [K in keyof P]?: P[K] | undefined } | null
 }
 
+/**
+ * The indices that lead to a position in a geometry's `coordinates`: `[vertex]` in a LineString, `[ring, vertex]` in a
+ * Polygon, and none in a Point. In a GeometryCollection, the index of the geometry comes first.
+ */
+export type VertexPath = readonly number[]
+
+/** Options for writing whole geometries. */
+export interface GeometryOptions {
+  /**
+   * How far coordinates may differ, in degrees, without counting as an edit. Use `1e-6` for a program that rounds to
+   * six decimals. The default is 0.
+   */
+  readonly tolerance?: number | undefined
+}
+
 /** Options for writing a whole file. */
-export interface ImportOptions {
+export interface ImportOptions extends GeometryOptions {
   /** Puts the features into this layer. Other layers and the collection's own members are left unchanged. */
   readonly layer?: string | undefined
   /** The property that identifies a feature, instead of its `id`. */

@@ -46,10 +46,10 @@ export function overlap(a: Shape, b: Shape): number {
 }
 
 /** Returns the offset if `after` is `before`, moved as a whole. */
-export function dragBetween(before: Shape, after: Shape): Offset | undefined {
+export function dragBetween(before: Shape, after: Shape, tolerance: number = DRAG_TOLERANCE): Offset | undefined {
   const [from, to] = [before, after].map((shape) => leavesOf(shape)[0]?.positions[0])
   const offset = from && to && minus(to, from)
-  return offset && isShifted(before, after, offset) ? offset : undefined
+  return offset && isShifted(before, after, offset, tolerance) ? offset : undefined
 }
 
 export function isShifted(a: Shape, b: Shape, by: Offset, tolerance: number = DRAG_TOLERANCE): boolean {

@@ -99,9 +99,7 @@ export class ShapeReader {
   }
 
   #vertices(path: string, original: Shape, written: Offset, offset: Offset) {
-    const inserted = this.#inserted(path, original, (item) =>
-      isPosition(item) ? item : expected('', 'a position', item),
-    )
+    const inserted = this.#inserted(path, original, (id) => readVertexRun(this.#entries, path, id))
     const runs = new Runs(originalRun(original.positions, written), inserted)
     const all = runs.slots.map((slot, index) => this.#vertex(path, slot, index, offset))
     const deleted = all.filter(({ deletion }) => deletion !== 0).sort((a, b) => b.deletion - a.deletion)
@@ -120,7 +118,8 @@ export class ShapeReader {
   }
 
   #parts(path: string, original: Shape, written: Offset, offset: Offset) {
-    const inserted = this.#inserted(path, original, (item) => checkShape(partKind(original.kind, 1), item))
+    const check = (item: unknown): Shape => checkShape(partKind(original.kind, 1), item)
+    const inserted = this.#inserted(path, original, (id) => readRun(this.#entries, path, id, check))
     const runs = new Runs(originalRun(original.parts, written), inserted)
     const shown = runs.slots
       .map(({ id, run, item }, index) => ({ index, run, part: this.read(`${path}/${id}`, item, run.offset, offset) }))
@@ -135,18 +134,22 @@ export class ShapeReader {
     return tombstones.length > 0 && tombstones.includes(digest())
   }
 
-  #inserted<T>(path: string, original: Shape, check: (item: unknown) => T): Run<T>[] {
+  #inserted<T>(path: string, original: Shape, read: (id: string) => Run<T> | undefined): Run<T>[] {
     if (original.kind === 'Point' || (isEmpty(original) && !isMultiple(original))) return []
-    return (this.#runs.get(path) ?? []).flatMap(
-      (id) =>
-        this.#entries.content(`${path}+${id}`, (items, [anchors, distance, offset]) => {
-          const hasHeader = typeof anchors === 'string' && typeof distance === 'number'
-          if (!hasHeader || !isArray(items) || items.length === 0) return []
-          return [{ id, anchors: anchors.split(' '), distance, offset: offsetIn(offset), items: items.map(check) }]
-        }) ?? [],
-    )
+    return (this.#runs.get(path) ?? []).flatMap((id) => read(id) ?? [])
   }
 }
+
+function readRun<T>(entries: Entries, path: string, id: string, check: (item: unknown) => T): Run<T> | undefined {
+  return entries.content(`${path}+${id}`, (items, [anchors, distance, offset]) => {
+    const hasHeader = typeof anchors === 'string' && typeof distance === 'number'
+    if (!hasHeader || !isArray(items) || items.length === 0) return undefined
+    return { id, anchors: anchors.split(' '), distance, offset: offsetIn(offset), items: items.map(check) }
+  })
+}
+
+export const readVertexRun = (entries: Entries, path: string, id: string): Run<Position> | undefined =>
+  readRun(entries, path, id, (item) => (isPosition(item) ? item : expected('', 'a position', item)))
 
 const originalRun = <T>(items: readonly T[], offset: Offset): Run<T> => ({
   id: '',

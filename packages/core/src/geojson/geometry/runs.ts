@@ -28,6 +28,16 @@ export interface Slot<T> {
 
 export const itemId = (run: string, index: number): string => (run === '' ? `${index}` : `${run}_${index}`)
 
+/** Returns the anchors of a run to the left or right of a slot, or without one, at the beginning. */
+export function anchorsAt(side: '<' | '>', parent: Omit<Slot<unknown>, 'item'> | undefined): string[] {
+  const fallbacks = parent?.run.anchors.filter((_, i, { length }) => i === 0 || i === length - 1) ?? []
+  return [side + (parent?.id ?? ''), ...fallbacks]
+}
+
+/** Returns undefined for the beginning and for an original item. */
+const runOf = (anchor: string): string | undefined =>
+  anchor.includes('_') ? anchor.slice(1, anchor.indexOf('_')) : undefined
+
 export class Runs<T> {
   /** All items in order, including deleted ones. */
   readonly slots: Slot<T>[] = []
@@ -35,8 +45,8 @@ export class Runs<T> {
 
   constructor(original: Run<T>, inserted: readonly Run<T>[]) {
     const sorted = inserted.toSorted((a, b) => a.distance - b.distance || (a.id < b.id ? -1 : 1))
-    const ids = new Set(inserted.map(({ id }) => id))
-    const exists = (anchor: string): boolean => !anchor.includes('_') || ids.has(anchor.slice(1, anchor.indexOf('_')))
+    const ids = new Set([undefined, ...inserted.map(({ id }) => id)])
+    const exists = (anchor: string): boolean => ids.has(runOf(anchor))
     for (const run of sorted) pushTo(this.#anchored, run.anchors.find(exists) ?? '>', run)
     // A track that grows by one vertex at a time is a deep tree, so this does not recurse.
     const stack: (Run<T> | Slot<T>)[] = [original]
@@ -61,8 +71,11 @@ export class Runs<T> {
   /** Returns the anchors for a run that directly follows the slot at an index. -1 is the beginning. */
   anchorsAfter(index: number): string[] {
     const isTaken = this.#anchored.has(`>${this.slots[index]?.id ?? ''}`)
-    const parent = this.slots[isTaken ? index + 1 : index]
-    const fallbacks = parent?.run.anchors.filter((_, i, { length }) => i === 0 || i === length - 1) ?? []
-    return [(isTaken ? '<' : '>') + (parent?.id ?? ''), ...fallbacks]
+    return isTaken ? anchorsAt('<', this.slots[index + 1]) : anchorsAt('>', this.slots[index])
+  }
+
+  /** Returns the ids of the runs that any anchor names. */
+  anchoring(): string[] {
+    return [...this.#anchored.values()].flat().flatMap(({ anchors }) => anchors.flatMap((each) => runOf(each) ?? []))
   }
 }

@@ -23,6 +23,9 @@ import {
 /** The length of the ids of runs and drawings, which need to be unique only within their shape or feature. */
 export const ID_LENGTH = 7
 
+/** The shape that gets a run. */
+type Owner = Pick<StoredShape, 'path' | 'offset'>
+
 /** Requires `isEditOf(stored, wanted)`. */
 export function writeShape(entries: Entries, stored: StoredShape, wanted: Shape): void {
   if (isShifted(stored, wanted, NO_OFFSET, toleranceOf(stored))) return
@@ -41,7 +44,7 @@ export function writeShape(entries: Entries, stored: StoredShape, wanted: Shape)
 
 const toleranceOf = ({ offset }: StoredShape): number => (offset.some(Boolean) ? DRAG_TOLERANCE : 0)
 
-function writeVertices(entries: Entries, stored: StoredShape, alignment: Alignment<Position>): void {
+export function writeVertices(entries: Entries, stored: StoredShape, alignment: Alignment<Position>): void {
   const { path, positions, indices, revived, runs } = stored
   const write = (from: number, position: Position, deletion: number): void => {
     const undragged = shifted(position, minus(NO_OFFSET, stored.offset))
@@ -57,11 +60,20 @@ function writeVertices(entries: Entries, stored: StoredShape, alignment: Alignme
   }
   const deletion = 2 + runs.slots.length - positions.length
   for (const from of alignment.removed) write(from, positions[from] as Position, deletion)
-  for (const [after, run] of inserted) {
-    const previous = positions[after]
-    const id = insertRun(entries, stored, after, run, previous ? squaredDistance(previous, run[0] as Position) : 0)
-    entries.withdrawOnUndo(`${path}+${id}`)
-  }
+  for (const [after, run] of inserted)
+    writeVertexRun(entries, stored, anchorsAfter(stored, after), run, positions[after])
+}
+
+/** @param previous the vertex that the run follows. */
+export function writeVertexRun(
+  entries: Entries,
+  shape: Owner,
+  anchors: readonly string[],
+  run: readonly Position[],
+  previous: Position | undefined,
+): void {
+  const id = insertRun(entries, shape, anchors, run, previous ? squaredDistance(previous, run[0] as Position) : 0)
+  entries.withdrawOnUndo(`${shape.path}+${id}`)
 }
 
 function writeParts(entries: Entries, stored: StoredShape, alignment: Alignment<Shape>): void {
@@ -74,7 +86,7 @@ function writeParts(entries: Entries, stored: StoredShape, alignment: Alignment<
   }
   for (const [after, parts] of insertionsOf(alignment)) {
     const values = parts.map(toValue)
-    const id = insertRun(entries, stored, after, values, 0)
+    const id = insertRun(entries, stored, anchorsAfter(stored, after), values, 0)
     for (const [i, value] of values.entries())
       entries.withdrawOnUndo(`${stored.path}/${itemId(id, i)}`, () => digestOf(value))
   }
@@ -91,11 +103,18 @@ function insertionsOf<T>({ items }: Alignment<T>): Map<number, T[]> {
   return runs
 }
 
-function insertRun(entries: Entries, stored: StoredShape, after: number, items: JsonValue, distance: number): string {
-  const anchors = stored.runs.anchorsAfter(stored.indices[after] ?? -1).join(' ')
-  const text = JSON.stringify(items)
-  const id = nameFor(anchors + text, (name) => !entries.has(`${stored.path}+${name}`), ID_LENGTH)
-  entries.addContent(`${stored.path}+${id}`, text, anchors, distance, stored.offset)
+const anchorsAfter = ({ runs, indices }: StoredShape, item: number): string[] => runs.anchorsAfter(indices[item] ?? -1)
+
+function insertRun(
+  entries: Entries,
+  { path, offset }: Owner,
+  anchors: readonly string[],
+  items: JsonValue,
+  distance: number,
+): string {
+  const [header, text] = [anchors.join(' '), JSON.stringify(items)]
+  const id = nameFor(header + text, (name) => !entries.has(`${path}+${name}`), ID_LENGTH)
+  entries.addContent(`${path}+${id}`, text, header, distance, offset)
   entries.markEdited()
   return id
 }
