@@ -228,3 +228,16 @@ test('reads numbers in the formats of spreadsheets', async () => {
     expect(await read(`id;cpuCores\na;${cell.replace('.', ',')}\n`), cell).toEqual([{ id: 'a', cpuCores }])
   }
 })
+
+test.each([
+  ['id,size,name\na,8,x\nb,,7\nc,-1.5,y\n', ['name the column "size:json".']],
+  ['id;metadata.size\na;1,5\n', ['name the column "metadata.size:json" and use decimal points.']],
+  ['id,size:json,cpuCores,zip,phone,serial,empty\na,8,2,007,+41,9007199254740993,\n', []],
+  ['{"id":"a","metadata":{"size":"8"}}', []],
+])('warns of numbers that are read as text in %j', async (content, advice) => {
+  const [path, warnings] = [join(temporaryDirectory(), 'file'), [] as string[]]
+  writeFileSync(path, content)
+  const shape = { ...machines, table: { ...machines.table, othersAreMetadata: true } }
+  await readRecords(path, shape, (message) => warnings.push(message))
+  expect(warnings).toEqual(advice.map((text) => expect.stringContaining(text)))
+})

@@ -5,6 +5,7 @@ import type { Environment } from '../environment.ts'
 import { hostApi, type QueryOptions } from '../host-api.ts'
 import { choice } from '../options.ts'
 import { printLine } from '../output.ts'
+import { printable } from '../printable.ts'
 import { type FileRecord, type RecordShape, refuseLine } from '../records/record.ts'
 import { readRecords } from '../records/record-file.ts'
 import { concurrentGroups, writeRecords } from '../records/write-records.ts'
@@ -24,9 +25,12 @@ export interface ImportOptions extends QueryOptions {
 }
 
 /** Imports entries from a file. Validates all of them before adding any. */
-export async function importEntries({ file, type, ...target }: ImportOptions, { stdout }: Environment): Promise<void> {
+export async function importEntries(
+  { file, type, ...target }: ImportOptions,
+  { stdout, stderr }: Environment,
+): Promise<void> {
   if (type !== undefined) choice('--type', type, kinds)
-  const records = await readRecords(file, shape)
+  const records = await readRecords(file, shape, (message) => printLine(stderr, printable(`Warning: ${message}`)))
   for (const record of records) check(record, type)
   const api = hostApi(target)
   const names = new Set<string>()

@@ -36,6 +36,12 @@ export function numberIn(cell: string, separator: Separator): number {
   return Number(text)
 }
 
+/** Whether a cell looks like a quantity. Leading zeros, a plus sign or too many digits suggest a code instead. */
+export function isQuantity(cell: string, separator: Separator): boolean {
+  const text = separator === ';' ? cell.replace(',', '.') : cell
+  return /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/.test(text) && isExactNumber(text)
+}
+
 /** Returns a text cell. Throws `CellError` if it looks like a number that a spreadsheet has rounded. */
 export function textIn(cell: string): string {
   if (!shortened.test(cell)) return cell

@@ -29,6 +29,9 @@ export interface RecordShape {
   readonly table: TableShape
 }
 
+/** Receives advice about a file that is accepted. */
+export type Warn = (message: string) => void
+
 /** Throws a `UsageError` whose message starts with the line number. */
 export function refuseLine(line: number, what: string, advice: string): never {
   throw new UsageError(`line ${line}: ${what}`, advice)

@@ -2,8 +2,8 @@
 import type { JsonValue } from '@joinery/core'
 import { CsvError, parse } from 'csv-parse/sync'
 import { UsageError } from '../failure.ts'
-import { CellError, jsonIn, numberIn, type Separator, textIn } from './cells.ts'
-import { type FileRecord, type RecordShape, refuseLine, type TableShape } from './record.ts'
+import { CellError, isQuantity, jsonIn, numberIn, type Separator, textIn } from './cells.ts'
+import { type FileRecord, type RecordShape, refuseLine, type TableShape, type Warn } from './record.ts'
 import { findHeader, type Header } from './table-header.ts'
 
 const METADATA = 'metadata.'
@@ -23,7 +23,7 @@ interface Column {
   readonly read: (cell: string) => JsonValue
 }
 
-export function tableRecords(text: string, shape: RecordShape): FileRecord[] {
+export function tableRecords(text: string, shape: RecordShape, warn?: Warn): FileRecord[] {
   const header = findHeader(text, shape.key)
   if (header === undefined) {
     throw new UsageError(
@@ -35,7 +35,21 @@ export function tableRecords(text: string, shape: RecordShape): FileRecord[] {
   const columns = columnsOf(titles, header.separator, shape)
   const filled = rows.filter(({ cells }) => cells.some((cell) => cell.trim() !== ''))
   if (!shape.table.areCellsExact) refuseSum(filled.at(-1))
-  return filled.map((row) => recordOf(row, columns, shape))
+  const records = filled.map((row) => recordOf(row, columns, shape))
+  if (warn !== undefined) for (const message of numberWarnings(filled, columns, header.separator)) warn(message)
+  return records
+}
+
+/** Returns a warning for each metadata column that is read as text although it has only numbers. */
+function numberWarnings(rows: readonly Row[], columns: (Column | undefined)[], separator: Separator): string[] {
+  return columns.flatMap((column, i) => {
+    if (!column?.isMetadata || column.read === jsonIn) return []
+    const cells = rows.flatMap(({ cells }) => cells[i] || [])
+    if (cells.length === 0 || !cells.every((cell) => isQuantity(cell, separator))) return []
+    const [title, renamed] = [column.title, column.title + JSON_COLUMN].map((name) => JSON.stringify(name))
+    const points = cells.some((cell) => cell.includes(',')) ? ' and use decimal points' : ''
+    return `the numbers in column ${title} are read as text. To compare and sort them as numbers, name the column ${renamed}${points}.`
+  })
 }
 
 /** Throws if the last row looks like a totals row rather than a record. */
