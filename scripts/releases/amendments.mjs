@@ -277,6 +277,17 @@ const amendments = {
     ),
   ],
   e16ee86a: [
+    {
+      reason: 'A concurrent edit no longer brings back a fragment of a deleted node. A field also stores its rules.',
+      edits: [
+        ['packages/core/test/json-ld/editing.test.ts', "{ '@id': one.id, steps: [4] }", "{ '@id': one.id }"],
+        [
+          'packages/core/test/json-ld/import.test.ts',
+          '?.toJSON()).toEqual(JSON.parse(',
+          '?.toJSON()).toMatchObject(JSON.parse(',
+        ],
+      ],
+    },
     withNewCatalogRoutes('packages/catalog/test/http.sockets.test.ts'),
     connectingEachTab('packages/client/test/browser/tabs.browser.test.ts'),
     damagingFormat5('packages/client/test/browser/offline.browser.test.ts'),

@@ -3,7 +3,7 @@ import type { Doc } from './document/full-doc.ts'
 import { refuse } from './errors.ts'
 import type { Features } from './geojson/features.ts'
 import { FEATURES_FIELD, features } from './geojson/spec.ts'
-import { type LinkedData, linkedData } from './json-ld/linked-data.ts'
+import { hostedLinkedData, type LinkedData } from './json-ld/linked-data.ts'
 import { FIELD } from './json-ld/stored.ts'
 import type { Container } from './kernel/container.ts'
 import * as $ from './kernel/members.ts'
@@ -25,7 +25,7 @@ export interface Format<Handle> {
 export const geoJsonFormat: Format<Features> = { name: 'GeoJSON', marker: FEATURES_FIELD, spec: features() }
 
 /** The format of `linkedData()` fields. */
-export const jsonLdFormat: Format<LinkedData> = { name: 'JSON-LD', marker: FIELD, spec: linkedData() }
+export const jsonLdFormat: Format<LinkedData> = { name: 'JSON-LD', marker: FIELD, spec: hostedLinkedData() }
 
 const NAMES_SHOWN_MAX = 10
 

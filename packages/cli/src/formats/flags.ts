@@ -1,5 +1,5 @@
 /** The options of `joinery import` and `joinery export` for GeoJSON and JSON-LD. */
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { UsageError } from '../failure.ts'
 import { choice, collect, givenFlag } from '../options.ts'
 
@@ -16,6 +16,8 @@ export interface FormatFlags {
   readonly layer?: string
   readonly matchBy?: string
   readonly replace?: boolean
+  readonly replaceSubjects?: boolean
+  readonly nested?: boolean
   readonly base?: string
   readonly context?: readonly string[]
   readonly frame?: string
@@ -31,6 +33,8 @@ const APPLIES: Readonly<Record<string, readonly string[]>> = {
   base: ['json-ld', 'n-quads'],
   context: ['json-ld'],
   frame: ['json-ld'],
+  nested: ['json-ld'],
+  'replace-subjects': ['json-ld'],
   'no-safe': ['json-ld'],
 }
 
@@ -39,6 +43,9 @@ export function addFormatImportFlags(command: Command): Command {
     .option('--match-by <property>', 'GeoJSON: identify features by this property instead of their id')
     .option('--no-safe', 'JSON-LD: drop undefined terms instead of refusing the file')
     .option('--replace', 'GeoJSON, JSON-LD: also delete what the file lacks')
+    .addOption(
+      new Option('--replace-subjects', 'JSON-LD: replace only the nodes that the file describes').conflicts('replace'),
+    )
     .hook('preAction', () => refuseIgnored(command, 'from', IMPORT_FORMATS, ['root', 'state', 'existing']))
 }
 
@@ -47,6 +54,7 @@ export function addFormatExportFlags(command: Command): Command {
   command.option('--format <format>', `export one field of a document: ${EXPORT_FORMATS.join(', ')}`, format)
   return addCommonFlags(command)
     .option('--frame <file>', 'JSON-LD: a frame that selects and nests nodes')
+    .addOption(new Option('--nested', 'JSON-LD: nest nodes as the imported files did').conflicts('frame'))
     .hook('preAction', () => refuseIgnored(command, 'format', EXPORT_FORMATS, ['files', 'hashes', 'json']))
 }
 

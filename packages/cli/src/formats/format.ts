@@ -8,6 +8,8 @@ export interface ImportPlan {
   readonly unit: string
   /** Returns the field's present content by key, to count the differences. */
   items(): Map<string, unknown>
+  /** What the user may not expect of this import. */
+  readonly warnings?: readonly string[]
   /** Writes the whole file, inside one change. */
   write(): void
   /** Splits `write` into steps that each fit into a change. */

@@ -8,6 +8,7 @@ import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { HostRefusal } from '../host-api.ts'
 import { Destination } from '../import/destination.ts'
+import { printable } from '../printable.ts'
 import { explained } from './explain.ts'
 import { documentKeyOf, type FormatFlags, type ImportFormat } from './flags.ts'
 import type { Importer, ImportPlan } from './format.ts'
@@ -41,6 +42,7 @@ export async function importField(path: string, flags: FieldImportFlags, environ
       const changes = await changesFor(doc, plan)
       const summary = summarize(plan, before, changes.length, flags)
       if (!flags.dryRun) for (const change of changes) await send([change])
+      for (const warning of plan.warnings ?? []) environment.stderr.write(`Warning: ${printable(warning)}\n`)
       environment.stdout.write(`${summary}\n`)
     })
   } catch (error) {

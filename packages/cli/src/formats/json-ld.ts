@@ -1,5 +1,6 @@
 /** Imports and exports `linkedData()` fields. Remote contexts come from local files or from the document. */
 import { existingField, jsonLdFormat, writableField } from '@joinery/core/internal/formats'
+import { reviewImport } from '@joinery/core/internal/json-ld'
 import {
   type ContextOptions,
   type Contexts,
@@ -18,22 +19,32 @@ import { readJson, utf8Text } from './input.ts'
 export const importJsonLd: Importer = async (doc, file, flags) => {
   const data = () => writableField(doc, jsonLdFormat, flags.field)
   const options = await contextOptions(flags, data().contexts)
-  const value = await parseJsonLd(utf8Text(file), { ...options, safe: flags.safe })
-  const write = () => (flags.replace ? data().set(value) : data().merge(value))
+  const dropped = new Set<string>()
+  const value = await parseJsonLd(utf8Text(file), { ...options, safe: flags.safe, onDrop: (what) => dropped.add(what) })
+  const method = flags.replace ? 'set' : flags.replaceSubjects ? 'replace' : 'merge'
+  const write = () => data()[method](value)
   const merges = () => Array.from(splitJsonLd(value), (part) => () => data().merge(part))
   return {
     unit: 'nodes',
     items: () => new Map(nodesIn(data().toJSON()['@graph'])),
+    warnings: [...droppedWarnings([...dropped]), ...reviewImport(data(), value, method === 'merge')],
     write,
-    steps: () => (flags.replace ? [...merges(), write] : merges()),
+    steps: () => (method === 'merge' ? merges() : [...merges(), write]),
   }
+}
+
+const DROPS_SHOWN_MAX = 20
+
+function droppedWarnings(dropped: readonly string[]): string[] {
+  const shown = dropped.slice(0, DROPS_SHOWN_MAX).map((what) => `dropped ${what}`)
+  return dropped.length > shown.length ? [...shown, `dropped ${dropped.length - shown.length} more`] : shown
 }
 
 export const exportJsonLd: Exporter = async (doc, flags) => {
   const data = existingField(doc, jsonLdFormat, flags.field)
   const frame = flags.frame === undefined ? undefined : await readJson(flags.frame)
   const options = await contextOptions(flags, data.contexts)
-  return `${JSON.stringify(await toJsonLd(data, { ...options, frame }), undefined, 2)}\n`
+  return `${JSON.stringify(await toJsonLd(data, { ...options, frame, nested: flags.nested }), undefined, 2)}\n`
 }
 
 export const exportNQuads: Exporter = (doc, { field, base }) =>

@@ -54,6 +54,21 @@ test('layers, --match-by, sequences and long integers', async () => {
   expect(await exportAs('geojson', '--id', 'other')).toMatchObject(failure(1, 'DATA_NOT_FOUND'))
 })
 
+test('a corrected JSON-LD file warns when it is merged, and can replace its subjects', async () => {
+  const { importFile, exportAs, stop } = await start()
+  const run = (content: object, ...flags: string[]) => importFile('json-ld', content, '--field', 'data', ...flags)
+  const book = (name: string) => ({ ...node('book'), author: { name } })
+  for (const content of [node('other'), book('Ann')]) await run(content)
+  expect(await run(book('Anne'), '--dry-run')).toMatchObject(failure(0, 'author of urn:book'))
+  expect(await run({ '@id': 'urn:book', nmae: 1 }, '--no-safe')).toMatchObject(failure(0, 'nmae'))
+  expect(await run(book('Anne'), '--replace-subjects')).toMatchObject({ code: 0, stderr: '' })
+  await stop()
+  expect(JSON.parse((await exportAs('json-ld', '--nested')).stdout)['@graph']).toMatchObject([
+    { '@id': 'urn:book', author: { name: 'Anne' } },
+    { '@id': 'urn:other' },
+  ])
+})
+
 test('contexts, safe mode, frames and N-Quads', async () => {
   const { at, importFile, exportAs, file, stop } = await start()
   const url = `${at.url}/context?v=1`

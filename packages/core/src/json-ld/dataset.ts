@@ -2,7 +2,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import { isArray, type JsonObject } from '../codec/json-shapes.ts'
 import { pushTo } from '../lists.ts'
-import { expanded, idOf, literalOf, renamed, type Term, TYPE } from './terms.ts'
+import { expanded, idOf, isList, literalOf, renamed, type Term, TYPE } from './terms.ts'
 
 /** The values of a node by predicate. */
 export type Properties = Map<string, Term[]>
@@ -22,6 +22,12 @@ export function addValue(dataset: Dataset, key: string, predicate: string, term:
 
 export function* propertiesIn(dataset: Dataset): Generator<[key: string, predicate: string, terms: Term[]]> {
   for (const [key, properties] of dataset) for (const [predicate, terms] of properties) yield [key, predicate, terms]
+}
+
+/** Returns the ids of the blank nodes that a term or list refers to. */
+export function blanksIn(term: Term): string[] {
+  if (isList(term)) return term.flatMap(blanksIn)
+  return term.startsWith('<_:') ? [term.slice(1)] : []
 }
 
 /** Returns a copy in which the ids of graphs, subjects and objects are replaced. */

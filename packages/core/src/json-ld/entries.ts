@@ -5,13 +5,14 @@ import type { Register } from '../kernel/registers/register.ts'
 import { type Write, withoutFallbacks } from '../kernel/registers/writes.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
+import type { Mode } from './rules.ts'
 import { EditedSequence } from './sequence.ts'
 import { idOf, isList, isTerm, type Term } from './terms.ts'
 
-/** How a property with one value merges. A property without a mode is a set. */
-export type Mode = 'single' | 'text'
-
-/** The keys of a property's values, each with the last parts of the keys of its edits. */
+/**
+ * The keys of a property's values, each with the last parts of the keys of its edits. Those of a text in one of several
+ * languages start with a tab: unlike the others, they do not mark the property as having one value.
+ */
 export type ValueKeys = Map<string, string[]>
 
 interface Written {
@@ -34,21 +35,37 @@ function unwrap({ value, time: timeMicros, by }: Write): (Written & Pick<Write, 
   return isTerm(term) ? [{ term, mode, timeMicros, by, isReplacement: value.replaces === true && !isList(term) }] : []
 }
 
-/** Returns the values under a key: its concurrent replacements, or else its original with the edits. */
-export function readEntries(node: OrMap, key: string, keys: ValueKeys): Entry[] {
+const isPlain = ({ mode, term }: Written): boolean => !mode && !isList(term)
+
+/**
+ * Returns the values under a key: its concurrent replacements, or else its original with the edits.
+ * @param isPerLanguage whether the first edit of an unmarked literal is that of a text in one of several languages.
+ */
+export function readEntries(node: OrMap, key: string, keys: ValueKeys, isPerLanguage: boolean): Entry[] {
   // Unlike `node.writes`, this includes fallbacks: a replacement among them hides an original.
   const writes = (node[$.find](key, tags.lww) as Register | undefined)?.state.live().flatMap(unwrap) ?? []
   const unedited = (write: Written): Entry => ({
     ...write,
     key,
-    sequence: () => new EditedSequence(node, key, write.term, []),
+    sequence: () => new EditedSequence(node, isPerLanguage && isPlain(write) ? `${key}\t` : key, write.term, []),
   })
   const replacements = writes.filter(({ isReplacement }) => isReplacement)
   if (replacements.length > 0) return withoutFallbacks(replacements).map(unedited)
   const original = writes.find(({ mode }) => mode) ?? writes[0]
   const { term = key.includes('\t[') ? [] : '"', mode, timeMicros = -1 } = original ?? {}
-  const edits = keys.get(key) ?? []
-  if (edits.length === 0 || idOf(term) !== undefined) return original ? [unedited(original)] : []
+  const all = keys.get(key) ?? []
+  if (all.length === 0 || idOf(term) !== undefined) return original ? [unedited(original)] : []
+  const edits = all.filter((edit) => edit[0] !== '\t')
+  if (edits.length === 0) {
+    if (!original) return []
+    const translation = new EditedSequence(
+      node,
+      `${key}\t`,
+      term,
+      all.map((edit) => edit.slice(1)),
+    )
+    return [{ key, term: translation.term, mode, timeMicros, sequence: () => translation }]
+  }
   const edited = new EditedSequence(node, key, term, edits)
   // Insertions outlive a concurrent removal of the original, unless the remover has stored the same version whole.
   const isStored = (name: string): boolean => node.has(`${key.split('\t')[0]}\t${name}`)

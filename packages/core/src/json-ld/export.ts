@@ -6,6 +6,7 @@ import { isLasting } from './blank-nodes.ts'
 import { type Dataset, nodeObjects, propertiesIn, renameNodes } from './dataset.ts'
 import { flatten } from './flatten.ts'
 import { type LinkedData, storedOf } from './linked-data.ts'
+import { type Embeddings, nest } from './nesting.ts'
 import { type ContextOptions, type Processor, runProcessor } from './processor.ts'
 import { invalid, termKey } from './terms.ts'
 import { Vocabulary } from './vocabulary.ts'
@@ -16,6 +17,8 @@ export interface ExportOptions extends ContextOptions {
   readonly context?: JsonValue | undefined
   /** A JSON-LD frame, which selects and nests nodes. By default, all nodes are listed side by side. */
   readonly frame?: { readonly [key: string]: JsonValue } | undefined
+  /** Whether to nest blank nodes, and the nodes that imported files had nested, inside those that refer to them. */
+  readonly nested?: boolean | undefined
 }
 
 /** Disguises blank nodes as IRIs, because framing would relabel them. */
@@ -31,25 +34,38 @@ export async function toJsonLd<P extends string>(
 ): Promise<{ [key: string]: JsonValue }> {
   const { frame } = options
   if (frame !== undefined && !isObject(frame)) invalid('a frame must be an object', frame)
+  if (frame && options.nested) invalid('a frame does its own nesting, so it cannot be used with', 'nested')
   const stored = storedOf(data)
   const chosen = options.context ?? frame?.['@context'] ?? stored.settings.context
   const all = { ...options, contexts: { ...stored.contexts, ...options.contexts } }
   const dataset = frame ? renameNodes(stored.dataset(), disguised) : stored.dataset()
+  const embeddings = new Map(options.nested ? Array.from(dataset.keys(), (key) => [key, stored.embedding(key)]) : [])
+  const source = { dataset, embeddings }
   try {
-    return await serialize(dataset, chosen ?? stored.context ?? {}, all)
+    return await serialize(source, chosen ?? stored.context ?? {}, all)
   } catch (error) {
     const { code, message } = error as CoreError
     const isInData = code === 'CORE_VALUE_INVALID' && (chosen === undefined || message.startsWith('IRI confused'))
     if (!isInData || frame || options.context !== undefined) throw error
     // Any writer can store an unusable context, or an IRI that looks compacted. Full IRIs express the same data.
-    return serialize(dataset, {}, all)
+    return serialize(source, {}, all)
   }
 }
 
+interface Source {
+  readonly dataset: Dataset
+  readonly embeddings: Embeddings
+}
+
 /** Compaction can drop a list or alter an id. If its result expands to other data, this returns full IRIs instead. */
-async function serialize(dataset: Dataset, context: JsonValue, options: ExportOptions): Promise<JsonObject> {
+async function serialize(
+  { dataset, embeddings }: Source,
+  context: JsonValue,
+  options: ExportOptions,
+): Promise<JsonObject> {
   const { frame, base, contexts = {} } = options
-  const nodes = nodeObjects(dataset, new Vocabulary(context, contexts).coercions())
+  const flat = nodeObjects(dataset, new Vocabulary(context, contexts).coercions())
+  const nodes = options.nested ? nest(flat, embeddings) : flat
   const { result } = await runProcessor(options, async (processor, common): Promise<JsonObject> => {
     const compact = (terms: JsonValue, settings: object) =>
       processor.compact(nodes, terms, { ...settings, skipExpansion: true })
@@ -88,7 +104,7 @@ async function framed(processor: Processor, input: unknown, frame: JsonValue, op
 
 /** Returns a string that is equal for expanded documents with the same statements. */
 function fingerprint(nodes: JsonObject[]): string {
-  const lines = Array.from(propertiesIn(flatten({ '@graph': nodes }, false)), ([key, predicate, terms]) =>
+  const lines = Array.from(propertiesIn(flatten({ '@graph': nodes }, () => undefined)), ([key, predicate, terms]) =>
     JSON.stringify([key, predicate, terms.map(termKey).sort()]),
   )
   return lines.sort().join()

@@ -10,16 +10,21 @@ import type { LinkedDataJson } from './types.ts'
 const NOT_EXPANDED = 'expected expanded JSON-LD, such as the result of `await parseJsonLd()`'
 /** The keywords of a node that RDF cannot express. */
 const UNSTORED = /^@(?:index|default|embed|explicit|omitDefault|requireAll|language|direction)$/
-const MEMBERS = ['@graph', 'context', 'contexts']
+const MEMBERS = ['@graph', 'context', 'contexts', 'embedded']
 
-/** @param safe whether to throw for statements that RDF cannot express, instead of dropping them. */
-export function flatten(value: LinkedDataJson, safe = true): Dataset {
+/** Receives what RDF cannot express, instead of an error being thrown for it. */
+export type Drop = (reason: string, value: unknown) => void
+
+export const flatten = (value: LinkedDataJson, drop?: Drop): Dataset => readNodes(value, drop).dataset
+
+/** Returns the dataset, and the nodes with an IRI that are described only inside others, as in `LinkedDataJson`. */
+export function readNodes(value: LinkedDataJson, drop?: Drop): { dataset: Dataset; embedded: [string, string][] } {
   if (!isObject(value) || Object.keys(value).some((name) => !MEMBERS.includes(name))) {
     refuse('CORE_VALUE_INVALID', NOT_EXPANDED)
   }
-  const reader = new NodeReader(safe)
+  const reader = new NodeReader(drop)
   for (const node of arrayOf(value['@graph'])) reader.node(node, '')
-  return reader.dataset
+  return { dataset: reader.dataset, embedded: [...reader.embedded].filter(([id]) => !reader.outermost.has(id)) }
 }
 
 const arrayOf = (value: unknown): JsonArray => (isArray(value) ? value : invalid(NOT_EXPANDED, value))
@@ -27,24 +32,34 @@ const objectOf = (value: unknown): JsonObject => (isObject(value) ? value : inva
 
 class NodeReader {
   readonly dataset: Dataset = new Map()
-  readonly #safe: boolean
+  /** The first predicate under which each node with an IRI is described. */
+  readonly embedded = new Map<string, string>()
+  /** The nodes that are described outside of any property. */
+  readonly outermost = new Set<string>()
+  readonly #onDrop: Drop | undefined
   readonly #labels = new Map<unknown, string>()
 
-  constructor(safe: boolean) {
-    this.#safe = safe
+  constructor(drop: Drop | undefined) {
+    this.#onDrop = drop
   }
 
   /** Adds a node and everything nested in it, and returns its id. */
-  node(value: JsonValue, graph: string): string {
+  node(value: JsonValue, graph: string, under?: string): string {
     const node = objectOf(value)
     const id = node['@id'] === undefined ? this.#label(Symbol()) : this.#id(node['@id'])
     const key = nodeKey(graph, id)
+    if (!isBlank(id) && Object.keys(node).length > 1) this.#notePlace(id, under)
     for (const [name, member] of Object.entries(node)) {
       if (name === '@reverse') this.#reverse(objectOf(member), graph, id)
-      else if (UNSTORED.test(name)) this.#drop(`safe mode refuses to drop data (${name})`, member)
+      else if (UNSTORED.test(name)) this.#drop(name, member)
       else if (name !== '@id') this.#member(key, name, arrayOf(member))
     }
     return id
+  }
+
+  #notePlace(id: string, under: string | undefined): void {
+    if (under === undefined) this.outermost.add(id)
+    else if (!this.embedded.has(id) && isAbsolute(under)) this.embedded.set(id, under)
   }
 
   #member(key: string, name: string, values: JsonArray): void {
@@ -53,13 +68,13 @@ class NodeReader {
       if (name === '@type') this.#type(key, value)
       else if (name === '@graph') this.node(value, id || invalid('a graph with an empty name needs a base', id))
       else if (name === '@included') this.node(value, graph)
-      else this.#add(key, name, this.#term(value, graph))
+      else this.#add(key, name, this.#term(value, graph, name))
     }
   }
 
   #type(key: string, type: JsonValue): void {
-    // In safe mode, parsing has already refused relative types.
-    if (this.#safe || isAbsolute(`${type}`) || isBlank(`${type}`)) this.#add(key, TYPE, `<${this.#id(type)}`)
+    // Parsing has already refused or reported relative types.
+    if (!this.#onDrop || isAbsolute(`${type}`) || isBlank(`${type}`)) this.#add(key, TYPE, `<${this.#id(type)}`)
   }
 
   #reverse(properties: JsonObject, graph: string, id: string): void {
@@ -68,13 +83,13 @@ class NodeReader {
     }
   }
 
-  #term(value: JsonValue, graph: string): Term | undefined {
+  #term(value: JsonValue, graph: string, predicate: string): Term | undefined {
     const object = objectOf(value)
-    if ('@index' in object) this.#drop('safe mode refuses to drop data (@index)', object)
+    if ('@index' in object) this.#drop('@index', object)
     if ('@value' in object) return valueTerm(object) ?? this.#drop('invalid literal', object)
     if ('@id' in object && !isId(object['@id'])) return this.#drop('invalid id', object)
-    if (!('@list' in object)) return `<${this.node(object, graph)}`
-    const items = arrayOf(object['@list']).map((item) => this.#term(item, graph))
+    if (!('@list' in object)) return `<${this.node(object, graph, predicate)}`
+    const items = arrayOf(object['@list']).map((item) => this.#term(item, graph, predicate))
     return items.filter((item) => item !== undefined)
   }
 
@@ -94,7 +109,9 @@ class NodeReader {
     return label
   }
 
-  #drop(what: string, value: JsonValue): undefined {
-    return this.#safe ? invalid(what, value) : undefined
+  /** @param reason a keyword or a phrase. */
+  #drop(reason: string, value: JsonValue): undefined {
+    if (!this.#onDrop) invalid(reason.startsWith('@') ? `safe mode refuses to drop data (${reason})` : reason, value)
+    this.#onDrop(reason, value)
   }
 }

@@ -9,11 +9,10 @@ import type { FillingSpec, Spec } from '../kernel/spec.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { Struct } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
-import { labelled, matched } from './blank-nodes.ts'
-import { type Dataset, nodeKey, nodeObjects, type Properties, propertiesIn, splitKey } from './dataset.ts'
-import type { Mode } from './entries.ts'
-import { flatten } from './flatten.ts'
+import { nodeKey, nodeObjects, type Properties, propertiesIn, splitKey } from './dataset.ts'
+import { mergeFile, replaceSubjects, setFile } from './import.ts'
 import { LinkedNode, type LinkedValues, termsOf } from './linked-node.ts'
+import type { Mode, Rule } from './rules.ts'
 import { FIELD, type Settings, Stored } from './stored.ts'
 import { TYPE } from './terms.ts'
 import type { Contexts, LinkedDataJson, LinkedValue } from './types.ts'
@@ -39,6 +38,8 @@ export interface LinkedDataOptions<C extends JsonValue = JsonValue> {
   readonly single?: readonly NoInfer<PropertyName<C>>[]
   /** Properties that have one string, in which concurrent edits merge. */
   readonly text?: readonly NoInfer<PropertyName<C>>[]
+  /** Properties that have one value in each language. These are texts if the property is also in `text`. */
+  readonly perLanguage?: readonly NoInfer<PropertyName<C>>[]
 }
 
 /** Selects a graph. */
@@ -47,7 +48,7 @@ export interface InGraph {
   readonly graph?: string | undefined
 }
 
-/** The hidden values of a property that shows only one. */
+/** The hidden values of a property that shows only one, or the edits of it that lost to the deletion of its node. */
 export interface LinkedConflict<P extends string = string> extends InGraph {
   /** The id of the node. */
   readonly id: string
@@ -64,11 +65,19 @@ export interface LinkedConflict<P extends string = string> extends InGraph {
 export function linkedData<const C extends JsonValue = string>(
   options: LinkedDataOptions<C> = {},
 ): Spec<LinkedData<PropertyName<C>>> {
-  const settings = settingsOf(options)
+  return specWith(settingsOf(options))
+}
+
+/** The field as a host sees it: without a schema, but with the rules that applications have stored. @internal */
+export function hostedLinkedData(): Spec<LinkedData> {
+  return specWith({ ...settingsOf({}), rules: undefined })
+}
+
+function specWith<P extends string>(settings: Settings): Spec<LinkedData<P>> {
   const nodes = orMap()
-  const handle = (container: Container): LinkedData<PropertyName<C>> =>
+  const handle = (container: Container): LinkedData<P> =>
     new LinkedData(new Stored((container as Struct).field(FIELD, nodes) as OrMap, settings))
-  const spec: FillingSpec<LinkedData<PropertyName<C>>> & Described = {
+  const spec: FillingSpec<LinkedData<P>> & Described = {
     tag: tags.struct,
     resettable: true,
     create: (place) => new Struct(place),
@@ -83,7 +92,7 @@ export function linkedData<const C extends JsonValue = string>(
 }
 
 function settingsOf<C extends JsonValue>(options: LinkedDataOptions<C>): Settings {
-  const { context, contexts = {}, single = [], text = [] } = options
+  const { context, contexts = {}, single = [], text = [], perLanguage = [] } = options
   const vocabulary = new Vocabulary(context, contexts)
   for (const url of vocabulary.missing) refuse('CORE_SCHEMA_INVALID', `the context ${url} is missing from "contexts"`)
   const modes = new Map<string, Mode>(single.map((name) => [vocabulary.property(name).predicate, 'single']))
@@ -92,7 +101,13 @@ function settingsOf<C extends JsonValue>(options: LinkedDataOptions<C>): Setting
     if (isList || type?.startsWith('@')) refuse('CORE_SCHEMA_INVALID', `"${name}" is not a string in the context`)
     modes.set(predicate, 'text')
   }
-  return { context, contexts, vocabulary, modes }
+  const rules = new Map<string, Rule>(
+    [...modes].map(([predicate, mode]) => [predicate, { mode, isPerLanguage: false }]),
+  )
+  for (const { predicate } of perLanguage.map((name) => vocabulary.property(name))) {
+    rules.set(predicate, { mode: modes.get(predicate) ?? 'single', isPerLanguage: true })
+  }
+  return { context, contexts, vocabulary, rules }
 }
 
 const states = new WeakMap<object, Stored>()
@@ -128,25 +143,20 @@ export class LinkedData<P extends string = string> extends Handle {
 
   /** Replaces the dataset, writing only the difference. Throws `CORE_VALUE_INVALID`, and then changes nothing. */
   set(value: LinkedDataJson): void {
-    const stored = this.#stored
-    const { dataset, fresh } = labelled(flatten(value))
-    const next = fresh.size === 0 ? dataset : matched(dataset, fresh, stored.dataset())
-    const writeContexts = stored.planContexts(value, true)
-    stored.write(stored.changes(next, (_, terms) => terms, true))
-    for (const key of stored.keys()) if (!next.has(key) && stored.node(key).size > 0) stored.map.remove(key)
-    writeContexts()
+    setFile(this.#stored, value)
   }
 
   /** Like `set`, but keeps other nodes, properties and members of sets. Single values, texts and lists are updated. */
   merge(value: LinkedDataJson): void {
-    const stored = this.#stored
-    const { dataset, fresh } = labelled(flatten(value))
-    const writeContexts = stored.planContexts(value, false)
-    const changesFor = (next: Dataset): Dataset => stored.changes(next, (property, terms) => property.merged(terms))
-    // After a `set`, the document may contain the whole file under other blank node ids.
-    const isContained = fresh.size > 0 && changesFor(matched(dataset, fresh, stored.dataset())).size === 0
-    if (!isContained) stored.write(changesFor(dataset))
-    writeContexts()
+    mergeFile(this.#stored, value)
+  }
+
+  /**
+   * Like `set`, but only for the nodes that `value` describes and the blank nodes that belong to them alone. Of a node
+   * with an IRI that the file embeds in another, it replaces only the given properties.
+   */
+  replace(value: LinkedDataJson): void {
+    replaceSubjects(this.#stored, value)
   }
 
   #key(id: string, { graph = '' }: InGraph = {}): string {
@@ -190,7 +200,9 @@ export class LinkedData<P extends string = string> extends Handle {
 
   /** Removes the values of a node. References to it and the nodes it refers to stay. Returns whether it existed. */
   delete(id: string, at?: InGraph): boolean {
-    return this.has(id, at) && this.#stored.map.remove(this.#key(id, at))
+    const [key, existed] = [this.#key(id, at), this.has(id, at)]
+    if (existed || this.#stored.node(key, 'conflicts').size > 0) this.#stored.delete([key])
+    return existed
   }
 
   /** Removes all graphs and stored contexts. Concurrent additions are kept. */

@@ -1,8 +1,8 @@
 /** The handle of a `@list`. */
 import { refuse } from '../errors.ts'
 import { Handle } from '../kernel/handle.ts'
-import { checkTerm, type Property } from './property.ts'
-import type { Stored } from './stored.ts'
+import type { Property } from './property.ts'
+import { checkTerms, type Stored } from './stored.ts'
 import type { Term } from './terms.ts'
 import type { LinkedValue } from './types.ts'
 import type { Definition } from './vocabulary.ts'
@@ -50,7 +50,7 @@ export class LinkedList extends Handle {
   insert(index: number, ...values: LinkedValue[]): void {
     this.#checkRange(index, 0)
     const items = values.map((value) => this.#stored.vocabulary.term(value, this.#definition))
-    checkTerm(items)
+    checkTerms(this.#key, this.#definition.predicate, [items])
     const property = this.#property()
     if (!property.list) this.#stored.writeProperty(this.#key, this.#definition.predicate, property.merged([[]]))
     this.#property().list?.sequence().splice(index, 0, items)

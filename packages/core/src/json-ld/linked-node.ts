@@ -6,7 +6,7 @@ import { LinkedList } from './linked-list.ts'
 import { LinkedText } from './linked-text.ts'
 import { distinct, without } from './property.ts'
 import type { Stored } from './stored.ts'
-import { isList, type Term } from './terms.ts'
+import { invalid, isList, type Term, valueTerm } from './terms.ts'
 import type { LinkedValue } from './types.ts'
 import type { Definition, Vocabulary } from './vocabulary.ts'
 
@@ -18,6 +18,11 @@ export function termsOf(vocabulary: Vocabulary, definition: Definition, values: 
   const terms = (Array.isArray(values) ? values : [values]).map((value) => vocabulary.term(value, definition))
   const isWrapped = !Array.isArray(values) && terms.every(isList)
   return definition.isList && !isWrapped ? [terms] : distinct(terms)
+}
+
+function inLanguage(definition: Definition, language: string): Definition {
+  if (valueTerm({ '@value': '', '@language': language }) === undefined) invalid('invalid language tag', language)
+  return { ...definition, type: undefined, tags: { ...definition.tags, '@language': language.toLowerCase() } }
 }
 
 /** The text handles in use. Input bindings compare them to detect that another text was selected. */
@@ -52,7 +57,11 @@ export class LinkedNode<P extends string = string> extends Handle {
   #read(property: string, which: 'terms' | 'conflicts'): LinkedValue[] {
     const { vocabulary } = this.#stored
     const definition = vocabulary.property(property)
-    const terms = this.#stored.property(this.#key, definition.predicate)[which]
+    const { predicate } = definition
+    const terms =
+      which === 'terms'
+        ? this.#stored.property(this.#key, predicate).terms
+        : this.#stored.conflicts(this.#key, predicate)
     const items = definition.isList && which === 'terms' ? terms.flat() : terms
     return items.map((term) => vocabulary.value(term, definition))
   }
@@ -62,12 +71,12 @@ export class LinkedNode<P extends string = string> extends Handle {
     return this.getAll(property)[0]
   }
 
-  /** Returns all values of a property, in the same order on every replica. */
+  /** Returns all values of a property, in the order in which they were written. */
   getAll(property: P): LinkedValue[] {
     return this.#read(property, 'terms')
   }
 
-  /** Returns the hidden values of a `single` or `text` property, newest first. `set` discards them. */
+  /** Returns the values that lost to another value or to the node's deletion, newest first. `set` discards them. */
   conflicts(property: P): LinkedValue[] {
     return this.#read(property, 'conflicts')
   }
@@ -80,15 +89,16 @@ export class LinkedNode<P extends string = string> extends Handle {
     return this
   }
 
-  /** Adds values to a set, appends them to a list, or replaces a single value. Returns the node. */
+  /** Adds values to a set, appends them to a list, or replaces a single value or that of a language. Returns the node. */
   add(property: P, ...values: LinkedValue[]): this {
     const { predicate, isList: isOrdered } = this.#stored.vocabulary.property(property)
     if (isOrdered) this.list(property).push(...values)
     else if (values.length > 0) {
       const [present, added] = [this.#stored.property(this.#key, predicate), this.#terms(property, values)]
-      const kept = this.#stored.settings.modes.has(predicate) ? [] : present.terms
-      this.#stored.writeProperty(this.#key, predicate, [...kept, ...added])
-      present.renew(added)
+      const terms = this.#stored.rule(predicate) ? present.replaced(added) : [...present.terms, ...added]
+      this.#stored.writeProperty(this.#key, predicate, terms)
+      // Renewing a value makes it the newest, which can change its place.
+      if (present.renew(added)) this.#stored.writeProperty(this.#key, predicate, terms)
     }
     return this
   }
@@ -111,14 +121,20 @@ export class LinkedNode<P extends string = string> extends Handle {
     return values.map((value) => vocabulary.term(value, definition))
   }
 
-  /** Returns a property as a text. Throws `CORE_PRECONDITION_FAILED` unless the schema lists it in `text`. */
-  text(property: P): LinkedText {
-    const definition = this.#stored.vocabulary.property(property)
-    if (this.#stored.settings.modes.get(definition.predicate) !== 'text') {
-      refuse('CORE_PRECONDITION_FAILED', `"${property}" is not listed in the option "text" of linkedData()`)
+  /**
+   * Returns a property as a text. Throws `CORE_PRECONDITION_FAILED` unless the schema lists it in `text`.
+   * @param language for a property in `perLanguage`, a language tag, or `''` for none. Default: that of the context.
+   */
+  text(property: P, language?: string): LinkedText {
+    const general = this.#stored.vocabulary.property(property)
+    const rule = this.#stored.rule(general.predicate)
+    const lacking = rule?.mode !== 'text' ? 'text' : language !== undefined && !rule.isPerLanguage && 'perLanguage'
+    if (lacking) {
+      refuse('CORE_PRECONDITION_FAILED', `"${property}" is not listed in the option "${lacking}" of linkedData()`)
     }
+    const definition = language === undefined ? general : inLanguage(general, language)
     const known = texts.get(this.#stored.map) ?? new Map<string, LinkedText>()
-    const name = `${this.#key}\t${property}`
+    const name = `${this.#key}\t${property}\t${definition.tags['@language']}`
     const text = known.get(name) ?? new LinkedText(this.#stored, this.#key, definition)
     texts.set(this.#stored.map, known.set(name, text))
     return text
@@ -135,12 +151,13 @@ export class LinkedNode<P extends string = string> extends Handle {
     return [...this.#stored.node(this.#key).keys()].map((predicate) => vocabulary.name(predicate) as P)
   }
 
-  /** Returns `@id` and the properties. Those in `single` and `text` have a value, all others an array. */
+  /** Returns `@id` and the properties. Those that allow only one value have a value, all others an array. */
   toJSON(): { readonly '@id': string } & { readonly [K in P]?: LinkedValues } {
-    const { vocabulary, settings } = this.#stored
+    const { vocabulary } = this.#stored
     const members = this.properties().map((name) => {
       const definition = vocabulary.property(name)
-      return [name, settings.modes.has(definition.predicate) && !definition.isList ? this.get(name) : this.getAll(name)]
+      const isOne = this.#stored.rule(definition.predicate)?.isPerLanguage === false && !definition.isList
+      return [name, isOne ? this.get(name) : this.getAll(name)]
     })
     return { '@id': this.id, ...Object.fromEntries(members) }
   }

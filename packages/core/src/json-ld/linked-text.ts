@@ -4,6 +4,8 @@ import { isWellFormed } from '../codec/utf8.ts'
 import { refuse } from '../errors.ts'
 import { Handle } from '../kernel/handle.ts'
 import type { Entry } from './entries.ts'
+import type { Property } from './property.ts'
+import { slotOf } from './rules.ts'
 import type { Stored } from './stored.ts'
 import { invalid, literalOf, prefixOf } from './terms.ts'
 import type { Definition } from './vocabulary.ts'
@@ -26,8 +28,14 @@ export class LinkedText extends Handle {
   }
 
   #entry(): Entry | undefined {
-    const [entry] = this.#stored.property(this.#key, this.#definition.predicate).entries
+    const { rule, shown } = this.#property()
+    const language = `${this.#definition.tags['@language']}`.toLowerCase()
+    const entry = shown.find(({ term }) => !rule?.isPerLanguage || slotOf(rule, term) === language)
     return entry && prefixOf(entry.term) ? entry : undefined
+  }
+
+  #property(): Property {
+    return this.#stored.property(this.#key, this.#definition.predicate)
   }
 
   /** The number of UTF-16 code units. */
@@ -70,7 +78,7 @@ export class LinkedText extends Handle {
   #editable(entry: Entry | undefined): Entry {
     if (entry && !entry.isReplacement) return entry
     const original = entry?.term ?? this.#stored.vocabulary.term('', this.#definition)
-    this.#stored.writeProperty(this.#key, this.#definition.predicate, [original])
+    this.#stored.writeProperty(this.#key, this.#definition.predicate, this.#property().replaced([original]))
     return this.#entry() as Entry
   }
 

@@ -1,17 +1,21 @@
 /** Parses JSON-LD in any form. */
+import { isSameJson } from '../codec/difference.ts'
+import type { JsonValue } from '../codec/json.ts'
 import { isArray, isObject } from '../codec/json-shapes.ts'
 import { CoreError } from '../errors.ts'
 import { isExactNumber } from '../exact-number.ts'
 import { nodeObjects } from './dataset.ts'
-import { flatten } from './flatten.ts'
+import { type Drop, readNodes } from './flatten.ts'
 import { type ContextOptions, runProcessor } from './processor.ts'
-import { invalid } from './terms.ts'
+import { invalid, quote } from './terms.ts'
 import type { LinkedDataJson } from './types.ts'
 
 /** Options of `parseJsonLd`. */
 export interface ParseOptions extends ContextOptions {
   /** Whether data that JSON-LD would drop, such as an undefined term, is an error. Default: true. */
   readonly safe?: boolean | undefined
+  /** With `safe: false`, receives a description of each thing that is dropped. */
+  readonly onDrop?: ((description: string) => void) | undefined
 }
 
 interface ProcessorEvent {
@@ -32,23 +36,33 @@ const HARMLESS = new Set([
  * `CORE_VALUE_INVALID` for an invalid document, and with `CORE_PRECONDITION_FAILED` if `jsonld` is not installed.
  */
 export async function parseJsonLd(input: unknown, options: ParseOptions = {}): Promise<LinkedDataJson> {
-  const { safe = true } = options
+  const { safe = true, onDrop } = options
+  const drop: Drop | undefined = safe ? undefined : (reason, value) => onDrop?.(`${reason}: ${quote(value)}`)
   const json = typeof input === 'string' ? parseText(input.replace(/^\uFEFF/, '')) : input
   if (!isObject(json) && !isArray(json)) invalid('expected a JSON-LD object or array', json)
   const { result, contexts } = await runProcessor(options, async (processor, common) => {
-    const nodes = await processor.expand(json, { ...common, ...(safe && { eventHandler: refuseLoss }) })
-    return nodeObjects(flatten({ '@graph': nodes }, safe))
+    const eventHandler = ({ event: { code, level, details } }: ProcessorEvent): void => {
+      if (level === 'warning' && !HARMLESS.has(code)) (drop ?? refuseLoss)(code, details)
+    }
+    return readNodes({ '@graph': await processor.expand(json, { ...common, eventHandler }) }, drop)
   })
-  const context = isObject(json) ? json['@context'] : undefined
+  const context = contextOf(json)
   return {
-    '@graph': result,
+    '@graph': nodeObjects(result.dataset),
     ...(context !== undefined && { context }),
     ...(Object.keys(contexts).length > 0 && { contexts }),
+    ...(result.embedded.length > 0 && { embedded: Object.fromEntries(result.embedded) }),
   }
 }
 
-function refuseLoss({ event: { code, level, details } }: ProcessorEvent): void {
-  if (level === 'warning' && !HARMLESS.has(code)) invalid(`safe mode refuses to drop data (${code})`, details)
+const refuseLoss: Drop = (reason, value) => invalid(`safe mode refuses to drop data (${reason})`, value)
+
+/** Returns the context of a document, or the one that all records of an array share. */
+function contextOf(json: JsonValue): JsonValue | undefined {
+  const [first, ...others] = (isArray(json) ? json : [json]).map((each) =>
+    isObject(each) ? each['@context'] : undefined,
+  )
+  return first !== undefined && others.every((each) => isSameJson(each, first)) ? first : undefined
 }
 
 function parseText(text: string): unknown {

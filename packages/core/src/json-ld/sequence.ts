@@ -38,7 +38,8 @@ const itemsOf = (term: Term): readonly Term[] => (isList(term) ? term : [...term
 /** The state of a text or list at one moment. Create a new instance after each edit. */
 export class EditedSequence {
   readonly #node: OrMap
-  readonly #key: string
+  /** What the keys of the edits start with. */
+  readonly key: string
   readonly #original: Term
   readonly #all: Cell[] = []
   readonly #visible: Cell[]
@@ -48,7 +49,7 @@ export class EditedSequence {
   /** @param edits the last parts of the keys that hold the edits. */
   constructor(node: OrMap, key: string, original: Term, edits: readonly string[]) {
     this.#node = node
-    this.#key = key
+    this.key = key
     this.#original = original
     const items = itemsOf(original)
     this.#deleted = new Uint8Array(items.length)
@@ -75,7 +76,7 @@ export class EditedSequence {
   }
 
   #insertions(gap: number): Rga | undefined {
-    return this.#node[$.find](`${this.#key}\t${gap}`, tags.rga) as Rga | undefined
+    return this.#node[$.find](`${this.key}\t${gap}`, tags.rga) as Rga | undefined
   }
 
   get items(): Term[] {
@@ -163,7 +164,7 @@ export class EditedSequence {
 
   #insert(gap: number, at: number, elements: readonly JsonValue[] | undefined): void {
     if (!elements?.length) return
-    const insertions = this.#node.open(`${this.#key}\t${gap}`, list())
+    const insertions = this.#node.open(`${this.key}\t${gap}`, list())
     // Hide the creation of the list from undo, which would otherwise keep this insertion once others add theirs.
     if (!this.#insertions(gap)) unrecorded(insertions, () => insertions[$.touch]())
     insertions.insertAll(at, elements)
@@ -174,7 +175,7 @@ export class EditedSequence {
     for (const [i, gap] of indices.sort((a, b) => a - b).entries()) {
       from ??= gap
       if (indices[i + 1] === gap + 1) continue
-      this.#node.setLww(`${this.#key}\t${from}-${gap + 1}`, true)
+      this.#node.setLww(`${this.key}\t${from}-${gap + 1}`, true)
       from = undefined
     }
   }

@@ -29,7 +29,7 @@ export function* splitJsonLd(value: LinkedDataJson): Generator<LinkedDataJson, u
     for (const group of batches(terms, isWhole ? terms.length : 2)) {
       if (units >= PART_UNITS) {
         yield { ...extras, '@graph': nodeObjects(part) }
-        extras = {}
+        extras = value.embedded ? { embedded: value.embedded } : {}
         part = new Map()
         units = 0
       }

@@ -51,10 +51,14 @@ export function digest(text: string, bytes = 6): string {
   return sixBits(sha256(encodeUtf8(text)).subarray(0, bytes), ORDERED)
 }
 
-/** Throws `CORE_VALUE_INVALID`, quoting the start of the offending value. */
+/** Returns the start of a value as JSON, for a message. */
+export function quote(value: unknown): string | undefined {
+  return JSON.stringify(value, (_, each: unknown) => (typeof each === 'bigint' ? `${each}n` : each))?.slice(0, 200)
+}
+
+/** Throws `CORE_VALUE_INVALID`, quoting the offending value. */
 export function invalid(what: string, value: unknown): never {
-  const quoted = JSON.stringify(value, (_, each: unknown) => (typeof each === 'bigint' ? `${each}n` : each))
-  return refuse('CORE_VALUE_INVALID', `${what}: ${quoted?.slice(0, 200)}`)
+  return refuse('CORE_VALUE_INVALID', `${what}: ${quote(value)}`)
 }
 
 export function literalOf(term: string): Literal {

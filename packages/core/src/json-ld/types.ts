@@ -39,4 +39,6 @@ export type LinkedDataJson = {
   readonly context?: JsonValue
   /** The remote contexts that the parsed document used. */
   readonly contexts?: Contexts
+  /** The nodes with an IRI that the parsed document described inside others: by id, the property that held each. */
+  readonly embedded?: { readonly [id: string]: string }
 }

@@ -13,9 +13,10 @@ const undoing = new WeakMap<OrMap, { readonly term: Term; readonly isReverted: b
 
 /** Assigns a new version, between two records that let undo compare the value before and after its work. */
 export function assignVersion(node: OrMap, entry: Entry, term: Term): void {
-  noteInverse(node, 'assigning', entry.key)
-  entry.sequence().assign(term)
-  noteInverse(node, 'assigned', entry.key, digest(termKey(entry.term)))
+  const sequence = entry.sequence()
+  noteInverse(node, 'assigning', sequence.key)
+  sequence.assign(term)
+  noteInverse(node, 'assigned', sequence.key, digest(termKey(entry.term)))
 }
 
 /** Call before writing an original. Undo then reaches this record after it has reverted the user's own edits. */
@@ -43,9 +44,10 @@ function restoreIfEdited(node: OrMap, key: string, original: JsonValue): void {
   if (!node.has(key) && node.keys().some(isEdit)) node.setLww(key, original)
 }
 
-function entryAt(node: OrMap, key: string): Entry | undefined {
+function entryAt(node: OrMap, sequenceKey: string): Entry | undefined {
+  const key = sequenceKey.replace(/\t$/, '')
   const edits = node.keys().flatMap((name) => (name.startsWith(`${key}\t`) ? name.slice(key.length + 1) : []))
-  return readEntries(node, key, new Map([[key, edits]]))[0]
+  return readEntries(node, key, new Map([[key, edits]]), key !== sequenceKey)[0]
 }
 
 function beginUndo(node: OrMap, key: string, formerHash: string): void {

@@ -70,7 +70,7 @@ test('undo of a deletion restores the node around concurrent edits', async () =>
   edit(a, (data) => data.delete(one.id))
   b.change(() => other.add('steps', 4))
   sync(a, b)
-  expect(one.toJSON()).toEqual({ '@id': one.id, steps: [4] })
+  expect(one.toJSON()).toEqual({ '@id': one.id })
   undo.undo()
   expect(one.toJSON()).toMatchObject({ name: 'Oak', steps: [1, 2, 3, 4] })
 })

@@ -150,6 +150,24 @@ describe('input', () => {
     },
   )
 
+  test('reports what it drops', async () => {
+    const dropped: string[] = []
+    const json = { '@id': 'urn:x', nmae: 1, 'urn:p': { '@value': 1, '@index': 'i' } }
+    await parseJsonLd(json, { safe: false, onDrop: (what) => dropped.push(what) })
+    expect(dropped).toEqual([expect.stringMatching(/^invalid property: .*nmae/), expect.stringMatching(/^@index: /)])
+  })
+
+  test('keeps the context that an array of records shares', async () => {
+    const records = ['urn:p', 'urn:p', 'urn:q'].map((p) => ({ '@context': { p }, p: 1 }))
+    expect((await parseJsonLd(records.slice(0, 2))).context).toEqual({ p: 'urn:p' })
+    expect((await parseJsonLd(records)).context).toBeUndefined()
+  })
+
+  test('names the node and property of an oversized literal', async () => {
+    const message = new RegExp(`^${EX}body of the node "${EX}a": (?!.* at v)`)
+    await expect(set(open('a'), { body: 'x'.repeat(2 ** 20) })).rejects.toThrow(message)
+  })
+
   test('must be parsed and awaited', () => {
     for (const value of [file(full), full, {}, null]) {
       expect(() => edit(open('a'), (data) => data.set(value as never))).toThrow('await parseJsonLd')

@@ -63,6 +63,15 @@ test('does not guess among several maps', async () => {
   expect((await get('geojson?field=trees')).json.features).toEqual([point('oak')])
 })
 
+test('serves a record as it was nested', async () => {
+  const { doc, get } = await start()
+  const file = { '@id': 'urn:oak', 'urn:owner': { '@id': 'urn:ann', 'urn:name': 'Ann' } }
+  const parsed = await parseJsonLd(file)
+  doc.change(({ data }) => data.set(parsed))
+  await doc.saved()
+  expect((await get('jsonld?form=nested')).json).toEqual(file)
+})
+
 test('compacts with stored contexts, and fetches none', async () => {
   const { at, doc, get } = await start()
   const url = `${at.url}/v1/context`

@@ -1,19 +1,26 @@
 /** Collects additions and removals of statements, and writes them as edits of values, texts and lists. */
 import { refuse } from '../../errors.ts'
 import { isLocal, lastingId } from '../blank-nodes.ts'
-import { addValue, type Dataset, nodeKey, propertiesIn, renameNodes } from '../dataset.ts'
+import { addValue, type Dataset, nodeKey, type Properties, propertiesIn, renameNodes } from '../dataset.ts'
 import { without } from '../property.ts'
+import { obeys } from '../rules.ts'
 import { foldLists, isCell, NIL, type Statement, statementKey, valueStatements } from '../statements.ts'
 import type { Stored } from '../stored.ts'
 import { isList, type Term } from '../terms.ts'
 import { Reads } from './reads.ts'
 import { fits, type Pattern } from './statement-index.ts'
 
+/** Whether an update removes all of a node's properties. Removing its only one is an edit of that property. */
+function deletesRecord(stored: Stored, key: string, changes: Properties): boolean {
+  const removesOnly = changes.size > 1 && [...changes.values()].every((terms) => terms.length === 0)
+  return removesOnly && stored.node(key).size === changes.size
+}
+
 export class Pending {
   readonly #added = new Map<string, Statement>()
   readonly #removed = new Map<string, Statement>()
-  /** The first literal that the transaction has read of each property. */
-  readonly #read = new Map<string, string>()
+  /** The literals that the transaction has read of each property. */
+  readonly #read = new Map<string, Set<string>>()
   readonly #queries = new Reads()
   #isClosed = false
 
@@ -40,7 +47,7 @@ export class Pending {
     this.#queries.add(pattern, stored)
     for (const [subject, predicate, object, graph] of stored) {
       const property = `${nodeKey(graph.slice(1), subject.slice(1))}\t${predicate.slice(1)}`
-      if (!object.startsWith('<') && !this.#read.has(property)) this.#read.set(property, object)
+      if (!object.startsWith('<')) this.#read.set(property, (this.#read.get(property) ?? new Set()).add(object))
     }
     if (this.isEmpty) return stored
     return [...this.#untouched(stored), ...[...this.#added.values()].filter((each) => fits(each, pattern))]
@@ -66,17 +73,21 @@ export class Pending {
       if (!added.get(key)?.has(predicate)) added.set(key, (added.get(key) ?? new Map()).set(predicate, []))
     }
     const changes = stored.changes(added, (property, terms, key, predicate) => {
-      const read = property.mode && this.#read.get(`${key}\t${predicate}`)
+      const { rule } = property
+      const read = rule ? [...(this.#read.get(`${key}\t${predicate}`) ?? [])] : []
       const hasAppeared = (term: Term, index: number) =>
-        (property.mode || isList(term)) &&
+        (rule || isList(term)) &&
         valueStatements(key, predicate, term, index).some((each) => this.#queries.missed(each))
-      if ((read && !property.shows([read])) || property.terms.some(hasAppeared)) {
+      if (without(read, property.terms).length > 0 || property.terms.some(hasAppeared)) {
         refuse('CORE_PRECONDITION_FAILED', `${predicate} has changed since it was read: repeat the update`)
       }
-      if (property.mode && terms.length === 1) return terms
-      return [...without(property.terms, removed.get(key)?.get(predicate) ?? []), ...terms]
+      const kept = without(property.terms, removed.get(key)?.get(predicate) ?? [])
+      return rule && obeys(rule, terms) ? property.replaced(terms, kept) : [...kept, ...terms]
     })
+    const deleted = [...changes].flatMap(([key, properties]) => (deletesRecord(stored, key, properties) ? key : []))
+    for (const key of deleted) changes.delete(key)
     stored.write(changes)
+    stored.delete(deleted)
   }
 
   /** Adds the lists whose cells are mentioned to `removed`, and returns their remaining statements. */

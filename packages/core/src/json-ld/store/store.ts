@@ -2,6 +2,7 @@
 import { refuse } from '../../errors.ts'
 import { nodeKey } from '../dataset.ts'
 import { type LinkedData, storedOf } from '../linked-data.ts'
+import { type Rule, slotOf } from '../rules.ts'
 import { isCell, type Statement } from '../statements.ts'
 import type { Stored } from '../stored.ts'
 import { invalid } from '../terms.ts'
@@ -107,16 +108,21 @@ export class RdfStore {
   /** Returns the values of single properties that an insertion replaces, which later queries must not see. */
   #replacedBy(statements: readonly Statement[]): Statement[] {
     const stored = this.#access.read()
-    const keyOf = ([subject, predicate, , graph]: Statement): string => [subject, predicate, graph].join('\t')
-    const properties = new Map(statements.map((statement) => [keyOf(statement), statement]))
-    const single = [...properties.values()].filter(
-      ([subject, predicate, , graph]) =>
-        stored.property(nodeKey(graph.slice(1), subject.slice(1)), predicate.slice(1)).mode,
-    )
-    const keys = new Set(single.map(keyOf))
+    const propertyOf = ([subject, predicate, , graph]: Statement): string => [subject, predicate, graph].join('\t')
+    const rules = new Map<string, Rule>()
+    for (const [name, [subject, predicate, , graph]] of new Map(statements.map((each) => [propertyOf(each), each]))) {
+      const { rule } = stored.property(nodeKey(graph.slice(1), subject.slice(1)), predicate.slice(1))
+      if (rule) rules.set(name, rule)
+    }
+    const placeOf = (statement: Statement): string | undefined => {
+      const rule = rules.get(propertyOf(statement))
+      return rule && `${propertyOf(statement)}\t${slotOf(rule, statement[2])}`
+    }
+    const single = statements.filter(placeOf)
+    const places = new Set(single.map(placeOf))
     return [...new Set(single.map(([, predicate]) => predicate))]
       .flatMap((predicate) => this.#find([undefined, predicate]))
-      .filter((statement) => keys.has(keyOf(statement)) && !isCell(statement[2]))
+      .filter((statement) => places.has(placeOf(statement)) && !isCell(statement[2]))
   }
 
   /**

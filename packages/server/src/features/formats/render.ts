@@ -15,7 +15,8 @@ export function renderGeoJson(doc: Doc, { field, bbox, layer }: GeoJsonQuery): s
 
 export async function renderJsonLd(doc: Doc, { field, form }: JsonLdQuery): Promise<string> {
   const data = existingField(doc, jsonLdFormat, field)
-  return JSON.stringify(form === 'expanded' ? data.toJSON()['@graph'] : await toJsonLd(data).catch(refuseCompaction))
+  if (form === 'expanded') return JSON.stringify(data.toJSON()['@graph'])
+  return JSON.stringify(await toJsonLd(data, { nested: form === 'nested' }).catch(refuseCompaction))
 }
 
 function refuseCompaction(cause: unknown): never {

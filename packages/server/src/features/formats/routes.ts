@@ -34,7 +34,12 @@ export function addFormatRoutes(to: Endpoints): void {
     description: 'Returns a `linkedData()` field. Compacting uses the stored context, and needs the package `jsonld`.',
     mediaType: 'application/ld+json',
     query: jsonLdQuery,
-    answers: { 200: { description: 'The flattened dataset.', schema: z.union([z.array(object), object]) } },
+    answers: {
+      200: {
+        description: 'The dataset. It is flattened unless the form is `nested`.',
+        schema: z.union([z.array(object), object]),
+      },
+    },
     refusals: ['PRECONDITION_FAILED'],
     render: async (doc, query) => (await import('./render.ts')).renderJsonLd(doc, query),
   })

@@ -13,7 +13,7 @@ export interface GeoJsonQuery extends FieldQuery {
 }
 
 export interface JsonLdQuery extends FieldQuery {
-  readonly form: 'expanded' | 'compacted'
+  readonly form: 'expanded' | 'compacted' | 'nested'
 }
 
 const field = z.string().optional().meta({ description: 'A root field. Default: the only one in this format.' })
@@ -37,5 +37,5 @@ export const geoJsonQuery: z.ZodType<GeoJsonQuery> = z.strictObject({
 export const jsonLdQuery: z.ZodType<JsonLdQuery> = z.strictObject({
   field,
   version: atVersion,
-  form: z.enum(['expanded', 'compacted']).default('expanded'),
+  form: z.enum(['expanded', 'compacted', 'nested']).default('expanded'),
 })
