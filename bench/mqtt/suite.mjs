@@ -1,58 +1,22 @@
 /** Sensors publish through Mosquitto and `joinery mqtt` into one document, which a client follows. */
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
-import { connectAsync } from 'mqtt'
-import { freePort, joineryCommand, startMosquitto } from '../../packages/test-servers/dist/index.js'
-import { published } from '../lib/published.mjs'
-
-const { defineSchema, orMap } = await published('joinery')
-const { createClient } = await published('joinery/client')
-const { openSocket } = await published('joinery/client/node')
+import { runRows } from '../lib/rows.mjs'
+import { until, withPlant } from './plant.mjs'
 
 /** Each publishes once a second. */
 const SENSORS = 2_000
+/** Messages this far apart each cause a change and a write of the baseline, which is the most expensive case. */
+const MESSAGE_MS = 1_200
 
-export async function run({ flags }) {
-  const cleanups = []
-  try {
-    const result = await measure(await start(cleanups), flags.quick ? 5 : 30)
-    const lines = flags.json ? [JSON.stringify(result)] : Object.entries(result).map((entry) => entry.join(': '))
-    process.stdout.write(`${lines.join('\n')}\n`)
-  } finally {
-    for (const cleanup of cleanups.reverse()) await cleanup()
-  }
-}
+const cases = [
+  { name: 'rate', run: (quick) => withPlant('sensors/+ -> plant values[$1]', (plant) => rate(plant, quick ? 5 : 30)) },
+  { name: 'fields', run: fields },
+]
 
-async function start(cleanups) {
-  const cwd = mkdtempSync(join(tmpdir(), 'joinery-bench-'))
-  cleanups.push(() => rmSync(cwd, { recursive: true }))
-  const joinery = (...args) => {
-    const options = { cwd, env: { LOG_LEVEL: 'error' }, stdio: ['ignore', 'ignore', 'inherit'] }
-    const child = spawn(process.execPath, [joineryCommand(), ...args], options)
-    const exited = once(child, 'exit')
-    cleanups.push(() => child.kill() && exited)
-  }
-  const broker = await startMosquitto()
-  cleanups.push(broker.kill)
-  const address = `127.0.0.1:${await freePort()}`
-  const url = `http://${address}`
-  writeFileSync(join(cwd, 'map'), 'sensors/+ -> plant values[$1]')
-  joinery('serve', '--addr', address, '--store', 'sqlite:server.sqlite')
-  joinery('mqtt', '--broker', broker.url, '--server', url, '--tenant', 'bench', '--map', 'map')
-  const mqtt = await connectAsync(broker.url)
-  const client = createClient({ url, tenant: 'bench', nodeId: 'page', openSocket })
-  cleanups.push(() => Promise.all([mqtt.endAsync(), client.close()]))
-  const doc = client.open('plant', defineSchema({ values: orMap() }))
-  mqtt.publish('sensors/0', '0', { retain: true })
-  await until(() => doc.root.values.has('0'))
-  return { mqtt, doc }
-}
+export const run = (options) => runRows('mqtt', cases, options)
 
-async function measure({ mqtt, doc }, seconds) {
+async function rate({ mqtt, doc }, seconds) {
   const latencies = []
   doc.subscribe(({ patches }) => {
     for (const { path } of patches) latencies.push(performance.now() - doc.root.values.get(path[1]))
@@ -71,10 +35,54 @@ async function measure({ mqtt, doc }, seconds) {
   const perSecond = Math.round((latencies.length * 1000) / (performance.now() - startMs))
   latencies.sort((a, b) => a - b)
   const [medianMs, p99Ms] = [0.5, 0.99].map((rank) => Math.round(latencies[Math.floor(latencies.length * rank)]))
-  return { sent: count, arrived: latencies.length, perSecond, medianMs, p99Ms }
+  return [
+    { metric: 'arrived', value: (100 * latencies.length) / count, unit: '%', runs: 1 },
+    { metric: 'rate', value: perSecond, unit: 'values/s', runs: 1 },
+    { metric: 'median', value: medianMs, unit: 'ms', runs: 1 },
+    { metric: 'p99', value: p99Ms, unit: 'ms', runs: 1 },
+  ]
 }
 
-async function until(isDone) {
-  for (const deadline = performance.now() + 60_000; !isDone(); await delay(10))
-    if (performance.now() > deadline) throw new Error('the values did not arrive within a minute')
+/** Runs both sizes at the same time, so that they meet the same load on the machine. */
+async function fields(quick) {
+  const rule = 'sensors/+ <-> plant values[$1]'
+  const [few, many] = await withPlant(rule, (small) =>
+    withPlant(rule, async (large) => {
+      await Promise.all([fill(small, 50), fill(large, 5_000)])
+      const both = (count) => Promise.all([cost(small, 50, count), cost(large, 5_000, count)])
+      await both(5)
+      return both(quick ? 30 : 100)
+    }),
+  )
+  return [
+    { subject: '50 fields', metric: 'CPU per message', value: few, unit: 'ms', runs: 1 },
+    { subject: '5000 fields', metric: 'CPU per message', value: many, unit: 'ms', runs: 1 },
+    { metric: 'ratio', value: many / few, unit: '×', runs: 1, atMost: 1.5 },
+  ]
+}
+
+/** Both agents get the same number of messages, so that their code is equally warm. */
+async function fill({ mqtt, doc }, count) {
+  for (let sent = 1; sent <= 5_000; sent += 1) {
+    mqtt.publish(`sensors/${sent % count}`, `${-sent}`)
+    if (sent % 250 === 0) await until(() => doc.root.values.get(`${sent % count}`) === -sent)
+  }
+}
+
+/** Returns the agent's CPU time per message, in milliseconds. */
+async function cost({ mqtt, doc, agent }, sensors, messages) {
+  const before = cpuMs(agent)
+  for (let sent = 0; sent < messages; sent += 1) {
+    const [sensor, value] = [`${(sent * 37) % sensors}`, performance.now()]
+    mqtt.publish(`sensors/${sensor}`, `${value}`)
+    await delay(MESSAGE_MS)
+    await until(() => doc.root.values.get(sensor) === value)
+  }
+  return (cpuMs(agent) - before) / messages
+}
+
+/** Needs Linux. */
+function cpuMs(pid) {
+  const nanoseconds = (task) => Number.parseInt(readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8'), 10)
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, task) => sum + nanoseconds(task), 0) / 1e6
 }

@@ -1,5 +1,5 @@
 /** The agent's connection to the broker: subscribes after each connect, and hides the agent's own messages. */
-import { randomInt } from 'node:crypto'
+import { randomBytes, randomInt } from 'node:crypto'
 import { Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { backoffMs } from '@joinery/sync/backoff'
@@ -36,6 +36,9 @@ interface Subscription {
 }
 
 const SUBSCRIPTION_ID_MAX = 268_435_455
+/** The user property by which the agent recognizes its messages. AWS IoT ignores the option "no local". */
+const SENDER = 'joinery-sender'
+const SENDER_BYTES = 32
 const RECONNECT = { minMs: mqttLimits.retryMs, maxMs: mqttLimits.reconnectMsMax }
 
 export class Broker {
@@ -46,6 +49,7 @@ export class Broker {
   readonly #subscriptions: Subscription[] = []
   /** By topic, the payloads that the broker will send back. MQTT 3.1.1 has no "no local" option. */
   readonly #echoes = new Map<string, string[]>()
+  readonly #sender = randomBytes(6).toString('base64url')
   /** Each lane publishes one message at a time. */
   readonly #lanes: Promise<unknown>[] = []
   #nextLane = 0
@@ -77,6 +81,7 @@ export class Broker {
     this.client.on('message', (topic, payload, { retain, properties }) => {
       const ids = [properties?.subscriptionIdentifier ?? []].flat()
       const [isRetained, isQueued] = [retain && ids.length === 0, sessionMs !== undefined && this.#wasQueued(ids)]
+      if (!isRetained && properties?.userProperties?.[SENDER] === this.#sender) return
       this.#receive({ topic, payload, isKept: retain, isRetained, isQueued })
     })
   }
@@ -128,9 +133,12 @@ export class Broker {
     if (Buffer.byteLength(payload) > bytesMax) fail('MQTT_LIMIT', `the payload exceeds ${bytesMax} bytes`)
     if (retain && payload === '') fail('MQTT_VALUE', 'an empty payload would clear the retained message; use as=json')
     if (retain && retainAvailable === false) fail('MQTT_LIMIT', 'the broker does not support retained messages')
-    if (options.protocolVersion !== 5 && this.#subscriptionOf(topic))
+    const mayReturn = this.#subscriptionOf(topic) !== undefined
+    if (mayReturn && options.protocolVersion !== 5)
       this.#echoes.set(topic, [...(this.#echoes.get(topic) ?? []).slice(-mqttLimits.windowMessagesMax), payload])
-    await this.client.publishAsync(topic, payload, { qos: maximumQoS === 0 ? 0 : 1, retain })
+    const isMarked = mayReturn && Buffer.byteLength(payload) + packetOverhead(topic) + SENDER_BYTES <= maximumPacketSize
+    const properties = isMarked ? { userProperties: { [SENDER]: this.#sender } } : {}
+    await this.client.publishAsync(topic, payload, { qos: maximumQoS === 0 ? 0 : 1, retain, properties })
   }
 
   #subscriptionOf(topic: string) {

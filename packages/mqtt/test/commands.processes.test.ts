@@ -105,3 +105,21 @@ test('a spike of a meter is taken back and logged', async () => {
   }
   expect(plant.warnings).toMatchObject([{ topic: 'm', reason: expect.stringContaining('taken back') }])
 })
+
+test('a message that the broker returns to the agent is not taken for a report', async () => {
+  const plant = await startPlant()
+  const agent = await plant.agent('mode <-> d mode\nping -> d ping')
+  const { mqtt, send } = await plant.device(['mode'])
+  const returned = new Promise((resolve) => {
+    mqtt.on('message', (topic, payload, { properties = {} }) =>
+      resolve(mqtt.publishAsync(topic, payload, { properties })),
+    )
+  })
+  const doc = plant.client().open('d', defineSchema({ mode: lww(), ping: lww() }))
+  await doc.loaded
+  doc.change(({ mode }) => mode.set('eco'))
+  await returned
+  await send('ping', 1)
+  await expect.poll(() => doc.root.ping.value).toBe(1)
+  expect(agent.metric('messages_total')).toBe(1)
+})
