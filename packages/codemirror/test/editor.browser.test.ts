@@ -7,7 +7,10 @@ import { type PageHost, startPageHost } from '../../client/test/support/page-hos
 
 declare const openEditor: (url: string, id: string, name: string) => Promise<void>
 declare const view: EditorView
-declare const doc: { change(edit: (root: { notes: { insert(at: number, text: string): void } }) => void): void }
+declare const doc: {
+  change(edit: (root: { notes: { insert(at: number, text: string): void } }) => void): void
+  undo: { stopGrouping(): void }
+}
 
 let host: PageHost
 let ann: Page
@@ -50,6 +53,8 @@ test('two people type, each caret stays at its character, and undo takes back on
   await type(ben, 'Home', '// b\n')
   await shows(ann, '// b\nconst a = 1')
   await ann.bringToFront()
+  // On a fast machine, the next key would still join the first step.
+  await ann.evaluate(() => doc.undo.stopGrouping())
   await ann.keyboard.type('2')
   await shows(ben, '// b\nconst a = 12')
   await ann.keyboard.press('Control+z')
