@@ -5,6 +5,7 @@ import { CONSOLE_PATH } from './console/path.ts'
 import { addConsoleRoutes } from './console/routes.ts'
 import type { DocumentService } from './document-service.ts'
 import { addFormatRoutes } from './features/formats/routes.ts'
+import { addFormatWriteRoutes } from './features/formats/write-routes.ts'
 import { featureDocs } from './features/openapi.ts'
 import { addFeatureRoutes } from './features/routes.ts'
 import { withPlainDocuments } from './features/schemas/document-routes.ts'
@@ -28,6 +29,7 @@ export function builtInApi(parts: AppParts, { service, console, version }: Serve
     routes(to) {
       addFeatureRoutes(to, service)
       addFormatRoutes(to)
+      addFormatWriteRoutes(to)
       if (service.search) addSearchRoute(to, service.search, service.schemas)
       if (service.schemas) addSchemaRoutes(to, service.schemas)
       if (console) addConsoleRoutes({ ...to, options: { ...to.options, service }, console, version }, console)

@@ -2,9 +2,9 @@
 import { ConditionError, type Conditions, unmetCondition } from '@joinery/http'
 import type { DocumentState, Precondition } from './types.ts'
 
-/** Returns whether a path uses the document's `ETag`: the document itself or its `/ops`. */
+/** Returns whether a path uses the document's `ETag`: the document itself, its `/ops` or one of its formats. */
 export function isTagged(path: string): boolean {
-  return /^\/v1\/docs\/[^/]+(?:\/ops)?$/.test(path)
+  return /^\/v1\/docs\/[^/]+(?:\/(?:ops|geojson|jsonld))?$/.test(path)
 }
 
 /** Returns a string that identifies one version of a document. */

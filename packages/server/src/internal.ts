@@ -29,6 +29,7 @@ export { type ExpectedFile, giveUpMissingFiles, missingFiles } from './features/
 export { mayHaveFiles } from './features/files/open-served.ts'
 export { type FilesOwner, standingOf } from './features/files/ownership.ts'
 export { endServicePeriod } from './features/files/service-period.ts'
+export { importBranch } from './features/formats/branch.ts'
 export type { ErasureReceipt, PersonAnswer, SignedOut } from './features/sharing/people.ts'
 export type { ClosedAnswer, Explanation } from './features/sharing/types.ts'
 export { webRtcProblem } from './features/signalling/ice.ts'

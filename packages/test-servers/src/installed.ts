@@ -62,6 +62,7 @@ export const requirements: Readonly<Record<string, Requirement>> = {
   WebKitWebDriver: { stage: 'release', source: debian('webkit2gtk-driver gir1.2-webkit2-4.1 python3-gi') },
   Xvfb: { stage: 'release', source: debian('xvfb') },
   ip: { stage: 'release', source: debian('iproute2') },
+  ogr2ogr: { stage: 'release', source: debian('gdal-bin'), brew: 'gdal' },
   pgbouncer: { stage: 'release', source: debian('pgbouncer'), brew: 'pgbouncer' },
   promtool: { stage: 'release', source: unpacked('prometheus'), brew: 'prometheus' },
   turnserver: { stage: 'release', source: unpacked('coturn'), brew: 'coturn' },

@@ -6,6 +6,7 @@ import type { FilesFlag } from '../admin/types.ts'
 import type { DeleteTenantFlags } from '../cloudflare/delete-tenant.ts'
 import type { Environment } from '../environment.ts'
 import type { FieldExportFlags } from '../formats/export-field.ts'
+import { selectImportFormat } from '../formats/extensions.ts'
 import { addFormatExportFlags, addFormatImportFlags, IMPORT_FORMATS } from '../formats/flags.ts'
 import type { FieldImportFlags } from '../formats/import-field.ts'
 import { addImportFlags, type ImportFlags } from '../import/import-flags.ts'
@@ -85,19 +86,22 @@ function addExport(program: Command, environment: Environment): void {
       '--recovery-code-file <path>',
       'their recovery code, or - for standard input (or set JOINERY_RECOVERY_CODE)',
     )
-  addFormatExportFlags(command).action(async (file: string, flags: FileFlags | FieldExportFlags) => {
-    if ('format' in flags) {
-      const { exportField } = await import('../formats/export-field.ts')
-      return exportField(file, flags, environment)
-    }
-    const scope = scopeOf(flags)
-    const { exportDocuments } = await import('./backup.ts')
-    return exportDocuments({ ...flags, file, scope }, environment)
-  })
+  addFormatExportFlags(command, environment.stderr).action(
+    async (file: string, flags: FileFlags | FieldExportFlags) => {
+      if ('format' in flags) {
+        const { exportField } = await import('../formats/export-field.ts')
+        return exportField(file, flags, environment)
+      }
+      const scope = scopeOf(flags)
+      const { exportDocuments } = await import('./backup.ts')
+      return exportDocuments({ ...flags, file, scope }, environment)
+    },
+  )
 }
 
 function addImport(program: Command, environment: Environment): void {
   const command = storeFlag(program.command('import'), 'the store to add documents to')
+  command.hook('preAction', () => selectImportFormat(command))
   addImportFlags(filesFlag(scopeFlags(hashFlags(command)), FILES_TARGET))
   addFormatImportFlags(command)
     .description('import an export or a backup into a store, or Yjs, Automerge, GeoJSON or JSON-LD into a server')

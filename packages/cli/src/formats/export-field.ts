@@ -37,7 +37,7 @@ export async function exportField(path: string, flags: FieldExportFlags, environ
   const url = storeOrObject(flags, environment)
   await withAdmin({ url, access: 'read' }, environment, async (admin) => {
     const decryption = await decryptionFor(admin, flags, environment)
-    const stored = await readDocument(admin, key)
+    const { stored, version } = await readDocument(admin, key)
     const doc = isEncrypted(stored) ? await decryption?.content(key.id, stored) : stored
     if (doc === undefined) {
       throw new UsageError(
@@ -45,7 +45,10 @@ export async function exportField(path: string, flags: FieldExportFlags, environ
         'Use --decrypt-as with the recovery code of one of its members.',
       )
     }
-    const text = await exporters[flags.format](doc, flags)
+    if (flags.editable && doc !== stored) {
+      throw new UsageError('the document is encrypted, so the export could not be imported', 'Remove --editable.')
+    }
+    const text = await exporters[flags.format](doc, flags, version)
     await writeAll(openSink({ path, gzip: flags.gzip }, environment.stdout), text)
     decryption?.requireComplete()
   }).catch((error: unknown) => {
@@ -53,16 +56,21 @@ export async function exportField(path: string, flags: FieldExportFlags, environ
   })
 }
 
-async function readDocument(admin: Admin, scope: DocumentKey): Promise<Doc> {
+interface StoredVersion {
+  readonly stored: Doc
+  readonly version: number
+}
+
+async function readDocument(admin: Admin, scope: DocumentKey): Promise<StoredVersion> {
   const { items } = await openArchive(admin.read({ content: 'documents', scope, values: false }))
-  let doc: Doc | undefined
+  let found: StoredVersion | undefined
   for await (const item of items()) {
     if (item.type !== 'document') continue
-    const { key, deleted } = item.document.head
-    if (key.tenant === scope.tenant && !deleted) doc = loadStored(item.document)
+    const { key, deleted, version } = item.document.head
+    if (key.tenant === scope.tenant && !deleted) found = { stored: loadStored(item.document), version }
   }
-  if (doc === undefined) throw new DataError('DATA_NOT_FOUND', `there is no document "${scope.id}"`)
-  return doc
+  if (found === undefined) throw new DataError('DATA_NOT_FOUND', `there is no document "${scope.id}"`)
+  return found
 }
 
 async function writeAll(sink: Sink, text: string): Promise<void> {

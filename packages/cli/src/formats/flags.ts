@@ -2,6 +2,8 @@
 import { type Command, Option } from 'commander'
 import { UsageError } from '../failure.ts'
 import { choice, collect, givenFlag } from '../options.ts'
+import type { Output } from '../output.ts'
+import { selectExportFormat } from './extensions.ts'
 
 export const IMPORT_FORMATS = ['geojson', 'json-ld'] as const
 const EXPORT_FORMATS = ['geojson', 'geojson-seq', 'json-ld', 'n-quads'] as const
@@ -15,6 +17,8 @@ export interface FormatFlags {
   readonly field?: string
   readonly layer?: string
   readonly matchBy?: string
+  readonly tolerance?: number
+  readonly editable?: boolean
   readonly replace?: boolean
   readonly replaceSubjects?: boolean
   readonly nested?: boolean
@@ -29,7 +33,9 @@ const APPLIES: Readonly<Record<string, readonly string[]>> = {
   field: EXPORT_FORMATS,
   replace: IMPORT_FORMATS,
   layer: ['geojson', 'geojson-seq'],
+  editable: ['geojson', 'geojson-seq', 'json-ld'],
   'match-by': ['geojson'],
+  tolerance: ['geojson'],
   base: ['json-ld', 'n-quads'],
   context: ['json-ld'],
   frame: ['json-ld'],
@@ -41,6 +47,7 @@ const APPLIES: Readonly<Record<string, readonly string[]>> = {
 export function addFormatImportFlags(command: Command): Command {
   return addCommonFlags(command)
     .option('--match-by <property>', 'GeoJSON: identify features by this property instead of their id')
+    .option('--tolerance <degrees>', 'GeoJSON: how far coordinates may differ without counting as an edit', degrees)
     .option('--no-safe', 'JSON-LD: drop undefined terms instead of refusing the file')
     .option('--replace', 'GeoJSON, JSON-LD: also delete what the file lacks')
     .addOption(
@@ -49,12 +56,18 @@ export function addFormatImportFlags(command: Command): Command {
     .hook('preAction', () => refuseIgnored(command, 'from', IMPORT_FORMATS, ['root', 'state', 'existing']))
 }
 
-export function addFormatExportFlags(command: Command): Command {
+export function addFormatExportFlags(command: Command, stderr: Output): Command {
   const format = (text: string): ExportFormat => choice('--format', text, EXPORT_FORMATS)
   command.option('--format <format>', `export one field of a document: ${EXPORT_FORMATS.join(', ')}`, format)
   return addCommonFlags(command)
+    .addOption(
+      new Option('--editable', 'GeoJSON, JSON-LD: mark the export, so that an import merges its edits').conflicts(
+        'frame',
+      ),
+    )
     .option('--frame <file>', 'JSON-LD: a frame that selects and nests nodes')
     .addOption(new Option('--nested', 'JSON-LD: nest nodes as the imported files did').conflicts('frame'))
+    .hook('preAction', () => selectExportFormat(command, Object.keys(APPLIES), stderr))
     .hook('preAction', () => refuseIgnored(command, 'format', EXPORT_FORMATS, ['files', 'hashes', 'json']))
 }
 
@@ -64,6 +77,11 @@ function addCommonFlags(command: Command): Command {
     .option('--layer <name>', 'GeoJSON: the layer of the features')
     .option('--base <iri>', 'JSON-LD: the IRI that ids are relative to', absoluteIri)
     .option('--context <url=file>', 'JSON-LD: a local copy of a remote context; can be repeated', collect)
+}
+
+function degrees(text: string): number {
+  if (text.trim() !== '' && Number(text) >= 0 && Number(text) < 1) return Number(text)
+  throw new UsageError('--tolerance must be from 0 to below 1 degree', 'For six decimals, use --tolerance 1e-6.')
 }
 
 function absoluteIri(text: string): string {

@@ -61,7 +61,7 @@ test('a corrected JSON-LD file warns when it is merged, and can replace its subj
   for (const content of [node('other'), book('Ann')]) await run(content)
   expect(await run(book('Anne'), '--dry-run')).toMatchObject(failure(0, 'author of urn:book'))
   expect(await run({ '@id': 'urn:book', nmae: 1 }, '--no-safe')).toMatchObject(failure(0, 'nmae'))
-  expect(await run(book('Anne'), '--replace-subjects')).toMatchObject({ code: 0, stderr: '' })
+  expect(await run(book('Anne'), '--replace-subjects')).toMatchObject(failure(0, 'Ann'))
   await stop()
   expect(JSON.parse((await exportAs('json-ld', '--nested')).stdout)['@graph']).toMatchObject([
     { '@id': 'urn:book', author: { name: 'Anne' } },

@@ -18,6 +18,7 @@ import { MEMBER, readMembers, withBounds } from './members.ts'
 import { ranksFor } from './ranks.ts'
 import { freeze, type Row } from './row.ts'
 import { contentOf, createFeature, deleteFeature, restoreFeature } from './stored-feature.ts'
+import { realColumns, realMarkers } from './text/reals.ts'
 import type {
   Feature,
   FeatureChanges,
@@ -50,6 +51,11 @@ export class Features<P = Properties> extends Handle {
     this.#map = map
     this.#index = FeatureIndex.of(map)
     this.#newId = takenIds(map)
+  }
+
+  /** For the import of editable exports. @internal */
+  static indexOf(map: Features): FeatureIndex {
+    return map.#index
   }
 
   /** Makes the map equal to a collection, feature, geometry or array of features, by writing only the difference. */
@@ -232,7 +238,8 @@ export class Features<P = Properties> extends Handle {
   /** Returns the features of a layer, or for undefined, those without a layer. */
   layer(name: string | undefined): FeatureCollection<P> {
     const rows = this.#index.visible.filter(({ feature }) => feature.layer === name)
-    return { type: 'FeatureCollection', features: this.#features(rows) }
+    const reals = realColumns(readMembers(this.#index.entries(''), MEMBER, {}))
+    return { type: 'FeatureCollection', ...realMarkers(reals), features: this.#features(rows) }
   }
 
   /**

@@ -5,12 +5,13 @@ import { nameFor } from './entries.ts'
 import type { FeatureIndex } from './feature-index.ts'
 import { checkTolerance } from './geometry/snap.ts'
 import { expected } from './invalid.ts'
-import { matchFeatures } from './match.ts'
+import { matchFeatures, withIdsRestored } from './match.ts'
 import { MEMBER, membersOf, readMembers, writeMembers } from './members.ts'
 import { ranksFor } from './ranks.ts'
 import type { Row } from './row.ts'
 import { contentOf, createFeature, deleteFeature, restoreFeature } from './stored-feature.ts'
-import type { Feature, ImportOptions, Properties } from './types.ts'
+import { realColumns, realMarkers } from './text/reals.ts'
+import type { Feature, FeatureCollection, ImportOptions, Properties } from './types.ts'
 
 export interface Write {
   /** Estimates how much the write adds to a change. */
@@ -28,9 +29,10 @@ export function planImport(index: FeatureIndex, value: unknown, options: ImportO
   if (layer !== undefined && typeof layer !== 'string') expected('layer', 'a string', layer)
   const tolerance = checkTolerance(options.tolerance)
   const collection = checkCollection(value)
-  const wanted =
+  const filed =
     layer === undefined ? collection.features : collection.features.map((each) => checkFeature({ ...each, layer }))
   const rows = index.visible.filter(({ feature }) => layer === undefined || feature.layer === layer)
+  const wanted = withIdsRestored(rows, filed)
   const { origins, removed } = matchFeatures(rows, wanted, matchBy, isComplete)
   const matches = origins.map((origin) => origin && rows[origin.from])
   const keepsOrder = !isComplete || origins.every((origin, i) => origin && origin.from > (origins[i - 1]?.from ?? -1))
@@ -40,7 +42,7 @@ export function planImport(index: FeatureIndex, value: unknown, options: ImportO
   )
   const create = creator(index)
   return [
-    ...(layer === undefined ? rewriteMembers(index, membersOf(collection), isComplete) : []),
+    ...(layer === undefined ? rewriteMembers(index, membersOf(collection), isComplete) : markReals(index, collection)),
     ...wanted.flatMap((feature, i) => {
       const [row, rank] = [matches[i], ranks[i] as number]
       if (row === undefined) return create(feature, rank)
@@ -51,7 +53,12 @@ export function planImport(index: FeatureIndex, value: unknown, options: ImportO
   ]
 }
 
-function rewriteMembers(index: FeatureIndex, members: Properties, isComplete: boolean): Write[] {
+function markReals(index: FeatureIndex, collection: FeatureCollection): Write[] {
+  const columns = realColumns(collection)
+  return columns.length > 0 ? rewriteMembers(index, realMarkers(columns), false) : []
+}
+
+export function rewriteMembers(index: FeatureIndex, members: Properties, isComplete: boolean): Write[] {
   const present = readMembers(index.entries(''), MEMBER, {})
   const wanted = isComplete ? members : { ...members, ...present }
   const isStored = index.entries('').has('=') || index.lastRank > 0
@@ -65,7 +72,7 @@ function rewriteMembers(index: FeatureIndex, members: Properties, isComplete: bo
 }
 
 /** Keys come from the content, so that replicas which import the same file concurrently create the same features. */
-function creator(index: FeatureIndex): (feature: Feature, rank: number) => Write {
+export function creator(index: FeatureIndex): (feature: Feature, rank: number) => Write {
   const lastKeys = new Map<string, string>()
   return (feature, rank) => {
     const text = JSON.stringify(contentOf(feature))
@@ -84,7 +91,7 @@ function creator(index: FeatureIndex): (feature: Feature, rank: number) => Write
   }
 }
 
-function rewrite({ key, feature }: Row, wanted: Feature, tolerance: number): Write[] {
+export function rewrite({ key, feature }: Row, wanted: Feature, tolerance: number): Write[] {
   if (isSameJson(contentOf(feature), contentOf(wanted))) return []
   const run = (to: FeatureIndex): void => {
     const row = to.row(key)
@@ -97,7 +104,7 @@ export function reorder({ key, rank }: Row, wanted: number): Write[] {
   return rank === wanted ? [] : [{ bytes: ENTRY_BYTES, run: (to) => to.entries(key).set('^', wanted) }]
 }
 
-const remove = ({ key }: Row): Write => ({ bytes: ENTRY_BYTES, run: (to) => deleteFeature(to.entries(key)) })
+export const remove = ({ key }: Row): Write => ({ bytes: ENTRY_BYTES, run: (to) => deleteFeature(to.entries(key)) })
 
 export function inBatches(writes: readonly Write[]): Write[][] {
   const batches: Write[][] = []

@@ -2,6 +2,7 @@
 import { canonicalJson } from '../codec/canonical-json.ts'
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { indicesBy } from '../kernel/lists/match-elements.ts'
 import { memberOf } from '../map/rewrite.ts'
 import { hashOf } from './entries.ts'
 import { overlap, vertexKeys } from './geometry/align.ts'
@@ -34,6 +35,11 @@ export function matchFeatures(
   for (const [i, feature] of after.entries()) if (isSameJson(rows[i]?.feature, feature)) pairing.pair(i, i)
   pairing.byKey((feature) => canonicalJson(contentOf(feature)))
   pairing.byKey((feature) => (crossesLayers(feature) ? canonicalJson(contentOf({ ...feature, layer: '' })) : undefined))
+  if (isComplete && matchBy === undefined && isRenumbered([...keys.keys()], after)) {
+    pairing.byUniqueKey(substanceOf)
+    pairSimilar(pairing, () => null)
+    return pairing
+  }
   pairing.byUniqueKey((feature) => idIn(feature, feature.layer))
   // Unrelated files often use the same ids, so a merge does not compare the ids of different layers.
   if (isComplete) pairing.byUniqueKey((feature) => idIn(feature))
@@ -41,6 +47,41 @@ export function matchFeatures(
   pairing.byKey((feature) => keys.get(feature) ?? hashOf(JSON.stringify(contentOf(feature))))
   if (isComplete) pairSimilar(pairing, idOf)
   return pairing
+}
+
+const substanceOf = ({ properties, geometry }: Feature): string => canonicalJson([properties, geometry])
+
+/** Whether the ids are row numbers: a feature has come back unchanged, but with the id of a wholly different one. */
+function isRenumbered(before: readonly Feature[], after: readonly Feature[]): boolean {
+  const owners = new Map(before.map((feature) => [feature.id, feature]))
+  const suspects = after.filter(({ id, properties, geometry }) => {
+    const owner = id === undefined ? undefined : owners.get(id)
+    return owner && !isSameJson(owner.properties, properties) && !isSameJson(owner.geometry, geometry)
+  })
+  if (suspects.length === 0 || owners.size < before.length) return false
+  const substances = new Set(before.map(substanceOf))
+  return suspects.some((feature) => substances.has(substanceOf(feature)))
+}
+
+/**
+ * GDAL moves the ids of features into a column `id`, drops their foreign members, and fills empty cells with null. This
+ * takes that back for each feature whose column has the id of exactly one row.
+ */
+export function withIdsRestored(rows: readonly Row[], features: readonly Feature[]): readonly Feature[] {
+  const columnOf = ({ id, properties }: Feature) => (id === undefined ? memberOf(properties ?? {}, 'id') : undefined)
+  if (!features.some((feature) => typeof columnOf(feature) === 'string')) return features
+  if (rows.some(({ feature }) => memberOf(feature.properties ?? {}, 'id') !== undefined)) return features
+  const byId = indicesBy(rows, ({ id }) => (id === undefined ? id : `${id}`))
+  return features.map((feature) => {
+    const id = columnOf(feature)
+    const [from = -1, other] = (typeof id === 'string' && byId.get(id)) || []
+    const stored = other === undefined ? rows[from]?.feature : undefined
+    if (stored === undefined) return feature
+    const cells = Object.entries(feature.properties ?? {}).filter(
+      ([name, value]) => name !== 'id' && (value !== null || Object.hasOwn(stored.properties ?? {}, name)),
+    )
+    return { ...stored, ...feature, properties: cells.length > 0 ? Object.fromEntries(cells) : stored.properties && {} }
+  })
 }
 
 function pairSimilar(pairing: Pairing<Feature>, idOf: IdOf): void {

@@ -67,7 +67,27 @@ describe('reading', () => {
     expect(roundTrip(file)).toBe(file)
   })
 
+  it('keeps a column real, in any form of file and in a layer', () => {
+    const one = (height: string) =>
+      `{"type":"Feature","properties":{"height":${height},"age":3,"more":{"age":3}},"geometry":{"type":"Point","coordinates":[8,47]}}`
+    const spelled = one('12.0').replace('"more":{"age":3}', '"more":{"age":3.0}').replace('47', '47.0')
+    const expected = `{"type":"FeatureCollection","features":[\n${one('12.0')},\n${one('13.0')}\n]}\n`
+    const both = `${spelled},${one('13')}`
+    for (const file of [
+      `[${both}]`,
+      `{"type":"FeatureCollection","features":[${both}]}`,
+      `${one('1.2e1')}\n${one('13')}`,
+    ])
+      expect(roundTrip(file)).toBe(expected)
+    const ann = new Surveyor('ann')
+    ann.edit((map) => map.merge(parseGeoJson(spelled), { layer: 'trees' }))
+    expect(stringifyGeoJson(ann.map.layer('trees'))).toContain('"height":12.0,"age":3,')
+  })
+
   it.each<[string | Uint8Array, string]>([
+    [Buffer.from('SQLite format 3\0\xff', 'latin1'), 'is a GeoPackage'],
+    [Buffer.from('0000270a00000000', 'hex'), 'is a Shapefile'],
+    [Buffer.from('PK\x03\x04'), 'compressed with zip'],
     [' ', 'the file is empty'],
     [text.replace('age', 'a'.repeat(1001)), 'propertyNameBytesMax'],
     ['{\n "a": NaN}', 'line 2, column 7: expected a JSON value, got "NaN}"'],
@@ -134,6 +154,28 @@ describe('importing', () => {
       [expect.any(String), oak],
       [key, after],
     ])
+  })
+
+  it.each(['set', 'merge'] as const)('%s recognises the ids that GDAL has moved into a column', (method) => {
+    const ann = new Surveyor('ann')
+    const ash = feature(point(2, 2), { height: 3 }, { id: 'ash' })
+    ann.edit((map) => map.set([{ ...oak, id: 'oak', layer: 'trees' }, ash]))
+    const table = (height: number) => [
+      { ...oak, properties: { id: 'oak', ...oak.properties, height: null } },
+      feature(point(2, 2), { id: 'ash', species: null, age: null, height }),
+    ]
+    expect(ann.edit((map) => map[method](table(3)))).toBeUndefined()
+    ann.edit((map) => map[method](table(4)))
+    expect([ann.map.size, ann.map.get('ash')]).toEqual([2, { ...ash, properties: { height: 4 } }])
+  })
+
+  it('keeps features with their keys when ids that are row numbers shift', () => {
+    const ann = new Surveyor('ann')
+    const rows = (...names: string[]) => names.map((name, id) => feature(point(name.length, 0), { name }, { id }))
+    ann.edit((map) => map.set(rows('birch', 'ash', 'lime')))
+    const keys = ann.map.keys()
+    ann.edit((map) => map.set(rows('ash', 'LIME')))
+    expect([ann.map.keys(), [...ann.map]]).toEqual([keys.slice(1), rows('ash', 'LIME')])
   })
 
   it('does not double a feature without an id that was edited since the last merge', () => {

@@ -16,6 +16,11 @@ export type ApplyOperations = (moment: Moment) => {
   readonly createdIds: readonly string[]
 }
 
+/** A request whose operations a feature implements. `ops` then only describes them, to the policy. */
+export interface FeatureOpsRequest extends OpsRequest {
+  readonly prepare?: (existing: ExistingDocument) => Promise<ApplyOperations>
+}
+
 export interface Content {
   /** Reconciles clients' changes with the requests that their authors had not seen. */
   readonly repairs: Repairs

@@ -24,7 +24,7 @@ import type { Gate } from '../policy/gate.ts'
 import type { WritePreview } from '../policy/policy.ts'
 import { fieldsOf, operating, putting, reading } from '../policy/requests.ts'
 import type { Caller, DocumentState, DocumentType, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
-import type { ApplyOperations, Content } from './content.ts'
+import type { ApplyOperations, Content, FeatureOpsRequest } from './content.ts'
 import { entryAttributes, entryOf, type Moment } from './entries.ts'
 import { recordChanges } from './value-changes.ts'
 
@@ -202,7 +202,13 @@ export class Writer {
     return this.#options.previews.of({ tenant: caller.tenant, id }, { type, write })
   }
 
-  #prepare(caller: Caller, id: string, existing: ExistingDocument, request: OpsRequest): Promise<ApplyOperations> {
+  #prepare(
+    caller: Caller,
+    id: string,
+    existing: ExistingDocument,
+    request: FeatureOpsRequest,
+  ): Promise<ApplyOperations> {
+    if (request.prepare) return request.prepare(existing)
     const declared = this.#declared(caller, id, existing.doc, request.type)
     const completed = declared ? { ...request, ops: request.ops.map((op) => declared.operation(op)) } : request
     return this.#options.content.prepareOperations(caller, existing, completed, declared)

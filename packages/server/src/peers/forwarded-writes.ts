@@ -17,6 +17,7 @@ const MADE_UP_MS = 60_000
 interface AnyRequest {
   readonly idempotency?: Idempotency | undefined
   readonly precondition?: Precondition | undefined
+  readonly prepare?: unknown
 }
 
 type Write<Request, Answer> = (caller: Caller, id: string, request: Request) => Promise<Answer>
@@ -41,8 +42,8 @@ export function forwarded<Request extends AnyRequest, Answer extends DocumentSta
     const { precondition, ...plain } = request
     const conditions = precondition && conditionsIn(precondition)
     const home = homeOf(caller.tenant, id)
-    if (home === undefined || (precondition !== undefined && conditions === undefined))
-      return write(caller, id, request)
+    const hasCode = request.prepare !== undefined || (precondition !== undefined && conditions === undefined)
+    if (home === undefined || hasCode) return write(caller, id, request)
     const idempotency = request.idempotency ?? { key: newKey(), bodyHash: '', keptMs: MADE_UP_MS }
     const call = { kind, id, caller, conditions, request: { ...plain, idempotency } } as unknown as WriteCall
     let answer: WriteAnswer

@@ -60,6 +60,7 @@ test('requests that need the content are refused, after the permission check', a
     ['GET', '/richtext?path=body'],
     ['GET', '/geojson'],
     ['GET', '/jsonld'],
+    ['POST', '/geojson?field=map', { type: 'Point', coordinates: [0, 0] }],
     ['GET', '/events'],
     ['PUT', '', plain],
     ['POST', '/ops', { type: 'doc', ops: [{ path: ['title'], of: 'lww', set: 'Plain' }] }],

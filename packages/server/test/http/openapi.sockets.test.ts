@@ -68,12 +68,16 @@ test('it is 3.1 and names every route', () => {
     'get /v1/docs/{docID}/ops',
     'get /v1/docs/{docID}/richtext',
     'get /v1/ops',
+    'post /v1/docs/{docID}/geojson',
+    'post /v1/docs/{docID}/jsonld',
     'post /v1/docs/{docID}/migrations',
     'post /v1/docs/{docID}/ops',
     'post /v1/docs/{docID}/restore',
     'put /v1/access/rules',
     'put /v1/docs/{docID}',
     'put /v1/docs/{docID}/access/{who}',
+    'put /v1/docs/{docID}/geojson',
+    'put /v1/docs/{docID}/jsonld',
   ])
   expect(api.components.securitySchemes).toHaveProperty('apiKey')
 })

@@ -3,7 +3,7 @@
  * foreign member such as `joinery:integer/properties/osm`, so that it can be written as a number again.
  */
 import type { JsonValue } from '../../codec/json.ts'
-import { isArray, isObject, type JsonObject } from '../../codec/json-shapes.ts'
+import { isArray, isObject } from '../../codec/json-shapes.ts'
 import * as limits from '../../limits.ts'
 import { isGeometry } from '../check.ts'
 
@@ -13,8 +13,14 @@ const WRAPPER = 'joinery:integer'
 const INTEGER = /^-?[1-9]\d{15,}(\.0+)?$/
 
 /** The path is a JSON Pointer (RFC 6901). */
-const markerOf = (path: Path): string =>
+export const markerOf = (path: Path): string =>
   [WRAPPER, ...path.map((step) => step.replaceAll('~', '~0').replaceAll('/', '~1'))].join('/')
+
+export const propertyMarker = (name: string): string => markerOf(['properties', name])
+
+export const isIntegerMarker = (name: string): boolean => name.startsWith(`${WRAPPER}/`)
+
+export const isIntegerText = (text: string): boolean => INTEGER.test(text)
 
 export const wrapInteger = (digits: string): string => `{"${WRAPPER}":"${digits}"}`
 
@@ -41,18 +47,4 @@ function markIntegers(object: JsonValue): JsonValue {
   }
   const result = unwrap(isGeometry(object) ? { type: 'Feature', properties: {}, geometry: object } : object, [])
   return isObject(result) ? { ...result, ...markers } : result
-}
-
-/** Like `JSON.stringify`, but writes the marked integers as numbers, and omits the markers. */
-export function stringifyWithIntegers(marked: JsonObject): string {
-  const isMarker = (name: string): boolean => name.startsWith(`${WRAPPER}/`)
-  if (!Object.keys(marked).some(isMarker)) return JSON.stringify(marked)
-  const object = Object.fromEntries(Object.entries(marked).filter(([name]) => !isMarker(name)))
-  const write = (value: JsonValue, path: Path): string => {
-    if (typeof value === 'string' && INTEGER.test(value) && marked[markerOf(path)]) return value
-    if (isArray(value)) return `[${value.map((item, i) => write(item, [...path, `${i}`]))}]`
-    if (!isObject(value)) return JSON.stringify(value)
-    return `{${Object.entries(value).map(([name, member]) => `${JSON.stringify(name)}:${write(member, [...path, name])}`)}}`
-  }
-  return write(JSON.parse(JSON.stringify(object)), [])
 }

@@ -2,6 +2,7 @@
 import { isExactNumber } from '../../exact-number.ts'
 import { invalid } from '../invalid.ts'
 import { wrapInteger } from './integers.ts'
+import { isWholeReal } from './reals.ts'
 
 export interface Scanned {
   /** The line on which the value begins. */
@@ -17,6 +18,10 @@ const SPACE = ' \t\r\n'
 const BETWEEN = `${SPACE}\x1e\ufeff`
 
 export class Scanner {
+  /** The properties that have had a value such as `12.0`. */
+  readonly reals: Set<string> = new Set()
+  /** For each open object, the name of its current member, in quotes. An open array has the empty string. */
+  readonly #names: string[] = []
   readonly #text: string
   readonly #string = new RegExp(STRING, 'y')
   readonly #scalar = new RegExp(SCALAR, 'y')
@@ -45,8 +50,9 @@ export class Scanner {
 
   /** Reads the next member or element. Returns true if it has only begun, because it has members or elements itself. */
   #opens(closers: string[]): boolean {
+    if (closers.length > 0) this.#names[closers.length - 1] = ''
     if (closers.at(-1) === '}') {
-      this.#token(this.#string, 'a name in double quotes')
+      this.#names[closers.length - 1] = this.#token(this.#string, 'a name in double quotes')
       if (!this.#takes(':')) this.#fail('":"')
     }
     const closer = (this.#takes('{') && '}') || (this.#takes('[') && ']')
@@ -55,8 +61,17 @@ export class Scanner {
     if (!isExactNumber(token)) {
       this.#json += this.#text.slice(this.#copied, this.#at - token.length) + wrapInteger(token)
       this.#copied = this.#at
+    } else if (this.#isInProperty(closers.length) && isWholeReal(token)) {
+      this.reals.add(JSON.parse(this.#names[closers.length - 1] as string))
     }
     return false
+  }
+
+  /** Whether the current value is a property of a feature that stands alone, in an array or in a collection. */
+  #isInProperty(depth: number): boolean {
+    const names = this.#names
+    if (names[depth - 2] !== '"properties"' || names[depth - 1] === '') return false
+    return depth === 2 || (names[depth - 3] === '' && (depth === 3 || (depth === 4 && names[0] === '"features"')))
   }
 
   #close(closers: string[]): void {

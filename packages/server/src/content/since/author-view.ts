@@ -64,7 +64,7 @@ export async function authorView(
   const unaffected = isMergeable ? undefined : unaffectedOf(request, doc, past, saw)
   const copy =
     past && (branch || parts.flat().some(({ isOnCopy }) => isOnCopy))
-      ? new OfflineCopy(doc, past, branch?.copy)
+      ? new OfflineCopy(doc, past, { previous: branch?.copy })
       : undefined
   if (branch) branch.copy = copy
   const own = doc.version().get(doc.actor.id)

@@ -13,6 +13,13 @@ export type Attempt<R> =
   | { readonly result: R; readonly change: Uint8Array | undefined }
   | { readonly refusal: OperationError }
 
+interface CopyOptions {
+  /** A copy with the same content as `past`, which saves loading one. */
+  readonly previous?: OfflineCopy | undefined
+  /** An actor that has written nothing since `past`. */
+  readonly actor?: Actor | undefined
+}
+
 export class OfflineCopy {
   readonly #present: Doc
   readonly #past: Doc
@@ -21,11 +28,9 @@ export class OfflineCopy {
   #doc: Doc
   #twin: Doc | undefined
 
-  /** @param previous a copy with the same content as `past`, which saves loading one. */
-  constructor(present: Doc, past: Doc, previous?: OfflineCopy) {
+  constructor(present: Doc, past: Doc, { previous, actor = copyActor(present, past) }: CopyOptions) {
     this.#present = present
     this.#past = past
-    const actor = copyActor(present, past)
     this.#doc = previous?.doc.actor.id === actor.id ? previous.doc : this.#load(actor)
   }
 

@@ -1,22 +1,23 @@
 /** Converts a field to the text of a response. */
 import { CoreError, type Doc } from '@joinery/core'
 import { stringifyGeoJson } from '@joinery/core/geojson'
-import { existingField, geoJsonFormat, jsonLdFormat } from '@joinery/core/internal/formats'
+import { existingField, geoJsonExport, jsonLdFormat, withOrigin } from '@joinery/core/internal/formats'
 import { toJsonLd } from '@joinery/core/json-ld'
 import { ServerError } from '../../errors.ts'
 import type { GeoJsonQuery, JsonLdQuery } from './schemas.ts'
 
-export function renderGeoJson(doc: Doc, { field, bbox, layer }: GeoJsonQuery): string {
-  const map = existingField(doc, geoJsonFormat, field)
-  if (bbox === undefined) return stringifyGeoJson(layer === undefined ? map.toJSON() : map.layer(layer))
-  const features = map.within(bbox).filter((feature) => layer === undefined || feature.layer === layer)
-  return stringifyGeoJson({ type: 'FeatureCollection', features })
+export function renderGeoJson(doc: Doc, { editable, ...selection }: GeoJsonQuery, version: number): string {
+  return stringifyGeoJson(geoJsonExport(doc, { editableAt: editable ? version : undefined, ...selection }))
 }
 
-export async function renderJsonLd(doc: Doc, { field, form }: JsonLdQuery): Promise<string> {
+export async function renderJsonLd(doc: Doc, { field, form, editable }: JsonLdQuery, version: number): Promise<string> {
   const data = existingField(doc, jsonLdFormat, field)
-  if (form === 'expanded') return JSON.stringify(data.toJSON()['@graph'])
-  return JSON.stringify(await toJsonLd(data, { nested: form === 'nested' }).catch(refuseCompaction))
+  const json =
+    form === 'expanded'
+      ? { '@graph': data.toJSON()['@graph'] }
+      : await toJsonLd(data, { nested: form === 'nested' }).catch(refuseCompaction)
+  if (editable) return JSON.stringify(withOrigin(json, doc, field, version))
+  return JSON.stringify(form === 'expanded' ? json['@graph'] : json)
 }
 
 function refuseCompaction(cause: unknown): never {

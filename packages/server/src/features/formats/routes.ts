@@ -1,17 +1,17 @@
 /** One URL per format, so that tools need no `Accept` header and a URL has only one representation. */
 
-import { CoreError, type Doc } from '@joinery/core'
+import type { Doc } from '@joinery/core'
 import * as z from 'zod'
 import { requireAdmitted } from '../../access/admission.ts'
 import { entityTag, isKnown } from '../../entity-tag.ts'
-import { ServerError } from '../../errors.ts'
 import { addEndpoint, type Endpoint, type Endpoints } from '../../http/endpoint.ts'
+import { refuseField } from './refuse-field.ts'
 import { type FieldQuery, geoJsonQuery, jsonLdQuery } from './schemas.ts'
 
 interface FormatRoute<Query> extends Omit<Endpoint<Query, undefined>, 'method' | 'refusals' | 'handle'> {
   readonly mediaType: 'application/geo+json' | 'application/ld+json'
   readonly refusals?: readonly 'PRECONDITION_FAILED'[]
-  readonly render: (doc: Doc, query: Query) => Promise<string>
+  readonly render: (doc: Doc, query: Query, version: number) => Promise<string>
 }
 
 export function addFormatRoutes(to: Endpoints): void {
@@ -25,7 +25,7 @@ export function addFormatRoutes(to: Endpoints): void {
     mediaType: 'application/geo+json',
     query: geoJsonQuery,
     answers: { 200: { description: 'The features, in drawing order.', schema: collection } },
-    render: async (doc, query) => (await import('./render.ts')).renderGeoJson(doc, query),
+    render: async (...args) => (await import('./render.ts')).renderGeoJson(...args),
   })
   addFormatRoute(to, {
     path: '/v1/docs/{docID}/jsonld',
@@ -41,7 +41,7 @@ export function addFormatRoutes(to: Endpoints): void {
       },
     },
     refusals: ['PRECONDITION_FAILED'],
-    render: async (doc, query) => (await import('./render.ts')).renderJsonLd(doc, query),
+    render: async (...args) => (await import('./render.ts')).renderJsonLd(...args),
   })
 }
 
@@ -62,7 +62,8 @@ function addFormatRoute<Query extends FieldQuery>(to: Endpoints, { render, ...ro
     async handle({ caller, document, query, conditions }) {
       const found = await to.options.service.get(caller, document, {
         version: query.version,
-        render: async (doc, state) => (isKnown(conditions, state) ? null : render(doc, query).catch(refuseField)),
+        render: async (doc, state) =>
+          isKnown(conditions, state) ? null : render(doc, query, state.version).catch(refuseField),
       })
       requireAdmitted(caller)
       const headers = { ETag: entityTag(found) }
@@ -72,10 +73,4 @@ function addFormatRoute<Query extends FieldQuery>(to: Endpoints, { render, ...ro
       return { status: 200, body: text.stream(), headers: { ...headers, ...content } }
     },
   })
-}
-
-function refuseField(cause: unknown): never {
-  if (!(cause instanceof CoreError) || cause.code !== 'CORE_POSITION_INVALID') throw cause
-  const words = { title: 'No single field matches', advice: 'Set ?field= to a field that has data in this format.' }
-  throw new ServerError('POSITION_INVALID', cause.message, { cause, words })
 }

@@ -1,0 +1,106 @@
+/** Imports and exports `features()` fields. */
+import type { Doc } from '../document/full-doc.ts'
+import { propertyOf } from '../geojson/editable/columns.ts'
+import { Edits } from '../geojson/editable/edits.ts'
+import { editableFeature, plainFeature } from '../geojson/editable/export.ts'
+import { EDITABLE_MEMBER, ORIGIN_COLUMN, type Origin, parseOrigin } from '../geojson/editable/origin.ts'
+import { Features } from '../geojson/features.ts'
+import { checkTolerance } from '../geojson/geometry/snap.ts'
+import { inBatches, planImport, type Write } from '../geojson/import.ts'
+import { invalid } from '../geojson/invalid.ts'
+import { newConflicts, overwritten } from '../geojson/review.ts'
+import { realColumns, realMarkers } from '../geojson/text/reals.ts'
+import type { Feature, FeatureCollection, ImportOptions } from '../geojson/types.ts'
+import { baseOf, isAt, isFrom } from './base.ts'
+import { existingName, geoJsonFormat, writableField, writableName } from './fields.ts'
+import type { ImportFile, ImportPlan, Items } from './import.ts'
+import { OTHER_DOCUMENT, shown } from './warnings.ts'
+
+export interface GeoJsonSelection {
+  readonly field?: string | undefined
+  readonly layer?: string | undefined
+  readonly bbox?: readonly number[] | undefined
+  /** The document's version, to make the export editable. */
+  readonly editableAt?: number | undefined
+}
+
+export function geoJsonExport(doc: Doc, { field, layer, bbox, editableAt }: GeoJsonSelection): FeatureCollection {
+  const name = existingName(doc, geoJsonFormat, field)
+  const map = doc.field(name, geoJsonFormat.spec)
+  const selected = selection(map, layer, bbox)
+  if (editableAt === undefined) return selected
+  const base = baseOf(doc, name, editableAt)
+  const scope = bbox ? 's' : layer === undefined ? 'a' : 'l'
+  const features = selected.features.map((each) => editableFeature(each, map.keyOf(each) as string, base, scope))
+  return { ...selected, ...{ [EDITABLE_MEMBER]: true }, features }
+}
+
+function selection(map: Features, layer: string | undefined, bbox: readonly number[] | undefined): FeatureCollection {
+  const all = layer === undefined ? map.toJSON() : map.layer(layer)
+  if (bbox === undefined) return all
+  const features = map.within(bbox).filter((feature) => layer === undefined || feature.layer === layer)
+  return { type: 'FeatureCollection', ...realMarkers(realColumns(all)), features }
+}
+
+export interface GeoJsonImportOptions extends ImportOptions {
+  readonly field?: string | undefined
+  /** Whether to delete what the file lacks. */
+  readonly replace?: boolean | undefined
+}
+
+/** The default for an editable export, in degrees. It covers GDAL's rounding and a trip through another projection. */
+const CONVERSION_TOLERANCE = 1e-9
+
+/** @param file the result of `parseGeoJson`. */
+export function geoJsonImport(doc: Doc, file: FeatureCollection, options: GeoJsonImportOptions): ImportFile {
+  const { layer, matchBy, replace: isComplete = false } = options
+  const field = writableName(doc, geoJsonFormat, options.field)
+  const mapOf = (of: Doc): Features => writableField(of, geoJsonFormat, field)
+  const indexOf = (of: Doc) => Features.indexOf(mapOf(of))
+  const all = file.features.map(originOf)
+  const origins = all.map((origin) => (origin && isFrom(origin.base, doc, field) ? origin : undefined))
+  // A file that combines exports is applied to the latest, which has the features of all.
+  const base = origins.reduce((a, b) => (b && b.base.version > (a?.base.version ?? -1) ? b : a), undefined)?.base
+  const writing = (seen: Doc, writes: readonly Write[]): Pick<ImportPlan, 'write' | 'steps'> => {
+    const step = (some: readonly Write[]) => (): void => {
+      const index = indexOf(seen)
+      for (const write of some) write.run(index)
+    }
+    return { write: step(writes), steps: () => inBatches(writes).map(step) }
+  }
+  const featuresIn = (items: Items) => items as ReadonlyMap<string, Feature>
+  const planPlain = (present: Doc): ImportPlan => {
+    const { [EDITABLE_MEMBER]: _, ...members }: FeatureCollection & { [EDITABLE_MEMBER]?: true } = file
+    const plain = { ...members, features: file.features.map(plainFeature) }
+    return {
+      ...writing(present, planImport(indexOf(present), plain, options, isComplete)),
+      warnings: (before, after) => [
+        ...(all.some(Boolean) ? [OTHER_DOCUMENT] : []),
+        ...overwritten(featuresIn(before), featuresIn(after), matchBy),
+      ],
+    }
+  }
+  const plan = (seen: Doc, present: Doc): ImportPlan => {
+    if (base === undefined) return planPlain(present)
+    const isAtBase = isAt(seen, base) && origins.every((origin) => !origin || origin.base.state === base.state)
+    const tolerance = checkTolerance(options.tolerance ?? CONVERSION_TOLERANCE)
+    const sides = { seen: indexOf(seen), present: indexOf(present), isAtBase }
+    const { writes, warnings } = new Edits(file, origins, sides, { layer, tolerance, isComplete })
+    const conflicts = mapOf(present).conflicts()
+    return {
+      ...writing(seen, writes),
+      warnings: (_, after) => [...newConflicts(conflicts, mapOf(present).conflicts(), featuresIn(after)), ...warnings],
+    }
+  }
+  return { unit: 'features', base, items: (of) => new Map(mapOf(of).entries()), plan }
+}
+
+function originOf(feature: Feature, index: number): Origin | undefined {
+  const text = propertyOf(feature, ORIGIN_COLUMN)
+  if (text === null || text === '') return undefined
+  const advice = 'restore it from the export, or clear it to add the feature as a new one'
+  return (
+    parseOrigin(text) ??
+    invalid(`features[${index}].properties.${ORIGIN_COLUMN}`, `${shown(text)} is damaged: ${advice}`)
+  )
+}
