@@ -2,7 +2,7 @@
 import { isObject } from '../codec/json-shapes.ts'
 import * as $ from '../kernel/members.ts'
 import type { Register } from '../kernel/registers/register.ts'
-import { type Write, withoutFallbacks } from '../kernel/registers/writes.ts'
+import { compareWrites, type Write, withoutFallbacks } from '../kernel/registers/writes.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Mode } from './rules.ts'
@@ -35,6 +35,12 @@ function unwrap({ value, time: timeMicros, by }: Write): (Written & Pick<Write, 
   return isTerm(term) ? [{ term, mode, timeMicros, by, isReplacement: value.replaces === true && !isList(term) }] : []
 }
 
+/** Returns the writes of a key, the latest first. Unlike `node.writes`, it has fallbacks, and also sorts the losers. */
+export function writesOf(node: OrMap, key: string): readonly Write[] {
+  const writes = (node[$.find](key, tags.lww) as Register | undefined)?.state.live() ?? []
+  return writes.length < 3 ? writes : writes.toSorted((a, b) => compareWrites(node[$.place].site, b, a))
+}
+
 const isPlain = ({ mode, term }: Written): boolean => !mode && !isList(term)
 
 /**
@@ -42,8 +48,8 @@ const isPlain = ({ mode, term }: Written): boolean => !mode && !isList(term)
  * @param isPerLanguage whether the first edit of an unmarked literal is that of a text in one of several languages.
  */
 export function readEntries(node: OrMap, key: string, keys: ValueKeys, isPerLanguage: boolean): Entry[] {
-  // Unlike `node.writes`, this includes fallbacks: a replacement among them hides an original.
-  const writes = (node[$.find](key, tags.lww) as Register | undefined)?.state.live().flatMap(unwrap) ?? []
+  // Fallbacks count here, because a replacement among them hides an original.
+  const writes = writesOf(node, key).flatMap(unwrap)
   const unedited = (write: Written): Entry => ({
     ...write,
     key,

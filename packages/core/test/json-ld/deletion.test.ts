@@ -78,8 +78,8 @@ test('creating or deleting the node again discards the edits that lost', async (
   }
 })
 
-test('a node that is imported at the same time stays whole', async () => {
-  const [{ a }, late] = [await shared(), open('late')]
+test.each([record, { tag: 'old' }])('a node that is imported at the same time stays whole (%#)', async (members) => {
+  const [{ a }, late] = [await shared(members), open('late')]
   edit(a, (data) => data.delete('ex:a'))
   await set(late, { ...record, name: 'Shrubs' })
   const imported = late.toJSON()

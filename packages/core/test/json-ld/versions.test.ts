@@ -1,6 +1,6 @@
 /** Replicas that import different versions of a file, and undo imports. */
 import { expect, test } from 'vitest'
-import { host, nodeIn, open, set, sync } from './replicas.ts'
+import { file, host, nodeIn, open, send, set, sync } from './replicas.ts'
 
 const version = (words: string) => ({ about: words, steps: words.split(' ') })
 
@@ -15,6 +15,19 @@ test.each([['Oak'], ['Ash', 'Oak']])('concurrent undos restore a single value af
   expect(docs.flatMap((doc) => doc.root.data.conflicts())).toEqual([])
   sync(...docs, host())
   expect([nodeIn(docs[0]).get('name'), docs[0].root.data.conflicts()]).toEqual(['Oak', []])
+})
+
+test('replacements behind a late import have one winner, in whatever order they arrive', async () => {
+  const [a, b, late] = [open('a'), open('b'), open('late')]
+  await set(a, { name: 'Oak' })
+  sync(a, b)
+  const value = await file({ name: 'Oak' })
+  late.change(({ data }) => data.set(value), { timeMicros: 1_700_000_009_000_000 })
+  a.change(() => nodeIn(a).set('name', 'Elm'), { timeMicros: 1_700_000_001_000_000 })
+  b.change(() => nodeIn(b).set('name', 'Ash'), { timeMicros: 1_700_000_001_000_000 })
+  for (const doc of [a, b]) send(late, doc)
+  sync(a, b, late)
+  expect(nodeIn(a).conflicts('name')).toHaveLength(1)
 })
 
 test.each([
