@@ -89,7 +89,7 @@ export class LinkedNode<P extends string = string> extends Handle {
     return this
   }
 
-  /** Adds values to a set, appends them to a list, or replaces a single value or that of a language. Returns the node. */
+  /** Adds values to a set or list, or replaces a single value or that of a language. Returns the node. */
   add(property: P, ...values: LinkedValue[]): this {
     const { predicate, isList: isOrdered } = this.#stored.vocabulary.property(property)
     if (isOrdered) this.list(property).push(...values)

@@ -1,11 +1,12 @@
 /** One value per language, and hosts that follow the rules of the application. */
 import { QueryEngine } from '@comunica/query-sparql-rdfjs-lite'
 import type { Store } from '@rdfjs/types'
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { reviewImport } from '../../src/json-ld/hosts.ts'
 import { hostedLinkedData } from '../../src/json-ld/linked-data.ts'
 import { linkedData, rdfStore } from '../../src/json-ld.ts'
-import { context, EX, edit, file, host, nodeIn, open, set, sync } from './replicas.ts'
+import { context, EX, edit, file, host, nodeIn, open, send, set, sync } from './replicas.ts'
 
 const translated = linkedData({ context, text: ['about'], perLanguage: ['name', 'about'] })
 const later = { timeMicros: 1_700_000_001_000_000 }
@@ -53,6 +54,36 @@ test('a translation that is deleted while it is edited goes', async () => {
   b.change(() => other.text('about', 'de').append('!'))
   sync(a, b)
   expect(one.getAll('about')).toEqual(labels({ en: 'A tree' }))
+})
+
+test('an edit changes only its language, and replicas converge on one value for each', async () => {
+  const language = fc.constantFrom('en', 'de', 'fr')
+  const step = fc.tuple(fc.nat(1), fc.nat(5), fc.constantFrom('name', 'about'), language, fc.constantFrom('x', 'y z'))
+  const property = fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 30 }), async (steps) => {
+    const { a, b, server } = await shared()
+    const undos = [a, b].map((doc) => doc.undoManager({ groupMs: 0 }))
+    for (const [who, does, name, tag, text] of steps) {
+      const [doc, other] = who === 0 ? [a, b] : [b, a]
+      const node = nodeIn(doc)
+      const values = () => node.getAll(name) as ReturnType<typeof labels>
+      const read = () => Object.fromEntries(values().map((value) => [value['@language'], value['@value']]))
+      const before = read()
+      const edits: [() => unknown, string | undefined][] = [
+        [() => node.add(name, ...labels({ [tag]: text })), text],
+        [() => node.delete(name, labels({ [tag]: before[tag] ?? '' })), undefined],
+        [() => node.text(name, tag).append(text), (before[tag] ?? '') + text],
+      ]
+      const [mutate, expected] = edits.slice(0, name === 'about' ? 3 : 2)[does] ?? []
+      if (mutate) {
+        doc.change(mutate)
+        expect(read()).toEqual({ ...before, [tag]: expected })
+      } else if (does === 3) undos[who]?.undo()
+      else send(other, doc)
+      expect(values()).toHaveLength(Object.keys(read()).length)
+    }
+    sync(a, b, server)
+  })
+  await fc.assert(property, { numRuns: 50 })
 })
 
 test('SPARQL replaces only the language that it inserts', async () => {
