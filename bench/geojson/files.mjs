@@ -7,6 +7,8 @@ import { imported, load, moveVertex } from './open.mjs'
 const { parseGeoJson, stringifyGeoJson } = await published('joinery/geojson')
 
 const INVALID = /invalid_structure|crs_defined|unclosed|less_three|incorrect_geometry/
+/** Files that other validators refuse, some by rules that RFC 7946 does not have. */
+const STRICTER = /\/(bad|invalid)\//
 
 /** Returns a collection without boxes, and with each ring in the direction that sorts first. */
 function comparable(text) {
@@ -32,7 +34,7 @@ function outcomeOf(text) {
 }
 
 export function files() {
-  const all = reachFiles('geojson.tar.gz', /\.geojson$/)
+  const all = reachFiles('geojson.tar.gz', /\.(geo)?json$/).filter(({ name }) => !STRICTER.test(name))
   if (all.length === 0) return []
   const counts = ['equal', 'refused'].map((metric) => {
     const expected = all.filter(({ name }) => INVALID.test(name) === (metric === 'refused'))
@@ -46,7 +48,8 @@ export function files() {
       runs: 1,
     }
   })
-  return [...counts, ...sizes('countries', all.find(({ name }) => name.includes('countries')).text)]
+  const countries = all.find(({ name }) => name.includes('countries'))
+  return [...counts, ...(countries ? sizes('countries', countries.text) : [])]
 }
 
 /** Returns the size of a file's snapshot, and the largest change that moves a vertex, before and after a drag. */

@@ -84,6 +84,9 @@ const FILE = JSON.stringify({
       { name: 'isles' },
       { layer: 'water' },
     ),
+    // GDAL takes this hole for a second part, because it crosses its shell.
+    plot('crossed', { type: 'Polygon', coordinates: [square(17), square(17.5, 2).reverse()] }, {}),
+    plot('measured', { type: 'Polygon', coordinates: [square(20, 1, 5, 1000)] }, {}),
     plot('nowhere', null, { name: 'nowhere' }),
   ],
 })

@@ -33,7 +33,8 @@ export function planImport(index: FeatureIndex, value: unknown, options: ImportO
     layer === undefined ? collection.features : collection.features.map((each) => checkFeature({ ...each, layer }))
   const rows = index.visible.filter(({ feature }) => layer === undefined || feature.layer === layer)
   const wanted = withIdsRestored(rows, filed)
-  const { origins, removed } = matchFeatures(rows, wanted, matchBy, isComplete)
+  const isIdColumn = matchBy === 'id' && wanted.some((feature, i) => feature !== filed[i])
+  const { origins, removed } = matchFeatures(rows, wanted, isIdColumn ? undefined : matchBy, isComplete)
   const matches = origins.map((origin) => origin && rows[origin.from])
   const keepsOrder = !isComplete || origins.every((origin, i) => origin && origin.from > (origins[i - 1]?.from ?? -1))
   const ranks = ranksFor(

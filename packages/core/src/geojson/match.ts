@@ -65,24 +65,30 @@ function isRenumbered(before: readonly Feature[], after: readonly Feature[]): bo
 
 /**
  * GDAL moves the ids of features into a column `id`, drops their foreign members, and fills empty cells with null. This
- * takes that back for each feature whose column has the id of exactly one row.
+ * takes that back. Unrelated files use the same ids, so the properties or the geometry must agree too.
  */
 export function withIdsRestored(rows: readonly Row[], features: readonly Feature[]): readonly Feature[] {
-  const columnOf = ({ id, properties }: Feature) => (id === undefined ? memberOf(properties ?? {}, 'id') : undefined)
-  if (!features.some((feature) => typeof columnOf(feature) === 'string')) return features
-  if (rows.some(({ feature }) => memberOf(feature.properties ?? {}, 'id') !== undefined)) return features
-  const byId = indicesBy(rows, ({ id }) => (id === undefined ? id : `${id}`))
+  const columnOf = ({ properties }: Feature) => memberOf(properties ?? {}, 'id') ?? null
+  const isCandidate = (feature: Feature): boolean => feature.id === undefined && typeof columnOf(feature) === 'string'
+  if (!features.some(isCandidate)) return features
+  const byId = indicesBy(rows, ({ id, feature }) =>
+    id === undefined || columnOf(feature) !== null ? undefined : `${id}`,
+  )
   return features.map((feature) => {
-    const id = columnOf(feature)
-    const [from = -1, other] = (typeof id === 'string' && byId.get(id)) || []
+    const [from = -1, other] = (isCandidate(feature) && byId.get(`${columnOf(feature)}`)) || []
     const stored = other === undefined ? rows[from]?.feature : undefined
     if (stored === undefined) return feature
     const cells = Object.entries(feature.properties ?? {}).filter(
       ([name, value]) => name !== 'id' && (value !== null || Object.hasOwn(stored.properties ?? {}, name)),
     )
-    return { ...stored, ...feature, properties: cells.length > 0 ? Object.fromEntries(cells) : stored.properties && {} }
+    const properties = cells.length > 0 ? Object.fromEntries(cells) : stored.properties && {}
+    const isSame = (cells.length > 0 && isSameJson(stored.properties, properties)) || sharesPlace(stored, feature)
+    return isSame ? { ...stored, ...feature, properties } : feature
   })
 }
+
+export const sharesPlace = (a: Feature, b: Feature): boolean =>
+  a.geometry !== null && b.geometry !== null && overlap(shapeOf(a.geometry), shapeOf(b.geometry)) > 0
 
 function pairSimilar(pairing: Pairing<Feature>, idOf: IdOf): void {
   pairing.byUniqueKey((each) => (hasProperties(each) ? canonicalJson([idOf(each), each.properties]) : undefined))

@@ -4,8 +4,7 @@ import { isSameJson } from '../codec/difference.ts'
 import { shown, type Warning } from '../formats/warnings.ts'
 import { memberOf } from '../map/rewrite.ts'
 import { isSameConflict } from './conflicts.ts'
-import { overlap } from './geometry/align.ts'
-import { shapeOf } from './geometry/shape.ts'
+import { sharesPlace } from './match.ts'
 import { MEMBER, PROPERTY } from './members.ts'
 import type { Feature, FeatureConflict } from './types.ts'
 
@@ -21,10 +20,12 @@ export const nameOfCell = (cell: string): string =>
 
 /** Lists what a file without a base has replaced or removed. */
 export function overwritten(before: ByKey, after: ByKey, matchBy: string | undefined): Warning[] {
-  const contents = new Map(Array.from(before, ([key, feature]) => [substanceOf(feature, matchBy), key]))
-  return [...before].flatMap(([key, old]): Warning[] => {
+  const changed = [...before].filter(([key, old]) => !isSameJson(after.get(key), old))
+  const contents = new Map(
+    changed.length > 0 ? Array.from(before, ([key, each]) => [substanceOf(each, matchBy), key]) : [],
+  )
+  return changed.flatMap(([key, old]): Warning[] => {
     const feature = after.get(key)
-    if (feature === old) return []
     const label = labelOf(key, old)
     if (feature === undefined) return [{ kind: 'overwritten', message: `${label} is deleted` }]
     const losses = lossesOf(old, feature)
@@ -60,9 +61,6 @@ function lossesOf(old: Feature, feature: Feature): string[] {
     ...lost(old.properties ?? {}, feature.properties ?? {}),
   ]
 }
-
-const sharesPlace = (a: Feature, b: Feature): boolean =>
-  a.geometry !== null && b.geometry !== null && overlap(shapeOf(a.geometry), shapeOf(b.geometry)) > 0
 
 /** A feature that has only a geometry, or only properties, gives too little to judge by. */
 function isUnrelated(a: Feature, b: Feature, matchBy: string | undefined): boolean {

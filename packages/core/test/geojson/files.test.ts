@@ -167,6 +167,14 @@ describe('importing', () => {
     expect(ann.edit((map) => map[method](table(3)))).toBeUndefined()
     ann.edit((map) => map[method](table(4)))
     expect([ann.map.size, ann.map.get('ash')]).toEqual([2, { ...ash, properties: { height: 4 } }])
+    expect(ann.edit((map) => map[method](table(4), { matchBy: 'id' }))).toBeUndefined()
+  })
+
+  it('does not take the column `id` of an unrelated file for the ids of its features', () => {
+    const ann = new Surveyor('ann')
+    const features = [{ ...oak, id: '1' }, feature(point(5, 5), { id: '1', age: 80 })]
+    for (const each of features) ann.edit((map) => map.merge(each))
+    expect([...ann.map]).toEqual(features)
   })
 
   it('keeps features with their keys when ids that are row numbers shift', () => {

@@ -32,7 +32,11 @@ export function objectApi(parts: AppParts, service: DocumentService): App['fetch
     routes(to) {
       addFeatureRoutes(to, service)
       const paths = ['/v1/docs/:id/geojson', '/v1/docs/:id/jsonld']
-      to.app.on(['GET', 'POST', 'PUT'], paths, refuse('GeoJSON and JSON-LD over HTTP are not available on Cloudflare: use a client'))
+      to.app.on(
+        ['GET', 'POST', 'PUT'],
+        paths,
+        refuse('GeoJSON and JSON-LD over HTTP are not available on Cloudflare: use a client'),
+      )
       if (!service.files) to.app.all('/v1/docs/:id/files/*', refuse('files are disabled: pass an R2 bucket as `files`'))
     },
   })

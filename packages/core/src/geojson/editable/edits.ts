@@ -57,7 +57,8 @@ export class Edits {
     this.#options = options
     const rows = origins.map((origin) => origin && sides.seen.row(origin.key))
     const pairs = file.features.map((filed, i) => ({ filed, stored: rows[i]?.feature }))
-    this.#table = new Table(pairs, EDITABLE_MEMBER in file ? 'geopackage' : 'shapefile', options.tolerance)
+    const medium = EDITABLE_MEMBER in file ? 'geopackage' : 'shapefile'
+    this.#table = new Table(pairs, { medium, tolerance: options.tolerance })
     const added: Feature[] = []
     for (const [i, filed] of file.features.entries()) {
       const [row, origin] = [rows[i], origins[i]]

@@ -1,22 +1,52 @@
 /** Takes back what a conversion does to a geometry: it rounds, adds or drops heights, and changes the form. */
+import { isSameJson } from '../../codec/difference.ts'
+import { vertexKeys } from '../geometry/align.ts'
 import { inForm } from '../geometry/forms.ts'
-import { leavesOf, type Shape, shapeOf, toGeometry, verticesOf } from '../geometry/shape.ts'
+import { isRing, leavesOf, type Shape, shapeOf, toGeometry, verticesOf } from '../geometry/shape.ts'
 import { snapped } from '../geometry/snap.ts'
+import { Pairing } from '../pairing.ts'
 import type { Geometry, Position } from '../types.ts'
+import type { Medium } from './values.ts'
+
+export interface Conversion {
+  readonly medium: Medium
+  /** How far a position may differ without counting as an edit, in degrees. */
+  readonly tolerance: number
+}
 
 /** Returns `filed`, with the positions and the form of `stored` wherever only a conversion has changed them. */
-export function restoredGeometry(stored: Geometry | null, filed: Geometry | null, tolerance: number): Geometry | null {
-  if (stored === null) return filed
+export function restoredGeometry(
+  stored: Geometry | null,
+  filed: Geometry | null,
+  { medium, tolerance }: Conversion,
+): Geometry | null {
+  if (stored === null || isSameJson(stored, filed)) return filed
   const before = shapeOf(stored)
   // A Shapefile has no empty geometries.
   if (filed === null) return leavesOf(before).length === 0 ? stored : null
-  const after = shapeOf(inForm(filed, stored.type))
+  const found = shapeOf(inForm(filed, stored.type))
+  const after = medium === 'shapefile' ? regrouped(found, before) : found
   const members = { ...before.members, ...after.members }
-  const [had, has] = [before, after].map((shape) => verticesOf(shape).some((position) => position.length > 2))
-  if (had && !has) return toGeometry({ ...withHeights(after, before, tolerance), members })
-  // A Shapefile has heights for all of its features or for none.
-  const isPadded = !had && verticesOf(after).every(([, , height = 0]) => height === 0)
-  return toGeometry({ ...snapped(isPadded ? flat(after) : after, before, tolerance), members })
+  return toGeometry({ ...withPositions(after, before, tolerance), members })
+}
+
+/** A Shapefile stores only rings, and GDAL guesses which are holes. It errs at the antimeridian, or if rings cross. */
+function regrouped(after: Shape, before: Shape): Shape {
+  const [rings, originals] = [leavesOf(after), leavesOf(before)]
+  const areRings = rings.length === originals.length && [...rings, ...originals].every(isRing)
+  if (!areRings || rings.every(({ kind }, i) => kind === originals[i]?.kind)) return after
+  const pairing = new Pairing(rings, originals)
+  pairing.byOverlap(vertexKeys, () => true)
+  pairing.byUniqueKey(({ positions }) => `${positions.length}`)
+  if (pairing.removed.length > 0) return after
+  const found = new Map(originals.map((ring, i) => [ring, rings[pairing.origins[i]?.from ?? i] as Shape]))
+  const rebuilt = (shape: Shape): Shape => ({
+    ...shape,
+    positions: found.get(shape)?.positions ?? [],
+    parts: shape.parts.map(rebuilt),
+  })
+  // A ring that was taken for the other kind has been reversed.
+  return shapeOf(toGeometry(rebuilt(before)))
 }
 
 function mapped(shape: Shape, map: (position: Position) => Position): Shape {
@@ -25,16 +55,22 @@ function mapped(shape: Shape, map: (position: Position) => Position): Shape {
 
 const flat = (shape: Shape): Shape => mapped(shape, (position) => position.slice(0, 2))
 
-/** A vertex that has moved keeps its height too, unless vertices were added or deleted. */
-function withHeights(after: Shape, before: Shape, tolerance: number): Shape {
-  const originals = verticesOf(before)
-  const restored = snapped(after, flat(before), tolerance)
-  const isParallel = verticesOf(restored).length === originals.length
+/** A vertex that has moved keeps a lost height too, unless vertices were added or deleted. */
+function withPositions(after: Shape, before: Shape, tolerance: number): Shape {
+  const [originals, filed] = [verticesOf(before), verticesOf(after)]
+  const places = snapped(flat(after), flat(before), tolerance)
+  const isParallel = filed.length === originals.length
   const byPlace = new Map(originals.map((position) => [`${position.slice(0, 2)}`, position]))
-  let index = 0
-  return mapped(restored, (position) => {
-    const parallel = isParallel ? originals[index++] : undefined
-    const isInPlace = `${parallel?.slice(0, 2)}` === `${position}`
-    return [...position, ...((isInPlace ? parallel : (byPlace.get(`${position}`) ?? parallel))?.slice(2) ?? [])]
+  const hasHeights = originals.some((position) => position.length > 2) || filed.some(([, , height]) => height)
+  let index = -1
+  return mapped(places, (place) => {
+    index += 1
+    const parallel = isParallel ? originals[index] : undefined
+    const original = `${parallel?.slice(0, 2)}` === `${place}` ? parallel : (byPlace.get(`${place}`) ?? parallel)
+    const [had = [], has = []] = [original?.slice(2), filed[index]?.slice(2)]
+    // GDAL gives heights to all vertices or to none, and drops any further number.
+    const isKept = has.every((number, i) => Math.abs(number - (had[i] ?? 0)) <= tolerance)
+    const isAdded = original === undefined && hasHeights
+    return [...place, ...(isKept && !isAdded ? had : [...has, ...had.slice(has.length)])]
   })
 }

@@ -5,22 +5,20 @@ import { shown, type Warning } from '../../formats/warnings.ts'
 import { isIntegerMarker, propertyMarker } from '../text/integers.ts'
 import type { Feature, Properties } from '../types.ts'
 import { Columns, type Pair, propertyOf } from './columns.ts'
-import { restoredGeometry } from './geometry.ts'
+import { type Conversion, restoredGeometry } from './geometry.ts'
 import { LAYER_COLUMN } from './origin.ts'
-import { isConverted, type Medium, mayBeDamaged, retyped } from './values.ts'
+import { isConverted, mayBeDamaged, retyped } from './values.ts'
 
 export class Table {
   readonly columns: Columns
-  readonly #medium: Medium
-  readonly #tolerance: number
-  /** The properties in which a difference was put down to a conversion. */
+  readonly #conversion: Conversion
+  /** The columns in which a difference was put down to a conversion. */
   readonly #converted = new Set<string>()
   readonly #damaged = new Set<string>()
 
-  constructor(pairs: readonly Pair[], medium: Medium, tolerance: number) {
-    this.columns = new Columns(pairs, medium)
-    this.#medium = medium
-    this.#tolerance = tolerance
+  constructor(pairs: readonly Pair[], conversion: Conversion) {
+    this.columns = new Columns(pairs, conversion.medium)
+    this.#conversion = conversion
   }
 
   /** Returns an exported feature with the file's edits. Its id, and whatever the file cannot hold, stay as stored. */
@@ -38,11 +36,13 @@ export class Table {
       properties.set(name, value)
       Object.assign(members, integerMarkers(filed, column, name))
     }
+    const geometry = restoredGeometry(stored.geometry, filed.geometry, this.#conversion)
+    if (!isSameJson(geometry, filed.geometry)) this.#converted.add('geometry')
     const { layer: _, ...feature } = {
       ...stored,
       ...members,
       properties: stored.properties === null && properties.size === 0 ? null : Object.fromEntries(properties),
-      geometry: restoredGeometry(stored.geometry, filed.geometry, this.#tolerance),
+      geometry,
     }
     const layer = this.#layer(filed, stored)
     return layer === undefined ? feature : { ...feature, layer }
@@ -76,18 +76,18 @@ export class Table {
     if (isSameJson(exported, filed)) return filed
     // GDAL fills the gaps of a column `id` with the features' ids.
     if (name === 'id' && exported === null && `${filed}` === `${stored.id}`) return null
-    if (isConverted(exported, filed, this.#medium)) {
+    if (isConverted(exported, filed, this.#conversion.medium)) {
       this.#converted.add(name)
       return exported
     }
-    if (mayBeDamaged(exported, filed, this.#medium)) this.#damaged.add(name)
+    if (mayBeDamaged(exported, filed, this.#conversion.medium)) this.#damaged.add(name)
     return retyped(filed, exported ?? this.columns.examples.get(name) ?? null)
   }
 
   #layer(filed: Feature, stored: Feature | undefined): string | undefined {
     if (filed.layer !== undefined || !this.columns.hasLayers) return filed.layer ?? stored?.layer
     const layer = propertyOf(filed, LAYER_COLUMN)
-    if (isConverted(stored?.layer ?? null, layer, this.#medium)) return stored?.layer
+    if (isConverted(stored?.layer ?? null, layer, this.#conversion.medium)) return stored?.layer
     return layer === null ? undefined : (layer as string)
   }
 
