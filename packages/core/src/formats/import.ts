@@ -1,6 +1,6 @@
 /**
  * Imports a file into a field, for the command and the server alike. An editable export is written to a branch at its
- * base, which the document merges like the edits of a device that was offline. Any other file is written to the present.
+ * base, which the document merges like the edits of a device that was offline. Any other file edits the present.
  */
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
