@@ -86,6 +86,11 @@ export class Broker {
     })
   }
 
+  /** Whether this connection has made its subscriptions, and received their retained messages. */
+  get isSubscribed(): boolean {
+    return this.#connectedMs < Number.POSITIVE_INFINITY
+  }
+
   /** Must be called before `client.connect()`. */
   subscribe(filters: Subscription['filters'], receive: Subscription['receive'], kind: Subscription['kind']): void {
     this.#subscriptions.push({ filters, receive, kind })
@@ -162,6 +167,7 @@ export class Broker {
       this.#subscriptions.flatMap(({ filters, kind }) => filters.map((filter) => [subscriptionOf(filter), kind])),
     )
     const results = await Promise.all(Array.from(topics, ([topic, kind]) => this.#trySubscribe(topic, kind)))
+    if (client.connected) await this.#roundTrip()
     if (!client.connected) return
     this.#connectedMs = performance.now()
     this.trouble = results.includes(false) ? 'the broker refused a subscription' : undefined
@@ -184,6 +190,20 @@ export class Broker {
       this.#report.fail('brokerErrors', error, { topic })
       return false
     }
+  }
+
+  /** Retained messages follow the acknowledgement of a subscription, but precede the answer to a later request. */
+  #roundTrip(): Promise<void> {
+    const { client } = this
+    return new Promise((resolve) => {
+      const end = (): void => {
+        client.off('packetreceive', receive).off('close', end)
+        resolve()
+      }
+      const receive = ({ cmd }: { cmd: string }): void => (cmd === 'pingresp' ? end() : undefined)
+      client.on('packetreceive', receive).on('close', end)
+      client.sendPing()
+    })
   }
 
   /** Some brokers ban a client that connects too often. */

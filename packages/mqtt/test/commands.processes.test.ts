@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { startPlant } from './plant.ts'
 
 const LAMPS = `
-  z/#     -> home lamps[$1].level json=brightness as=number
+  z/#     -> home lamps[$1].level json=brightness as=number except=z/bridge/#,z/#/get
   z/#/set <- home lamps[$1].level json=brightness as=number
   z/#/set <- home lamps[$1].state json=state
   temp    -> home temp`
@@ -23,18 +23,20 @@ test('a late confirmation is not written, and any other report is', async () => 
     await expect.poll(() => [heard.length, agent.metric('published_total')]).toEqual([i + 1, i + 1])
   }
   await send('z/desk', '{"brightness":50}')
-  await expect.poll(() => agent.metric('ignored_total') + agent.metric('written_total')).toBe(1)
+  await expect.poll(() => agent.metric('messages_total')).toBe(1)
   // The lamp cannot reach 100.
   await send('z/desk', '{"brightness":80}')
   await expect.poll(() => seen).toEqual([80])
 })
 
-test('members of one topic share a message, and # matches names with slashes but no commands', async () => {
+test('members of one topic share a message, and # matches names with slashes, but no commands or exceptions', async () => {
   const plant = await startPlant()
   await plant.agent(LAMPS)
   const { send, heard } = await plant.device(['z/#'])
   const doc = plant.client().open('home', home)
   await send('z/hall/set', '{"brightness":1}')
+  await send('z/hall/get', '{"brightness":1}')
+  await send('z/bridge/info/hall', '{"brightness":1}')
   await send('z/kitchen/ceiling', '{"brightness":2}')
   await expect.poll(() => doc.toJSON().lamps).toEqual({ 'kitchen/ceiling': { level: 2 } })
   doc.change(({ lamps }) => {
@@ -77,12 +79,14 @@ test('a value over which the broker disconnects is given up, and the others are 
 test.each([4, 5] as const)('protocol level %i: a kept session has what was missed, but spares edits', async (level) => {
   const plant = await startPlant()
   const options = { keepSession: 60_000, broker: { protocolVersion: level } }
-  const start = () => plant.agent('leak -> d leak\nmode -> d mode', options)
+  const start = () => plant.agent('leak -> d leak\nmode <-> d mode', options)
   const first = await start()
   const { send } = await plant.device()
   const doc = plant.client().open('d', defineSchema({ leak: lww(), mode: lww() }))
-  await send('leak', false)
-  await expect.poll(doc.toJSON).toEqual({ leak: false })
+  await send('leak', true)
+  await expect.poll(doc.toJSON).toEqual({ leak: true })
+  // Dismissing one alarm must not hide the next.
+  doc.change(({ leak }) => leak.set(false))
   await first.stop()
   await send('mode', 'old')
   await send('leak', true)
@@ -123,3 +127,37 @@ test('a message that the broker returns to the agent is not taken for a report',
   await expect.poll(() => doc.root.ping.value).toBe(1)
   expect(agent.metric('messages_total')).toBe(1)
 })
+
+test('a device that missed the last command shows as it is', async () => {
+  const plant = await startPlant()
+  await plant.agent(LAMPS)
+  const { send, heard } = await plant.device(['z/#'])
+  const doc = plant.client().open('home', home)
+  await doc.loaded
+  for (const [i, level] of [255, 0].entries()) {
+    doc.change(({ lamps }) => lamps.open('desk').level.set(level))
+    await expect.poll(() => heard.length).toBe(i + 1)
+  }
+  await send('z/desk', '{"brightness":255}')
+  await expect.poll(() => doc.toJSON().lamps).toEqual({ desk: { level: 255 } })
+})
+
+test.each([4, 5] as const)(
+  'protocol level %i: an edit keeps what a device changed in the same payload',
+  async (level) => {
+    const plant = await startPlant()
+    const rules = 'config <-> d min json=min retain\nconfig <-> d max json=max retain'
+    const start = () => plant.agent(rules, { broker: { protocolVersion: level } })
+    const { send, heard } = await plant.device(['config'])
+    const doc = plant.client().open('d', defineSchema({ min: lww(), max: lww() }))
+    await send('config', '{"min":5,"max":20}', true)
+    const first = await start()
+    await expect.poll(doc.toJSON).toEqual({ min: 5, max: 20 })
+    await first.stop()
+    await send('config', '{"min":7,"max":20}', true)
+    doc.change(({ max }) => max.set(25))
+    await doc.saved()
+    await start()
+    await expect.poll(() => [heard, doc.toJSON()]).toEqual([['config {"max":25,"min":7}'], { min: 7, max: 25 }])
+  },
+)

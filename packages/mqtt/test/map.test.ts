@@ -95,6 +95,10 @@ test.each([
   [[40, 3, 41, 900, 42], 42],
   [[40, 41, 0, 2, 41], 82],
   [[1, 4, 1, 2], 6],
+  [[100, 0, 99.9, 100.1], 100.1],
+  [[100, 0, 0.001, 0.002, 100.1], 100.1],
+  [[100, 300, 100.1, 100.2], 100.2],
+  [[100, 0, 5, 40, 101], 201],
 ])('the totals %j add up to %d, wherever batches end', (values, sum) => {
   for (let ends = 0; ends < 2 ** values.length; ends += 1) {
     const glitches = new Glitches()

@@ -36,6 +36,11 @@ export class Commands {
     return latest !== undefined && performance.now() - latest.sentMs < mqttLimits.reportDelayMsMax
   }
 
+  /** Whether the device may still confirm a command. */
+  isOpen(key: string): boolean {
+    return this.#current(key).length > 0
+  }
+
   forget(key: string): void {
     this.#open.delete(key)
   }

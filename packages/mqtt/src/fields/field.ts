@@ -14,6 +14,11 @@ export function pathOf({ path }: Rule, captures: readonly string[]): string[] {
   return path.map((step) => (typeof step === 'string' ? step : step.fill(captures)))
 }
 
+export function namesField({ path }: Rule, field: readonly string[]): boolean {
+  const fits = (step: Step, name = ''): boolean => (typeof step === 'string' ? step === name : !!step.match(name))
+  return path.length === field.length && path.every((step, i) => fits(step, field[i]))
+}
+
 export function fieldAt(root: unknown, rule: Rule, path: readonly string[]): Field {
   return rule.path.reduce((parent, step, i) => childOf(parent, step, path[i] as string), root) as Field
 }

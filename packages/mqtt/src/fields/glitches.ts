@@ -4,7 +4,11 @@ import { isReset } from './totals.ts'
 
 /** A reading continues a series if it is at most this factor above it. */
 const STEP_MAX = 1.1
-/** A reading counts as a spike only if it is more than this factor above the series. */
+/** A meter that restarts from its last saved total may come back a little lower, by this factor at most. */
+const CLOSE = 1.01
+/** A meter that stays below this share of its series may still return to it. */
+const DOWN_MAX = 0.01
+/** A reading counts as a spike only if it is more than this factor above the series, or the return is close. */
 const SPIKE_MIN = 5
 
 export type Step =
@@ -14,7 +18,7 @@ export type Step =
 
 /** Belongs to the agent, because a document is closed between the readings of a slow meter. */
 export class Glitches {
-  /** The last two live totals of each meter, with the most recently used last. */
+  /** The last live total of each meter and the one from before it, with the most recently used last. */
   readonly #series = new Map<string, readonly [before: number, last: number]>()
 
   observe(document: string, key: string, total: number): Step {
@@ -22,8 +26,9 @@ export class Glitches {
     const [before, last] = this.#series.get(meter) ?? [0, 0]
     const step = stepOf(before, last, total)
     this.#series.delete(meter)
-    // A repeated reading must not hide the series from before it.
-    this.#series.set(meter, [step.kind === 'glitch' ? 0 : total === last ? before : last, total])
+    // Repeated or tiny readings must not hide the series from before them.
+    const isStill = total === last || (step.kind === 'growth' && total < DOWN_MAX * before)
+    this.#series.set(meter, [step.kind === 'glitch' ? 0 : isStill ? before : last, total])
     for (const oldest of this.#series.keys()) {
       if (this.#series.size <= mqttLimits.fieldsMax) break
       this.#series.delete(oldest)
@@ -39,8 +44,10 @@ export class Glitches {
 }
 
 function stepOf(before: number, last: number, total: number): Step {
-  const continues = before > 0 && total >= before && total <= STEP_MAX * before
-  if (continues && last > SPIKE_MIN * before) return { kind: 'glitch', excess: last }
+  const continues = before > 0 && total * CLOSE >= before && total <= STEP_MAX * before
+  const isClose = total > before && total <= CLOSE * before
+  if (continues && (last > SPIKE_MIN * before || (isClose && isReset(last, total))))
+    return { kind: 'glitch', excess: last }
   if (continues && isReset(before, last)) return { kind: 'glitch', excess: before }
   return { kind: isReset(last, total) ? 'reset' : 'growth' }
 }

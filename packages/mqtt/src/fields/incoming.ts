@@ -9,7 +9,7 @@ import { TOTALS } from '../map/schema.ts'
 import { type Baseline, digestOf } from './baseline.ts'
 import type { Commands } from './commands.ts'
 import type { Context } from './context.ts'
-import { fieldAt } from './field.ts'
+import { fieldAt, namesField } from './field.ts'
 import { applyTotals, Totals, totalOf } from './totals.ts'
 
 interface Reading extends Pick<Message, 'topic' | 'isRetained' | 'isQueued'> {
@@ -17,7 +17,7 @@ interface Reading extends Pick<Message, 'topic' | 'isRetained' | 'isQueued'> {
   readonly path: readonly string[]
   readonly value: JsonValue | Totals
   readonly bytes: number
-  /** Whether the device only repeats what it was told. A later edit may be on its way, so this is never written. */
+  /** Whether the device repeats a command. That is written only if it never confirms the later ones. */
   readonly isConfirmation: boolean
   /** The last retained message among those that this reading combines. */
   readonly kept: readonly [topic: string, digest: string] | undefined
@@ -36,10 +36,12 @@ export class Incoming {
   readonly #doc: OpenDoc
   readonly #baseline: Baseline
   readonly #commands: Commands
+  readonly #outgoing: readonly Rule[]
   readonly #waiting = new Map<string, Reading>()
   readonly #seen = new Set<string>()
 
-  constructor(context: Context, doc: OpenDoc, baseline: Baseline, commands: Commands) {
+  constructor(context: Context, doc: OpenDoc, baseline: Baseline, commands: Commands, outgoing: readonly Rule[]) {
+    this.#outgoing = outgoing
     this.#context = context
     this.#doc = doc
     this.#baseline = baseline
@@ -52,7 +54,9 @@ export class Incoming {
 
   /** Queues a value in place of the one that waits for the same field. Throws `MQTT_LIMIT` or `MQTT_VALUE`. */
   add(message: Message, rule: Rule, path: readonly string[], received: JsonValue): void {
-    const { topic, payload, isRetained, isQueued, isKept } = message
+    const { topic, payload, isRetained, isKept } = message
+    // A queued message yields only to an edit that is meant for the device.
+    const isQueued = message.isQueued && this.#outgoing.some((each) => namesField(each, path))
     const total = takesTotals(rule.type) ? totalOf(rule, received as number) : undefined
     const key = JSON.stringify(total === undefined ? path : [path, topic, ...rule.member])
     const before = this.#waiting.get(key)
@@ -63,7 +67,7 @@ export class Incoming {
       this.#reserve(key, bytes - (before?.bytes ?? 0))
       const value = total === undefined ? received : new Totals(total, isRetained)
       const kept = isKept ? ([topic, digestOf(payload.toString())] as const) : before?.kept
-      const isConfirmation = !isRetained && !isQueued && this.#commands.confirm(key, received)
+      const isConfirmation = !isRetained && !message.isQueued && this.#commands.confirm(key, received)
       this.#waiting.set(key, { topic, isRetained, isQueued, isConfirmation, rule, path, value, bytes, kept })
     }
     if (total !== undefined && !isRetained) this.#observe(key, total)
@@ -104,9 +108,18 @@ export class Incoming {
     this.#waiting.delete(key)
   }
 
-  /** Writes the values that are due. Returns whether the document changed. */
-  flush(): boolean {
-    const batch = this.#takeBatch()
+  /** Discards the confirmations that later ones might have replaced. */
+  dropConfirmations(): void {
+    for (const [key, { isConfirmation }] of this.#waiting)
+      if (isConfirmation && this.#commands.isOpen(key)) this.drop(key)
+  }
+
+  /**
+   * Writes the values that are due. Returns whether the document changed.
+   * @param which `old` selects retained and queued messages, which never replace an unpublished edit.
+   */
+  flush(which: 'all' | 'old' = 'all'): boolean {
+    const batch = this.#takeBatch(which)
     if (batch.size === 0) return false
     try {
       const { connection, lastError } = this.#doc.status
@@ -123,13 +136,14 @@ export class Incoming {
     this.#context.usage.fields -= this.#seen.size
   }
 
-  #takeBatch(): Map<string, Reading> {
+  #takeBatch(which: 'all' | 'old'): Map<string, Reading> {
     const batch = new Map<string, Reading>()
     const { status } = this.#doc
     let bytes = 0
     for (const [key, reading] of this.#waiting) {
       if (bytes >= mqttLimits.batchBytesMax) break
-      if (mustWait(reading, status) || this.#commands.isAwaited(key)) continue
+      if (mustWait(reading, status) || (which === 'old' && !reading.isRetained && !reading.isQueued)) continue
+      if (reading.isConfirmation ? this.#commands.isOpen(key) : this.#commands.isAwaited(key)) continue
       bytes += reading.bytes
       batch.set(key, reading)
       this.#remove(key)
@@ -167,9 +181,10 @@ export class Incoming {
         if (origin === 'edit') this.#baseline.set(key, current, 'device')
         return false
       }
-      if ((isRetained || isQueued) && origin !== 'device') return false
-    }
-    if (isConfirmation) return false
+      if (isRetained && origin !== 'device') return false
+      // The device cannot know of this edit yet.
+      if ((isQueued || isConfirmation) && origin === undefined) return false
+    } else if (isConfirmation) return false
     this.#commands.forget(key)
     field.set(value)
     this.#baseline.set(key, field.value as JsonValue, 'device')

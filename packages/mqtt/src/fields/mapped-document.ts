@@ -36,8 +36,8 @@ export class MappedDocument {
       this.#status = this.#doc.status
     })
     this.#baseline = new Baseline(context, id)
-    this.incoming = new Incoming(context, this.#doc, this.#baseline, this.#commands)
     const outgoing = rules.filter((rule) => rule.isOutgoing)
+    this.incoming = new Incoming(context, this.#doc, this.#baseline, this.#commands, outgoing)
     this.outgoing = new Outgoing(context, this.#doc, this.#baseline, this.#commands, outgoing)
     this.#pauseFor(this.#baseline.load().finally(() => this.#doc.ready))
   }
@@ -62,6 +62,8 @@ export class MappedDocument {
     this.#lastError = lastError
     if (this.isRefused) this.#retry(nowMs)
     if (pending === 0) this.#unsavedChanges = 0
+    // A payload repeats its other members, so those must first take in what devices changed during an outage.
+    if (this.outgoing.isRestoring && this.incoming.flush('old')) this.#unsavedChanges += 1
     this.outgoing.flush()
     const delayMs = Math.min(this.#unsavedChanges * mqttLimits.batchMs, mqttLimits.batchMsMax)
     this.#write(nowMs, delayMs)
@@ -72,6 +74,7 @@ export class MappedDocument {
   async drain(isOnline: boolean): Promise<void> {
     await this.#task
     await this.#saving
+    this.incoming.dropConfirmations()
     this.#commands.clear()
     this.#writeAll()
     do {

@@ -80,6 +80,7 @@ export class Mapper {
     for (const rule of this.#rules) {
       const captures = rule.isIncoming && matchTopic(rule.filter, levels)
       if (!captures || (rule.filter.includes('#') && this.#isCommand(levels))) continue
+      if (rule.exceptions.some((filter) => matchTopic(filter, levels))) continue
       try {
         const value = decodePayload(rule, message.payload)
         capturedLevels(rule.filter, captures).forEach(topicLevel)

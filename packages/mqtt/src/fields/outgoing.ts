@@ -56,6 +56,11 @@ export class Outgoing {
     })
   }
 
+  /** Whether the next `flush` compares all fields, because the broker connection is new. */
+  get isRestoring(): boolean {
+    return this.#restoresRetained && this.#changed.size > 0
+  }
+
   /** A broker that has restarted may have lost its retained messages. */
   reconnected(): void {
     this.#compare(EVERYTHING)
@@ -64,7 +69,7 @@ export class Outgoing {
 
   flush(): void {
     for (const path of this.#attempts.takeDue()) this.#compare(path)
-    if (this.#changed.size === 0 || !this.#context.broker.client.connected) return
+    if (this.#changed.size === 0 || !this.#context.broker.isSubscribed) return
     if (this.#doc.status.connection !== 'live') return
     const fields = this.#fieldsWithin([...this.#changed.values()])
     this.#changed.clear()

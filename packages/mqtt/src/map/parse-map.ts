@@ -35,8 +35,7 @@ function parseRule([topic, arrow = '', document, field, ...options]: readonly st
   if (!topic || !document || !field) refuse('expected TOPIC DIRECTION DOCUMENT FIELD')
   const direction = oneOf(arrow, ['->', '<-', '<->'])
   if (topic.startsWith('$share/')) refuse('shared subscriptions are not supported')
-  const filter = topic.split('/').map((level) => (isWildcard(level) || level === '' ? level : topicLevel(level)))
-  if (filter.indexOf('#') !== filter.lastIndexOf('#')) refuse('a topic can have only one #')
+  const filter = parseFilter(topic)
   const deep = filter.filter(isWildcard).indexOf('#')
   const rule: Rule = {
     line,
@@ -48,9 +47,16 @@ function parseRule([topic, arrow = '', document, field, ...options]: readonly st
     ...parseOptions(options),
   }
   if (rule.retain && !rule.isOutgoing) refuse('retain requires <- or <->')
+  if (rule.exceptions.length > 0 && rule.isOutgoing) refuse('except= requires ->')
   if (direction === '<->' && takesTotals(rule.type)) refuse(`type=${rule.type} requires -> or <-`)
   checkWildcards(rule)
   return rule
+}
+
+function parseFilter(topic: string): string[] {
+  const filter = topic.split('/').map((level) => (isWildcard(level) || level === '' ? level : topicLevel(level)))
+  if (filter.indexOf('#') !== filter.lastIndexOf('#')) refuse('a topic can have only one #')
+  return filter
 }
 
 function checkWildcards({ filter, document, path, isOutgoing }: Rule): void {
@@ -77,8 +83,8 @@ function parseOptions(texts: readonly string[]) {
   const options = new Map<string, string>()
   for (const text of texts) {
     const [, name = text, value = ''] =
-      /^(?:(type|as|json|words|scale)=(.+)|retain)$/.exec(text) ??
-      refuse(`expected type=, as=, json=, words=, scale= or retain, got "${text}"`)
+      /^(?:(type|as|json|words|scale|except)=(.+)|retain)$/.exec(text) ??
+      refuse(`expected type=, as=, json=, words=, scale=, except= or retain, got "${text}"`)
     if (options.has(name)) refuse(`the option ${name} is repeated`)
     options.set(name, value)
   }
@@ -89,7 +95,8 @@ function parseOptions(texts: readonly string[]) {
   const scale = Number(options.get('scale') ?? 1)
   if (!(scale > 0 && Number.isFinite(scale))) refuse('scale must be a positive number')
   const member = options.get('json')?.split('.') ?? []
-  return { type, words, scale, member, format: formatOf(type, options), retain: options.has('retain') }
+  const exceptions = options.get('except')?.split(',').map(parseFilter) ?? []
+  return { type, words, scale, member, exceptions, format: formatOf(type, options), retain: options.has('retain') }
 }
 
 function formatOf(type: Rule['type'], options: ReadonlyMap<string, string>): Rule['format'] {

@@ -10,6 +10,8 @@ export type Step = string | Template
 export interface Rule {
   readonly line: number
   readonly filter: readonly string[]
+  /** Filters for topics that `filter` matches, but whose messages are not meant for this rule. */
+  readonly exceptions: readonly (readonly string[])[]
   readonly isIncoming: boolean
   readonly isOutgoing: boolean
   readonly document: Template
