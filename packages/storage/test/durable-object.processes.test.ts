@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { startWorkerd, type Workerd } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { format } from '../src/sqlite/schema.ts'
@@ -26,13 +26,18 @@ test.runIf(process.env.JOINERY_SOAK)('many more random runs agree with the model
   for (let seed = 6; seed < 100; seed += 5) await call(`seed-${seed}/test`, { name, seed })
 })
 
-test('format 1 is written and read as in the golden file', async () => {
+const golden = (number: number) => new URL(`./golden/durable-object-format-${number}.sql`, import.meta.url)
+
+test('format 2 is written as in the golden file', async () => {
   expect(format, 'a new step of the SQLite schema needs one in durable-object/schema.ts').toBe(5)
-  const golden = new URL('./golden/durable-object-format-1.sql', import.meta.url)
-  const dump = readFileSync(golden, 'utf8')
-  expect(await call('written/writeDump')).toBe(dump)
-  await call('read/checkDump', dump)
+  const written = await call<string>('written/writeDump')
+  if (process.env.JOINERY_UPDATE_GOLDEN && !existsSync(golden(2))) writeFileSync(golden(2), written)
+  expect(written).toBe(readFileSync(golden(2), 'utf8'))
 })
+
+test.each([1, 2])('the golden file of format %i is read and appended to', (number) =>
+  call(`read-${number}/checkDump`, readFileSync(golden(number), 'utf8')),
+)
 
 test('SIGKILL under load loses no acknowledged commit', async () => {
   const acknowledged = new Map(['a', 'b', 'c', 'd'].map((id) => [id, 0]))

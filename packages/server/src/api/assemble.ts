@@ -116,6 +116,7 @@ export function assemble(
       ...shared,
       feedsKept: { bytes: 0 },
       driftMsMax: limits.clockDriftMsMax,
+      commitIntervalMs: limits.commitIntervalMs,
       newDocument,
       previews,
       late: content.repairs,

@@ -1,4 +1,4 @@
-/** The limits that are lower than on Node.js, so that an object fits into 128 MB of memory. */
+/** The limits that differ from those on Node.js, mostly so that an object fits into 128 MB of memory. */
 import type { DurableObjectLimits } from '@joinery/storage/durable-object'
 import type { SyncObjectOptions } from './options.ts'
 
@@ -21,6 +21,8 @@ export const objectLimits: SyncObjectOptions = {
     tabsFactorMax: 2,
   },
   serviceLimits: {
+    // Cloudflare bills a row for each commit. At 60 Hz, 4 or 5 changes share one.
+    commitIntervalMs: 75,
     residentBytesMax: 12 * MiB,
     pastBytesMax: 2 * MiB,
     collectionMatchesMax: 50_000,

@@ -18,6 +18,7 @@ import type { Gate, Preview } from '../policy/gate.ts'
 import { judge } from '../policy/judge.ts'
 import type { DocumentType } from '../types.ts'
 import { type AdmitOptions, admitAll, type Batch, type Decision } from './admit.ts'
+import { CommitPace } from './commit-pace.ts'
 import { type Excess, sessionRefusalOf } from './excess.ts'
 import type { Hooks } from './hooks.ts'
 import type { LoadedDocument } from './loaded-document.ts'
@@ -38,6 +39,7 @@ export interface InboxOptions {
   readonly observer: ServiceObserver | undefined
   /** How far a change's timestamp may be ahead of this server's clock. */
   readonly driftMsMax: number
+  readonly commitIntervalMs?: number
   readonly newDocument: (incarnation: string) => Doc
   readonly permissions: Permissions
   readonly hooks: Hooks
@@ -79,6 +81,7 @@ interface WaitingBatch extends Batch {
 export class Inbox {
   readonly #document: InboxDocument
   readonly #options: InboxOptions
+  readonly #pace: CommitPace | undefined
   readonly #batches: WaitingBatch[] = []
   /** The document's type, which is unknown until the first commit. */
   #type: DocumentType | undefined
@@ -93,6 +96,7 @@ export class Inbox {
   constructor(document: InboxDocument, options: InboxOptions) {
     this.#document = document
     this.#options = options
+    this.#pace = options.commitIntervalMs ? new CommitPace(options.commitIntervalMs, options.scheduler) : undefined
   }
 
   /** The number of changes waiting to be stored. */
@@ -227,6 +231,7 @@ export class Inbox {
   async #storeAll(): Promise<void> {
     this.#isStoring = true
     while (this.#batches.length > 0) {
+      if (this.#pace !== undefined) await this.#pace.next(() => this.#changes)
       // A round: whatever the sockets deliver in this turn of the event loop is admitted together.
       await new Promise<void>((resolve) => this.#options.scheduler.soon(resolve))
       const batches = this.#take()

@@ -15,6 +15,11 @@ export const serviceLimits = {
   historyVersionsMin: 1000,
   /** Minimum interval between a document's compactions. Extended after a slow one, and ignored for a very long log. */
   compactionMsMin: 5_000,
+  /**
+   * Minimum interval between a document's commits while clients send a stream of changes, as in a drag. Others see
+   * those changes that much later. The default of 0 commits at once.
+   */
+  commitIntervalMs: 0,
   /** Time allowed for queued and postponed compactions at shutdown, so that the next start has less to read. */
   lastFoldsMsMax: 2_000,
   /** Maximum number of operations in one request. Each becomes a change, and all are stored in one commit. */
@@ -52,7 +57,7 @@ export const serviceLimits = {
 /** The document service's limits. `serviceLimits` describes them and has the defaults. */
 export type ServiceLimits = { readonly [Name in keyof typeof serviceLimits]: number }
 
-/** @deprecated Has no effect: a commit starts as soon as the document's previous one is durable. */
+/** @deprecated Has no effect: see `serviceLimits.commitIntervalMs`. */
 export const commitGatherMsMax = 5
 /** Maximum size of the changes sent to catch up from a version vector. Beyond it, the client gets a snapshot. */
 export const vectorCatchUpBytesMax = 4_194_304

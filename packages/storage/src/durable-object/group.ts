@@ -7,18 +7,18 @@ import type { Adapter, Write } from '../common/adapter.ts'
 import { toStoreError } from '../common/failure.ts'
 import { possibleLoss } from '../common/loss.ts'
 import { type Outcome, refused } from '../common/outcome.ts'
-import type { LogContext } from '../sqlite/deferred-index.ts'
 import { isolateFaults, runOne } from '../sqlite/isolate-faults.ts'
 import type { SqliteTransaction } from '../sqlite/transaction.ts'
 import { storeFailure } from './failure.ts'
 import type { DurableObjectLimits } from './limits.ts'
+import type { OpenedStore } from './open.ts'
 import type { ObjectStorage } from './platform.ts'
 import { RESERVE_BYTES } from './reserve.ts'
 import { ObjectTransaction } from './transaction.ts'
 
 export function objectGroup(
   storage: ObjectStorage,
-  context: LogContext,
+  context: OpenedStore,
   { databaseBytesMax }: DurableObjectLimits,
   isEssential: (entry: NewEntry) => boolean,
 ): Pick<Adapter<unknown, SqliteTransaction>, 'flush' | 'full' | 'lost'> {
@@ -36,7 +36,8 @@ export function objectGroup(
   function attempt(writes: readonly Write<SqliteTransaction>[]): readonly Outcome[] {
     const counters = { ...context.counters }
     const transaction = new ObjectTransaction({ ...context, counters }, full(), mayUseReserve)
-    const outcomes = storage.transactionSync(() => writes.map((write) => runOne(write, transaction)))
+    const run = (write: Write<SqliteTransaction>) => runOne({ run: () => transaction.apply(write) }, transaction)
+    const outcomes = storage.transactionSync(() => writes.map(run))
     Object.assign(context.counters, counters)
     return outcomes
   }

@@ -3,12 +3,15 @@ import { newStoreId, type RandomBytes } from '../common/random.ts'
 import { toBytes } from '../common/text.ts'
 import type { Counters, LogContext } from '../sqlite/deferred-index.ts'
 import type { DurableObjectLimits } from './limits.ts'
+import { LogReads } from './log/reads.ts'
 import { firstRow, numberOf, type ObjectSql, type ObjectStorage } from './platform.ts'
-import { LAST_POSITION, migrations, prefixed } from './schema.ts'
+import { migrations, prefixed } from './schema.ts'
 import { objectStatements } from './statements.ts'
 
 export interface OpenedStore extends LogContext {
   readonly identity: StoreIdentity
+  readonly sql: ObjectSql
+  readonly log: LogReads
 }
 
 interface OpenOptions {
@@ -29,10 +32,13 @@ export function openStore(storage: ObjectStorage, options: OpenOptions): OpenedS
   const { sql } = storage
   const format = hasStore(storage) ? readFormat(sql) : 0
   if (format < migrations.length) storage.transactionSync(() => upgrade(sql, format))
+  const log = new LogReads(sql)
   return {
-    counters: readCounters(sql),
+    sql,
+    log,
+    counters: readCounters(sql, log),
     identity: establishIdentity(sql, options),
-    statements: objectStatements(sql, options.limits.readBytesMax),
+    statements: objectStatements(sql, log, options.limits.readBytesMax),
     limits: { youngEntriesMax: 0, youngBytesMax: 0 },
   }
 }
@@ -59,10 +65,10 @@ function establishIdentity(sql: ObjectSql, { epoch, random }: OpenOptions): Stor
   return { storeId, continuous: false }
 }
 
-function readCounters(sql: ObjectSql): Counters {
+function readCounters(sql: ObjectSql, log: LogReads): Counters {
   const lastIn = (table: string) => numberOf(sql, `SELECT coalesce(max(document), 0) FROM joinery_${table}`)
   return {
-    lastPosition: numberOf(sql, `SELECT ${LAST_POSITION} FROM joinery_store`),
+    lastPosition: log.lastPosition(),
     lastDocument: Math.max(...['documents', 'log', 'snapshots'].map(lastIn)),
     transactions: 0,
     lastEntry: 0,

@@ -50,6 +50,16 @@ export function joined(sql: ObjectSql, stored: Uint8Array): Uint8Array {
   return value
 }
 
+/** Returns a deep copy of a row, in which each column that was read as an `ArrayBuffer` has its whole value. */
+export function loaded(sql: ObjectSql, row: object): unknown {
+  const copy: Record<string, unknown> = {}
+  for (const [column, value] of Object.entries(row)) {
+    if (value instanceof ArrayBuffer) copy[column] = joined(sql, new Uint8Array(value.slice(0)))
+    else copy[column] = value instanceof Uint8Array ? new Uint8Array(value) : value
+  }
+  return copy
+}
+
 const fieldSql = (column: string, at: number): string => `CAST(substr(${column}, ${at + 1}, ${DIGITS}) AS INTEGER)`
 
 const isReferenceSql = (column: string): string =>

@@ -49,8 +49,12 @@ ${partTriggers('snapshots', 'attributes')}
 ${partTriggers('receipts', 'answer')}
 ${partTriggers('host_values', 'value')}`
 
-export const migrations: readonly (() => string)[] = [firstFormat]
+/** Rows of the log may be packed (`log/packing.ts`). Adding a column would scan the log, so it uses "young". */
+const packedLog = (): string => `DROP VIEW joinery_heads;
+CREATE VIEW joinery_heads AS
+  SELECT document, tenant, id, incarnation, deleted, attributes, snapshot_version, compacted_version,
+    newest AS version, checksum + newest - version AS checksum
+  FROM (SELECT *, max(version, coalesce((SELECT version + coalesce(young, 1) - 1 FROM log
+    WHERE log.document = documents.document ORDER BY version DESC LIMIT 1), 0)) AS newest FROM documents);`
 
-/** The highest position ever used. The store's row records it only when entries are deleted. */
-export const LAST_POSITION = `max(last_position, coalesce((SELECT max((SELECT position FROM joinery_log
-  WHERE tenant = joinery_tenants.tenant ORDER BY coalesce(position, entry) DESC LIMIT 1)) FROM joinery_tenants), 0))`
+export const migrations: readonly (() => string)[] = [firstFormat, packedLog]

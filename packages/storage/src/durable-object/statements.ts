@@ -2,9 +2,11 @@
 import { StoreError } from '@joinery/sync'
 import type { SqliteStatement, SqlValue } from '../sqlite/driver.ts'
 import { type Statements, statementSql } from '../sqlite/statements.ts'
-import { joined, joinedLength, joinedLengthSql, split } from './parts.ts'
+import { lengthOf } from './log/packing.ts'
+import type { LogReads } from './log/reads.ts'
+import { joinedLengthSql, loaded, split } from './parts.ts'
 import { numberOf, type ObjectSql } from './platform.ts'
-import { LAST_POSITION, prefixed } from './schema.ts'
+import { prefixed } from './schema.ts'
 
 interface Adaptation {
   readonly rewrite?: (query: string) => string
@@ -13,9 +15,6 @@ interface Adaptation {
 }
 
 const fromHeads = { rewrite: (query: string) => query.replace('FROM documents', 'FROM joinery_heads') }
-
-/** Deleting the newest entry must not free its position. Parameters are bound to the last statement. */
-const keepingPosition = { rewrite: (query: string) => `UPDATE store SET last_position = ${LAST_POSITION}; ${query}` }
 
 /** Turns `INSERT OR REPLACE`, which fires no delete trigger, into an upsert. The first column must be the key. */
 function asUpsert(query: string): string {
@@ -30,24 +29,21 @@ const adaptations: { readonly [Name in keyof Statements]?: Adaptation } = {
   documents: fromHeads,
   livingDocuments: fromHeads,
   sizes: { rewrite: (query) => query.replace(/\blength\((\w+)\)/g, (_, column) => joinedLengthSql(column)) },
-  cutLog: keepingPosition,
-  dropLog: keepingPosition,
   addDocument: { large: [5] },
   setDocument: { large: [5] },
-  addEntry: { large: [5, 6] },
   putSnapshot: { large: [2, 3], rewrite: asUpsert },
   putReceipt: { large: [4] },
   putValue: { large: [1], rewrite: asUpsert },
 }
 
-/** The log has no row ids. Reporting 1 keeps `indexedTo` at 0 or above, so every entry counts as indexed. */
-const UNCOUNTED = { changes: 0, lastInsertRowid: 1 }
+const UNCOUNTED = { changes: 0, lastInsertRowid: 0 }
 const skipped: SqliteStatement = { run: () => UNCOUNTED, get: () => undefined, all: () => [] }
 
-export function objectStatements(sql: ObjectSql, readBytesMax: number): Statements {
+export function objectStatements(sql: ObjectSql, log: LogReads, readBytesMax: number): Statements {
   const adapt = ([name, shared]: [string, string]): [string, SqliteStatement] => {
     const { rewrite, large = [] } = adaptations[name as keyof Statements] ?? {}
-    const query = prefixed(rewrite?.(shared) ?? shared)
+    // Every entry is indexed, and `young` has another meaning here.
+    const query = prefixed(rewrite?.(shared) ?? shared).replaceAll(' AND young IS NULL', '')
     const all = (...values: SqlValue[]) => readRows(sql, sql.exec(query, ...values), readBytesMax)
     const run = (...values: SqlValue[]) => {
       sql.exec(query, ...values.map((value, i) => (large.includes(i) ? split(sql, value as Uint8Array) : value)))
@@ -56,30 +52,50 @@ export function objectStatements(sql: ObjectSql, readBytesMax: number): Statemen
     return [name, { run, all, get: (...values) => all(...values)[0] }]
   }
   const statements = Object.fromEntries(Object.entries(statementSql).map(adapt)) as Statements
-  return { ...withoutDeferredIndex(statements), appendDocument: skipped }
-}
-
-/** Indexes every entry at once. Deferring that would write each row twice. */
-function withoutDeferredIndex(statements: Statements): Statements {
+  const page = (entries: Iterable<object>, limit: unknown) => readRows(sql, first(entries, Number(limit)), readBytesMax)
   return {
     ...statements,
-    addEntry: { ...skipped, run: (...values) => statements.addEntry.run(...values.slice(0, -1), null) },
-    indexLog: skipped,
-    unindexedLog: skipped,
-    unindexedTenantLog: skipped,
-    unindexedFirstEntry: skipped,
-    unindexedSize: { ...skipped, get: () => ({ bytes: 0 }) },
-    cutUnindexedLog: skipped,
-    dropUnindexedLog: skipped,
+    ...withoutDeferredIndex,
+    appendDocument: skipped,
+    log: {
+      ...skipped,
+      all: (tenant, id, after, limit) =>
+        page(log.ofDocument(tenant as Uint8Array, id as Uint8Array, Number(after)), limit),
+    },
+    tenantLog: {
+      ...skipped,
+      all: (tenant, after, limit) => page(log.ofTenant(tenant as Uint8Array, Number(after)), limit),
+    },
+    positionTaken: { ...skipped, get: (tenant, position) => log.at(tenant as Uint8Array, Number(position)) },
   }
 }
 
-/** Reads all rows of a cursor. Split values are loaded last, when the total size is known to be within the limit. */
-function readRows(sql: ObjectSql, cursor: ReturnType<ObjectSql['exec']>, bytesMax: number): unknown[] {
+/** Every entry is indexed at once. Deferring that would write each row twice. */
+const withoutDeferredIndex: Partial<Statements> = {
+  indexLog: skipped,
+  unindexedLog: skipped,
+  unindexedTenantLog: skipped,
+  unindexedFirstEntry: skipped,
+  unindexedSize: { ...skipped, get: () => ({ bytes: 0 }) },
+  dropUnindexedLog: skipped,
+}
+
+function* first<T>(items: Iterable<T>, count: number): Generator<T> {
+  let left = count
+  if (left <= 0) return
+  for (const item of items) {
+    yield item
+    left -= 1
+    if (left === 0) return
+  }
+}
+
+/** Reads all rows. Split values are loaded last, when the total size is known to be within the limit. */
+function readRows(sql: ObjectSql, cursor: Iterable<object>, bytesMax: number): unknown[] {
   let bytes = 0
   const rows = Array.from(cursor, (row) => {
     for (const value of Object.values(row))
-      if (value instanceof ArrayBuffer) bytes += joinedLength(new Uint8Array(value))
+      if (value instanceof ArrayBuffer || value instanceof Uint8Array) bytes += lengthOf(value)
     if (bytes <= bytesMax) return row
     throw new StoreError(
       'STORE_IO',
@@ -87,10 +103,5 @@ function readRows(sql: ObjectSql, cursor: ReturnType<ObjectSql['exec']>, bytesMa
       { cause: new RangeError(`${bytes} bytes or more`) },
     )
   })
-  for (const row of rows) {
-    for (const [column, value] of Object.entries(row)) {
-      if (value instanceof ArrayBuffer) row[column] = joined(sql, new Uint8Array(value))
-    }
-  }
-  return rows
+  return rows.map((row) => loaded(sql, row))
 }

@@ -1,21 +1,40 @@
 import type { DocumentHead, LogEntry, StoreError } from '@joinery/sync'
-import { valueChecksum } from '../common/checksums.ts'
+import type { Write } from '../common/adapter.ts'
+import { entryChecksum, valueChecksum } from '../common/checksums.ts'
 import { toBytes, toText } from '../common/text.ts'
-import type { LogContext } from '../sqlite/deferred-index.ts'
 import { SqliteTransaction } from '../sqlite/transaction.ts'
 import { LateRefusal } from './failure.ts'
+import type { Entry } from './log/packing.ts'
+import { appendEntries, cutEntries } from './log/writes.ts'
+import type { OpenedStore } from './open.ts'
 
-/** Skips unchanged values. In a full database, refuses new documents and changes but allows what frees space. */
+/**
+ * Stores the entries of a write together, and skips unchanged values. In a full database, refuses new documents and
+ * changes but allows what frees space.
+ */
 export class ObjectTransaction extends SqliteTransaction {
-  readonly #context: LogContext
+  readonly #context: OpenedStore
   readonly #full: StoreError | undefined
   readonly #mayUseReserve: (entry: LogEntry) => boolean
+  /** The entries of the current write. */
+  readonly #entries: Entry<Uint8Array>[] = []
 
-  constructor(context: LogContext, full: StoreError | undefined, mayUseReserve: (entry: LogEntry) => boolean) {
+  constructor(context: OpenedStore, full: StoreError | undefined, mayUseReserve: (entry: LogEntry) => boolean) {
     super(context)
     this.#context = context
     this.#full = full
     this.#mayUseReserve = mayUseReserve
+  }
+
+  /** Runs a write, and returns its result. */
+  apply(write: Write<SqliteTransaction>): unknown {
+    try {
+      const result = write.run(this)
+      if (this.#entries.length > 0) appendEntries(this.#context.sql, this.#entries.splice(0))
+      return result
+    } finally {
+      this.#context.log.invalidate()
+    }
   }
 
   override setHead(head: DocumentHead, before: DocumentHead | undefined): void {
@@ -25,11 +44,41 @@ export class ObjectTransaction extends SqliteTransaction {
 
   override putEntry(entry: LogEntry, isTombstone: boolean): void {
     if (this.#full && !isTombstone && !this.#mayUseReserve(entry)) this.#requireSpace()
-    super.putEntry(entry, isTombstone)
+    const { version, position, change } = entry
+    const { document, tenant } = this.ids
+    const [ends, attributes] = [isTombstone ? toBytes(entry.incarnation) : null, toBytes(entry.attributes)]
+    this.#entries.push({
+      document,
+      version,
+      tenant,
+      position,
+      ends,
+      checksum: entryChecksum(entry),
+      attributes,
+      change,
+    })
+    const { counters } = this.#context
+    counters.lastPosition = Math.max(counters.lastPosition, position)
+  }
+
+  override cutLog(_: DocumentHead, upTo: number): void {
+    this.#keepLastPosition()
+    cutEntries(this.#context.sql, this.ids.document, upTo)
+  }
+
+  override dropContent(): void {
+    this.#keepLastPosition()
+    super.dropContent()
   }
 
   override setValue(name: string, value: string | undefined): void {
     if (value === undefined || !this.#hasValue(name, value)) super.setValue(name, value)
+  }
+
+  /** Deleting the newest entry must not free its position. */
+  #keepLastPosition(): void {
+    const { sql, counters } = this.#context
+    sql.exec('UPDATE joinery_store SET last_position = ?1 WHERE last_position < ?1', counters.lastPosition)
   }
 
   #hasValue(name: string, value: string): boolean {

@@ -84,6 +84,11 @@ export class SqliteTransaction implements Transaction {
     this.#tenantName = key.tenant
   }
 
+  /** The row ids of the document that the current write has found or created. */
+  protected get ids(): RowIds {
+    return this.#ids!
+  }
+
   /** Returns a tenant's row id, inserting the tenant if it is missing. */
   #tenant(name: string): number {
     if (name === this.#tenantName) return this.#ids!.tenant

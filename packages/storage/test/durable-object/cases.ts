@@ -1,9 +1,10 @@
 /** What the store in a Durable Object promises beyond the contract of all stores. These run inside workerd. */
 import { createHash } from 'node:crypto'
-import type { Commit } from '@joinery/sync'
+import type { Commit, LogEntry, Store } from '@joinery/sync'
 import type { BilledRows } from '@joinery/test-servers/cloudflare-limits'
 import { numberOf } from '../../src/durable-object/platform.ts'
 import { durableObjectStore, hasStore, type ObjectStorage, type R2Bucket, r2Files } from '../../src/durable-object.ts'
+import { memoryStore } from '../../src/memory.ts'
 import { assert, assertEqual, assertRefused, outcomeOf } from '../../src/testing/assert.ts'
 import { append, begin, doc, docAt, end, logOf, receiptOf, snapshotOf } from '../../src/testing/case.ts'
 import { noise } from './noise.ts'
@@ -19,22 +20,23 @@ const carrying = (commit: Commit, change: Uint8Array, attributes = ''): Commit =
   ...commit,
   entries: [{ change, attributes }],
 })
+const digest = (log: readonly LogEntry[]) => log.map((entry) => ({ ...entry, change: hash(entry.change) }))
 const partsIn = ({ sql }: ObjectStorage) => numberOf(sql, 'SELECT count(*) FROM joinery_parts')
 const all = { after: 0, limit: 100 }
 
 export const cases: Record<string, (platform: Platform) => Promise<void>> = {
-  async 'an append writes two rows, waking up writes none, and neither scans a table'({ storage, billed }) {
+  async 'an append writes one row, waking up writes none, and neither reads more than a block'({ storage, billed }) {
     const costs = async (what: string, written: number, run: () => unknown) => {
       const before = billed()
       await run()
       assertEqual(billed().rowsWritten - before.rowsWritten, written, `rows written by ${what}`)
       const read = billed().rowsRead - before.rowsRead
-      assert(read < 60, `${what} read ${read} rows`)
+      assert(read < 2 * 128, `${what} read ${read} rows`)
     }
     await costs('hasStore', 0, () => assertEqual(hasStore(storage), false, 'hasStore'))
     let store = await durableObjectStore(storage)
     await store.commit(begin(doc, { changes: Array(200).fill('x') }))
-    await Promise.all(Array.from({ length: 100 }, (_, i) => store.commit(begin(docAt(`d${i}`)))))
+    await Promise.all(Array.from({ length: 600 }, (_, i) => store.commit(begin(docAt(`d${i}`)))))
     await costs('a value', 1, () => store.setValue('name', 'value'))
     await store.close()
     await costs('waking up', 0, async () => {
@@ -43,15 +45,55 @@ export const cases: Record<string, (platform: Platform) => Promise<void>> = {
       await store.setValue('name', 'value')
       await store.purgeReceipts(0)
     })
-    await costs('an append', 2, () => store.commit(append(doc, 200)))
-    await costs('a receipt', 5, () => store.commit(append(doc, 201, { receipt: receiptOf('k', { expiresAtMs: 1 }) })))
+    await costs('the first append in a block', 2, () => store.commit(append(doc, 200)))
+    await costs('an append to another document', 2, () => store.commit(append(docAt('d0'), 1)))
+    await costs('an append', 1, () => store.commit(append(doc, 201)))
+    await costs('20 changes', 1, () => store.commit(append(doc, 202, { changes: Array(20).fill('x') })))
+    await costs('a receipt', 4, () => store.commit(append(doc, 222, { receipt: receiptOf('k', { expiresAtMs: 1 }) })))
     await costs('a conflict', 0, () => outcomeOf(store.commit(append(doc, 1))))
     await costs('a new document', 5, () => store.commit(begin(docAt('new'))))
     await costs('a page of a log', 0, () => store.log(doc, { after: 100, limit: 5 }))
     await costs('a page of arrivals', 0, () => store.tenantLog('tenant', { after: 100, limit: 5 }))
     await costs('a page of documents', 0, () => store.documents('tenant', { limit: 5 }))
     await costs('a tombstone', 0, () => store.tombstone(doc))
-    await costs('compacting 5 entries', 8, () => store.compact(doc, snapshotOf(5), 5))
+    await costs('compacting 150 entries', 8, () => store.compact(doc, snapshotOf(150), 150))
+  },
+
+  async 'documents that are edited in turns read as in the memory store, also after waking up'({ storage }) {
+    let store = await durableObjectStore(storage)
+    const model = memoryStore()
+    const both = async (what: string, use: (store: Store) => Promise<unknown>) =>
+      assertEqual(await use(store), await use(model), what)
+    const random = noise(9_000)[Symbol.iterator]()
+    const below = (bound: number) => (random.next().value! * 256 + random.next().value!) % bound
+    for (let step = 0, position = 0; step < 400; step += 1) {
+      const key = { tenant: below(8) === 0 ? 'other' : 'tenant', id: `d${below(4)}` }
+      const head = await model.head(key)
+      const changes = Array.from({ length: 1 + below(6) }, () => 'x'.repeat([0, 40, 40, 900, 17_000][below(5)]!))
+      await both('commit', (each) =>
+        each.commit(head ? append(key, head.version, { changes }) : begin(key, { changes })).then(() => 0),
+      )
+      position += changes.length
+      if (head && below(12) === 0) {
+        const keepAfter = head.compactedVersion + below(head.version - head.compactedVersion + 1)
+        await both('compaction', (each) => each.compact(key, snapshotOf(head.version), keepAfter))
+      }
+      if (below(20) === 0) store = await store.close().then(() => durableObjectStore(storage))
+      const [after, limit] = [below(position), 1 + below(40)]
+      await both('head', (each) => each.head(key))
+      await both('log', (each) => each.log(key, { after: after % ((head?.version ?? 0) + 1), limit }).then(digest))
+      await both('arrivals', (each) => each.tenantLog(key.tenant, { after, limit }).then(digest))
+    }
+  },
+
+  async 'a damaged row of several changes is reported, and later changes are kept'({ storage }) {
+    const store = await durableObjectStore(storage)
+    await store.commit(begin(doc, { changes: ['a', 'b', 'c'] }))
+    storage.sql.exec('UPDATE joinery_log SET attributes = substr(attributes, 1, length(attributes) / 3)')
+    await store.commit(append(doc, 3))
+    const damaged: unknown[] = []
+    const log = await store.log(doc, { ...all, onDamaged: (error) => damaged.push(error) })
+    assertEqual([log.map(({ version }) => version), damaged.length], [[1, 4], 2], 'versions and reports')
   },
 
   async 'changes and snapshots of any size round-trip, count as used, and leave no parts'({ storage }) {
