@@ -96,8 +96,10 @@ class ClientFiles implements Files {
     this.#transfer = new Transfer(client, this.#parts, this.#limits)
     this.#ledger = new FileLedger(chosen, (failures) => this.#transfer.rest(failures))
     this.#owner = new FileOwner(context, this.#ledger, storage === undefined)
-    this.#downloads = new Downloads(this.#transfer, async (key) =>
-      this.#kept({ ...key, scope: await this.#owner.scope() }),
+    this.#downloads = new Downloads(
+      this.#transfer,
+      async (key) => this.#kept({ ...key, scope: await this.#owner.scope() }),
+      this.#limits.downloadsMax,
     )
     chosen.tabs?.listen((note) => {
       if (note.kind === 'changed' && note.written !== undefined) void this.#downloads.noteStored(note.written)

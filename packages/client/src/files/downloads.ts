@@ -1,6 +1,7 @@
 /** Downloads files from the server. Concurrent readers of one file share a download. */
 import { ClientError } from '@joinery/http-client/common'
 import { hashOf } from './hash.ts'
+import { RequestQueue } from './request-queue.ts'
 import type { FileValue } from './storage.ts'
 import { type FileKey, nameOfKey } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'
@@ -22,10 +23,12 @@ const ON_THE_WAY: ReadonlySet<string | undefined> = new Set(['FILE_UNKNOWN', 'NO
 export class Downloads {
   readonly #transfer: Transfer
   readonly #kept: (key: FileKey) => Promise<Blob | undefined>
+  readonly #queue: RequestQueue
   readonly #running = new Map<string, Download>()
 
   /** @param kept reads the current user's local copy. Never rejects. */
-  constructor(transfer: Transfer, kept: (key: FileKey) => Promise<Blob | undefined>) {
+  constructor(transfer: Transfer, kept: (key: FileKey) => Promise<Blob | undefined>, requestsMax: number) {
+    this.#queue = new RequestQueue(requestsMax)
     this.#transfer = transfer
     this.#kept = kept
   }
@@ -80,13 +83,19 @@ export class Downloads {
   ): Promise<Blob> {
     const parts: Blob[] = []
     let received = 0
+    const nextPart = async (): Promise<Blob | undefined> => {
+      if (!isWanted()) return undefined
+      const to = Math.min(size, received + this.#transfer.partBytes)
+      return await this.#transfer.request(to - received, ({ readPart }, options) =>
+        readPart({ document, hash, size }, { from: received, to }, options),
+      )
+    }
     for (let failures = 0; received < size || parts.length === 0; ) {
       if (!isWanted()) throw new ClientError('CLIENT_CLOSED', 'the download was aborted')
-      const to = Math.min(size, received + this.#transfer.partBytes)
       try {
-        const part = await this.#transfer.request(to - received, ({ readPart }, options) =>
-          readPart({ document, hash, size }, { from: received, to }, options),
-        )
+        // Only requests queue, so a download that waits for a retry holds up no other.
+        const part = await this.#queue.run(nextPart)
+        if (part === undefined) continue
         parts.push(part)
         received += part.size
         failures = 0

@@ -12,6 +12,8 @@ export const defaultFileLimits = {
   partBytesMax: 4_194_304,
   /** Timeout for transferring one part of a file. The server keeps the bytes it has received. */
   partTimeoutMs: 60_000,
+  /** Maximum number of concurrent download requests. Further ones queue, so that a gallery does not flood the server. */
+  downloadsMax: 6,
   /** Initial delay before retrying a failed transfer. It doubles with each failure. */
   retryMsMin: 500,
   /** Maximum retry delay. Reconnecting ends the delay early. */

@@ -113,3 +113,29 @@ test('a read bypasses the HTTP cache, which would keep a damaged part', async ()
   await device('bob', { fetch: spy }).read('plan', file)
   expect(spy).toHaveBeenCalledWith(expect.stringContaining(file.hash), expect.objectContaining({ cache: 'no-store' }))
 })
+
+test('a gallery is downloaded six requests at a time, and a missing file holds up no other', async () => {
+  const { device } = await start(10)
+  const anns = device('ann')
+  const pictures = await Promise.all(Array.from({ length: 20 }, (_, i) => anns.add('plan', Uint8Array.of(i))))
+  await anns.saved()
+  const send = fetch
+  const requests = { now: 0, most: 0 }
+  const spy = vi.spyOn(globalThis, 'fetch').mockImplementation((...request) => {
+    requests.now += 1
+    requests.most = Math.max(requests.most, requests.now)
+    return send(...request).finally(() => {
+      requests.now -= 1
+    })
+  })
+  onTestFinished(() => spy.mockRestore())
+  const bobs = device('bob')
+  const stop = new AbortController()
+  const missing = [...'012345'].map((digit) =>
+    bobs.read('plan', { ...pictures[0]!, hash: digit.repeat(64) }, { signal: stop.signal }),
+  )
+  expect(await Promise.all(pictures.map((picture) => bobs.read('plan', picture)))).toHaveLength(20)
+  stop.abort()
+  await Promise.allSettled(missing)
+  expect(requests.most).toBeLessThanOrEqual(6)
+})

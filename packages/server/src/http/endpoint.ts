@@ -141,6 +141,8 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
       const { status, body, headers } = await (endpoint.takesBytes
         ? readingAll(c, endpoint.handle(input))
         : endpoint.handle(input))
+      // A proxy that compresses a response weakens its ETag, which then never satisfies `If-Match`.
+      if (headers?.ETag !== undefined) c.header('Cache-Control', 'no-store, no-transform')
       if (status === 304 || body === undefined) return c.body(null, status, headers)
       if (body instanceof ReadableStream) return c.body(body, status, headers)
       // Recheck access only for reads. A write is already stored, and may itself have revoked the caller's key.

@@ -88,3 +88,29 @@ test('a subclass of DurableObject has RPC and its own tables', async () => {
   expect((await call('PUT', 'acme/v1/docs/a', SET)).status).toBe(201)
   expect(await (await fetch(workerd.url)).json()).toBe(2)
 })
+
+test('a response with an ETag forbids the compression that would weaken it', async () => {
+  const { call } = await startTenants()
+  const written = await call('PUT', 'acme/v1/docs/a', SET)
+  const unchanged = await call('GET', 'acme/v1/docs/a', undefined, { 'If-None-Match': written.headers.get('etag')! })
+  const responses = [written, await call('GET', 'acme/v1/docs/a'), unchanged, await call('GET', 'acme/v1/docs')]
+  expect(responses.map(({ headers }) => headers.get('cache-control'))).toEqual([
+    ...Array(3).fill('no-store, no-transform'),
+    'no-store',
+  ])
+})
+
+test('a gallery of 40 pictures is served without a refusal', async () => {
+  const { call } = await startTenants()
+  const picture = randomBytes(100_000)
+  const path = `acme/v1/docs/a/files/${createHash('sha256').update(picture).digest('hex')}`
+  await call('PUT', 'acme/v1/docs/a', SET)
+  await call('PUT', path, picture, { 'Content-Type': 'application/octet-stream' })
+  const view = async () => {
+    const response = await call('GET', path)
+    return [response.status, response.headers.get('cache-control'), (await response.arrayBuffer()).byteLength]
+  }
+  expect(await Promise.all(Array.from({ length: 40 }, view))).toEqual(
+    Array(40).fill([200, 'private, no-cache, no-transform', 100_000]),
+  )
+})

@@ -135,7 +135,7 @@ describe('a transfer that stalls', () => {
   const [film, photo] = [randomBytes(300_000), randomBytes(100)]
 
   async function startFull() {
-    const server = start({ fileTransfersTenantMax: 1, filePieceBytesMax: 200_000 })
+    const server = start({ fileTransfersTenantMax: 1, fileQueueMsMax: 0, filePieceBytesMax: 200_000 })
     await server.add('album', photo)
     const expectEviction = async (): Promise<void> => {
       await expect(server.read('album', photo)).rejects.toMatchObject({ code: 'RATE_LIMITED' })

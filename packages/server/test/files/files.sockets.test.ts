@@ -220,7 +220,7 @@ test('an empty file is a file', async () => {
 
 test('readers and writers that leave make room for others', async () => {
   const files = memoryFiles()
-  const limits = { fileTransfersMax: 1, fileTransfersTenantMax: 1 }
+  const limits = { fileTransfersMax: 1, fileTransfersTenantMax: 1, fileQueueMsMax: 0 }
   const { server, put, part, ask, get, send } = await start({ files, fileLimits: limits })
   const content = randomBytes(30_000_000)
   await put(content)

@@ -19,11 +19,12 @@ import { folderOfFile } from './pieces.ts'
 import { senderOf } from './recipient.ts'
 import { DAMAGED, readRecord } from './record.ts'
 import { Suspects } from './suspects.ts'
-import { Transfers, whileMoving } from './transfers.ts'
+import { type TransferParts, Transfers, whileMoving } from './transfers.ts'
 import type { DocumentFiles, FileState, FileUpload, OpenFile } from './types.ts'
 import { Upload, type UploadContext } from './uploads.ts'
 
 export interface AccessParts extends OriginParts, Pick<ServiceContext, 'store' | 'permissions' | 'nowMs' | 'observer'> {
+  readonly scheduler: TransferParts['scheduler']
   readonly gate: Gate
   readonly previews: Previews
   readonly onWarning?: ((message: string, cause: unknown) => void) | undefined
@@ -36,7 +37,7 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
 
   constructor(options: AccessParts & UploadContext) {
     this.#options = options
-    this.#transfers = new Transfers(options.fileLimits, options.nowMs)
+    this.#transfers = new Transfers(options)
   }
 
   async upload(caller: Caller, id: string, file: FileUpload): Promise<FileState> {
@@ -49,7 +50,7 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     const bound = head?.deleted === false && { incarnation: head.incarnation }
     const lastDeletion = (await this.#options.store.tombstone(key))?.version ?? 0
     const recipient = { incarnation: file.incarnation, ...bound, lastDeletion, sender: senderOf(caller.subject) }
-    const slot = this.#transfers.take(caller.tenant)
+    const slot = await this.#transfers.take(caller.tenant)
     try {
       const content = whileMoving(file.content, slot)
       const progress = await new Upload(this.#options, key, {

@@ -12,8 +12,8 @@ export interface FileSource {
   readonly folder: string
   readonly hash: string
   readonly record: FileRecord
-  /** Reserves capacity for one transfer. Throws if too many transfers are in progress. */
-  readonly takeSlot: () => Slot
+  /** Reserves capacity for one transfer. Rejects if too many transfers are in progress. */
+  readonly takeSlot: () => Promise<Slot>
   /** Called on failure. Once the response has begun, the client sees only a broken connection. */
   readonly onFailure: (error: unknown) => void
 }
@@ -24,10 +24,13 @@ const CHUNK_BYTES = 65_536
 export function openFile(source: FileSource): OpenFile {
   const { size, imageType } = source.record
   // `highWaterMark: 0` disables read-ahead.
+  const stream = (from: number, to: number, slot?: Slot) =>
+    new ReadableStream(new Download(source, { from, to }, slot), { highWaterMark: 0 })
   return {
     size,
     imageType,
-    read: (from, to) => new ReadableStream(new Download(source, from, to), { highWaterMark: 0 }),
+    read: (from, to) => stream(from, to),
+    begin: async (from, to) => stream(from, to, await source.takeSlot()),
   }
 }
 
@@ -43,21 +46,22 @@ class Download {
   #bytes: Uint8Array | undefined
   #isEnded = false
 
-  constructor(source: FileSource, from: number, to: number) {
+  constructor(source: FileSource, { from, to }: { from: number; to: number }, slot: Slot | undefined) {
     const all = piecesOf(source.record)
     this.#source = source
     this.#pieces = all.filter(({ start, length }) => start < to && start + length > from)
     this.#digest = this.#pieces.length === all.length ? createHash('sha256') : undefined
     this.#at = from
     this.#to = to
-    this.#slot = source.takeSlot()
+    this.#slot = slot
     this.#wait()
   }
 
   async pull(controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> {
     const [piece] = this.#pieces
     try {
-      this.#slot ??= this.#source.takeSlot()
+      this.#slot ??= await this.#source.takeSlot()
+      if (this.#isEnded) return this.#slot.release()
       this.#slot.working()
       const chunk = piece && (await this.#nextChunk(piece))
       if (this.#isEnded) return

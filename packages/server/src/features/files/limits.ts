@@ -6,10 +6,12 @@ export const fileLimits = {
   filesTenantBytesMax: 10_737_418_240,
   /** Files are stored and read in pieces of this size, and each transfer has one or two of them in memory. */
   filePieceBytesMax: 1_048_576,
-  /** The maximum number of concurrent transfers. At the limit, a new transfer evicts a stalled one or must retry. */
+  /** The maximum number of concurrent transfers. At the limit, a new transfer evicts a stalled one or queues. */
   fileTransfersMax: 64,
   /** The maximum number of concurrent transfers per tenant. */
   fileTransfersTenantMax: 48,
+  /** How long a transfer queues for a free slot before it is refused. */
+  fileQueueMsMax: 5_000,
   /** How long an unreferenced file is kept: 30 days, in which undo or an offline device may restore a reference. */
   filesKeptMs: 2_592_000_000,
   /**

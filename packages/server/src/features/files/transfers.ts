@@ -1,8 +1,8 @@
 /**
- * Limits concurrent uploads and downloads. Each transfer holds a slot. When none is free, a stalled transfer loses its
- * slot, so that one unresponsive client cannot lock out a tenant.
+ * Limits concurrent uploads and downloads. Each transfer holds a slot, and queues for one if none is free. A stalled
+ * transfer loses its slot, so that one unresponsive client cannot lock out a tenant.
  */
-import { Budget } from '@joinery/sync'
+import { Budget, type Scheduler } from '@joinery/sync'
 import { ServerError } from '../../errors.ts'
 import type { FileLimits } from './limits.ts'
 
@@ -20,50 +20,104 @@ interface Waiting {
   readonly onEvicted: () => void
 }
 
+interface Queued {
+  readonly tenant: string
+  readonly admit: (slot: Slot) => void
+}
+
+export interface TransferParts {
+  readonly fileLimits: FileLimits
+  readonly nowMs: () => number
+  readonly scheduler: Pick<Scheduler, 'after'>
+}
+
+/** For each slot, this many transfers may queue. */
+const QUEUED_PER_SLOT = 32
 /** A transfer can be evicted after it has waited this long for its client. */
 const STALLED_MS = 10_000
 
 export class Transfers {
+  readonly #parts: TransferParts
   readonly #budget: Budget
-  readonly #tenantMax: number
-  readonly #nowMs: () => number
+  readonly #queueBudget: Budget
+  /** The transfers without a slot, in order of arrival. */
+  readonly #queue = new Set<Queued>()
   /** The transfers that are waiting for their clients, longest wait first. */
   readonly #waiting = new Map<Slot, Waiting>()
 
-  constructor({ fileTransfersMax, fileTransfersTenantMax }: FileLimits, nowMs: () => number) {
+  constructor(parts: TransferParts) {
+    const { fileTransfersMax, fileTransfersTenantMax } = parts.fileLimits
+    this.#parts = parts
     this.#budget = new Budget(fileTransfersMax, fileTransfersTenantMax)
-    this.#tenantMax = fileTransfersTenantMax
-    this.#nowMs = nowMs
+    this.#queueBudget = new Budget(QUEUED_PER_SLOT * fileTransfersMax, QUEUED_PER_SLOT * fileTransfersTenantMax)
   }
 
-  /** Reserves capacity for a transfer. Throws `OVERLOADED` at the server's limit, or `RATE_LIMITED` at the tenant's. */
-  take(tenant: string): Slot {
-    const giveBack = this.#budget.take(tenant, 1) ?? this.#takeFromStalled(tenant)
-    if (giveBack === undefined) {
-      const code = this.#budget.isFull(1) ? 'OVERLOADED' : 'RATE_LIMITED'
-      throw new ServerError(code, 'too many file uploads and downloads are in progress')
-    }
+  /** Reserves capacity for a transfer. Rejects with `OVERLOADED` at the server's limit, or `RATE_LIMITED` at the tenant's. */
+  async take(tenant: string): Promise<Slot> {
+    const slot = this.#freeSlot(tenant) ?? this.#takeFromStalled(tenant) ?? (await this.#slotInTurn(tenant))
+    if (slot !== undefined) return slot
+    const code = this.#budget.isFull(1) ? 'OVERLOADED' : 'RATE_LIMITED'
+    throw new ServerError(code, 'too many file uploads and downloads are in progress')
+  }
+
+  #freeSlot(tenant: string): Slot | undefined {
+    const giveBack = this.#budget.take(tenant, 1)
+    if (giveBack === undefined) return undefined
     const slot: Slot = {
       waiting: (onEvicted) => {
         slot.working()
-        this.#waiting.set(slot, { tenant, sinceMs: this.#nowMs(), onEvicted })
+        this.#waiting.set(slot, { tenant, sinceMs: this.#parts.nowMs(), onEvicted })
       },
       working: () => this.#waiting.delete(slot),
       release: () => {
         slot.working()
         giveBack()
+        this.#admitNext()
       },
     }
     return slot
   }
 
-  #takeFromStalled(tenant: string): (() => void) | undefined {
-    const hasShareLeft = this.#budget.heldBy(tenant) < this.#tenantMax
+  /** Resolves to undefined if the queue is full, or no slot becomes free in time. */
+  async #slotInTurn(tenant: string): Promise<Slot | undefined> {
+    const leave = this.#queueBudget.take(tenant, 1)
+    if (leave === undefined) return undefined
+    return await new Promise<Slot | undefined>((resolve) => {
+      const end = (slot?: Slot): void => {
+        this.#queue.delete(queued)
+        cancel()
+        leave()
+        resolve(slot)
+      }
+      const queued = { tenant, admit: end }
+      const cancel = this.#parts.scheduler.after(this.#parts.fileLimits.fileQueueMsMax, () => {
+        this.#evictStalled(tenant)
+        end()
+      })
+      this.#queue.add(queued)
+    })
+  }
+
+  #admitNext(): void {
+    for (const { tenant, admit } of this.#queue) {
+      if (this.#budget.isFull(1)) return
+      const slot = this.#freeSlot(tenant)
+      if (slot !== undefined) admit(slot)
+    }
+  }
+
+  /** The evicted transfer's slot goes to the queue first. */
+  #takeFromStalled(tenant: string): Slot | undefined {
+    this.#evictStalled(tenant)
+    return this.#freeSlot(tenant)
+  }
+
+  #evictStalled(tenant: string): void {
+    const hasShareLeft = this.#budget.heldBy(tenant) < this.#parts.fileLimits.fileTransfersTenantMax
     const [slot, waiting] = [...this.#waiting].find(([, each]) => hasShareLeft || each.tenant === tenant) ?? []
-    if (waiting === undefined || this.#nowMs() - waiting.sinceMs < STALLED_MS) return undefined
+    if (waiting === undefined || this.#parts.nowMs() - waiting.sinceMs < STALLED_MS) return
     slot?.release()
     waiting.onEvicted()
-    return this.#budget.take(tenant, 1)
   }
 }
 
