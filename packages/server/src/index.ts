@@ -82,7 +82,7 @@ export {
   type TenantUse,
 } from './features/quotas/types.ts'
 export type { PlainPutRequest, SchemaReport, TenantSchemas } from './features/schemas/types.ts'
-export type { WebRtcOptions } from './features/signalling/ice.ts'
+export type { IssuedIceServer, WebRtcOptions } from './features/signalling/ice.ts'
 export type { TraceOptions } from './features/tracing/edit-tracer.ts'
 export { type WebhookLimits, webhookLimits } from './features/webhooks/limits.ts'
 export type {

@@ -69,6 +69,35 @@ it('renews a TURN password before it expires', async () => {
   expect([ann.heard('ice').length, renewals().length]).toEqual([2, 2])
 })
 
+it('hands out the servers that a service issues, and renews them before they expire', async () => {
+  const timers = vi.spyOn(globalThis, 'setTimeout')
+  onTestFinished(() => timers.mockRestore())
+  let calls = 0
+  const turn = ['turn:127.0.0.1:3478?transport=udp', 'turns:127.0.0.1:443?transport=tcp']
+  const issueIceServers = async ({ ttlSeconds }: { ttlSeconds: number }) => {
+    calls += 1
+    return [{ urls: ['stun:127.0.0.1:3478'] }, { urls: turn, username: `${ttlSeconds}`, credential: `${calls}` }]
+  }
+  const ann = await join(await startPeople({ webrtc: { iceServers: ['stun:127.0.0.1'], issueIceServers } }), 'ann')
+  const servers = (credential: string) => [
+    { urls: 'stun:127.0.0.1' },
+    { urls: 'stun:127.0.0.1:3478' },
+    ...turn.map((urls) => ({ urls, username: '3600', credential })),
+  ]
+  const halfMs = signallingLimits.turnPasswordMs / 2
+  for (const [task] of timers.mock.calls.filter(([, delayMs = 0]) => Math.abs(delayMs - halfMs) < 60_000)) task()
+  await expect.poll(() => ann.heard('ice').map((ice) => ice.servers)).toEqual([servers('1'), servers('2')])
+})
+
+it.each([
+  ['fails', () => Promise.reject(new Error('down'))],
+  ['returns a TURN server without credentials', async () => [{ urls: 'turn:127.0.0.1' }]],
+])('lets a page join with the other servers if the issuing service %s', async (_, issueIceServers) => {
+  const at = await startPeople({ webrtc: { iceServers: ['stun:127.0.0.1'], issueIceServers } })
+  expect((await join(at, 'ann')).heard('ice')[0]!.servers).toEqual([{ urls: 'stun:127.0.0.1' }])
+  expect(at.logged.join()).toContain('`issueIceServers` failed')
+})
+
 it('can be turned off', async () => {
   const ann = await join(await startPeople({ webrtc: false }), 'ann')
   expect([ann.page, ann.heard('refused')[0]?.code]).toEqual([undefined, 'permission_denied'])

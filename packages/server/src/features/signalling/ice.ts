@@ -9,6 +9,23 @@ export interface WebRtcOptions {
   readonly iceServers?: readonly string[] | undefined
   /** The secret from which expiring TURN passwords are derived: `static-auth-secret` in coturn. At least 32 bytes. */
   readonly turnSecret?: string | undefined
+  /**
+   * Gets further servers for one device from a service that issues credentials, such as Cloudflare's. They must be valid
+   * for `ttlSeconds`. If it fails or takes over 5 s, pages connect without them until a later call succeeds.
+   */
+  readonly issueIceServers?:
+    | ((request: { readonly ttlSeconds: number }) => Promise<readonly IssuedIceServer[]>)
+    | undefined
+}
+
+/** A STUN or TURN server, as in the configuration of an `RTCPeerConnection`. */
+export interface IssuedIceServer {
+  /** One or more URLs. */
+  readonly urls: string | readonly string[]
+  /** The user name for a TURN server. */
+  readonly username?: string | undefined
+  /** The password for a TURN server. */
+  readonly credential?: string | undefined
 }
 
 const ICE_URL = /^(stun|turn)s?:(?:\[[\da-fA-F:.]+\]|[\w.-]+)(?::([1-9]\d*))?(\?transport=(?:udp|tcp))?$/
@@ -24,7 +41,8 @@ function isIceUrl(url: string): boolean {
 }
 
 /** Describes what is wrong with the options, if anything. Quotes no URL, because it might contain a password. */
-export function webRtcProblem({ iceServers = [], turnSecret }: WebRtcOptions): string | undefined {
+export function webRtcProblem({ iceServers = [], turnSecret, issueIceServers }: WebRtcOptions): string | undefined {
+  if (!['undefined', 'function'].includes(typeof issueIceServers)) return '`issueIceServers` must be a function'
   if (!Array.isArray(iceServers)) return 'the ICE servers must be an array of URLs'
   const invalid = iceServers.findIndex((url) => !isIceUrl(url))
   if (invalid >= 0) return `ICE server ${invalid + 1} must be a URL such as stun:HOST:PORT or turn:HOST:PORT`
@@ -32,6 +50,20 @@ export function webRtcProblem({ iceServers = [], turnSecret }: WebRtcOptions): s
   if (!iceServers.some(isTurn)) return 'a TURN secret requires a TURN server'
   const isLong = typeof turnSecret === 'string' && Buffer.byteLength(turnSecret.trim()) >= SECRET_BYTES_MIN
   return isLong ? undefined : `the TURN secret must be a string of at least ${SECRET_BYTES_MIN} bytes`
+}
+
+/** Returns one server per URL. Throws for one that would make browsers reject the whole configuration. */
+export function checkedIceServers(issued: readonly IssuedIceServer[]): IceServer[] {
+  const invalid = new TypeError('expected an array of ICE servers, each with `urls`, and with credentials for TURN')
+  if (!Array.isArray(issued as unknown)) throw invalid
+  return issued.flatMap(({ urls, username, credential }) =>
+    [urls].flat().map((url) => {
+      if (typeof url !== 'string' || !isIceUrl(url)) throw invalid
+      if (!isTurn(url)) return { urls: url }
+      if (typeof username !== 'string' || typeof credential !== 'string') throw invalid
+      return { urls: url, username, credential }
+    }),
+  )
 }
 
 /** Passwords follow the TURN REST API: the user name begins with its expiry, and the password is its HMAC. */

@@ -10,4 +10,8 @@ export const signallingLimits = {
   signalsBurstMax: 400,
   /** How long a TURN password is valid. Pages get a new one after half of this time. */
   turnPasswordMs: 3_600_000,
+  /** Timeout for a call of `issueIceServers`, for which a joining page waits. */
+  issueMsMax: 5_000,
+  /** Delay before a failed call of `issueIceServers` is repeated. */
+  issueRetryMs: 60_000,
 } as const

@@ -4,6 +4,7 @@ import { encodeUtf8 } from '@joinery/core'
 import type { DocumentKey, Principal, RefusalCode, Scheduler } from '@joinery/sync'
 import type { ExtensionSubscriber, LeaveReason, ServedExtension, SignallingMessage } from '@joinery/sync/internal'
 import { iceServersFor, type WebRtcOptions } from './ice.ts'
+import type { Issued, IssuedServers } from './issued-servers.ts'
 import { signallingLimits } from './limits.ts'
 import { readRequest } from './request.ts'
 import type { Rooms } from './rooms.ts'
@@ -15,6 +16,7 @@ interface SignallingContext {
   readonly scheduler: Scheduler
   readonly nowMs: () => number
   readonly webrtc: WebRtcOptions | false
+  readonly issued: IssuedServers | undefined
 }
 
 const { pagesMax, requestBytesMax, signalsPerSecondMax, turnPasswordMs } = signallingLimits
@@ -29,7 +31,7 @@ export class ServedPage implements ServedExtension {
   readonly #subscriber: ExtensionSubscriber
   readonly #key: DocumentKey
   /** A subscription joins once, so the rate limit of subscriptions also bounds the changes of the list. */
-  #hasJoined = false
+  #state: 'new' | 'joined' | 'ended' = 'new'
   /** Set while the page is listed. */
   #page: string | undefined
   #cancelRenewal: (() => void) | undefined
@@ -46,7 +48,7 @@ export class ServedPage implements ServedExtension {
       return
     }
     const request = readRequest(payload)
-    if (request?.kind === 'join' && !this.#hasJoined) this.#join(request.secret)
+    if (request?.kind === 'join' && this.#state === 'new') this.#join(request.secret)
     else if (request?.kind === 'signal') this.#signal(request.to, request.data)
     else if (request?.kind === 'leave') this.ended(undefined)
   }
@@ -56,6 +58,7 @@ export class ServedPage implements ServedExtension {
   }
 
   ended(code: RefusalCode | undefined): void {
+    if (this.#state === 'joined') this.#state = 'ended'
     if (this.#page === undefined) return
     this.#page = undefined
     this.#cancelRenewal?.()
@@ -63,17 +66,29 @@ export class ServedPage implements ServedExtension {
   }
 
   #join(secret: string): void {
-    const { rooms, webrtc } = this.#context
-    this.#hasJoined = true
+    const { webrtc } = this.#context
+    this.#state = 'joined'
+    const page = pageIdOf(this.#subscriber.principal, secret)
     if (webrtc === false) this.#refuse('permission_denied', 'WebRTC is turned off on this server')
-    else if (rooms.isFull(this.#key)) this.#refuse('rate_limited', `at most ${pagesMax} pages per document use WebRTC`)
-    else {
-      const page = pageIdOf(this.#subscriber.principal, secret)
-      this.#page = page
-      this.#sendIce(page, webrtc)
-      this.#send({ kind: 'joined', page })
-      this.#list()
+    else this.#withIssued((issued) => this.#enter(page, webrtc, issued))
+  }
+
+  /** Calls `use` with the device's issued servers, unless the page has left by then. Without an issuer, calls it at once. */
+  #withIssued(use: (issued?: Issued) => void): void {
+    const issuing = this.#context.issued?.of(pageIdOf(this.#subscriber.principal, ''))
+    if (issuing === undefined) use()
+    else void issuing.then((issued) => this.#state === 'joined' && use(issued))
+  }
+
+  #enter(page: string, webrtc: WebRtcOptions, issued: Issued | undefined): void {
+    if (this.#context.rooms.isFull(this.#key)) {
+      this.#refuse('rate_limited', `at most ${pagesMax} pages per document use WebRTC`)
+      return
     }
+    this.#page = page
+    this.#sendIce(page, webrtc, issued)
+    this.#send({ kind: 'joined', page })
+    this.#list()
   }
 
   #list(): void {
@@ -85,10 +100,15 @@ export class ServedPage implements ServedExtension {
     this.#context.rooms.set(this.#key, { listed, send: (message) => this.#send(message) })
   }
 
-  #sendIce(page: string, webrtc: WebRtcOptions): void {
+  #sendIce(page: string, webrtc: WebRtcOptions, issued: Issued | undefined): void {
     const { scheduler, nowMs } = this.#context
-    if (webrtc.turnSecret) this.#cancelRenewal = scheduler.after(turnPasswordMs / 2, () => this.#sendIce(page, webrtc))
-    this.#send({ kind: 'ice', servers: iceServersFor(page, webrtc, nowMs()) })
+    const servers = issued?.servers ?? []
+    const renew = (): void =>
+      // If the renewal has failed, the earlier servers are still valid for a while.
+      this.#withIssued((next) => this.#sendIce(page, webrtc, next?.servers.length === 0 ? { ...next, servers } : next))
+    const renewMs = issued ? issued.renewAtMs - scheduler.nowMs() : turnPasswordMs / 2
+    if (issued || webrtc.turnSecret) this.#cancelRenewal = scheduler.after(renewMs, renew)
+    this.#send({ kind: 'ice', servers: [...iceServersFor(page, webrtc, nowMs()), ...servers] })
   }
 
   #signal(to: string, data: string): void {
