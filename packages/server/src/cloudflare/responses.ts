@@ -6,6 +6,8 @@ import { ServerError } from '../errors.ts'
 
 declare const FixedLengthStream: new (bytes: number) => TransformStream<Uint8Array, Uint8Array>
 
+/** Early retries would prolong an overload. Without `Retry-After`, clients would retry even sooner. */
+const OVERLOAD_SECONDS = 30
 const WORDS = { title: 'The server is not available', advice: 'Retry. If that fails, see the log of the Worker.' }
 
 /** Returns a 404 error. The usual advice names `/openapi.json`, which a Worker does not serve. */
@@ -14,17 +16,28 @@ export function absentRoute(detail: string): ServerError {
   return new ServerError('ROUTE_UNKNOWN', detail, { words })
 }
 
+/** Whether an error from the stub of an object has one of the flags that Cloudflare sets. */
+export const isFlagged = (error: unknown, flag: 'overloaded' | 'retryable'): boolean =>
+  error instanceof Error && Reflect.get(error, flag) === true
+
+function unavailability(error: unknown): ServerError {
+  if (isFlagged(error, 'overloaded')) return new ServerError('OVERLOADED', 'the object of this tenant is overloaded')
+  const detail = isRestoring(error)
+    ? 'a restore of this tenant has not finished'
+    : 'the object of this tenant was reset or could not start'
+  return new ServerError('STORE_UNAVAILABLE', detail, { words: WORDS })
+}
+
+const isRestoring = (error: unknown): boolean => error instanceof StoreError && error.code === 'STORE_UNFINISHED'
+
 /** Converts an error to a problem response. Unexpected errors, such as the reset of an object, can be retried. */
 export function failureResponse(error: unknown, logger: Logger): Response {
   const requestId = crypto.randomUUID()
   const headers = new Headers({ 'Content-Type': 'application/problem+json', 'X-Request-ID': requestId })
-  const isRestoring = error instanceof StoreError && error.code === 'STORE_UNFINISHED'
-  const detail = isRestoring
-    ? 'a restore of this tenant has not finished'
-    : 'the object of this tenant was reset or could not start'
-  const refusal = error instanceof Refusal ? error : new ServerError('STORE_UNAVAILABLE', detail, { words: WORDS })
-  if (refusal !== error && !isRestoring) logger.error({ requestId, failure: shownFailure(error) }, detail)
-  if (refusal.status === 503) headers.set('Retry-After', '1')
+  const refusal = error instanceof Refusal ? error : unavailability(error)
+  if (refusal !== error && !isRestoring(error))
+    logger.error({ requestId, failure: shownFailure(error) }, refusal.message)
+  if (refusal.status === 503) headers.set('Retry-After', String(isFlagged(error, 'overloaded') ? OVERLOAD_SECONDS : 1))
   return new Response(JSON.stringify(problemOf(refusal, requestId)), { status: refusal.status, headers })
 }
 

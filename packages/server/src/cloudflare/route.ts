@@ -4,7 +4,7 @@ import { ServerError } from '../errors.ts'
 import { defaultServerLimits } from '../limits.ts'
 import { consoleLogger } from './logger.ts'
 import type { ObjectNamespace } from './platform.ts'
-import { absentRoute, failureResponse } from './responses.ts'
+import { absentRoute, failureResponse, isFlagged } from './responses.ts'
 
 const PREFIX = '/sync'
 const TENANT = { name: 'the tenant id', bytesMax: defaultServerLimits.tenantIdBytesMax }
@@ -32,5 +32,12 @@ export function routeSync<Id>(request: Request, objects: ObjectNamespace<Id>): P
   if (!url.pathname.startsWith(`${PREFIX}/`)) return undefined
   if (typeof objects?.idFromName !== 'function') throw new TypeError('routeSync requires a Durable Object binding')
   const forward = async (): Promise<Response> => objects.get(objects.idFromName(targetOf(url).tenant)).fetch(request)
-  return forward().catch((error: unknown) => failureResponse(error, consoleLogger('warn')))
+  return forward()
+    .catch((error: unknown) => (mayRepeat(request, error) ? forward() : Promise.reject(error)))
+    .catch((error: unknown) => failureResponse(error, consoleLogger('warn')))
+}
+
+/** A read that a restart has interrupted is repeated once, on a new stub. Only its sender can safely repeat a write. */
+function mayRepeat({ method }: Request, error: unknown): boolean {
+  return ['GET', 'HEAD'].includes(method) && isFlagged(error, 'retryable') && !isFlagged(error, 'overloaded')
 }

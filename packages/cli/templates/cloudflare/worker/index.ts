@@ -8,6 +8,8 @@ export class Tenant extends syncObject((env: Env) => ({
   adminKey: env.JOINERY_ADMIN_KEY,
   tokens: tokenOptions(env),
   files: env.FILES,
+  // An object holds 1 GB on the Free plan. On the Paid plan, remove this line to use 10 GB.
+  databaseBytesMax: 900_000_000,
 })) {}
 
 export default {
