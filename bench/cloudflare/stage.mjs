@@ -33,7 +33,7 @@ export async function onStage({ name, worker, bindings, open }, measure) {
       return text
     },
     disconnect: () => Promise.all(texts.splice(0).map((text) => text.close())),
-    rows: async () => (await fetch(`${workerd.url}/rows`)).json(),
+    bill: async () => (await fetch(`${workerd.url}/bill`)).json(),
     /** The CPU time of the main thread since the process started. Needs Linux. */
     cpuMs: () => Number.parseInt(readFileSync(`/proc/${workerd.pid()}/schedstat`, 'utf8'), 10) / 1e6,
   }

@@ -12,9 +12,11 @@ const { openSocket } = await published('joinery/client/node')
 const ADMIN_KEY = randomUUID()
 const schema = defineSchema({ body: text() })
 
+export const connectJoinery = (origin, tenant) =>
+  createClient({ url: `${origin}/sync/${tenant}`, tenant, nodeId: randomUUID(), auth: ADMIN_KEY, openSocket })
+
 async function openJoinery(origin, tenant, id) {
-  const url = `${origin}/sync/${tenant}`
-  const client = createClient({ url, tenant, nodeId: randomUUID(), auth: ADMIN_KEY, openSocket })
+  const client = connectJoinery(origin, tenant)
   const doc = client.open(id, schema)
   await doc.loaded
   return {

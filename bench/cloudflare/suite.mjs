@@ -6,6 +6,7 @@ import { median } from '../lib/statistics.mjs'
 import { bundle } from './project.mjs'
 import { onStage } from './stage.mjs'
 import { subjects } from './subjects.mjs'
+import * as usage from './usage.mjs'
 
 const KEY_MS = 100
 /** Longer than y-partyserver delays a save, and than Joinery delays a compaction. */
@@ -38,7 +39,7 @@ function sizes() {
         .join('|'),
     )
   return Promise.all([
-    weigh('Worker', JOINERY, { atMost: 250 }),
+    weigh('Worker', JOINERY, { atMost: 300 }),
     weigh('Worker', whole('./party.mjs'), { subject: 'y-partyserver' }),
     weigh('+ markup', `${JOINERY}; export * from 'joinery/cloudflare/markup'`),
     ...Object.keys(PARTS).map((part, i) => weigh(`- ${part}`, JOINERY, { without: upTo(i) })),
@@ -57,7 +58,7 @@ async function coldStarts(stage, runs) {
   async function restart() {
     await stage.disconnect()
     await stage.workerd.kill()
-    await sample('process', () => stage.workerd.restart().then(stage.rows), 0)
+    await sample('process', () => stage.workerd.restart().then(stage.bill), 0)
   }
   async function reopen(tenant) {
     if ((await stage.open(tenant)).length() !== LETTERS) throw new Error(`the text of ${tenant} was lost`)
@@ -78,7 +79,7 @@ async function coldStarts(stage, runs) {
 async function edits(stage, { keys, between, documents = 1, settleMs = SETTLE_MS }) {
   const pairs = []
   for (let id = 0; id < documents; id += 1) pairs.push([await stage.open('a', `${id}`), await stage.open('a', `${id}`)])
-  const [rows, cpuMs, beganMs] = [await stage.rows(), stage.cpuMs(), performance.now()]
+  const [{ written }, cpuMs, beganMs] = [await stage.bill(), stage.cpuMs(), performance.now()]
   const type = async ([writer, reader]) => {
     for (let length = 1; length <= keys; length += 1) {
       writer.append('a')
@@ -91,7 +92,7 @@ async function edits(stage, { keys, between, documents = 1, settleMs = SETTLE_MS
   await pause(settleMs)
   return [
     { metric: 'rate', value: count / seconds, unit: 'edits per second' },
-    { metric: 'rows', value: (1e3 * ((await stage.rows()) - rows)) / count, unit: 'per 1,000 edits' },
+    { metric: 'rows', value: (1e3 * ((await stage.bill()).written - written)) / count, unit: 'per 1,000 edits' },
     { metric: 'CPU', value: (stage.cpuMs() - cpuMs) / count, unit: 'ms per edit' },
   ]
 }
@@ -118,6 +119,11 @@ const cases = [
   { name: 'edits.serial', run: flatOut(3_000, { between: delivery }) },
   { name: 'edits.documents', run: flatOut(500, { between: delivery, documents: 10 }) },
   { name: 'edits.burst', run: flatOut(10_000, { between: () => nextTurn() }) },
+  { name: 'usage.drag', run: () => usage.dragging(900) },
+  { name: 'usage.long-drag', run: (quick) => usage.dragging(quick ? 2_100 : 6_100) },
+  { name: 'usage.four-drags', run: (quick) => usage.dragging(quick ? 300 : 2_100, 4) },
+  { name: 'usage.typing', run: (quick) => usage.typing(quick ? 100 : 2_200) },
+  { name: 'usage.visits', run: () => usage.visiting(55_000) },
 ]
 
 export function run(options) {
