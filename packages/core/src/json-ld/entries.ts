@@ -3,6 +3,7 @@ import { isObject } from '../codec/json-shapes.ts'
 import * as $ from '../kernel/members.ts'
 import type { Register } from '../kernel/registers/register.ts'
 import { compareWrites, type Write, withoutFallbacks } from '../kernel/registers/writes.ts'
+import { pushTo } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Mode } from './rules.ts'
@@ -14,6 +15,20 @@ import { idOf, isList, isTerm, type Term } from './terms.ts'
  * languages start with a tab: unlike the others, they do not mark the property as having one value.
  */
 export type ValueKeys = Map<string, string[]>
+
+/** Groups the keys of a node by predicate and value. */
+export function groupKeys(keys: readonly string[]): Map<string, ValueKeys> {
+  const groups = new Map<string, ValueKeys>()
+  for (const key of keys) {
+    const [predicate = '', id, ...rest] = key.split('\t')
+    if (id === undefined || rest.length > (rest[0] === '' ? 2 : 1)) continue
+    const values: ValueKeys = groups.get(predicate) ?? new Map()
+    groups.set(predicate, values)
+    if (rest.length > 0) pushTo(values, `${predicate}\t${id}`, rest.join('\t'))
+    else if (!values.has(key)) values.set(key, [])
+  }
+  return groups
+}
 
 interface Written {
   readonly term: Term

@@ -1,8 +1,10 @@
 /** Access to linked data for servers and commands, which have no schema. */
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
+import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { type Dataset, propertiesIn, splitKey } from './dataset.ts'
+import { groupKeys, readEntries } from './entries.ts'
 import { flatten } from './flatten.ts'
 import { planMerge } from './import.ts'
 import { hostedLinkedData, type LinkedData, storedOf } from './linked-data.ts'
@@ -12,13 +14,29 @@ import { FIELD, type Stored } from './stored.ts'
 import type { Term } from './terms.ts'
 import type { LinkedDataJson } from './types.ts'
 
+/** Returns the stored map of a container that holds linked data. */
+function nodesIn(container: Container | undefined): OrMap | undefined {
+  return container?.[$.tag] === tags.struct ? (container[$.find]?.(FIELD, tags.ormap) as OrMap | undefined) : undefined
+}
+
+/** Yields all values with their edits applied, including hidden ones. Needs none of the code that writes them. */
+export function* linkedTermsIn(container: Container): Iterable<Term> {
+  const nodes = nodesIn(container)
+  for (const name of nodes?.keys() ?? []) {
+    const node = nodes?.[$.find](name, tags.ormap) as OrMap | undefined
+    if (node === undefined) continue
+    for (const keys of groupKeys(node.keys()).values()) {
+      for (const key of keys.keys()) for (const { term } of readEntries(node, key, keys, false)) yield term
+    }
+  }
+}
+
 /**
  * Returns the handle for a container from `doc.find(path)`, or undefined if it holds no linked data. To create a field,
  * use the spec `hostedLinkedData()`.
  */
 export function linkedDataIn(container: Container | undefined): LinkedData | undefined {
-  const isLinked = container?.[$.tag] === tags.struct && container[$.find]?.(FIELD, tags.ormap) !== undefined
-  return isLinked ? hostedLinkedData().handle(container) : undefined
+  return container && nodesIn(container) && hostedLinkedData().handle(container)
 }
 
 const NAMES_SHOWN_MAX = 3

@@ -9,13 +9,12 @@ import { CoreError, refuse } from '../errors.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
-import { pushTo } from '../lists.ts'
 import { takenIds } from '../types/new-ids.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { lastingId } from './blank-nodes.ts'
 import { type Dataset, type Properties, propertiesIn, splitKey } from './dataset.ts'
-import type { ValueKeys } from './entries.ts'
+import { groupKeys } from './entries.ts'
 import { checkTerm, distinct, Property } from './property.ts'
 import { declaredRule, declareRules, obeys, type Rule, type Rules, withdrawRule } from './rules.ts'
 import { invalid, isAbsolute, isId, type Term } from './terms.ts'
@@ -284,18 +283,4 @@ function checkSize(iri: string, bytesMax: number): void {
   if (takesMore(normalizeJson(iri), bytesMax)) {
     refuse('CORE_LIMIT_EXCEEDED', `an IRI is longer than ${bytesMax} bytes: ${iri.trim().slice(0, 100)}`)
   }
-}
-
-/** Groups the keys of a node by predicate and value. */
-function groupKeys(keys: readonly string[]): Map<string, ValueKeys> {
-  const groups = new Map<string, ValueKeys>()
-  for (const key of keys) {
-    const [predicate = '', id, ...rest] = key.split('\t')
-    if (id === undefined || rest.length > (rest[0] === '' ? 2 : 1)) continue
-    const values: ValueKeys = groups.get(predicate) ?? new Map()
-    groups.set(predicate, values)
-    if (rest.length > 0) pushTo(values, `${predicate}\t${id}`, rest.join('\t'))
-    else if (!values.has(key)) values.set(key, [])
-  }
-  return groups
 }

@@ -1,7 +1,7 @@
 /** Finds references to files in a document's current state and in its history. */
 import { type Doc, Struct } from '@joinery/core'
 import { type Found, fieldsOf } from '@joinery/core/internal'
-import { linkedDataIn } from '@joinery/core/internal/json-ld'
+import { linkedTermsIn } from '@joinery/core/internal/json-ld'
 import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
 import { contentOf } from '../../content/records/places.ts'
 import { isRichText, richTextOf } from '../../content/rich-text/stored.ts'
@@ -50,8 +50,7 @@ function* textsIn(found: Found): Iterable<string> {
   if (!(found instanceof Struct)) for (const child of contentOf(found)) yield* textsIn(child)
   else if (isRichText(found)) yield richTextOf(found).toString()
   else {
-    const data = linkedDataIn(found)
-    if (data) yield JSON.stringify([data, data.conflicts()])
+    for (const term of linkedTermsIn(found)) yield JSON.stringify(term)
     for (const [, field] of fieldsOf(found)) yield* textsIn(field)
   }
 }
