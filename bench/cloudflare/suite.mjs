@@ -42,6 +42,7 @@ function sizes() {
     weigh('Worker', JOINERY, { atMost: 300 }),
     weigh('Worker', whole('./party.mjs'), { subject: 'y-partyserver' }),
     weigh('+ markup', `${JOINERY}; export * from 'joinery/cloudflare/markup'`),
+    weigh('only - features', JOINERY, { without: new RegExp(PARTS.features) }),
     ...Object.keys(PARTS).map((part, i) => weigh(`- ${part}`, JOINERY, { without: upTo(i) })),
   ])
 }

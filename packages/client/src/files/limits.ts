@@ -12,7 +12,7 @@ export const defaultFileLimits = {
   partBytesMax: 4_194_304,
   /** Timeout for transferring one part of a file. The server keeps the bytes it has received. */
   partTimeoutMs: 60_000,
-  /** Maximum number of concurrent download requests. Further ones queue, so that a gallery does not flood the server. */
+  /** Maximum number of concurrent download requests. Further ones queue, so that a gallery causes no refusals. */
   downloadsMax: 6,
   /** Initial delay before retrying a failed transfer. It doubles with each failure. */
   retryMsMin: 500,

@@ -52,7 +52,7 @@ export class Transfers {
     this.#queueBudget = new Budget(QUEUED_PER_SLOT * fileTransfersMax, QUEUED_PER_SLOT * fileTransfersTenantMax)
   }
 
-  /** Reserves capacity for a transfer. Rejects with `OVERLOADED` at the server's limit, or `RATE_LIMITED` at the tenant's. */
+  /** Reserves a slot. Rejects with `OVERLOADED` at the server's limit, or `RATE_LIMITED` at the tenant's. */
   async take(tenant: string): Promise<Slot> {
     const slot = this.#freeSlot(tenant) ?? this.#takeFromStalled(tenant) ?? (await this.#slotInTurn(tenant))
     if (slot !== undefined) return slot

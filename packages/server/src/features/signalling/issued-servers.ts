@@ -1,4 +1,4 @@
-/** Calls `issueIceServers` once per user and device, however many pages they have, and again before the result expires. */
+/** Calls `issueIceServers` once per user and device, not per document, and again before the result expires. */
 import type { Scheduler } from '@joinery/sync'
 import type { IceServer } from '@joinery/sync/internal'
 import { checkedIceServers, type WebRtcOptions } from './ice.ts'

@@ -73,7 +73,7 @@ export class ServedPage implements ServedExtension {
     else this.#withIssued((issued) => this.#enter(page, webrtc, issued))
   }
 
-  /** Calls `use` with the device's issued servers, unless the page has left by then. Without an issuer, calls it at once. */
+  /** Calls `use` with the device's issued servers, unless the page has left by then. Without an issuer, at once. */
   #withIssued(use: (issued?: Issued) => void): void {
     const issuing = this.#context.issued?.of(pageIdOf(this.#subscriber.principal, ''))
     if (issuing === undefined) use()
