@@ -11,7 +11,7 @@ export interface WebRtcOptions {
   readonly turnSecret?: string | undefined
   /**
    * Gets further servers for one device from a service that issues credentials, such as Cloudflare's. They must be valid
-   * for `ttlSeconds`. If it fails or takes over 5 s, pages connect without them until a retry succeeds.
+   * for `ttlSeconds`. If it fails or takes over 5 s, pages do without until a retry succeeds.
    */
   readonly issueIceServers?:
     | ((request: { readonly ttlSeconds: number }) => Promise<readonly IssuedIceServer[]>)
