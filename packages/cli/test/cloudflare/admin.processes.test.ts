@@ -307,7 +307,8 @@ test('a confirmed deletion removes the tenant and nothing else', async () => {
 })
 
 test('an interrupted deletion is not served, and an interrupted restore can be abandoned', async () => {
-  const [url, file] = [urlOf('half'), await backupOfSizes('half', [Array.from({ length: 2_100 }, () => 1)])]
+  // Each of these changes takes a part, and one step of a deletion removes at most 64.
+  const [url, file] = [urlOf('half'), await backupOfSizes('half', [Array.from({ length: 70 }, () => 17_000)])]
   await crashAfter('importDocument', url, 'restore', await backupOfSizes('half', [[1]]))
   await run(...deletion('half'))
   await run(url, 'restore', file)

@@ -10,7 +10,7 @@ export interface WebRtcOptions {
   /** The secret from which expiring TURN passwords are derived: `static-auth-secret` in coturn. At least 32 bytes. */
   readonly turnSecret?: string | undefined
   /**
-   * Gets further servers for one device from a service that issues credentials, such as Cloudflare's. They must be valid
+   * Gets servers for one device from a service that issues credentials, such as Cloudflare's. They must be valid
    * for `ttlSeconds`. If it fails or takes over 5 s, pages do without until a retry succeeds.
    */
   readonly issueIceServers?:
