@@ -14,7 +14,7 @@ import type { Feature, FeatureCollection, ImportOptions } from '../geojson/types
 import { baseOf, isAt, isFrom } from './base.ts'
 import { existingName, geoJsonFormat, writableField, writableName } from './fields.ts'
 import type { ImportFile, ImportPlan, Items } from './import.ts'
-import { OTHER_DOCUMENT, shown } from './warnings.ts'
+import { OTHER_DOCUMENT, shown, type Warning } from './warnings.ts'
 
 export interface GeoJsonSelection {
   readonly field?: string | undefined
@@ -48,8 +48,13 @@ export interface GeoJsonImportOptions extends ImportOptions {
   readonly replace?: boolean | undefined
 }
 
-/** The default for an editable export, in degrees. It covers GDAL's rounding and a trip through another projection. */
-const CONVERSION_TOLERANCE = 1e-9
+/** The default for an editable export, about a centimetre. A trip through a national grid can be off by half of it. */
+const CONVERSION_TOLERANCE = 1e-7
+
+const SCOPE_UNKNOWN: Warning = {
+  kind: 'not-deleted',
+  message: 'the file has none of the exported features left, so nothing is deleted; name the layer to replace it',
+}
 
 /** @param file the result of `parseGeoJson`. */
 export function geoJsonImport(doc: Doc, file: FeatureCollection, options: GeoJsonImportOptions): ImportFile {
@@ -72,9 +77,12 @@ export function geoJsonImport(doc: Doc, file: FeatureCollection, options: GeoJso
   const planPlain = (present: Doc): ImportPlan => {
     const { [EDITABLE_MEMBER]: _, ...members }: FeatureCollection & { [EDITABLE_MEMBER]?: true } = file
     const plain = { ...members, features: file.features.map(plainFeature) }
+    // Only its rows tell whether an export was one layer or the whole map.
+    const isUnscoped = isComplete && layer === undefined && !all.some(Boolean) && isEditable(file)
     return {
-      ...writing(present, planImport(indexOf(present), plain, options, isComplete)),
+      ...writing(present, planImport(indexOf(present), plain, options, isComplete && !isUnscoped)),
       warnings: (before, after) => [
+        ...(isUnscoped ? [SCOPE_UNKNOWN] : []),
         ...(all.some(Boolean) ? [OTHER_DOCUMENT] : []),
         ...overwritten(featuresIn(before), featuresIn(after), matchBy),
       ],
@@ -94,6 +102,9 @@ export function geoJsonImport(doc: Doc, file: FeatureCollection, options: GeoJso
   }
   return { unit: 'features', base, items: (of) => new Map(mapOf(of).entries()), plan }
 }
+
+const isEditable = (file: FeatureCollection): boolean =>
+  EDITABLE_MEMBER in file || file.features.some(({ properties }) => Object.hasOwn(properties ?? {}, ORIGIN_COLUMN))
 
 function originOf(feature: Feature, index: number): Origin | undefined {
   const text = propertyOf(feature, ORIGIN_COLUMN)

@@ -2,19 +2,36 @@
 import { seededRandom } from '@joinery/testing'
 import { expect, it } from 'vitest'
 import { Doc } from '../../src/document/full-doc.ts'
-import { geoJsonExport, geoJsonFormat, geoJsonImport, type ImportReport, runImport } from '../../src/formats.ts'
+import {
+  type Branch,
+  geoJsonExport,
+  geoJsonFormat,
+  geoJsonImport,
+  type ImportReport,
+  runImport,
+} from '../../src/formats.ts'
 import { type Feature, parseGeoJson, stringifyGeoJson } from '../../src/geojson.ts'
 import { newActor } from '../../src/system.ts'
-import { feature, point } from './support.ts'
+import { feature, line, point } from './support.ts'
 
 function survey(...features: object[]) {
   const doc = new Doc({ actor: newActor('server'), incarnation: 'survey' })
   const map = doc.field('map', geoJsonFormat.spec)
   doc.change(() => map.set(features))
   const file = parseGeoJson(stringifyGeoJson(geoJsonExport(doc, { editableAt: 1 })))
-  /** Imports the file without its version, as after compaction. */
-  function finish(): ImportReport {
-    const run = runImport(geoJsonImport(doc, file, {}), doc)
+  const exported = doc.snapshot()
+  function branch(): Branch {
+    const past = Doc.load(exported, { actor: newActor('import') })
+    const change = (edit: () => void): Uint8Array | undefined => {
+      const bytes = past.change(edit)
+      if (bytes) doc.apply(bytes)
+      return bytes
+    }
+    return { doc: past, change }
+  }
+  /** By default, imports the file without its version, as after compaction. */
+  function finish({ isKept = false, replace = false } = {}): ImportReport {
+    const run = runImport(geoJsonImport(doc, file, { replace }), doc, isKept ? branch() : undefined)
     for (let step = run.next(); ; step = run.next()) if (step.done) return step.value
   }
   return { doc, map, file, rows: file.features as (Feature & { properties: object })[], finish }
@@ -77,4 +94,63 @@ it('refuses a damaged origin', () => {
   const { rows, finish } = survey(feature(null, {}))
   Object.assign(rows[0]?.properties ?? {}, { jy_origin: 'j1.' })
   expect(finish).toThrow('features[0].properties.jy_origin')
+})
+
+const messages = ({ warnings }: ImportReport): string[] => warnings.map(({ message }) => message)
+
+it.each([true, false])('a second import leaves later edits alone, and brings further ones (kept: %s)', (isKept) => {
+  const { doc, map, rows, finish } = survey(feature(point(1, 1), { height: 1, note: 'a', age: 1 }, { id: 1 }))
+  Object.assign(rows[0] ?? {}, {
+    geometry: point(2, 2),
+    properties: { ...rows[0]?.properties, height: 50, note: null },
+  })
+  finish({ isKept })
+  doc.change(() => map.update(1, { geometry: point(3, 3), properties: { height: 51, note: 'b' } }))
+  expect(finish({ isKept })).toMatchObject({ changes: 0, warnings: [] })
+  Object.assign(rows[0]?.properties ?? {}, { age: 2 })
+  expect([finish({ isKept }).updated, finish({ isKept }).changes]).toEqual([1, 0])
+  expect([map.get(1), map.conflicts()]).toEqual([
+    feature(point(3, 3), { height: 51, note: 'b', age: 2 }, { id: 1 }),
+    [],
+  ])
+})
+
+it('a line that was imported already does not get its new vertices twice', () => {
+  const { map, rows, finish } = survey(feature(line('0,0 4,0'), {}, { id: 1 }))
+  Object.assign(rows[0] ?? {}, { geometry: line('0,0 1,1 4,0') })
+  finish({ isKept: true })
+  Object.assign(rows[0] ?? {}, { geometry: line('0,0 1,1 2,1 4,0') })
+  expect(messages(finish({ isKept: true }))).toEqual([expect.stringContaining('export again')])
+  expect(map.get(1)?.geometry).toEqual(line('0,0 1,1 4,0'))
+})
+
+it('a file that has lost all exported rows deletes nothing, since it may be one layer', () => {
+  const { map, file, finish } = survey(feature(point(1, 1), {}, { layer: 'trees' }))
+  file.features.length = 0
+  expect([finish({ replace: true }).warnings, map.size]).toMatchObject([[{ kind: 'not-deleted' }], 1])
+})
+
+it('a feature that one side deleted and the other edited stays as the map has it, with a warning', () => {
+  const { doc, map, file, rows, finish } = survey(...[1, 2, 3].map((id) => feature(point(id, id), { a: 0 }, { id })))
+  doc.change(() => [map.delete(1), map.purge(), map.delete(2), map.update(3, { properties: { a: 1 } })])
+  for (const row of rows) Object.assign(row.properties, { district: 'north' })
+  file.features.pop()
+  const kinds = finish({ isKept: true, replace: true }).warnings.map(({ kind }) => kind)
+  expect([kinds, [...map].map(({ id }) => id)]).toEqual([['not-imported', 'not-imported', 'not-deleted'], [3]])
+})
+
+it('the noise of a national grid is no edit', () => {
+  const { rows, finish } = survey(feature(point(8.5123456, 47.3123456)))
+  Object.assign(rows[0] ?? {}, { geometry: point(8.51234561, 47.31234555) })
+  expect(finish().changes).toBe(0)
+})
+
+it('a new column is not taken for a dropped one with a similar name', () => {
+  const { map, rows, finish } = survey(...[1, 2].map((id) => feature(null, { height: id }, { id })))
+  for (const row of rows) {
+    const { height: _, ...others } = row.properties as Record<string, unknown>
+    Object.assign(row, { properties: { ...others, height2: row.id === 1 ? 5 : null } })
+  }
+  finish()
+  expect([...map].map(({ properties }) => properties)).toEqual([{ height: 1, height2: 5 }, { height: 2 }])
 })

@@ -60,6 +60,7 @@ export class Columns {
     return [...this.missing]
       .filter((name) => isRenamed(name, column))
       .map((name) => ({ column, name, agreement: pairs.filter((pair) => agrees(pair, name)).length }))
+      .filter(({ name, agreement }) => !isNumbered(name, column) || 2 * agreement > pairs.length)
   }
 }
 
@@ -77,5 +78,8 @@ function isRenamed(name: string, column: string): boolean {
   const isCut = encodeUtf8(column).length >= CUT_NAME_BYTES_MIN && encodeUtf8(name).length >= 10
   return stems.some((stem) => whole === stem || (isCut && whole.startsWith(stem)))
 }
+
+/** A conversion tells `Name` from `name` by a number, but a user may also have replaced `height` by `height2`. */
+const isNumbered = (name: string, column: string): boolean => column.length > name.length
 
 const laundered = (name: string): string => name.toLowerCase().replaceAll(/[^a-z0-9]/gu, '_')

@@ -1,5 +1,6 @@
 /** Plans the writes for an editable export: only what its editor has changed, to the features that its keys name. */
 import { isSameJson } from '../../codec/difference.ts'
+import type { JsonValue } from '../../codec/json.ts'
 import { editorOf } from '../../formats/fingerprints.ts'
 import { shown, type Warning } from '../../formats/warnings.ts'
 import { pushTo } from '../../lists.ts'
@@ -15,6 +16,7 @@ import { isRealMarker, realColumns, realMarkers } from '../text/reals.ts'
 import type { Feature, FeatureCollection } from '../types.ts'
 import { propertyOf } from './columns.ts'
 import { cellsOf, digestOfFeature, EDITABLE_MEMBER, GEOMETRY, LAYER, type Origin } from './origin.ts'
+import { Receipt } from './receipt.ts'
 import { Table } from './table.ts'
 
 export interface EditOptions {
@@ -98,22 +100,32 @@ export class Edits {
       this.#warn('not-imported', `${labelOf(key, feature)} keeps its id, although the file has ${shown(id)}`)
     }
     if (isSameJson(contentOf(feature), contentOf(wanted))) return []
+    const present = this.#sides.present.row(key)
+    if (present?.isDeleted !== false) return this.#skipDeleted({ row, origin, filed, wanted })
+    const receipt = new Receipt(this.#sides.present, key, origin.base)
     const isAsExported = digestOfFeature(feature) === origin.digest
-    const present = this.#sides.present.row(key)?.feature
-    const [before, after, now] = [cellsOf(feature), cellsOf(wanted), present && cellsOf(present)]
+    const [before, after, now] = [cellsOf(feature), cellsOf(wanted), cellsOf(present.feature)]
     let result = wanted
     for (const name of differingCells(feature, wanted)) {
       const [stored, value] = [before.get(name) ?? null, after.get(name) ?? null]
       const editor = isAsExported ? 'file' : editorOf(origin.fingerprints, name, stored, value)
-      // An earlier import of the same file has written it.
-      const isThere = !isSameJson(stored, value) && now !== undefined && isSameJson(now.get(name) ?? null, value)
-      if (editor !== 'file' || isThere) result = withCellOf(feature, name, result)
-      if (editor !== 'both') continue
-      const lost = name === GEOMETRY ? 'geometry' : shown(value)
-      const problem = `${nameOfCell(name)} has changed since the export, whose version is no longer kept`
-      this.#warn('not-imported', `${labelOf(key, feature)}: ${problem}; the file's ${lost} was not imported`)
+      const isThere =
+        receipt.has(name, value) || (!isSameJson(stored, value) && isSameJson(now.get(name) ?? null, value))
+      const isWanted = editor !== 'document' && !isThere
+      const obstacle =
+        isWanted && (editor === 'both' ? changedTwice(name, value) : importedBefore(name, receipt, wanted))
+      if (obstacle) this.#warn('not-imported', `${labelOf(key, feature)}: ${nameOfCell(name)} ${obstacle}`)
+      if (isWanted && !obstacle) receipt.add(name, value)
+      else result = withCellOf(feature, name, result)
     }
-    return rewrite(row, checkFeature(result), 0)
+    return [...rewrite(row, checkFeature(result), 0), ...receipt.writes()]
+  }
+
+  /** Filling a column edits every row, which must not bring back what was deleted meanwhile. */
+  #skipDeleted({ row: { key, feature }, origin, wanted }: Edited): Write[] {
+    if (digestOfFeature(wanted) === origin.digest) return []
+    this.#warn('not-imported', `${labelOf(key, feature)} was deleted since the export; restore it to import its edits`)
+    return []
   }
 
   /** The layer to which the export was limited. */
@@ -152,7 +164,13 @@ export class Edits {
         (layer === undefined || feature.layer === layer) &&
         present.row(key)?.isDeleted === false,
     )
-    if (isKnown && isComplete) return lacking.map(remove)
+    if (isKnown && isComplete) {
+      for (const { key, feature } of lacking) {
+        if (isSameJson(present.row(key)?.feature, feature)) continue
+        this.#warn('not-deleted', `${labelOf(key, feature)} is not in the file, but stays because it was edited since`)
+      }
+      return lacking.filter(({ key, feature }) => isSameJson(present.row(key)?.feature, feature)).map(remove)
+    }
     const cause = isAtBase ? 'the export was only a part of the map' : 'it may be newer than the export'
     const reason = isComplete ? `stays because ${cause}` : 'stays unless you import with "replace"'
     for (const { key, feature } of lacking) {
@@ -192,6 +210,17 @@ export class Edits {
     }
     for (const warning of this.#table.warnings()) this.warnings.push(warning)
   }
+}
+
+function changedTwice(name: string, value: JsonValue): string {
+  const lost = name === GEOMETRY ? 'geometry' : shown(value)
+  return `has changed since the export, whose version is no longer kept; the file's ${lost} was not imported`
+}
+
+/** Two versions of a line from one base would merge, and repeat the vertices that both have added. */
+function importedBefore(name: string, receipt: Receipt, { geometry }: Feature): string | false {
+  const wouldMerge = name === GEOMETRY && geometry?.type !== 'Point' && receipt.hasAny(name)
+  return wouldMerge && 'was already imported from this export in another form; export again to edit it further'
 }
 
 /** Sorts the features that have one key by the number of their edits. */
