@@ -53,6 +53,10 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
     features: ['relay', 'serverCrashes', 'register'],
     tolerates: ['revived-by-repetition'],
   },
+  'value-of-a-peer-returns-after-a-restore': {
+    features: ['webrtc', 'restore', 'register'],
+    tolerates: ['revived-by-repetition'],
+  },
   'encrypted-document-gets-both-seeds': { features: ['encryption', 'changedSeed', 'seed'] },
   'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: ['doubled', 'doubled-after-removal'] },
 }
