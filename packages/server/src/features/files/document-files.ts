@@ -84,11 +84,12 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
       !(await isAwaited(store, { record, hash }, head))
     if (!isServed) throw new FileError('FILE_UNKNOWN', `the document "${id}" has no complete file ${hash}`)
     const takeSlot = () => this.#transfers.take(caller.tenant)
+    const takeSlotNow = () => this.#transfers.takeNow(caller.tenant)
     const onFailure = (error: unknown): void => {
       this.#suspects.noteFailure(folder, error)
       onWarning?.(`a download of the file ${hash} of ${labelOf(key)} was aborted`, error)
     }
-    const file = openFile({ files, folder, hash, record, takeSlot, onFailure })
+    const file = openFile({ files, folder, hash, record, takeSlot, takeSlotNow, onFailure })
     await this.#suspects.requireRepaired(folder, file)
     return file
   }

@@ -14,6 +14,8 @@ export interface FileSource {
   readonly record: FileRecord
   /** Reserves capacity for one transfer. Rejects if too many transfers are in progress. */
   readonly takeSlot: () => Promise<Slot>
+  /** Like `takeSlot`, but throws instead of queueing. */
+  readonly takeSlotNow: () => Slot
   /** Called on failure. Once the response has begun, the client sees only a broken connection. */
   readonly onFailure: (error: unknown) => void
 }
@@ -23,14 +25,22 @@ const CHUNK_BYTES = 65_536
 
 export function openFile(source: FileSource): OpenFile {
   const { size, imageType } = source.record
-  // `highWaterMark: 0` disables read-ahead.
-  const stream = (from: number, to: number, slot?: Slot) =>
-    new ReadableStream(new Download(source, { from, to }, slot), { highWaterMark: 0 })
+  const reserved = new Set<Slot>()
   return {
     size,
     imageType,
-    read: (from, to) => stream(from, to),
-    begin: async (from, to) => stream(from, to, await source.takeSlot()),
+    async reserve() {
+      const slot = await source.takeSlot()
+      reserved.add(slot)
+      // A reservation that is never used can be evicted like a stalled transfer.
+      slot.waiting(() => reserved.delete(slot))
+    },
+    read(from, to) {
+      const [slot = source.takeSlotNow()] = reserved
+      reserved.delete(slot)
+      // `highWaterMark: 0` disables read-ahead.
+      return new ReadableStream(new Download(source, { from, to }, slot), { highWaterMark: 0 })
+    },
   }
 }
 
@@ -46,7 +56,7 @@ class Download {
   #bytes: Uint8Array | undefined
   #isEnded = false
 
-  constructor(source: FileSource, { from, to }: { from: number; to: number }, slot: Slot | undefined) {
+  constructor(source: FileSource, { from, to }: { from: number; to: number }, slot: Slot) {
     const all = piecesOf(source.record)
     this.#source = source
     this.#pieces = all.filter(({ start, length }) => start < to && start + length > from)

@@ -70,7 +70,8 @@ export function addFileRoutes(to: Endpoints<FileErrorCode>, files: DocumentFiles
       if (isKnown) return { status: 304, body: undefined, headers }
       const range = rangeAsked(header, file.size, etag)
       const { from, to } = range ?? { from: 0, to: file.size }
-      const content = await file.begin(from, to)
+      await file.reserve?.()
+      const content = file.read(from, to)
       return {
         status: range === undefined ? 200 : 206,
         body: to - from > READ_AHEAD_BYTES ? content : (await blob(content)).stream(),

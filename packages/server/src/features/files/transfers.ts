@@ -52,10 +52,18 @@ export class Transfers {
     this.#queueBudget = new Budget(QUEUED_PER_SLOT * fileTransfersMax, QUEUED_PER_SLOT * fileTransfersTenantMax)
   }
 
-  /** Reserves a slot. Rejects with `OVERLOADED` at the server's limit, or `RATE_LIMITED` at the tenant's. */
+  /** Queues for a slot. Rejects with `OVERLOADED` at the server's limit, or `RATE_LIMITED` at the tenant's. */
   async take(tenant: string): Promise<Slot> {
     const slot = this.#freeSlot(tenant) ?? this.#takeFromStalled(tenant) ?? (await this.#slotInTurn(tenant))
-    if (slot !== undefined) return slot
+    return slot ?? this.#refuse()
+  }
+
+  /** Like `take`, but throws instead of queueing. */
+  takeNow(tenant: string): Slot {
+    return this.#freeSlot(tenant) ?? this.#takeFromStalled(tenant) ?? this.#refuse()
+  }
+
+  #refuse(): never {
     const code = this.#budget.isFull(1) ? 'OVERLOADED' : 'RATE_LIMITED'
     throw new ServerError(code, 'too many file uploads and downloads are in progress')
   }

@@ -41,8 +41,8 @@ export interface OpenFile {
   readonly imageType: string | undefined
   /** Streams the bytes from `from` (inclusive) to `to` (exclusive). */
   read(from: number, to: number): ReadableStream<Uint8Array>
-  /** Like `read`, but resolves once the download may begin. Rejects if too many transfers stay in progress. */
-  begin(from: number, to: number): Promise<ReadableStream<Uint8Array>>
+  /** Waits for capacity for the next `read`, which otherwise throws if too many transfers are in progress. */
+  reserve?(): Promise<void>
 }
 
 /** The result of a scan for unused files. */
