@@ -9,7 +9,7 @@ export {
 export { geoJsonExport, geoJsonImport } from './formats/geojson.ts'
 export { type Branch, type ImportFile, type ImportReport, pastFor, runImport } from './formats/import.ts'
 export { jsonLdImport } from './formats/json-ld.ts'
-export { withOrigin } from './formats/json-ld-edits.ts'
+export { withOrigin } from './formats/json-ld-origin.ts'
 export { utf8Text } from './formats/text.ts'
 export { WARNING_KINDS, type Warning } from './formats/warnings.ts'
 export { stringifyGeoJsonSequence } from './geojson/text/stringify.ts'

@@ -1,163 +1,132 @@
-/** Marks an editable export of linked data, and finds out which of its properties the file's editor has changed. */
-import { canonicalJson } from '../codec/canonical-json.ts'
-import { isSameJson } from '../codec/difference.ts'
-import type { JsonValue } from '../codec/json.ts'
-import { isArray, type JsonObject } from '../codec/json-shapes.ts'
-import type { Doc } from '../document/full-doc.ts'
-import { refuse } from '../errors.ts'
-import { isLocal } from '../json-ld/blank-nodes.ts'
-import { nodeKey, splitKey } from '../json-ld/dataset.ts'
+/** Applies the edits of an editable export to a dataset: those that no earlier import of the export has brought. */
+import { matched } from '../json-ld/blank-nodes.ts'
+import { blanksIn, type Dataset, type Properties, propertiesIn, splitKey } from '../json-ld/dataset.ts'
+import { reachable } from '../json-ld/nested-nodes.ts'
+import type { Stored } from '../json-ld/stored.ts'
 import { isBlank } from '../json-ld/terms.ts'
-import type { LinkedDataJson } from '../json-ld/types.ts'
-import { type Base, baseOf, formatBase, parseBase } from './base.ts'
-import { existingName, jsonLdFormat } from './fields.ts'
-import { editorOf, formatFingerprints, shortHash } from './fingerprints.ts'
-import { shown, type Warning } from './warnings.ts'
+import { pushTo } from '../lists.ts'
+import { labelledFrom } from './json-ld-blanks.ts'
+import { type Ledger, labelOf, NodeEdits, type Sides, wasExported } from './json-ld-cells.ts'
+import { cellsOf, hashOfKey, type Origin } from './json-ld-origin.ts'
+import { facts, Receipts } from './json-ld-receipts.ts'
+import type { Warning } from './warnings.ts'
 
-/** The properties of nodes, by `nodeKey`. */
-export type Nodes = ReadonlyMap<string, JsonObject>
+const idOf = (key: string): string => splitKey(key)[1]
+const referencesIn = (dataset: Dataset): string[] =>
+  [...propertiesIn(dataset)].flatMap(([, , terms]) => blanksIn(terms))
+const select = (dataset: Dataset, isSelected: (key: string) => boolean): Dataset =>
+  new Map([...dataset].filter(([key]) => isSelected(key)))
 
-export interface Origin {
-  readonly base: Base
-  /** Those of each exported node, by the hash of its key. */
-  readonly fingerprints: ReadonlyMap<string, string>
-}
+export class Edits {
+  /** The dataset that was seen, with the edits. */
+  readonly dataset: Dataset
+  readonly warnings: Warning[] = []
+  readonly receipts: Receipts
+  /** The nodes in which the file replaces what an earlier import wrote. */
+  readonly revised: Set<string> = new Set()
+  readonly #sides: Sides<Dataset>
+  readonly #origin: Origin
+  readonly #ledger: Ledger
 
-/** JSON-LD processors ignore a key that looks like a keyword. */
-const MEMBER = '@joinery'
-const MEMBER_TEXT = /"@joinery"\s*:\s*"([^"\\]*)"\s*,|,?\s*"@joinery"\s*:\s*"([^"\\]*)"\s*(?=\})/
-
-const hashOfKey = (key: string): string => shortHash(key, 8)
-
-/** The order of a property's values has no meaning in RDF, so other programs may change it. */
-const unordered = (values: JsonValue | undefined): JsonValue =>
-  isArray(values) ? values.map(canonicalJson).sort() : null
-
-export function nodesIn(
-  nodes: LinkedDataJson['@graph'],
-  graph = '',
-  found: Map<string, JsonObject> = new Map(),
-): Nodes {
-  for (const { '@id': id, '@graph': inner, ...properties } of nodes) {
-    if (Object.keys(properties).length > 0) found.set(nodeKey(graph, `${id}`), properties)
-    if (inner) nodesIn(inner as typeof nodes, `${id}`, found)
+  /** @param isComplete whether to delete the exported nodes that the file lacks. */
+  constructor(stored: Omit<Sides<Stored>, 'filed'>, file: Dataset, origin: Origin, isComplete: boolean) {
+    this.#origin = origin
+    const seen = stored.seen.dataset()
+    const present = stored.present.map === stored.seen.map ? seen : stored.present.dataset()
+    const { dataset, fresh, nested } = labelledFrom(origin.base, file)
+    // An editor may have relabelled the exported blank nodes.
+    const isExported = (key: string): boolean => this.#fingerprintsOf(key) !== undefined
+    const filed = fresh.size === 0 ? dataset : matched(dataset, fresh, select(seen, isExported))
+    this.#sides = { seen, present, filed }
+    this.dataset = new Map(seen)
+    this.receipts = new Receipts(stored.present.map, origin.base)
+    const ruleOf = (key: string, predicate: string) => stored.present.property(key, predicate).rule
+    this.#ledger = { receipts: this.receipts, warnings: this.warnings, ruleOf }
+    this.#editNodes(nested)
+    this.#deleteNodes(isComplete)
   }
-  return found
-}
 
-export function graphOf(nodes: Nodes): LinkedDataJson['@graph'] {
-  return Array.from(nodes, ([key, properties]) => {
-    const [graph, id] = splitKey(key)
-    const node = { '@id': id, ...properties }
-    return graph === '' ? node : { '@id': graph, '@graph': [node] }
-  })
-}
-
-/** Makes the export of a whole field editable. */
-export function withOrigin(exported: JsonObject, doc: Doc, field: string | undefined, version: number): JsonObject {
-  const name = existingName(doc, jsonLdFormat, field)
-  const nodes = Array.from(nodesIn(doc.field(name, jsonLdFormat.spec).toJSON()['@graph']), ([key, properties]) => {
-    const cells = new Map(Object.entries(properties).map(([predicate, values]) => [predicate, unordered(values)]))
-    return `${hashOfKey(key)}:${formatFingerprints(cells)}`
-  })
-  return { ...exported, [MEMBER]: [formatBase(baseOf(doc, name, version)), ...nodes].join(' ') }
-}
-
-/** Separates the mark of an editable export from its text, without parsing, which could round numbers. */
-export function takeOrigin(text: string): { readonly text: string; readonly origin: Origin | undefined } {
-  const match = MEMBER_TEXT.exec(text)
-  if (match === null) return { text, origin: undefined }
-  const [baseText = '', ...nodes] = `${match[1] ?? match[2]}`.split(' ')
-  const base = parseBase(baseText) ?? refuse('CORE_VALUE_INVALID', `"${MEMBER}" is damaged: restore it from the export`)
-  const fingerprints = new Map(nodes.map((node) => node.split(':') as [string, string]))
-  return { text: text.replace(MEMBER_TEXT, ''), origin: { base, fingerprints } }
-}
-
-export const labelOf = (key: string): string => `node ${shown(splitKey(key)[1])}`
-
-export interface Sides {
-  readonly seen: Nodes
-  readonly present: Nodes
-  readonly filed: Nodes
-}
-
-interface Edited {
-  readonly nodes: Nodes
-  readonly warnings: Warning[]
-}
-
-/** Returns `seen` with the edits of the file. */
-export function editedNodes({ seen, present, filed }: Sides, origin: Origin, isComplete: boolean): Edited {
-  const nodes = new Map(seen)
-  const warnings: Warning[] = []
-  for (const [key, properties] of filed) {
-    const [stored, fingerprints] = [seen.get(key), origin.fingerprints.get(hashOfKey(key))]
-    if (fingerprints === undefined) nodes.set(key, { ...stored, ...properties })
-    else if (stored) nodes.set(key, edited(key, [stored, present.get(key), properties], fingerprints, warnings))
-    // The node has been deleted since the export. It comes back, whole, if the file has edited it.
-    else if (!isAsExported(properties, fingerprints)) nodes.set(key, properties)
+  #fingerprintsOf(key: string): string | undefined {
+    return this.#origin.fingerprints.get(hashOfKey(key))
   }
-  for (const [key, stored] of seen) {
-    const fingerprints = origin.fingerprints.get(hashOfKey(key))
-    if (filed.has(key) || fingerprints === undefined || !present.has(key)) continue
-    const mayDelete = isComplete || isBlank(splitKey(key)[1])
-    if (mayDelete && isAsExported(stored, fingerprints) && isAsExported(present.get(key) ?? {}, fingerprints)) {
-      nodes.delete(key)
-    } else {
-      const reason = mayDelete ? 'because it has changed since the export' : 'unless you import with "replace"'
-      warnings.push({ kind: 'not-deleted', message: `${labelOf(key)} is not in the file, and stays ${reason}` })
+
+  /** Adds a nested blank node only if an edit that refers to it is written. */
+  #editNodes(nested: ReadonlySet<string>): void {
+    const { present, filed } = this.#sides
+    const waiting = new Map<string, [string, Properties][]>()
+    const referenced = new Set<string>()
+    for (const [key, properties] of filed) {
+      if (nested.has(idOf(key)) && !present.has(key)) pushTo(waiting, idOf(key), [key, properties])
+      else for (const id of this.#editNode(key, properties)) referenced.add(id)
+    }
+    for (const id of referenced) {
+      for (const [key, properties] of waiting.get(id) ?? []) {
+        this.dataset.set(key, properties)
+        for (const [cell, terms] of cellsOf(properties)) {
+          for (const fact of [facts.edited(cell), facts.version(cell, terms)]) this.receipts.add(key, fact)
+          for (const child of blanksIn(terms)) referenced.add(child)
+        }
+      }
     }
   }
-  dropOrphans(nodes, filed)
-  return { nodes, warnings }
-}
 
-function isAsExported(properties: JsonObject, fingerprints: string): boolean {
-  return Object.entries(properties).every(
-    ([name, values]) => editorOf(fingerprints, name, unordered(values), null) === 'file',
-  )
-}
+  /** Returns the blank nodes that the written values refer to. */
+  #editNode(key: string, filed: Properties): string[] {
+    const [seen, present] = [this.#sides.seen.get(key), this.#sides.present.get(key)]
+    const fingerprints = this.#fingerprintsOf(key)
+    const edits = new NodeEdits(key, { seen, present, filed }, fingerprints ?? '', this.#ledger)
+    if (edits.written.size === 0) return []
+    if (edits.revised.length > 0) this.revised.add(key)
+    // A node that was deleted since the export comes back whole if the file has edited it.
+    this.dataset.set(key, seen || fingerprints === undefined ? edits.properties() : filed)
+    return blanksIn([...edits.written.values()])
+  }
 
-type Versions = readonly [stored: JsonObject, present: JsonObject | undefined, filed: JsonObject]
-
-function edited(
-  key: string,
-  [stored, present, filed]: Versions,
-  fingerprints: string,
-  warnings: Warning[],
-): JsonObject {
-  const result = new Map(Object.entries(stored))
-  for (const name of new Set([...Object.keys(stored), ...Object.keys(filed)])) {
-    const values = filed[name] ?? null
-    if (isSameJson(stored[name], values) || (present && isSameJson(present[name] ?? null, values))) continue
-    const editor = editorOf(fingerprints, name, unordered(stored[name]), unordered(values))
-    if (editor === 'file' && values === null) result.delete(name)
-    else if (editor === 'file') result.set(name, values)
-    else if (editor === 'both') {
-      const problem = `${shown(name)} has changed since the export, whose version is no longer kept`
-      warnings.push({
-        kind: 'not-imported',
-        message: `${labelOf(key)}: ${problem}; the file's ${shown(values)} was not imported`,
-      })
-    } else continue
-    if (editor === 'file' && present && !isSameJson(present[name] ?? null, stored[name] ?? null)) {
-      warnings.push({ kind: 'conflict', message: `${labelOf(key)}: ${shown(name)} was edited on both sides` })
+  #deleteNodes(isComplete: boolean): void {
+    const { seen, present, filed } = this.#sides
+    const wereReferenced = new Set(referencesIn(present))
+    const doomed = new Set<string>()
+    for (const key of present.keys()) {
+      if (filed.has(key)) continue
+      const fingerprints = this.#fingerprintsOf(key)
+      if (fingerprints !== undefined) {
+        if (this.#mayDelete(key, fingerprints, isComplete)) doomed.add(key)
+      } else if (isBlank(idOf(key)) && this.#isAsImported(key)) {
+        // The file may have another version of the node, or be another person's copy.
+        if (wereReferenced.has(idOf(key))) doomed.add(key)
+        else this.#keep(key, 'because an earlier import of this export added it')
+      }
+    }
+    // A blank node stays while a value that the file lacks refers to it.
+    const mentioned = new Set(referencesIn(filed))
+    const references = referencesIn(select(this.dataset, (key) => !doomed.has(key)))
+    const needed = reachable(
+      this.dataset,
+      references.filter((id) => !mentioned.has(id)),
+    )
+    for (const key of doomed) {
+      if (!seen.has(key) || needed.has(idOf(key))) continue
+      this.dataset.delete(key)
+      this.receipts.add(key, facts.deleted)
     }
   }
-  return Object.fromEntries(result)
-}
 
-/** Removes the file's new blank nodes whose only references were in edits that were left out. */
-function dropOrphans(nodes: Map<string, JsonObject>, filed: Nodes): void {
-  const referencesIn = (some: Nodes): Set<string> =>
-    new Set(Array.from(JSON.stringify([...some.values()]).matchAll(/"@id":"(_:[^"\\]*)"/g), ([, id]) => `${id}`))
-  const nested = referencesIn(filed)
-  for (let size = -1; size !== nodes.size; ) {
-    size = nodes.size
-    const referenced = referencesIn(nodes)
-    for (const key of nodes.keys()) {
-      const [, id] = splitKey(key)
-      if (isLocal(id) && nested.has(id) && !referenced.has(id)) nodes.delete(key)
-    }
+  #mayDelete(key: string, fingerprints: string, isComplete: boolean): boolean {
+    if (this.receipts.has(key, facts.deleted)) return false
+    const isAsExported = (dataset: Dataset): boolean =>
+      [...cellsOf(dataset.get(key))].every(([cell, terms]) => wasExported(fingerprints, cell, terms))
+    if (!isComplete && !isBlank(idOf(key))) this.#keep(key, 'unless you import with "replace"')
+    else if (isAsExported(this.#sides.seen) && isAsExported(this.#sides.present)) return true
+    else this.#keep(key, 'because it has changed since the export')
+    return false
+  }
+
+  #isAsImported(key: string): boolean {
+    const cells = [...cellsOf(this.#sides.present.get(key))]
+    return cells.every(([cell, terms]) => this.receipts.has(key, facts.version(cell, terms)))
+  }
+
+  #keep(key: string, reason: string): void {
+    this.warnings.push({ kind: 'not-deleted', message: `${labelOf(key)} is not in the file, and stays ${reason}` })
   }
 }

@@ -1,15 +1,22 @@
 /** Imports a file into a `linkedData()` field. */
 import { canonicalJson } from '../codec/canonical-json.ts'
 import type { JsonValue } from '../codec/json.ts'
+import type { JsonObject } from '../codec/json-shapes.ts'
 import type { Doc } from '../document/full-doc.ts'
+import { nodeKey, nodeObjects } from '../json-ld/dataset.ts'
+import { flatten } from '../json-ld/flatten.ts'
 import { reviewImport } from '../json-ld/hosts.ts'
+import { storedOf } from '../json-ld/linked-data.ts'
 import { type ParseOptions, parseJsonLd } from '../json-ld/parse.ts'
 import { splitJsonLd } from '../json-ld/split.ts'
 import type { LinkedDataJson } from '../json-ld/types.ts'
-import { isFrom } from './base.ts'
+import { type Base, baseOf, isFrom } from './base.ts'
 import { jsonLdFormat, writableField, writableName } from './fields.ts'
 import type { ImportFile, ImportPlan, Items } from './import.ts'
-import { editedNodes, graphOf, labelOf, type Nodes, nodesIn, takeOrigin } from './json-ld-edits.ts'
+import { labelOf } from './json-ld-cells.ts'
+import { Edits } from './json-ld-edits.ts'
+import { type Origin, takeOrigin } from './json-ld-origin.ts'
+import { Receipts } from './json-ld-receipts.ts'
 import { utf8Text } from './text.ts'
 import { OTHER_DOCUMENT, shown, type Warning } from './warnings.ts'
 
@@ -20,6 +27,9 @@ export interface JsonLdImportOptions extends ParseOptions {
   /** Whether to replace the nodes that the file describes. An editable export needs no such option. */
   readonly replaceSubjects?: boolean | undefined
 }
+
+/** The properties of nodes, by `nodeKey`. */
+type Nodes = ReadonlyMap<string, JsonObject>
 
 /** Remote contexts come from the options or from the document. */
 export async function jsonLdImport(doc: Doc, file: Uint8Array, options: JsonLdImportOptions): Promise<ImportFile> {
@@ -42,6 +52,8 @@ export async function jsonLdImport(doc: Doc, file: Uint8Array, options: JsonLdIm
     const merges = () => Array.from(splitJsonLd(wanted), (part) => () => dataOf(seen).merge(part))
     return { write, steps: () => (method === 'merge' ? merges() : [...merges(), write]) }
   }
+  const editsOf = (seen: Doc, present: Doc, from: Origin): Edits =>
+    new Edits({ seen: storedOf(dataOf(seen)), present: storedOf(dataOf(present)) }, flatten(value), from, replace)
   const plan = (seen: Doc, present: Doc): ImportPlan => {
     if (origin === undefined) {
       const method = replace ? 'set' : replaceSubjects ? 'replace' : 'merge'
@@ -54,14 +66,31 @@ export async function jsonLdImport(doc: Doc, file: Uint8Array, options: JsonLdIm
       ]
       return { ...writing(present, value, method), warnings }
     }
-    const sides = { seen: nodesOf(seen), present: nodesOf(present), filed: nodesIn(value['@graph']) }
-    const { nodes, warnings } = editedNodes(sides, origin, replace)
+    const { dataset, receipts, warnings } = editsOf(seen, present, origin)
+    const { write, steps } = writing(seen, { ...value, '@graph': nodeObjects(dataset) }, 'set')
+    const records = receipts.entries().map((entry) => () => storedOf(dataOf(seen)).map.setLww(...entry))
     return {
-      ...writing(seen, { ...value, '@graph': graphOf(nodes) }, 'set'),
+      write: () => {
+        for (const step of [write, ...records]) step()
+      },
+      steps: () => [...steps(), ...records],
       warnings: () => [...dropped, ...warnings],
     }
   }
-  return { unit: 'nodes', base: origin?.base, items: nodesOf, plan }
+  /** A branch at the export's version lacks what earlier imports wrote, so a file that revises it starts from now. */
+  const startOf = (from: Origin): Base => {
+    const isRepeated = !new Receipts(storedOf(dataOf(doc)).map, from.base).isEmpty
+    return isRepeated && editsOf(doc, doc, from).revised.size > 0 ? baseOf(doc, field, from.base.version) : from.base
+  }
+  return { unit: 'nodes', base: origin && startOf(origin), items: nodesOf, plan }
+}
+
+function nodesIn(nodes: LinkedDataJson['@graph'], graph = '', found: Map<string, JsonObject> = new Map()): Nodes {
+  for (const { '@id': id, '@graph': inner, ...properties } of nodes) {
+    if (Object.keys(properties).length > 0) found.set(nodeKey(graph, `${id}`), properties)
+    if (inner) nodesIn(inner as typeof nodes, `${id}`, found)
+  }
+  return found
 }
 
 /** Lists what a file without a base has replaced or removed. */
