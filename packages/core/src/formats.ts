@@ -1,6 +1,7 @@
 /** Fields in standard formats, for servers and commands, which have no schema. */
 export {
   existingField,
+  existingName,
   type Format,
   geoJsonFormat,
   jsonLdFormat,

@@ -4,6 +4,7 @@ import type { RunningConsole } from './console/console.ts'
 import { CONSOLE_PATH } from './console/path.ts'
 import { addConsoleRoutes } from './console/routes.ts'
 import type { DocumentService } from './document-service.ts'
+import { exportKeeperOf } from './features/formats/export-keeper.ts'
 import { addFormatRoutes } from './features/formats/routes.ts'
 import { addFormatWriteRoutes } from './features/formats/write-routes.ts'
 import { featureDocs } from './features/openapi.ts'
@@ -28,7 +29,7 @@ export function builtInApi(parts: AppParts, { service, console, version }: Serve
     extend: (to) => (service.schemas ? withPlainDocuments(to, service.schemas) : to),
     routes(to) {
       addFeatureRoutes(to, service)
-      addFormatRoutes(to)
+      addFormatRoutes(to, exportKeeperOf(service))
       addFormatWriteRoutes(to)
       if (service.search) addSearchRoute(to, service.search, service.schemas)
       if (service.schemas) addSchemaRoutes(to, service.schemas)

@@ -17,6 +17,8 @@ import type { Identities, KeyLogs } from './features/encryption/types.ts'
 import { filesFeature } from './features/files/feature.ts'
 import type { FileOptions } from './features/files/service.ts'
 import type { DocumentFiles } from './features/files/types.ts'
+import type { EXPORTS, ExportKeeper } from './features/formats/export-keeper.ts'
+import { formatsFeature } from './features/formats/feature.ts'
 import { historyFeature } from './features/history/feature.ts'
 import type { KeptHistory } from './features/history/open-history.ts'
 import type { DocumentHistory } from './features/history/types.ts'
@@ -74,6 +76,8 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
 export interface DocumentService extends BaseService {
   /** Repair methods for the control socket. Not for applications: they check no permissions. */
   readonly [DAMAGE]?: DamageControl
+  /** Keeps the versions of editable exports. Not for applications. */
+  readonly [EXPORTS]?: ExportKeeper
   /** Reads and changes the roles in a document. */
   readonly access?: DocumentAccess
   /** Manages invitations, which grant a role to whoever accepts them. */
@@ -110,6 +114,7 @@ export interface DocumentService extends BaseService {
 export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<DocumentService>>[] = [
   historyFeature,
   recoveryFeature,
+  formatsFeature,
   listsFeature,
   searchFeature,
   schemasFeature,

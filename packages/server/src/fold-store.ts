@@ -5,9 +5,7 @@ import { SnapshotThread } from './compaction/snapshot-thread.ts'
 import { Compactor } from './documents/compactor.ts'
 import { foldAll } from './documents/fold-all.ts'
 import { serviceLimits } from './documents/limits.ts'
-import { Keeper } from './features/history/keeper.ts'
-import { historyLimits } from './features/history/limits.ts'
-import { Slots } from './features/history/slots.ts'
+import { offlineKeeper } from './features/history/offline-keeper.ts'
 import { tenantsWithWebhooks } from './features/webhooks/webhook-book.ts'
 
 /** Compacts the documents one at a time. Store errors are propagated. */
@@ -17,17 +15,7 @@ export async function foldStore(
 ): Promise<Folded> {
   await requireFinished(store)
   const { nowMs } = options
-  const keptVersions = new Keeper({
-    store,
-    nowMs,
-    slots: new Slots({ store, nowMs }),
-    limits: historyLimits,
-    takesCheckpoints: false,
-    hasRoom: async () => false,
-    onWarning: (_, cause) => {
-      throw cause
-    },
-  })
+  const keptVersions = offlineKeeper(store, { nowMs, takesCheckpoints: false, hasRoom: async () => false })
   const compactor = new Compactor({
     store,
     keptVersions,

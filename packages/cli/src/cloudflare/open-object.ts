@@ -5,6 +5,7 @@ import {
   controlClient,
   inspectStore,
   type LogPart,
+  notKept,
   type ObjectDescription,
 } from '@joinery/server/internal'
 import { DataError } from '@joinery/storage/archive'
@@ -59,7 +60,7 @@ function changesThrough(connection: Connection): Changes {
     const answer = await connection.call('control', [request])
     return Readable.from([Buffer.from(`${JSON.stringify({ answer })}\n`)])
   })
-  return { keys, limits, compact }
+  return { keys, limits, compact, keepExported: async () => notKept('a Durable Object keeps no versions for exports') }
 }
 
 function remoteStore(connection: Connection, identity: StoreIdentity): Store {

@@ -1,7 +1,7 @@
 /** `joinery export --format`: writes one field of a stored document in a standard format. */
 
 import type { Doc } from '@joinery/core'
-import { type Admin, isEncrypted, loadStored } from '@joinery/server/internal'
+import { type Admin, type ExportedState, isEncrypted, loadStored, notKept } from '@joinery/server/internal'
 import { DataError } from '@joinery/storage/archive'
 import { openArchive } from '@joinery/storage/internal'
 import type { DocumentKey } from '@joinery/sync'
@@ -12,6 +12,8 @@ import type { DecryptFlags } from '../data/decrypt.ts'
 import { storeOrObject } from '../data/stores.ts'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
+import { printLine } from '../output.ts'
+import { printable } from '../printable.ts'
 import { explained } from './explain.ts'
 import { documentKeyOf, type ExportFormat, type FormatFlags } from './flags.ts'
 import type { Exporter } from './format.ts'
@@ -49,11 +51,24 @@ export async function exportField(path: string, flags: FieldExportFlags, environ
       throw new UsageError('the document is encrypted, so the export could not be imported', 'Remove --editable.')
     }
     const text = await exporters[flags.format](doc, flags, version)
+    if (flags.editable) await keepVersion(admin, { ...key, incarnation: stored.incarnation, version }, environment)
     await writeAll(openSink({ path, gzip: flags.gzip }, environment.stdout), text)
     decryption?.requireComplete()
   }).catch((error: unknown) => {
     throw explained(error, key.id)
   })
+}
+
+/** The export is usable without its version, so a failure is only a warning. */
+async function keepVersion(admin: Admin, state: ExportedState, { stderr }: Environment): Promise<void> {
+  const keeping = await admin
+    .keepExported(state)
+    .catch((error: unknown) => notKept(`the request failed (${error instanceof Error ? error.message : error})`))
+  if (keeping.status === 'kept') return
+  printLine(
+    stderr,
+    `Warning: version ${state.version} is not kept for this export: ${printable(keeping.reason)}. Unless you name that version, an import after its compaction skips the values that both sides changed, and may delete nothing.`,
+  )
 }
 
 interface StoredVersion {

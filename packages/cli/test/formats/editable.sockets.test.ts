@@ -213,7 +213,11 @@ test('a write over HTTP obeys the policy, conditions and limits, and a bad file 
   expect(await post(oak, {}, 'geojson?field=map&dryRun=true')).toMatchObject({ added: 1 })
   expect(await post(oak, { 'X-Node-ID': 'eve' })).toMatchObject({ status: 403 })
   expect(await post(oak, { 'Content-Type': 'text/plain' })).toMatchObject({ code: 'MEDIA_TYPE' })
-  expect(await post(oak.padEnd(3_000_000))).toMatchObject({ code: 'BODY_TOO_LARGE' })
+  expect(await post(oak.padEnd(3_000_000))).toMatchObject({
+    code: 'BODY_TOO_LARGE',
+    advice: expect.stringContaining('joinery import'),
+    bodyBytesMax: expect.any(Number),
+  })
   expect(await post('SQLite format 3\0')).toMatchObject({
     code: 'VALUE_INVALID',
     detail: expect.stringContaining('GeoPackage'),

@@ -60,6 +60,7 @@ export async function start(id = 'site', options: Parameters<typeof startPeople>
     device,
     compact: () => at.sync.service.compact({ scope: {}, keepVersions: 0 }),
     at,
+    store,
     path,
     file,
     importFile,

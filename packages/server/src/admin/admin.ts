@@ -5,6 +5,7 @@ import type { Folded } from '../base-service.ts'
 import type { DocumentDeletion } from '../features/files/deletions.ts'
 import type { ExpectedFile, ListedFile } from '../features/files/expected-files.ts'
 import type { FilesOwner } from '../features/files/ownership.ts'
+import type { ExportedState, Keeping } from '../features/history/exported-versions.ts'
 import type { LimitAdmin } from '../features/quotas/types.ts'
 import type { Verified, VerifyOptions } from '../recovery/verify.ts'
 import type { KeyAdmin } from './key-admin.ts'
@@ -76,9 +77,11 @@ export interface Admin extends Required<ControlClient> {
   documentDeletions(scope: Scope, onItem?: OnItem<DocumentDeletion>): Promise<readonly DocumentDeletion[]>
   /** Returns the total for a progress display. The control socket has no such request. */
   countDocuments?(scope: Scope): Promise<number>
+  /** Keeps the version from which an editable export was made. */
+  keepExported(state: ExportedState): Promise<Keeping>
 }
 
 /** The operations that change what a server caches, so that a server which owns the store must run them. */
-export type Changes = Pick<Admin, 'keys' | 'limits' | 'compact'>
+export type Changes = Pick<Admin, 'keys' | 'limits' | 'compact' | 'keepExported'>
 
 export type Inspection = Omit<Admin, keyof Changes>

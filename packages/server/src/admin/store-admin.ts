@@ -1,4 +1,8 @@
+import { HybridClock } from '@joinery/core'
 import { requireFinished } from '@joinery/sync'
+import { PastLoader } from '../documents/loaded-document.ts'
+import { keepExported } from '../features/history/exported-versions.ts'
+import { offlineKeeper } from '../features/history/offline-keeper.ts'
 import { openLimitAdmin } from '../features/quotas/open-quotas.ts'
 import { foldStore } from '../fold-store.ts'
 import { type KeyRingOptions, openKeyRing } from '../keys.ts'
@@ -25,5 +29,12 @@ export function storeAdmin(options: InspectOptions & Pick<KeyRingOptions, 'rando
       show: async (tenant) => (await limits()).show(tenant),
     },
     compact: ({ signal, ...folding }) => foldStore(store, { ...folding, ...(signal && { signal }), nowMs }),
+    async keepExported(state) {
+      const quota = await (await limits()).show(state.tenant)
+      const hasRoom = async (_: string, bytes: number) =>
+        (quota.used.bytes ?? 0) + bytes <= (quota.limits.bytes ?? Number.POSITIVE_INFINITY) / 2
+      const keeper = offlineKeeper(store, { nowMs, hasRoom, takesCheckpoints: true })
+      return keepExported(keeper, new PastLoader(store, new HybridClock(nowMs)), state)
+    },
   }
 }

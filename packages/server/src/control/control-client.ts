@@ -16,6 +16,7 @@ import type { KeyRecord } from '../access/key-record.ts'
 import type { Admin, ControlClient, Listening, OnItem, ReadOptions } from '../admin/admin.ts'
 import type { Folded } from '../base-service.ts'
 import type { FilesOwner } from '../features/files/ownership.ts'
+import type { Keeping } from '../features/history/exported-versions.ts'
 import type { TenantQuota, TenantSettings } from '../features/quotas/types.ts'
 import type { NewKey } from '../keys.ts'
 import type { Finding, Verified } from '../recovery/verify.ts'
@@ -145,6 +146,7 @@ export function controlClient(begin: (request: ControlRequest) => Promise<Readab
     },
     compact: async ({ scope, keepVersions, ...listening }) =>
       (await ask({ command: 'compact', ...scope, keepVersions }, listening)) as Folded,
+    keepExported: async (state) => (await ask({ command: 'versions.keep', ...state })) as Keeping,
   }
 }
 

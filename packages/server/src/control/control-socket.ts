@@ -14,6 +14,7 @@ import type { Logger } from 'pino'
 import type { Inspection, OnItem } from '../admin/admin.ts'
 import { inspectStore } from '../admin/inspect-store.ts'
 import type { DocumentService } from '../document-service.ts'
+import { type EXPORTS, exportKeeperOf } from '../features/formats/export-keeper.ts'
 import type { LimitAdmin } from '../features/quotas/types.ts'
 import type { KeyRing } from '../keys.ts'
 import { DAMAGE } from '../recovery/control.ts'
@@ -37,7 +38,7 @@ export interface ControlOptions {
   /** The open store that holds the documents. */
   readonly store: Store
   /** Compacts and repairs documents on request. */
-  readonly service: Pick<DocumentService, 'compact' | typeof DAMAGE>
+  readonly service: Pick<DocumentService, 'compact' | typeof DAMAGE | typeof EXPORTS>
   /** Absent if the host does not enforce tenant limits. */
   readonly tenantLimits?: LimitAdmin | undefined
   /** Receives the log entries. */
@@ -140,6 +141,8 @@ async function carryOut(request: ControlRequest, output: Output, context: Contex
       return await sendFindings(output, request, context)
     case 'compact':
       return await sendCompaction(output, request, context)
+    case 'versions.keep':
+      return send(output, { answer: await exportKeeperOf(context.service).keep(request) })
     default:
       return send(output, { answer: await runSettingsRequest(request, context) })
   }

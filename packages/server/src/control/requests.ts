@@ -1,6 +1,7 @@
 /** The requests that CLI commands send to a running server over its control socket. */
 import type { Scope } from '@joinery/storage/archive'
 import type { DamagedRecord } from '@joinery/sync'
+import type { ExportedState } from '../features/history/exported-versions.ts'
 import type { TenantChange } from '../features/quotas/types.ts'
 import type { KeyOptions } from '../keys.ts'
 
@@ -42,6 +43,11 @@ export interface CompactRequest extends Part {
   readonly keepVersions: number
 }
 
+/** Requests that the version of an editable export be kept. */
+interface KeepRequest extends ExportedState {
+  readonly command: 'versions.keep'
+}
+
 /** Requests the location or the owner of the server's file storage. */
 export interface FilesRequest {
   readonly command: 'files' | 'files.owner'
@@ -69,6 +75,7 @@ export type ControlRequest =
   | CompactRequest
   | VerifyRequest
   | FilesRequest
+  | KeepRequest
 
 /**
  * One JSON line of a response. The result of `read` is followed by the archive bytes, and the result of `compact` is

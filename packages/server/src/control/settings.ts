@@ -1,11 +1,7 @@
 /** The control requests for keys and limits, which do not depend on a socket. */
 import type { LimitAdmin } from '../features/quotas/types.ts'
 import type { KeyRing } from '../keys.ts'
-import type { ControlRequest, SettingsRequest } from './requests.ts'
-
-export function isSettingsRequest(request: ControlRequest): request is SettingsRequest {
-  return /^(keys|limits)\./.test(request.command)
-}
+import type { SettingsRequest } from './requests.ts'
 
 export async function runSettingsRequest(
   request: SettingsRequest,

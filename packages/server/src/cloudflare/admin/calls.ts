@@ -2,9 +2,9 @@
 import { DataError } from '@joinery/storage/archive'
 import type { DocumentKey, LogEntry, LogOptions, OnDamaged, Store, StoreIdentity } from '@joinery/sync'
 import type { Backend } from '../../backend.ts'
-import { parseRequest } from '../../control/parse-request.ts'
+import { changeRequest } from '../../control/change-request.ts'
 import { scopeOf } from '../../control/requests.ts'
-import { isSettingsRequest, runSettingsRequest } from '../../control/settings.ts'
+import { runSettingsRequest } from '../../control/settings.ts'
 import { withMissingSettings } from '../../recovery/missing-settings.ts'
 import { documentBytesMax } from '../limit-overrides.ts'
 import type { AdminHost } from './host.ts'
@@ -78,17 +78,15 @@ export function servingCalls(backend: Backend & { store: Store }, host: AdminHos
 }
 
 function control(json: unknown, backend: Backend, { tenant, logger }: AdminHost): Promise<unknown> {
-  const request = parseRequest(json)
+  const request = changeRequest.parse(json)
   const { command } = request
   if ('isOperator' in request && request.isOperator)
     throw new RangeError('a Durable Object has no console, and therefore no operator keys')
   if ('tenant' in request && request.tenant !== tenant)
     throw new RangeError(`the URL names the tenant ${JSON.stringify(tenant)}, not ${JSON.stringify(request.tenant)}`)
   logger.info({ command }, 'received an administration command')
-  if (isSettingsRequest(request)) return runSettingsRequest(request, backend)
-  if (command === 'compact')
-    return backend.service.compact({ scope: scopeOf(request), keepVersions: request.keepVersions })
-  throw new RangeError(`${command} is not available on a Durable Object`)
+  if (command !== 'compact') return runSettingsRequest(request, backend)
+  return backend.service.compact({ scope: scopeOf(request), keepVersions: request.keepVersions })
 }
 
 export function deletionCalls(host: AdminHost): Calls {

@@ -17,6 +17,7 @@ import { ServerError } from '../../errors.ts'
 import type { Caller, DocumentState, OpsRequest } from '../../types.ts'
 import { VersionError } from '../../version-errors.ts'
 import { importBranch } from './branch.ts'
+import type { ImportOperation } from './export-keeper.ts'
 
 export interface ImportRequest extends Pick<OpsRequest, 'precondition' | 'message'> {
   readonly format: Format<unknown>
@@ -50,7 +51,7 @@ export async function importFile(
     precondition?.(state)
     return { state, report: finish(runImport(file, copy, earlier && importBranch(copy, earlier)), () => {}) }
   }
-  const op = { type: 'import', path: [field], format: format.name }
+  const op: ImportOperation = { type: 'import', path: [field], format: format.name }
   let report: ImportReport | undefined
   const prepare: FeatureOpsRequest['prepare'] = async ({ doc }) => {
     const current = doc.incarnation === copy.incarnation ? file : await open(doc)

@@ -1,9 +1,18 @@
 /** Converts a field to the text of a response. */
 import { CoreError, type Doc } from '@joinery/core'
 import { stringifyGeoJson } from '@joinery/core/geojson'
-import { existingField, geoJsonExport, jsonLdFormat, withOrigin } from '@joinery/core/internal/formats'
+import {
+  existingField,
+  existingName,
+  type Format,
+  geoJsonExport,
+  geoJsonFormat,
+  jsonLdFormat,
+  withOrigin,
+} from '@joinery/core/internal/formats'
 import { toJsonLd } from '@joinery/core/json-ld'
 import { ServerError } from '../../errors.ts'
+import type { ImportOperation } from './export-keeper.ts'
 import type { GeoJsonQuery, JsonLdQuery } from './schemas.ts'
 
 export function renderGeoJson(doc: Doc, { editable, ...selection }: GeoJsonQuery, version: number): string {
@@ -18,6 +27,12 @@ export async function renderJsonLd(doc: Doc, { field, form, editable }: JsonLdQu
       : await toJsonLd(data, { nested: form === 'nested' }).catch(refuseCompaction)
   if (editable) return JSON.stringify(withOrigin(json, doc, field, version))
   return JSON.stringify(form === 'expanded' ? json['@graph'] : json)
+}
+
+/** Returns the operation that would import an export of the field. */
+export function importOf(doc: Doc, mediaType: string, field: string | undefined): ImportOperation {
+  const format: Format<unknown> = mediaType === 'application/geo+json' ? geoJsonFormat : jsonLdFormat
+  return { type: 'import', path: [existingName(doc, format, field)], format: format.name }
 }
 
 function refuseCompaction(cause: unknown): never {

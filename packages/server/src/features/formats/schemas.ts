@@ -21,7 +21,9 @@ const field = z.string().optional().meta({ description: 'A root field. Default: 
 
 const option = (description: string) => flag.optional().meta({ type: 'boolean', description })
 
-const editable = option('Mark the result with its version, so that an import merges its edits.')
+const editable = option(
+  'Mark the result with its version and keep that version, so that an import merges its edits. The response has the header `X-Version-Kept-Until` or `X-Version-Not-Kept`.',
+)
 
 function isBox(box: readonly number[]): boolean {
   return [4, 6].includes(box.length) && box.every(Number.isFinite) && Number(box[1]) <= Number(box[box.length / 2 + 1])

@@ -1,7 +1,8 @@
 /** `POST` merges a file into a field, and `PUT` also deletes what the file lacks. */
-import { checkMediaType } from '@joinery/http'
+import { checkMediaType, HttpError } from '@joinery/http'
 import * as z from 'zod'
 import { entityTag, preconditionOf } from '../../entity-tag.ts'
+import { ServerError } from '../../errors.ts'
 import { addEndpoint, type Endpoints, type Input } from '../../http/endpoint.ts'
 import type { ImportRequest } from './import.ts'
 import { refuseField } from './refuse-field.ts'
@@ -89,5 +90,13 @@ function readFile(
     mediaTypes.includes(essence.toLowerCase()) ? 'application/json' : essence,
   )
   checkMediaType(type, header('content-encoding'))
-  return bodies.read(ReadableStream.from(content), { tenant: caller.tenant, contentLength: header('content-length') })
+  return bodies
+    .read(ReadableStream.from(content), { tenant: caller.tenant, contentLength: header('content-length') })
+    .catch(refuseSize)
+}
+
+function refuseSize(cause: unknown): never {
+  if (!(cause instanceof HttpError) || cause.code !== 'BODY_TOO_LARGE') throw cause
+  const words = { title: 'The file is too large for a request', advice: 'Import it with the command `joinery import`.' }
+  throw new ServerError(cause.code, cause.message, { cause, extra: cause.extra, words })
 }

@@ -7,8 +7,8 @@ import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
 import type { HistoryLimits } from './limits.ts'
 import { isLost } from './lost-versions.ts'
 import { originOf } from './origin.ts'
-import { isCheckpoint, type Slot, type Slots, slotsOf } from './slots.ts'
-import { type Checkpoint, hasAuthor, isSamePeriod, MINUTE_MS, thin } from './thinning.ts'
+import { isExported, isUnnamed, type Slot, type Slots, slotsOf } from './slots.ts'
+import { type Checkpoint, hasAuthor, isExpired, isSamePeriod, MINUTE_MS, thin } from './thinning.ts'
 import type { VersionAuthor } from './version-types.ts'
 
 export interface CheckpointOptions {
@@ -25,7 +25,8 @@ export async function takeCheckpoints(options: CheckpointOptions, cut: Cut): Pro
   const { slots, limits, nowMs, hasRoom } = options
   const { head } = cut
   const stored = slotsOf(await slots.read(head.key), head)
-    .filter(isCheckpoint)
+    .filter(isUnnamed)
+    .filter((slot) => !isExported(slot))
     .map(({ kept }) => kept)
     .filter((kept) => !isLost(kept))
     .sort((a, b) => a.version - b.version)
@@ -81,13 +82,13 @@ async function candidatesOf(cut: Cut, after: number): Promise<Checkpoint[]> {
   return candidates
 }
 
-/** Removes the checkpoints that are no longer wanted. Throws `STORE_CONFLICT`. */
+/** Removes the unnamed versions that are no longer wanted. Throws `STORE_CONFLICT`. */
 export async function thinStored(
   { slots, limits, nowMs }: CheckpointOptions,
   owner: DocumentHead,
   stored: readonly Slot<Checkpoint>[],
 ): Promise<void> {
-  const all = stored.map((slot) => ({ ...slot.kept, slot }))
+  const all = stored.filter((slot) => !isExported(slot)).map((slot) => ({ ...slot.kept, slot }))
   // Checkpoints of versions lost from the log are thinned separately, because current checkpoints cannot replace them.
   const wanted = [all.filter(isLost), all.filter((kept) => !isLost(kept))].flatMap((some) =>
     thin(some, nowMs(), limits),
@@ -96,5 +97,9 @@ export async function thinStored(
     if (kept.authors.some((author) => !hasAuthor(slot.kept.authors, author))) await slots.describe(slot, kept)
   }
   const staying = new Set(wanted.map(({ slot }) => slot))
-  for (const slot of stored) if (!staying.has(slot)) await slots.clear(owner.key, slot.head)
+  for (const slot of stored) {
+    if (isExported(slot) ? isExpired(slot.kept, nowMs(), limits) : !staying.has(slot)) {
+      await slots.clear(owner.key, slot.head)
+    }
+  }
 }

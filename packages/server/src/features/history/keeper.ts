@@ -11,7 +11,7 @@ import { unlessDamaged } from '../../documents/watched-store.ts'
 import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
 import { type CheckpointOptions, takeCheckpoints, thinStored } from './checkpoints.ts'
 import { readNumbered, renumber } from './lost-versions.ts'
-import { isCheckpoint, isClear, isNamed, type Slot, type Slots, slotsOf } from './slots.ts'
+import { isClear, isNamed, isUnnamed, type Slot, type Slots, slotsOf } from './slots.ts'
 
 export interface KeeperOptions extends CheckpointOptions {
   /** False if the operator wants no history at all. */
@@ -34,10 +34,10 @@ async function retrying<A>(task: () => Promise<A>): Promise<A> {
   }
 }
 
-/** Throws `STORE_CONFLICT` if another server changes the checkpoints concurrently. */
-async function clearCheckpoints(slots: Slots, key: DocumentKey): Promise<void> {
+/** Throws `STORE_CONFLICT` if another server changes the slots concurrently. */
+async function clearUnnamed(slots: Slots, key: DocumentKey): Promise<void> {
   const { used, free } = await slots.read(key)
-  const heads = [...used.filter(isCheckpoint).map(({ head }) => head), ...free.filter((head) => !isClear(head))]
+  const heads = [...used.filter(isUnnamed).map(({ head }) => head), ...free.filter((head) => !isClear(head))]
   for (const head of heads) await slots.clear(key, head)
 }
 
@@ -49,6 +49,10 @@ export class Keeper implements KeptVersions {
 
   constructor(options: KeeperOptions) {
     this.#options = options
+  }
+
+  get options(): KeeperOptions {
+    return this.#options
   }
 
   /** Runs a task that writes to a document's saved versions, retrying on conflicts with other servers. */
@@ -104,7 +108,7 @@ export class Keeper implements KeptVersions {
   }
 
   discardUnnamed(key: DocumentKey): Promise<void> {
-    return this.writing(key, () => clearCheckpoints(this.#options.slots, key))
+    return this.writing(key, () => clearUnnamed(this.#options.slots, key))
   }
 
   async mentions(key: DocumentKey, subject: string, onDamaged?: OnDamaged): Promise<boolean> {
@@ -119,7 +123,7 @@ export class Keeper implements KeptVersions {
   forget(key: DocumentKey, subject: string): Promise<void> {
     const { slots } = this.#options
     return this.writing(key, async () => {
-      await clearCheckpoints(slots, key)
+      await clearUnnamed(slots, key)
       for (const slot of (await slots.read(key)).used.filter(isNamed)) {
         if (slot.kept.namedBy?.who === subject) await slots.describe(slot, { ...slot.kept, namedBy: undefined })
       }
@@ -155,7 +159,7 @@ export class Keeper implements KeptVersions {
     }
     if (owner.deleted) return
     const numbered = await renumber(this.#options, owner)
-    await thinStored(this.#options, owner, slotsOf(numbered, owner).filter(isCheckpoint))
+    await thinStored(this.#options, owner, slotsOf(numbered, owner).filter(isUnnamed))
   }
 
   async #pruneOrWarn(key: DocumentKey): Promise<void> {

@@ -23,3 +23,15 @@ export const historyLimits = {
 
 /** The limits for named versions and checkpoints. `historyLimits` describes them. */
 export type HistoryLimits = { readonly [Name in keyof typeof historyLimits]: number }
+
+/** Limits on the versions that editable exports keep. They expire like checkpoints, counted from the export. */
+export const exportLimits = {
+  /** Maximum number of versions per document that exports keep. A further export succeeds, but keeps no version. */
+  exportedVersionsMax: 100,
+  /** Total size of a document's versions that exports keep. Each is a snapshot of the whole document. */
+  exportedBytesMax: 268_435_456,
+  /** Maximum number of people recorded per version, so that their erasure removes it. The latest are recorded. */
+  exportedAuthorsMax: 200,
+  /** Maximum number of log entries that are searched for these people. */
+  exportedAuthorEntriesMax: 10_000,
+} as const

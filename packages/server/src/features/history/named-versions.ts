@@ -1,7 +1,6 @@
 /** Lists the kept versions of a document for a caller, and adds and deletes the named ones. */
 import { isUsableText } from '@joinery/http'
-import { type DocumentHead, StoreError } from '@joinery/sync'
-import { checkVersion } from '../../api/earlier-version.ts'
+import type { DocumentHead } from '@joinery/sync'
 import { readStored, type StoredReading } from '../../api/read-stored.ts'
 import { documentAttributes, grantsOf, stateOf } from '../../documents/attributes.ts'
 import { excessError } from '../../documents/excess.ts'
@@ -14,9 +13,9 @@ import type { Caller, DocumentState, Operation } from '../../types.ts'
 import type { Keeper } from './keeper.ts'
 import type { HistoryLimits } from './limits.ts'
 import { isLost, readNumbered, renumber } from './lost-versions.ts'
-import { originOf } from './origin.ts'
-import { isNamed, type Shelf, type Slot, type Slots, slotsOf } from './slots.ts'
+import { isExported, isNamed, type Shelf, type Slots, slotsOf } from './slots.ts'
 import { bytesOf, type Kept, type Named } from './thinning.ts'
+import { versionContent } from './version-content.ts'
 import type { DocumentVersions, KeptVersion, NameRequest, VersionRequest, VersionsAnswer } from './version-types.ts'
 
 export interface NamedVersionsOptions extends StoredReading {
@@ -44,7 +43,9 @@ export class NamedVersions implements DocumentVersions {
     const { store } = this.#options
     return readStored(this.#options, caller, id, async (head) => {
       const byVersion = new Map<number, KeptVersion>()
-      const all = slotsOf(await readNumbered(this.#options, head), head).map(({ kept }) => kept)
+      const all = slotsOf(await readNumbered(this.#options, head), head)
+        .filter((slot) => !isExported(slot))
+        .map(({ kept }) => kept)
       for (const kept of newestFirst(all)) byVersion.set(kept.version, shown(kept, byVersion.get(kept.version)))
       return { ...stateOf(head, store.identity.storeId), versions: [...byVersion.values()] }
     })
@@ -120,27 +121,11 @@ export class NamedVersions implements DocumentVersions {
     }
     for (const slot of existing) await slots.describe(slot, { ...slot.kept, ...naming })
     if (existing[0] !== undefined) return { ...existing[0].kept, ...naming }
-    const { snapshot, atMs = naming.namedAtMs } = await this.#content(head, naming.version, same[0])
+    const { snapshot, atMs = naming.namedAtMs } = await versionContent(this.#options, head, naming.version, same[0])
     await this.#requireRoom(shelf, head, snapshot.length)
     const named = { ...naming, atMs, bytes: snapshot.length }
     await slots.add(shelf, head, named, snapshot)
     return named
-  }
-
-  /** Reads a version's snapshot and time. The time is unknown for a version without a log entry or a checkpoint. */
-  async #content(
-    head: DocumentHead,
-    version: number,
-    checkpoint: Slot | undefined,
-  ): Promise<{ readonly snapshot: Uint8Array; readonly atMs: number | undefined }> {
-    const { store, loader, slots } = this.#options
-    if (checkpoint !== undefined) return { snapshot: await slots.snapshot(checkpoint), atMs: checkpoint.kept.atMs }
-    checkVersion(head, version)
-    const [entry] = await store.log(head.key, { after: version - 1, limit: 1 })
-    const past = await loader.at(head, version)
-    if (past?.doc === undefined)
-      throw new StoreError('STORE_CONFLICT', 'the log was compacted while being read: retry the request')
-    return { snapshot: past.doc.snapshot(), atMs: entry?.version === version ? originOf(entry).atMs : undefined }
   }
 
   async #requireRoom(shelf: Shelf, head: DocumentHead, bytes: number): Promise<void> {

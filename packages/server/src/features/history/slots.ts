@@ -19,7 +19,7 @@ import { Arrivals } from '../../documents/arrivals.ts'
 import { documentAttributes, writeEntryAttributes } from '../../documents/attributes.ts'
 import { writeSnapshotAttributes } from '../../documents/snapshot-attributes.ts'
 import { keptAfterRepair } from './repaired-slots.ts'
-import type { Checkpoint, Kept, Named } from './thinning.ts'
+import type { Checkpoint, Exported, Kept, Named } from './thinning.ts'
 
 export interface Slot<K extends Kept = Kept> {
   readonly head: DocumentHead
@@ -52,12 +52,15 @@ const FORMAT = 1
 const PAGE = 1_000
 
 export const isNamed = (slot: Slot): slot is Slot<Named> => 'name' in slot.kept
-export const isCheckpoint = (slot: Slot): slot is Slot<Checkpoint> => !isNamed(slot)
+export const isUnnamed = (slot: Slot): slot is Slot<Checkpoint> => !isNamed(slot)
+export const isExported = (slot: Slot): slot is Slot<Exported> => 'exported' in slot.kept
 
 /** Returns the used slots that belong to the head's incarnation. */
 export function slotsOf({ used }: Shelf, head: DocumentHead): readonly Slot[] {
   return used.filter((slot) => slot.head.incarnation === head.incarnation)
 }
+
+const slotAttributes = (head: DocumentHead) => (JSON.parse(head.attributes) as SlotAttributes).slot
 
 const reader = () => ({ id: actorId(replicaId('reader'), new Uint8Array(12)), clock: new HybridClock(() => 0) })
 
@@ -80,7 +83,7 @@ export class Slots {
     }
     const [used, free]: [Slot[], DocumentHead[]] = [[], []]
     for (const head of heads.values()) {
-      const { slot } = JSON.parse(head.attributes) as SlotAttributes
+      const slot = slotAttributes(head)
       const isRepaired = documentAttributes(head).repairedAt === head.version - 1
       if (head.deleted || (slot === undefined ? !isRepaired : slot.format !== FORMAT)) continue
       try {
@@ -153,7 +156,7 @@ export class Slots {
     await store.commit({ key, expectedVersion: head.version, kind: 'append', incarnation, attributes, entries })
     const snapshot = { version, incarnation, bytes, attributes: writeSnapshotAttributes(empty, new Arrivals()) }
     await store.compact(key, snapshot, version)
-    onResized?.(tenant, -((JSON.parse(head.attributes) as SlotAttributes).slot?.kept?.bytes ?? 0))
+    onResized?.(tenant, -(slotAttributes(head)?.kept?.bytes ?? 0))
     return { ...head, version, attributes, snapshotVersion: version, compactedVersion: version }
   }
 
@@ -172,15 +175,15 @@ export class Slots {
 }
 
 /** Returns the version metadata in a slot's head: `empty` for an empty slot, undefined if a repair lost it. */
-export function describedBy({ attributes }: DocumentHead): Kept | 'empty' | undefined {
-  const { slot } = JSON.parse(attributes) as SlotAttributes
+export function describedBy(head: DocumentHead): Kept | 'empty' | undefined {
+  const slot = slotAttributes(head)
   return slot?.format === FORMAT ? (slot.kept ?? 'empty') : undefined
 }
 
 /** Returns whether `clear` completed on a slot and nothing has been stored in it since. */
-export function isClear({ version, compactedVersion, attributes }: DocumentHead): boolean {
-  const { slot } = JSON.parse(attributes) as SlotAttributes
-  return slot?.format === FORMAT && slot.kept === undefined && compactedVersion === version
+export function isClear(head: DocumentHead): boolean {
+  const slot = slotAttributes(head)
+  return slot?.format === FORMAT && slot.kept === undefined && head.compactedVersion === head.version
 }
 
 function attributesOf(head: DocumentHead, slot: { readonly at: number; readonly kept?: Kept }): string {

@@ -15,7 +15,7 @@ export interface Checkpoint {
 
 export const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
-const DAY_MS = 24 * HOUR_MS
+export const DAY_MS: number = 24 * HOUR_MS
 
 export interface Named extends Pick<Checkpoint, 'version' | 'atMs' | 'bytes'> {
   readonly name: string
@@ -23,7 +23,15 @@ export interface Named extends Pick<Checkpoint, 'version' | 'atMs' | 'bytes'> {
   readonly namedBy?: VersionAuthor | undefined
 }
 
-export type Kept = Checkpoint | Named
+/** The version of an editable export. `untilMs` is the end of the day of its last export. */
+export interface Exported extends Checkpoint {
+  readonly exported: true
+}
+
+export type Kept = Checkpoint | Named | Exported
+
+export const isExpired = ({ untilMs }: Checkpoint, nowMs: number, limits: HistoryLimits): boolean =>
+  nowMs - untilMs >= limits.checkpointKeptMs
 
 /** Returns the checkpoint spacing for an age. Each spacing divides the next, so repeated thinning is consistent. */
 function periodAt(ageMs: number): number {
@@ -45,7 +53,7 @@ export function hasAuthor(authors: readonly VersionAuthor[], { who, node }: Vers
  * is measured from the next edit, so a state that was current for a year does not expire on the first change.
  */
 export function thin<C extends Checkpoint>(checkpoints: readonly C[], nowMs: number, limits: HistoryLimits): C[] {
-  const recent = checkpoints.filter(({ untilMs }) => nowMs - untilMs < limits.checkpointKeptMs)
+  const recent = checkpoints.filter((checkpoint) => !isExpired(checkpoint, nowMs, limits))
   recent.sort((a, b) => a.version - b.version)
   const kept = recent.filter(({ atMs }, i) => {
     const next = recent[i + 1]
