@@ -76,7 +76,7 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
 export interface DocumentService extends BaseService {
   /** Repair methods for the control socket. Not for applications: they check no permissions. */
   readonly [DAMAGE]?: DamageControl
-  /** Keeps the versions of editable exports. Not for applications. */
+  /** Keeps the versions of editable exports. @internal */
   readonly [EXPORTS]?: ExportKeeper
   /** Reads and changes the roles in a document. */
   readonly access?: DocumentAccess
