@@ -29,6 +29,7 @@ test.each([
   const allowed = [
     '@joinery/core',
     '@joinery/core/internal',
+    '@joinery/core/internal/diff',
     '@joinery/core/internal/utf8',
     '@joinery/sync',
     '@joinery/sync/backoff',
