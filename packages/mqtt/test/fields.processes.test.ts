@@ -52,7 +52,7 @@ test('Tasmota, Zigbee2MQTT and Shelly', async () => {
   const plant = await startPlant()
   const agent = await plant.agent(HOME)
   const { send, heard } = await plant.device(['cmnd/#', '+/+/set', '+/command/+'])
-  const things = orMap(struct({ on: lww(), level: lww(), kWh: lww(), online: lww() }))
+  const things = orMap(struct({ on: lww(), level: lww(), Wh: pnCounter(), online: lww() }))
   const doc = plant.client().open('home', defineSchema({ plugs: things, lamps: things, relays: things }))
   await send('tele/p/SENSOR', '{"Time":"2025-01-01T10:00:00","ENERGY":{"Total":3.185,"Power":45}}')
   await send('tele/p/LWT', 'Online', true)
@@ -61,7 +61,7 @@ test('Tasmota, Zigbee2MQTT and Shelly', async () => {
   await send('zigbee2mqtt/door', '{"contact":true}')
   await send('shelly1/status/switch:0', '{"id":0, "source":"init", "output":true}')
   await expect.poll(doc.toJSON).toMatchObject({
-    plugs: { p: { kWh: 3.185, online: true, on: false } },
+    plugs: { p: { Wh: 3185, online: true, on: false } },
     lamps: { 'Küche 1': { level: 254 } },
     relays: { shelly1: { on: true } },
   })

@@ -11,7 +11,7 @@ import { invalid } from '../geojson/invalid.ts'
 import { newConflicts, overwritten } from '../geojson/review.ts'
 import { realColumns, realMarkers } from '../geojson/text/reals.ts'
 import type { Feature, FeatureCollection, ImportOptions } from '../geojson/types.ts'
-import { baseOf, isAt, isFrom } from './base.ts'
+import { baseOf, type ExportStamp, isAt, isFrom } from './base.ts'
 import { existingName, geoJsonFormat, writableField, writableName } from './fields.ts'
 import type { ImportFile, ImportPlan, Items } from './import.ts'
 import { OTHER_DOCUMENT, shown, type Warning } from './warnings.ts'
@@ -20,8 +20,8 @@ export interface GeoJsonSelection {
   readonly field?: string | undefined
   readonly layer?: string | undefined
   readonly bbox?: readonly number[] | undefined
-  /** The document's version, to make the export editable. */
-  readonly editableAt?: number | undefined
+  /** Makes the export editable. */
+  readonly editableAt?: ExportStamp | undefined
 }
 
 export function geoJsonExport(doc: Doc, { field, layer, bbox, editableAt }: GeoJsonSelection): FeatureCollection {

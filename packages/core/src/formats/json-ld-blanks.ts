@@ -14,11 +14,11 @@ export interface Labelled {
 }
 
 /** An id follows from the base, the node's place and its own values, so edits elsewhere in the file leave it alone. */
-export function labelledFrom({ state }: Base, file: Dataset): Labelled {
+export function labelledFrom({ id: exportId }: Base, file: Dataset): Labelled {
   const { contents, children } = outlineOf(file)
   const [ids, counts, nested] = [new Map<string, string>(), new Map<string, number>(), new Set<string>()]
   const label = (id: string, place: readonly string[]): string => {
-    const source = JSON.stringify([state, place, contents.get(id)?.sort() ?? []])
+    const source = JSON.stringify([exportId, place, contents.get(id)?.sort() ?? []])
     const count = counts.get(source) ?? 0
     const lasting = lastingId(source + count)
     counts.set(source, count + 1)

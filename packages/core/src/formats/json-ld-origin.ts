@@ -7,7 +7,7 @@ import { storedOf } from '../json-ld/linked-data.ts'
 import { distinct } from '../json-ld/property.ts'
 import { isList, literalOf, type Term, termKey } from '../json-ld/terms.ts'
 import { pushTo } from '../lists.ts'
-import { type Base, baseOf, formatBase, parseBase } from './base.ts'
+import { type Base, baseOf, type ExportStamp, formatBase, parseBase } from './base.ts'
 import { existingName, jsonLdFormat } from './fields.ts'
 import { formatFingerprints, shortHash } from './fingerprints.ts'
 
@@ -43,13 +43,13 @@ export function cellsOf(properties: Properties | undefined): Map<string, Term[]>
 export const unordered = (terms: readonly Term[]): string[] => terms.map(termKey).sort()
 
 /** Makes the export of a whole field editable. */
-export function withOrigin(exported: JsonObject, doc: Doc, field: string | undefined, version: number): JsonObject {
+export function withOrigin(exported: JsonObject, doc: Doc, field: string | undefined, stamp: ExportStamp): JsonObject {
   const name = existingName(doc, jsonLdFormat, field)
   const nodes = Array.from(storedOf(doc.field(name, jsonLdFormat.spec)).dataset(), ([key, properties]) => {
     const cells = new Map(Array.from(cellsOf(properties), ([cell, terms]) => [cell, unordered(terms)]))
     return `${hashOfKey(key)}:${formatFingerprints(cells)}`
   })
-  return { ...exported, [MEMBER]: [formatBase(baseOf(doc, name, version)), ...nodes].join(' ') }
+  return { ...exported, [MEMBER]: [formatBase(baseOf(doc, name, stamp)), ...nodes].join(' ') }
 }
 
 /** Separates the mark of an editable export from its text, without parsing, which could round numbers. */

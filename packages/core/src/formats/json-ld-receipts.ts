@@ -30,8 +30,8 @@ export class Receipts {
   readonly #earlier = new Map<string, Set<string>>()
   readonly #added = new Map<string, string[]>()
 
-  constructor(present: OrMap, { state }: Base) {
-    this.#prefix = `@import ${state} `
+  constructor(present: OrMap, { id: exportId }: Base) {
+    this.#prefix = `@import ${exportId} `
     const entries = present.keys().filter((key) => key.startsWith(this.#prefix))
     for (const group of entries.flatMap((key) => `${present.getLww(key)}`.split(' '))) {
       const [node = '', text = ''] = group.split(':')

@@ -10,7 +10,7 @@ import { storedOf } from '../json-ld/linked-data.ts'
 import { type ParseOptions, parseJsonLd } from '../json-ld/parse.ts'
 import { splitJsonLd } from '../json-ld/split.ts'
 import type { LinkedDataJson } from '../json-ld/types.ts'
-import { type Base, baseOf, isFrom } from './base.ts'
+import { type Base, isFrom, stateHash } from './base.ts'
 import { jsonLdFormat, writableField, writableName } from './fields.ts'
 import type { ImportFile, ImportPlan, Items } from './import.ts'
 import { labelOf } from './json-ld-cells.ts'
@@ -80,7 +80,7 @@ export async function jsonLdImport(doc: Doc, file: Uint8Array, options: JsonLdIm
   /** A branch at the export's version lacks what earlier imports wrote, so a file that revises it starts from now. */
   const startOf = (from: Origin): Base => {
     const isRepeated = !new Receipts(storedOf(dataOf(doc)).map, from.base).isEmpty
-    return isRepeated && editsOf(doc, doc, from).revised.size > 0 ? baseOf(doc, field, from.base.version) : from.base
+    return isRepeated && editsOf(doc, doc, from).revised.size > 0 ? { ...from.base, state: stateHash(doc) } : from.base
   }
   return { unit: 'nodes', base: origin && startOf(origin), items: nodesOf, plan }
 }

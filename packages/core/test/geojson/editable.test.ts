@@ -18,7 +18,12 @@ function survey(...features: object[]) {
   const doc = new Doc({ actor: newActor('server'), incarnation: 'survey' })
   const map = doc.field('map', geoJsonFormat.spec)
   doc.change(() => map.set(features))
-  const file = parseGeoJson(stringifyGeoJson(geoJsonExport(doc, { editableAt: 1 })))
+  return editing(doc, 'first')
+}
+
+function editing(doc: Doc, nonce: string) {
+  const map = doc.field('map', geoJsonFormat.spec)
+  const file = parseGeoJson(stringifyGeoJson(geoJsonExport(doc, { editableAt: { version: 1, nonce } })))
   const exported = doc.snapshot()
   function branch(): Branch {
     const past = Doc.load(exported, { actor: newActor('import') })
@@ -153,4 +158,23 @@ it('a new column is not taken for a dropped one with a similar name', () => {
   }
   finish()
   expect([...map].map(({ properties }) => properties)).toEqual([{ height: 1, height2: 5 }, { height: 2 }])
+})
+
+it('two exports of one version merge by vertex', () => {
+  const ann = survey(feature(line('0,0 4,0 8,0'), {}, { id: 1 }))
+  const ben = editing(ann.doc, 'second')
+  Object.assign(ann.rows[0] ?? {}, { geometry: line('0,1 4,0 8,0') })
+  Object.assign(ben.rows[0] ?? {}, { geometry: line('0,0 4,0 8,2') })
+  for (const { finish } of [ann, ben]) finish({ isKept: true })
+  expect(ann.map.get(1)?.geometry).toEqual(line('0,1 4,0 8,2'))
+})
+
+it('an old file does not revert what a later export has brought', () => {
+  const first = survey(feature(null, { height: 40 }, { id: 1 }))
+  Object.assign(first.rows[0]?.properties ?? {}, { height: 41 })
+  first.finish({ isKept: true })
+  const second = editing(first.doc, 'second')
+  Object.assign(second.rows[0]?.properties ?? {}, { height: 42 })
+  for (const { finish } of [second, first]) finish({ isKept: true })
+  expect(first.map.get(1)?.properties).toEqual({ height: 42 })
 })

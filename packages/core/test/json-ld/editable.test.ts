@@ -56,7 +56,7 @@ async function catalog(history: string, format: 1 | 2) {
   const load = (bytes: Uint8Array) => Doc.load(bytes, { actor: testActor(`host${copies++}`, 0, 18e11 + copies * 1000) })
   const base = app.snapshot()
   const nested = () => toJsonLd(app.root.data, { nested: true })
-  const exported = JSON.stringify(withOrigin(await nested(), load(base), 'data', 1))
+  const exported = JSON.stringify(withOrigin(await nested(), load(base), 'data', { version: 1, nonce: 'first' }))
   /** Imports a copy of the export with some edits, deleting what it lacks. */
   const send = async (...edits: Edit[]) => {
     const json = JSON.parse(exported)

@@ -5,25 +5,22 @@ import { FINGERPRINT_LENGTH, shortHash } from '../../formats/fingerprints.ts'
 import type { FeatureIndex } from '../feature-index.ts'
 import type { Write } from '../import.ts'
 
-const PATH = '='
-
 /** Stands for any value of a cell. */
 const anyOf = (name: string): string => shortHash([name], FINGERPRINT_LENGTH)
 const exactly = (name: string, value: JsonValue): string => shortHash([name, value], FINGERPRINT_LENGTH)
 
 export class Receipt {
   readonly #key: string
-  readonly #state: string
+  readonly #path: string
   readonly #fingerprints: Set<string>
   #isNew = false
 
-  /** Imports from one base are concurrent, so each of their writes counts. */
-  constructor(present: FeatureIndex, key: string, { state }: Base) {
-    const writes = present.unlisted(key).all(PATH)
-    const lists = writes.map((write) => `${write}`.split(' ')).filter(([from]) => from === state)
+  /** Imports of one export are concurrent, so each of their writes counts. */
+  constructor(present: FeatureIndex, key: string, { id }: Base) {
     this.#key = key
-    this.#state = state
-    this.#fingerprints = new Set(lists.flatMap((list) => list.slice(1)))
+    this.#path = `=${id}`
+    const writes = present.unlisted(key).all(this.#path)
+    this.#fingerprints = new Set(writes.flatMap((write) => `${write}`.split(' ')))
   }
 
   has(name: string, value: JsonValue): boolean {
@@ -40,7 +37,7 @@ export class Receipt {
   }
 
   writes(): Write[] {
-    const text = [this.#state, ...this.#fingerprints].join(' ')
-    return this.#isNew ? [{ bytes: text.length, run: (to) => to.unlisted(this.#key).set(PATH, text) }] : []
+    const text = [...this.#fingerprints].join(' ')
+    return this.#isNew ? [{ bytes: text.length, run: (to) => to.unlisted(this.#key).set(this.#path, text) }] : []
   }
 }

@@ -15,8 +15,10 @@ import { ServerError } from '../../errors.ts'
 import type { ImportOperation } from './export-keeper.ts'
 import type { GeoJsonQuery, JsonLdQuery } from './schemas.ts'
 
+const stampOf = (version: number) => ({ version, nonce: crypto.randomUUID() })
+
 export function renderGeoJson(doc: Doc, { editable, ...selection }: GeoJsonQuery, version: number): string {
-  return stringifyGeoJson(geoJsonExport(doc, { editableAt: editable ? version : undefined, ...selection }))
+  return stringifyGeoJson(geoJsonExport(doc, { editableAt: editable ? stampOf(version) : undefined, ...selection }))
 }
 
 export async function renderJsonLd(doc: Doc, { field, form, editable }: JsonLdQuery, version: number): Promise<string> {
@@ -25,7 +27,7 @@ export async function renderJsonLd(doc: Doc, { field, form, editable }: JsonLdQu
     form === 'expanded'
       ? { '@graph': data.toJSON()['@graph'] }
       : await toJsonLd(data, { nested: form === 'nested' }).catch(refuseCompaction)
-  if (editable) return JSON.stringify(withOrigin(json, doc, field, version))
+  if (editable) return JSON.stringify(withOrigin(json, doc, field, stampOf(version)))
   return JSON.stringify(form === 'expanded' ? json['@graph'] : json)
 }
 
