@@ -54,9 +54,7 @@ export class Incoming {
 
   /** Queues a value in place of the one that waits for the same field. Throws `MQTT_LIMIT` or `MQTT_VALUE`. */
   add(message: Message, rule: Rule, path: readonly string[], received: JsonValue): void {
-    const { topic, payload, isRetained, isKept } = message
-    // A queued message yields only to an edit that is meant for the device.
-    const isQueued = message.isQueued && this.#outgoing.some((each) => namesField(each, path))
+    const { topic, payload, isRetained, isQueued, isKept } = message
     const total = takesTotals(rule.type) ? totalOf(rule, received as number) : undefined
     const key = JSON.stringify(total === undefined ? path : [path, topic, ...rule.member])
     const before = this.#waiting.get(key)
@@ -67,7 +65,7 @@ export class Incoming {
       this.#reserve(key, bytes - (before?.bytes ?? 0))
       const value = total === undefined ? received : new Totals(total, isRetained)
       const kept = isKept ? ([topic, digestOf(payload.toString())] as const) : before?.kept
-      const isConfirmation = !isRetained && !message.isQueued && this.#commands.confirm(key, received)
+      const isConfirmation = !isRetained && !isQueued && this.#commands.confirm(key, received)
       this.#waiting.set(key, { topic, isRetained, isQueued, isConfirmation, rule, path, value, bytes, kept })
     }
     if (total !== undefined && !isRetained) this.#observe(key, total)
@@ -183,7 +181,8 @@ export class Incoming {
       }
       if (isRetained && origin !== 'device') return false
       // The device cannot know of this edit yet.
-      if ((isQueued || isConfirmation) && origin === undefined) return false
+      const mayYield = isConfirmation || (isQueued && this.#outgoing.some((each) => namesField(each, path)))
+      if (mayYield && origin === undefined) return false
     } else if (isConfirmation) return false
     this.#commands.forget(key)
     field.set(value)
