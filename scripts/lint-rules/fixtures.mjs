@@ -7,6 +7,19 @@ const lines = (count) => Array.from({ length: count }, (_, i) => `  list.push(${
 const platform = 'Take clock, timers and randomness as arguments.'
 const handling = (code) => `export async function f(work, noop) {\n  ${code}\n  return noop\n}\n`
 
+/** The level of each folder in the client's centre. */
+const clientLevels = { common: 0, local: 1, connection: 2, refusals: 2, document: 3, client: 4 }
+/** From each of these folders, an import of a type from each other one, from a feature and from an entry point. */
+const clientImports = Object.entries(clientLevels).flatMap(([folder, level]) =>
+  Object.entries({ ...clientLevels, undo: Infinity, index: Infinity })
+    .filter(([other]) => other !== folder)
+    .map(([other, otherLevel]) => ({
+      path: `packages/client/src/${folder}/imports-${other}.ts`,
+      text: `import type { A } from '../${other === 'index' ? other : `${other}/a`}.ts'\nexport type B = A\n`,
+      isAllowed: otherLevel < level,
+    })),
+)
+
 /** `rule` as Biome names it, and text of its message where one rule has several uses. */
 export const fixtures = [
   { rule: 'style/noDefaultExport', path: 'packages/core/src/default-export.ts', text: 'export default 1\n' },
@@ -100,6 +113,9 @@ export const fixtures = [
     path: `packages/${folder}/backwards.ts`,
     text: `import { a } from '${imported}'\nexport const b = a\n`,
   })),
+  ...clientImports
+    .filter(({ isAllowed }) => !isAllowed)
+    .map(({ path, text }) => ({ rule: 'style/noRestrictedImports', message: 'folders below its own', path, text })),
   ...['core', 'sync', 'testing'].flatMap((name) =>
     [
       'Date.now()',
@@ -160,6 +176,7 @@ export const fixtures = [
 
 /** Files that break nothing, where a rule makes an exception or has nothing to say. */
 export const goodFiles = {
+  ...Object.fromEntries(clientImports.filter(({ isAllowed }) => isAllowed).map(({ path, text }) => [path, text])),
   ...Object.fromEntries(
     [
       'try { await work() } catch {\n// It is tried again.\n}',

@@ -15,7 +15,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '',
   },
   'failed-write-had-taken-effect': {
-    file: `${client}/local/persistence.ts`,
+    file: `${client}/document/persistence.ts`,
     find: 'this.copy.tabs || this.log.loop.failures > 0',
     replace: 'this.copy.tabs && this.log.loop.failures === 0',
   },
@@ -25,7 +25,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '',
   },
   'left-behind-edits-wait-for-others': {
-    file: `${client}/local/merge.ts`,
+    file: `${client}/document/merge.ts`,
     find: 'new Set(waiting ? orphans : [])',
     replace: 'new Set()',
   },
@@ -115,12 +115,12 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: "'begin-again'",
   },
   'edit-outlives-its-document': {
-    file: `${client}/refusals/reactions.ts`,
+    file: `${client}/document/reactions.ts`,
     find: ', ...stashed.take(refusal)',
     replace: '',
   },
   'restored-server-has-another-document': {
-    file: `${client}/refusals/reactions.ts`,
+    file: `${client}/document/reactions.ts`,
     find: '!subscription.isSuperseded',
     replace: 'false',
   },

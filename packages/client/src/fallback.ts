@@ -2,7 +2,7 @@
 import { type Fetch, systemFetch, systemHost } from '@joinery/http-client/common'
 import { type FetchFrames, httpLinks, webSocketOrHttp } from '@joinery/transport/http-link'
 import type { OpenWebSocket } from '@joinery/transport/websocket'
-import type { OpenConnection } from './client/types.ts'
+import type { OpenConnection } from './connection/client-options.ts'
 
 /**
  * Returns an `openSocket` option for `createClient` that falls back to HTTP after two WebSocket attempts in a row

@@ -13,19 +13,11 @@ export {
 export type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 export type { Snippet } from '@joinery/sync'
 export { isEqual } from './binding/select.ts'
-export { defaultLiveLimits, type LiveLimits } from './client/limits.ts'
-export type { StorageProvider } from './client/storage-provider.ts'
-export type {
-  AskKey,
-  Client,
-  ClientOptions,
-  ClientStatus,
-  ForgetOptions,
-  StorageStatus,
-} from './client/types.ts'
+export type { Client, ClientStatus, ForgetOptions } from './client/types.ts'
+export { defaultLiveLimits, type LiveLimits } from './common/limits.ts'
+export type { AskKey, ClientOptions } from './connection/client-options.ts'
 export type { DocPresence, Presence, PresencePeer, TypedPresence } from './document/presence-types.ts'
 export type {
-  ChangeInfo,
   DocAccess,
   DocConnection,
   DocOf,
@@ -33,10 +25,8 @@ export type {
   DocUndo,
   EditOptions,
   LiveDoc,
-  LiveDocEvent,
   OpenDoc,
   OpenOptions,
-  RefusedEdit,
   RefusedEdits,
   RefusedExport,
   Undo,
@@ -68,5 +58,8 @@ export type {
 } from './lists/collection-types.ts'
 export { type MigrationProgress, migrateDocuments } from './lists/migrate-documents.ts'
 export { type SharedDocument, type SharedDocuments, sharedDocuments } from './lists/shared.ts'
+export type { StorageStatus } from './local/storage.ts'
+export type { StorageProvider } from './local/storage-provider.ts'
+export type { ChangeInfo, LiveDocEvent, RefusedEdit } from './local/types.ts'
 export { type DocumentEvents, documentEvents, type ReceivedEvent } from './presence/events.ts'
 export { refusalText } from './recovery/refusal-text.ts'

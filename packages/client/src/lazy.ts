@@ -2,7 +2,8 @@
 import { refuse } from '@joinery/http-client/common'
 import { browserStorage as openStorage } from './browser/browser-storage.ts'
 import type { BrowserStorageOptions } from './browser/page-storage.ts'
-import type { Client, ClientOptions } from './client/types.ts'
+import type { Client } from './client/types.ts'
+import type { ClientOptions } from './connection/client-options.ts'
 import { createClient as create } from './full/client.ts'
 
 export { deviceId } from './browser/device-id.ts'

@@ -188,5 +188,8 @@ export function referencePage(
 
 /** `packages/storage/src/sqlite/limits.ts` is `storage/sqlite`. */
 function headingOf(source: string): string {
-  return source.replace(/^packages\/|\/src(\/features|\/client)?|\/wire|\/(errors|limits)?\.ts$|\.ts$/g, '')
+  return source.replace(
+    /^packages\/|(?<=client)\/src\/common|\/src(\/features)?|\/wire|\/(errors|limits)?\.ts$|\.ts$/g,
+    '',
+  )
 }

@@ -5,9 +5,9 @@
  */
 
 import type { FieldSpecs, Schema, Seed } from '@joinery/core'
-import { hookOf } from '../client/features.ts'
 import { clients } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import { hookOf } from '../common/features.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
 import { closeOutdated } from './hot-reload.ts'
 

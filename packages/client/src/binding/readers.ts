@@ -1,8 +1,8 @@
 /** Tracks the data that each selector reads, so that a change re-runs only the affected selectors. */
 import type { FieldSpecs, Fields, Path, RootFields } from '@joinery/core'
 import { byRootField, readTools } from '@joinery/core/internal'
-import { callSafely } from '../client/listeners.ts'
-import type { LiveDocEvent } from '../document/types.ts'
+import { callSafely } from '../common/listeners.ts'
+import type { LiveDocEvent } from '../local/types.ts'
 
 /** The subset of the document API that dependency tracking needs. */
 export interface Readable<S extends FieldSpecs> {

@@ -1,4 +1,4 @@
-import type { StorageProvider } from '../client/storage-provider.ts'
+import type { StorageProvider } from '../local/storage-provider.ts'
 import { followEarlier } from './earlier/follow.ts'
 import { type BrowserStorageOptions, storageWith } from './page-storage.ts'
 import { pageWriteAhead } from './page-write-ahead.ts'

@@ -1,7 +1,7 @@
 /** Generates and stores the id that identifies this browser as a device. */
 import { withTimeout } from '@joinery/storage/indexeddb/timeout'
 import { valuesInOrigin } from '@joinery/storage/internal/indexeddb-existing'
-import { randomName } from '../client/host.ts'
+import { randomName } from '../common/host.ts'
 import { NODES_PREFIX } from '../local/records.ts'
 
 const SEARCH_MS_MAX = 3_000

@@ -1,8 +1,8 @@
 /** A write-ahead log in `localStorage`, so that edits survive even if the page closes before they are stored. */
 import { type ActorId, type ChangeHeader, openChange } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
-import type { WriteAhead } from '../client/storage-provider.ts'
 import { nameOf } from '../local/pending-changes.ts'
+import type { WriteAhead } from '../local/storage-provider.ts'
 import { restoreDeviceIds } from './device-id.ts'
 
 /** Larger changes skip `localStorage`: encoding one as text takes milliseconds, and only a few would fit. */

@@ -6,7 +6,7 @@
  */
 import type { FieldSpecs } from '@joinery/core'
 import type { Position } from '@joinery/sync'
-import { onHide } from '../client/host.ts'
+import { onHide } from '../common/host.ts'
 import type { DeferredWrites, WriteBehindOptions } from '../local/deferred-writes.ts'
 import { type LocalChange, unwritten } from '../local/pending-changes.ts'
 import { OWN, writePosition } from '../local/stored-log.ts'

@@ -4,13 +4,14 @@ import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'
 import { credentialBytesMax, type Scheduler, type SyncSession, textBytesMax } from '@joinery/sync'
 import { connectWebSocket, type OpenWebSocket, type WebSocketConnection } from '@joinery/transport/websocket'
-import type { ContextHooks } from '../client/context.ts'
-import { hookOf } from '../client/features.ts'
-import type { LiveLimits } from '../client/limits.ts'
-import type { AskKey } from '../client/types.ts'
+import { hookOf } from '../common/features.ts'
+import type { LiveLimits } from '../common/limits.ts'
 import { connectWaitMs } from '../local/retry.ts'
+import type { AskKey } from './client-options.ts'
 
-export interface ConnectionHooks extends Pick<ContextHooks, 'offline'> {
+export interface ConnectionHooks {
+  /** Keeps the client from connecting and from sending requests, with this error. */
+  readonly offline?: ClientError
   /** Called when a session has begun. The result is called when it ends. */
   onSession?(options: ConnectionOptions, reconnect: () => void): (() => void) | undefined
 }

@@ -2,12 +2,25 @@
 import type { Host } from '@joinery/http-client/common'
 import { type Listed, type Scheduler, SyncSession } from '@joinery/sync'
 import type { OpenWebSocket } from '@joinery/transport/websocket'
-import type { Identity, Session } from '../client/context.ts'
-import type { LiveLimits } from '../client/limits.ts'
-import type { TabChannel, Tabs } from '../client/storage-provider.ts'
-import type { ClientOptions } from '../client/types.ts'
+import type { LiveLimits } from '../common/limits.ts'
+import type { TabChannel, Tabs } from '../local/storage-provider.ts'
+import type { ClientOptions } from './client-options.ts'
 import { Connection, type ConnectionHooks } from './connection.ts'
 import { Credentials } from './credentials.ts'
+
+/** The part of a sync session that documents and features use. */
+export type Session = Pick<SyncSession, 'online' | 'welcome' | 'storeId' | 'add' | 'unfollow' | 'retry' | 'send'> &
+  Partial<Pick<SyncSession, 'isParked' | 'goodbye'>>
+
+/** Who the client is to the server, on its connections and in requests. */
+export interface Identity {
+  /** The `auth` option. If it is a function, it is wrapped to retry calls that time out. */
+  readonly auth: ClientOptions['auth']
+  /** The most recently used API key or token. */
+  key: string
+  /** The client's `user` option, or else the user that the server last reported on the first connection. */
+  readonly subject: string | undefined
+}
 
 export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant' | 'nodeId' | 'auth' | 'compression'> {
   readonly features: Iterable<ConnectionHooks>

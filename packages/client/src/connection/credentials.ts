@@ -3,13 +3,13 @@
  * waiting for a person to sign in.
  */
 import { ClientError } from '@joinery/http-client/common'
-import type { ClientContext } from '../client/context.ts'
-import type { AskKey } from '../client/types.ts'
+import type { Timing } from '../local/retry.ts'
+import type { AskKey } from './client-options.ts'
 
 /** The timeout doubles with each repeated call, up to this multiple of `authTimeoutMs`. */
 const WAIT_FACTOR_MAX = 8
 
-interface CredentialsOptions extends Pick<ClientContext, 'host' | 'limits'> {
+interface CredentialsOptions extends Timing {
   readonly onChange: () => void
 }
 

@@ -5,7 +5,7 @@
 
 import type { Host } from '@joinery/http-client/common'
 import type { Store } from '@joinery/sync'
-import type { LiveLimits } from '../client/limits.ts'
+import type { LiveLimits } from '../common/limits.ts'
 import { CLOCK_NAME, FIRST_OFFSET_NAME, NO_CONTACT } from '../local/records.ts'
 
 export class ServerClock {

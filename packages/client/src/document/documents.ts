@@ -1,8 +1,8 @@
 /** A client's documents, one handle per id. */
 import type { FieldSpecs, Migration, Schema, Seed, TypeTable } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
-import { hookOf, missing } from '../client/features.ts'
-import { Listeners } from '../client/listeners.ts'
+import { hookOf, missing } from '../common/features.ts'
+import { Listeners } from '../common/listeners.ts'
 import { type HandleHooks, LiveDocument, type LiveDocumentOptions } from './handle.ts'
 import type { OpenDoc, OpenOptions } from './types.ts'
 

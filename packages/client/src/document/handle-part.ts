@@ -2,7 +2,7 @@
 import type { FieldSpecs, Path, RootFields } from '@joinery/core'
 import type { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
-import type { ReplicaOptions } from '../client/context.ts'
+import type { ReplicaOptions } from './context.ts'
 import type { DocPresence } from './presence-types.ts'
 import type { DocUndo, EditOptions, OpenOptions } from './types.ts'
 

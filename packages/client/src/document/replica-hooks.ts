@@ -2,11 +2,11 @@
 
 import type { FieldSpecs } from '@joinery/core'
 import type { SessionRefusal } from '@joinery/sync'
-import type { ClientContext, ReplicaOptions } from '../client/context.ts'
-import type { Discarded } from '../client/storage-provider.ts'
+import type { ReplicaExtension } from '../local/extension.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
+import type { Discarded } from '../local/storage-provider.ts'
 import type { StashedEdits } from '../refusals/stashed-edits.ts'
-import type { ReplicaExtension } from './extension.ts'
+import type { ClientContext, ReplicaOptions } from './context.ts'
 import type { Subscription, SubscriptionHooks } from './subscription.ts'
 
 /** What a replica offers the features that take part in it. */

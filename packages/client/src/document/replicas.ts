@@ -4,8 +4,8 @@
  * one. An edit therefore always belongs to the user whose copy is shown.
  */
 import type { FieldSpecs, Seed } from '@joinery/core'
-import { type ClientContext, ofPresentPerson, type ReplicaOptions } from '../client/context.ts'
-import type { DocReplica } from '../client/storage-provider.ts'
+import type { DocReplica } from '../local/storage-provider.ts'
+import { type ClientContext, ofPresentPerson, type ReplicaOptions } from './context.ts'
 
 export class Replicas<S extends FieldSpecs> {
   options: ReplicaOptions<S>

@@ -1,11 +1,11 @@
 /** The public types of documents, which are stored and edited locally and synchronized with the server. */
+
 import type {
   FieldSpecs,
   Fields,
   JsonOf,
   JsonValue,
   Migration,
-  Patch,
   Path,
   RootFields,
   Schema,
@@ -15,7 +15,8 @@ import type {
 import type { KnownField } from '@joinery/core/internal'
 import type { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
-import type { RefusalCode, Role } from '@joinery/sync'
+import type { Role } from '@joinery/sync'
+import type { LiveDocEvent, RefusedEdit } from '../local/types.ts'
 import type { DocPresence, Presence } from './presence-types.ts'
 
 /** Options of `client.open`. */
@@ -75,33 +76,6 @@ export interface DocStatus {
   readonly refused: number
   /** The current error. `CLIENT_QUOTA_EXCEEDED` means that edits hit a tenant quota and will be resent. */
   readonly lastError: ClientError | undefined
-}
-
-/** Who made a change, when and why. */
-export interface ChangeInfo {
-  /** The verified author: `user:ID`, or `node:NAME` for a device with its own key. Undefined otherwise or offline. */
-  readonly who: string | undefined
-  /** The device's name, or the server's name for changes written over HTTP. */
-  readonly node: string
-  /** Milliseconds since 1970, according to the device's clock. */
-  readonly madeAtMs: number
-  /** The description that the author attached to the change, if any. */
-  readonly message: string | undefined
-  /** Set if the change is marked as restoring an earlier version. */
-  readonly isRestore?: true
-}
-
-/** The event passed to `subscribe` listeners. */
-export interface LiveDocEvent {
-  /**
-   * Where the change came from. `reset` means that the whole state was replaced, for example after loading or
-   * discarding, and that `root` is a new object.
-   */
-  readonly origin: 'local' | 'remote' | 'reset'
-  /** What changed, by path; empty for `reset`. */
-  readonly patches: readonly Patch[]
-  /** Who made the change and when. Absent if the event combines several changes, as a `reset` does. */
-  readonly change?: ChangeInfo
 }
 
 /**
@@ -236,25 +210,6 @@ export interface RefusedEdits {
   discard(id?: string): Promise<void>
   /** Returns all refused edits and the document's value, for saving elsewhere. */
   export(): RefusedExport
-}
-
-/** A local edit that the server did not accept, with the reason. */
-export interface RefusedEdit {
-  /** Identifies the edit. Stable across restarts. */
-  readonly id: string
-  /** Why the edit was refused; `behind` for an edit that was made on top of a refused one. */
-  readonly code: RefusalCode | 'behind'
-  /** A human-readable explanation of the refusal. */
-  readonly message: string
-  /** When the edit was made, in milliseconds since 1970, according to this device's clock. */
-  readonly madeAtMs: number
-  /** The changes that the edit made. */
-  readonly patches: readonly Patch[]
-  /**
-   * The local `toJSON()` value of the whole document. Set only if the local copy was set aside because a server
-   * restored from backup has a different document under this id.
-   */
-  readonly value?: JsonValue
 }
 
 /** The refused edits of a document in a form that can be saved to a file. */

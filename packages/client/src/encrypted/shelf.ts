@@ -1,5 +1,5 @@
 /** Encrypts the saved undo steps of encrypted documents, which contain deleted text. */
-import type { Shelf } from '../client/storage-provider.ts'
+import type { Shelf } from '../local/storage-provider.ts'
 import { openJson, sealJson } from './crypto/symmetric.ts'
 import type { Keyring } from './identity/keyring.ts'
 import { until } from './waiting.ts'

@@ -1,5 +1,5 @@
 /** Keeps the identity of a status's fields while their content stays the same, as UI frameworks require. */
-import { Watched } from '../client/listeners.ts'
+import { Watched } from '../common/listeners.ts'
 
 export function watchStatus<T extends { readonly error: Error | undefined }>(read: () => T): Watched<T> {
   let last: { readonly status: T; readonly json: string } | undefined

@@ -1,5 +1,5 @@
 /** Waiting for conditions, and for earlier tasks. */
-import type { Listeners } from '../client/listeners.ts'
+import type { Listeners } from '../common/listeners.ts'
 
 /** Resolves when `condition` holds, checking it after each event. Rejects if it throws. */
 export async function until(events: Listeners<[]>, condition: () => boolean): Promise<void> {

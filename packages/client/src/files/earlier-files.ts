@@ -3,7 +3,7 @@
  * all storages. Such a file belongs to the user whose edit first referenced it.
  */
 
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import { readHistory } from '../full/on-demand.ts'
 import { historyOf } from '../history/history.ts'
 import { OWN } from '../local/stored-log.ts'

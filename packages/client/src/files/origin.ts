@@ -13,9 +13,9 @@ import {
   replicaOf,
 } from '@joinery/core'
 import { blocksOf } from '@joinery/sync'
-import { hookOf } from '../client/features.ts'
 import type { SyncedDocument } from '../client/file-cipher.ts'
 import type { ClientParts } from '../client/parts.ts'
+import { hookOf } from '../common/features.ts'
 import type { Document } from '../document/documents.ts'
 import { actorsOf, type DocRecord } from '../local/records.ts'
 import { OWN } from '../local/stored-log.ts'

@@ -3,8 +3,8 @@
  * identifies the device, the tenant, the client's storage and the user.
  */
 
-import type { ClientContext } from '../client/context.ts'
 import type { Turn } from '../connection/device-user.ts'
+import type { ClientContext } from '../document/context.ts'
 import { usableStorage } from '../local/storage-error.ts'
 import { hasCopyOf, wasAddedHere } from './earlier-files.ts'
 import type { FileLedger } from './ledger.ts'

@@ -1,6 +1,6 @@
 /** Reads the current user's stored copy of a document. */
 import type { DocumentHead, StoredContent } from '@joinery/sync'
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import { type DocRecord, documentKey, readRecord, recordName } from '../local/records.ts'
 import { usableStorage } from '../local/storage-error.ts'
 import { OWN, readStored } from '../local/stored-log.ts'

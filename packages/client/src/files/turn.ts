@@ -1,8 +1,8 @@
 /** Handles calls that are in progress when another user signs in. */
 import { ClientError } from '@joinery/http-client/common'
-import type { ClientContext } from '../client/context.ts'
 import type { ClientParts } from '../client/parts.ts'
 import type { Turn } from '../connection/device-user.ts'
+import type { ClientContext } from '../document/context.ts'
 import { openDocument } from './origin.ts'
 
 export const turnOverError = (): ClientError => new ClientError('CLIENT_CLOSED', 'another user is signed in')

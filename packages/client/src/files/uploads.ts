@@ -3,8 +3,8 @@
  * postponed, so that it does not block the others.
  */
 import { ClientError } from '@joinery/http-client/common'
-import { Watched } from '../client/listeners.ts'
 import type { ClientParts } from '../client/parts.ts'
+import { Watched } from '../common/listeners.ts'
 import type { Turn } from '../connection/device-user.ts'
 import { storageError } from '../local/storage-error.ts'
 import { outboxOf } from '../outbox/outbox.ts'

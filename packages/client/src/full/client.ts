@@ -10,7 +10,8 @@
 
 import { shortBundles } from '@joinery/sync/internal'
 import { narrowReads } from '../binding/narrow-reads.ts'
-import type { Client, ClientOptions } from '../client/types.ts'
+import type { Client } from '../client/types.ts'
+import type { ClientOptions } from '../connection/client-options.ts'
 import { historyWith } from '../history/history.ts'
 import { migrationsWith } from '../migrations/migrations.ts'
 import { outboxOf } from '../outbox/outbox.ts'

@@ -1,7 +1,7 @@
 /** Implements `doc.history()`. */
 import type { HistoryPage, HistoryQuery, readHistory } from '@joinery/http-client/document-requests'
-import { type ClientContext, contentCipherOf } from '../client/context.ts'
 import type { ClientFeature } from '../client/parts.ts'
+import { type ClientContext, contentCipherOf } from '../document/context.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 
 export function historyWith(read: typeof readHistory): ClientFeature {

@@ -9,7 +9,7 @@ import {
   versionsRequest,
   type WireRequest,
 } from '@joinery/http-client/internal'
-import { contentCipherOf } from '../client/context.ts'
+import { contentCipherOf } from '../document/context.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { OpenDoc } from '../document/types.ts'
 import { send as sendRequest } from '../full/on-demand.ts'

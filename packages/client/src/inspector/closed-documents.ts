@@ -1,7 +1,8 @@
 /** Tracks the closed documents that have unsent or refused edits. */
-import { hookOf } from '../client/features.ts'
+
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import { hookOf } from '../common/features.ts'
 import type { Documents } from '../document/documents.ts'
 import { outboxOf } from '../outbox/outbox.ts'
 import { unsent } from '../outbox/stored-edits.ts'

@@ -1,7 +1,7 @@
 /** The plain fields of prefetched documents. Prefetching stores them, and lists show them offline. */
 import { HybridClock, type Schema, SchemaDoc } from '@joinery/core'
 import type { Store } from '@joinery/sync'
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import { documentOf, rowName } from '../local/record-listing.ts'
 import { withoutDamaged } from '../removal/forget.ts'
 import { type Shown, shownDocument } from './shown-fields.ts'

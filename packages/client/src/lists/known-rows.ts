@@ -1,7 +1,7 @@
 /** A local cache of a collection's rows, shown or prefetched, that serves its lists offline. */
 
 import type { ListQuery } from '@joinery/sync'
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import { listName } from '../local/records.ts'
 import { usableStorage } from '../local/storage-error.ts'
 import { fetchedRows } from './fetched-rows.ts'

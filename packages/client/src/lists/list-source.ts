@@ -1,5 +1,5 @@
 /** State shared by a collection's lists: cached rows and unsent local edits. */
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import { KnownRows } from './known-rows.ts'
 import { OwnRows, type OwnRowsOptions } from './own-rows.ts'
 import { isSameRow, type RowReader, type Shown } from './shown-fields.ts'

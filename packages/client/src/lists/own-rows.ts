@@ -3,7 +3,7 @@
 import { isSameJson } from '@joinery/core'
 import { fieldsOfRoot, isUnwritten } from '@joinery/core/internal'
 import type { ListQuery } from '@joinery/sync'
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import type { Document, Documents } from '../document/documents.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { Outbox } from '../outbox/outbox.ts'

@@ -1,8 +1,9 @@
 import { refuse } from '@joinery/http-client/common'
-import { hookOf } from '../client/features.ts'
 import { LiveClient } from '../client/live-client.ts'
 import type { ClientFeature } from '../client/parts.ts'
-import type { Client, ClientOptions } from '../client/types.ts'
+import type { Client } from '../client/types.ts'
+import { hookOf } from '../common/features.ts'
+import type { ClientOptions } from '../connection/client-options.ts'
 import type { Feature } from './features.ts'
 
 /** Options of `createClient` from `@joinery/client/lite`. */

@@ -1,10 +1,10 @@
 /** How a page's write-ahead log lets a replica defer its commits. `browser/write-behind.ts` implements this. */
 import type { ActorId, FieldSpecs } from '@joinery/core'
-import type { WriteAhead } from '../client/storage-provider.ts'
 import type { LogWriter } from './log-writer.ts'
 import type { LocalChange } from './pending-changes.ts'
 import type { ReplicaState } from './replica-state.ts'
 import type { Timing } from './retry.ts'
+import type { WriteAhead } from './storage-provider.ts'
 
 export interface DeferredWrites extends Pick<LogWriter, 'receive' | 'close'> {
   /** Edits that may already have been sent to the server but are not yet committed to the local storage. */

@@ -1,6 +1,6 @@
 import type { ActorId } from '@joinery/core'
 import type { Peers } from '@joinery/sync'
-import type { OpenStorage } from '../client/storage-provider.ts'
+import type { OpenStorage } from './storage-provider.ts'
 import type { ReadOn, StoredDocument } from './stored-document.ts'
 
 /** An actor, and the last of its counters that others may have seen. */

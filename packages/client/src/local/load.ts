@@ -3,7 +3,6 @@ import { openChange } from '@joinery/core'
 import { fromBase64 } from '@joinery/core/base64'
 import type { DocumentHead, DocumentKey, LogEntry, Position, Store } from '@joinery/sync'
 import { blocksOf } from '@joinery/sync/internal/device'
-import type { OpenStorage, WriteAhead } from '../client/storage-provider.ts'
 import {
   type DocRecord,
   documentKey,
@@ -16,6 +15,7 @@ import {
   stashedPrefix,
   storedOf,
 } from './records.ts'
+import type { OpenStorage, WriteAhead } from './storage-provider.ts'
 import { freeGeneration, OWN, readPosition, readStored } from './stored-log.ts'
 
 interface LoadOptions {

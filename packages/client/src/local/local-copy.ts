@@ -2,27 +2,59 @@
  * The local copy of a document: its current state, its pending changes, and their persistence. A change is stored
  * before it is sent, except during a burst (see `WriteBehind`). Updates from the server go into the same log.
  */
-import { type Actor, type ChangeRecord, type FieldSpecs, readChangeRecord, type Schema, type Seed } from '@joinery/core'
+
+import {
+  type Actor,
+  type ChangeRecord,
+  type FieldSpecs,
+  readChangeRecord,
+  type Schema,
+  type Seed,
+  type TypeTable,
+} from '@joinery/core'
 import type { FormatChoice } from '@joinery/core/internal'
 import { BareDoc } from '@joinery/core/internal'
+import type { RandomBytes } from '@joinery/core/system'
 import type { AccessState, NewEntry, Position } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
-import type { ReplicaOptions } from '../client/context.ts'
-import { drawActor, randomName } from '../client/host.ts'
-import { mayWrite } from '../document/access.ts'
-import { ChangeAuthors } from '../document/change-authors.ts'
-import type { ReplicaExtension } from '../document/extension.ts'
-import type { LiveDocEvent } from '../document/types.ts'
-import type { DeferredWrites } from './deferred-writes.ts'
+import { drawActor, randomName } from '../common/host.ts'
+import { ChangeAuthors } from './change-authors.ts'
+import type { DeferredWrites, PageWriteAhead } from './deferred-writes.ts'
 import type { DocumentTabs } from './document-tabs.ts'
+import type { ReplicaExtension } from './extension.ts'
 import type { LogWriter } from './log-writer.ts'
+import { mayWrite } from './may-write.ts'
 import { type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
 import type { DocFacts } from './records.ts'
 import { baseSnapshotOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
+import type { Timing } from './retry.ts'
 import { SaveWaiters } from './save-waiters.ts'
 import { writePosition } from './stored-log.ts'
+import type { LiveDocEvent } from './types.ts'
 
 const RESET: LiveDocEvent = { origin: 'reset', patches: [] }
+
+/** What a local copy uses of its client. */
+interface CopyContext extends Timing {
+  readonly nodeId: string
+  readonly randomBytes?: RandomBytes | undefined
+  /** The estimate of the server's time, which stamps the changes. */
+  readonly clock: { readonly nowMs: () => number }
+  readonly writeAhead: PageWriteAhead | undefined
+}
+
+export interface CopyOptions<S extends FieldSpecs> {
+  readonly id: string
+  readonly schema: Schema<S>
+  readonly types: TypeTable | undefined
+  readonly seed: Seed | undefined
+  /** Appended to the incarnation id of a locally created document, to mark the migrations that it can skip. */
+  readonly incarnationSuffix?: string
+  readonly context: CopyContext
+  /** @param gone local changes that the new state no longer contains. */
+  readonly onChange: (event: LiveDocEvent, gone?: readonly LocalChange[]) => void
+  readonly onStatus: () => void
+}
 
 /** Observes the local copy of a document. */
 interface CopyObserver<S extends FieldSpecs> {
@@ -35,7 +67,7 @@ interface CopyObserver<S extends FieldSpecs> {
 export class LocalCopy<S extends FieldSpecs> {
   readonly waiters: SaveWaiters = new SaveWaiters()
   readonly authors: ChangeAuthors = new ChangeAuthors()
-  readonly #options: ReplicaOptions<S>
+  readonly #options: CopyOptions<S>
   seed: Seed | undefined
   state: ReplicaState<S>
   declare tabs?: DocumentTabs | undefined
@@ -58,7 +90,7 @@ export class LocalCopy<S extends FieldSpecs> {
   /** This device's permissions, or undefined until the server has reported them. */
   access: AccessState | undefined
 
-  constructor(options: ReplicaOptions<S>) {
+  constructor(options: CopyOptions<S>) {
     this.#options = options
     this.seed = options.seed
     const actor = this.drawActor()

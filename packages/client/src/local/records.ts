@@ -2,7 +2,7 @@
 import type { ActorId } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { AccessState, DocumentKey } from '@joinery/sync'
-import type { RefusedEdit } from '../document/types.ts'
+import type { RefusedEdit } from './types.ts'
 
 /** An actor whose changes are in the log, and the highest counter that the server has stored for it. */
 interface StoredActor {

@@ -1,7 +1,7 @@
 /** Exponential backoff for storage and connection retries. */
 import type { Host } from '@joinery/http-client/common'
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
-import type { LiveLimits } from '../client/limits.ts'
+import type { LiveLimits } from '../common/limits.ts'
 
 export interface Timing {
   readonly host: Host

@@ -1,5 +1,5 @@
 /** Tracks callers waiting for the server to store local changes. */
-import { refusedError } from '../refusals/refused-error.ts'
+import { refusedError } from '../common/refused-error.ts'
 import type { StashedEdit } from './records.ts'
 
 interface Waiter {

@@ -3,22 +3,34 @@
  * Without storage, documents are kept in memory and the status reports that.
  */
 
+import type { RandomBytes } from '@joinery/core/system'
 import { ClientError, type Host } from '@joinery/http-client/common'
 import { boundValue, type Store, setBoundValue } from '@joinery/sync'
-import { randomName } from '../client/host.ts'
-import type { LiveLimits } from '../client/limits.ts'
-import type { OpenStorage, StorageProvider } from '../client/storage-provider.ts'
-import type { ClientOptions, StorageStatus } from '../client/types.ts'
+import { randomName } from '../common/host.ts'
+import type { LiveLimits } from '../common/limits.ts'
 import { CLOCK_NAME, EPOCH_NAME, NO_CONTACT, NODES_PREFIX, nodeName } from './records.ts'
 import { storageWaitMs } from './retry.ts'
 import { storageError, storeCode } from './storage-error.ts'
+import type { OpenStorage, StorageProvider } from './storage-provider.ts'
+
+/** Describes whether the local storage keeps edits. */
+export interface StorageStatus {
+  /** Whether stored edits outlive this page or process. */
+  readonly durable: boolean
+  /** A user-facing explanation of why edits may be lost when this page or process ends. */
+  readonly warning: string | undefined
+}
 
 const statusOf = (durable: boolean): StorageStatus => ({
   durable,
   warning: durable ? undefined : 'Edits are kept in memory only: unsent edits are lost when this page or process ends.',
 })
 
-export interface StorageManagerOptions extends Pick<ClientOptions, 'tenant' | 'nodeId' | 'randomBytes' | 'storage'> {
+export interface StorageManagerOptions {
+  readonly tenant: string
+  readonly nodeId: string
+  readonly randomBytes?: RandomBytes | undefined
+  readonly storage?: Store | Promise<Store> | StorageProvider
   readonly host: Host
   readonly limits: LiveLimits
   /** Called after the store is opened, before any document is read. */
@@ -147,7 +159,7 @@ export class StorageManager {
 }
 
 /** Wraps a store opened by the application. It cannot be reopened, and is left open if the client rejects it. */
-function providerOf(storage: ClientOptions['storage']): StorageProvider | undefined {
+function providerOf(storage: StorageManagerOptions['storage']): StorageProvider | undefined {
   if (!storage || 'open' in storage) return storage
   return { open: async () => storage, close: async () => {} }
 }
@@ -158,7 +170,7 @@ function providerOf(storage: ClientOptions['storage']): StorageProvider | undefi
  */
 async function claimStore(
   store: Store,
-  { tenant, nodeId, randomBytes }: Pick<ClientOptions, 'tenant' | 'nodeId' | 'randomBytes'>,
+  { tenant, nodeId, randomBytes }: Pick<StorageManagerOptions, 'tenant' | 'nodeId' | 'randomBytes'>,
 ): Promise<string> {
   const owner = await store.value(nodeName(tenant))
   if (owner === undefined) {

@@ -3,7 +3,7 @@
  * caller holds the document's lock, and reads what other tabs have written before it writes.
  */
 import type { DocumentHead, DocumentKey, NewEntry, Store } from '@joinery/sync'
-import type { LiveLimits } from '../client/limits.ts'
+import type { LiveLimits } from '../common/limits.ts'
 import { type LoadedReplica, loadRecord } from './load.ts'
 import { type DocRecord, documentKey, recordName, type StashedEdit, stashedPrefix, writeRecord } from './records.ts'
 import { freeGeneration } from './stored-log.ts'

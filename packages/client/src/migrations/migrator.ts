@@ -5,11 +5,11 @@
 import type { FieldSpecs, Migration } from '@joinery/core'
 import type { planOf } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/internal/errors'
-import type { ClientContext } from '../client/context.ts'
-import type { DocReplica } from '../client/storage-provider.ts'
-import type { mayWrite } from '../document/access.ts'
+import type { ClientContext } from '../document/context.ts'
+import type { mayWrite } from '../local/may-write.ts'
 import type { showsOnlySeed } from '../local/replica-state.ts'
 import type { connectWaitMs } from '../local/retry.ts'
+import type { DocReplica } from '../local/storage-provider.ts'
 import { type MigrateOptions, migrate, type Step } from './migrate.ts'
 
 export interface MigratorOptions<S extends FieldSpecs> extends MigrateOptions<S> {

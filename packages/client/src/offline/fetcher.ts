@@ -1,8 +1,8 @@
 /** Syncs documents through replicas without a handle, and so without a seed, migrations, presence or undo. */
 import type { FieldSpecs } from '@joinery/core'
 import type { SessionRefusal } from '@joinery/sync'
-import type { ClientContext } from '../client/context.ts'
 import type { ClientParts } from '../client/parts.ts'
+import type { ClientContext } from '../document/context.ts'
 import type { Document } from '../document/documents.ts'
 import type { EncryptedReplica } from '../encrypted/document/replica.ts'
 import type { ReplicaState } from '../local/replica-state.ts'

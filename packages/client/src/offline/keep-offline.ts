@@ -1,9 +1,9 @@
 /** Attaches prefetching to a client from outside, so that the client itself has no code for it. */
 import { refuse } from '@joinery/http-client/common'
 import { facadeOf, unproxied } from '@joinery/http-client/internal'
-import { type ClientContext, ofPresentPerson } from '../client/context.ts'
 import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import { type ClientContext, ofPresentPerson } from '../document/context.ts'
 import { storageError } from '../local/storage-error.ts'
 import { availabilityOf } from './availability.ts'
 import { Catalog } from './catalog.ts'

@@ -2,7 +2,7 @@
 import { ClientError } from '@joinery/http-client/common'
 import { send } from '@joinery/http-client/internal/send'
 import { supports } from '@joinery/sync/internal'
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 import type { Catalog, Entry, Revision } from './catalog.ts'
 import { type Listed, LiveRevisions } from './revisions.ts'

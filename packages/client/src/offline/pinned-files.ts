@@ -1,9 +1,9 @@
 /** Keeps the files of pinned documents in the file cache. */
 
 import { refuse } from '@joinery/http-client/common'
-import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import type { ClientContext } from '../document/context.ts'
 import { type FileCache, fileCaches } from '../files/cache.ts'
 import { cipherOf } from '../files/cipher.ts'
 import { checkFile } from '../files/content.ts'

@@ -2,7 +2,7 @@
 import { refuse } from '@joinery/http-client/common'
 import { type ListUpdate, RemoteList } from '@joinery/sync'
 import { supports } from '@joinery/sync/internal'
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import type { Revision } from './catalog.ts'
 
 export interface Listed extends Revision {

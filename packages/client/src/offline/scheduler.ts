@@ -1,7 +1,7 @@
 /** Decides when to refresh: on each connection, after changes and on request, in one tab at a time. */
 import { ClientError } from '@joinery/http-client/common'
-import { type ClientContext, ofPresentPerson } from '../client/context.ts'
-import { Watched } from '../client/listeners.ts'
+import { Watched } from '../common/listeners.ts'
+import { type ClientContext, ofPresentPerson } from '../document/context.ts'
 import { Catalog } from './catalog.ts'
 import type { RefreshOptions } from './copies.ts'
 import { Listings } from './listing.ts'

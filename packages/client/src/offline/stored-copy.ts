@@ -1,9 +1,9 @@
 /** Describes a stored document without decoding it. */
 import { refuse } from '@joinery/http-client/common'
-import type { ClientContext } from '../client/context.ts'
-import type { OpenStorage } from '../client/storage-provider.ts'
+import type { ClientContext } from '../document/context.ts'
 import { loadReplica } from '../local/load.ts'
 import { documentOf, recordPrefix } from '../local/record-listing.ts'
+import type { OpenStorage } from '../local/storage-provider.ts'
 import { isMadeBy } from '../local/unsent.ts'
 import type { Revision } from './catalog.ts'
 import { collectionOf, type Settings } from './settings.ts'

@@ -1,9 +1,9 @@
 /** Opens replicas without a handle. A connection carries a document only once, so they give way to the application. */
 import type { FieldSpecs } from '@joinery/core'
-import type { ReplicaOptions } from '../client/context.ts'
-import type { DocReplica } from '../client/storage-provider.ts'
+import type { ReplicaOptions } from '../document/context.ts'
 import type { Documents } from '../document/documents.ts'
 import { storageError } from '../local/storage-error.ts'
+import type { DocReplica } from '../local/storage-provider.ts'
 
 type BackgroundOptions = Omit<ReplicaOptions<FieldSpecs>, 'after' | `on${string}`>
 

@@ -1,10 +1,10 @@
 /** Sends the stored edits of one closed document, through an ordinary replica. */
 import { CoreError, defineSchema, type FieldSpecs, openChange } from '@joinery/core'
 import { FORMAT_2_SUFFIX } from '@joinery/core/internal'
-import type { ReplicaOptions } from '../client/context.ts'
-import type { Listeners } from '../client/listeners.ts'
-import type { DocReplica } from '../client/storage-provider.ts'
+import type { Listeners } from '../common/listeners.ts'
+import type { ReplicaOptions } from '../document/context.ts'
 import { splitSeed } from '../local/pending-changes.ts'
+import type { DocReplica } from '../local/storage-provider.ts'
 import type { Background } from './background.ts'
 import type { StoredEdits } from './stored-edits.ts'
 

@@ -1,11 +1,12 @@
 /** Counts the unsent edits of closed documents, and sends them whenever the client is online. */
-import { type ClientContext, ofPresentPerson } from '../client/context.ts'
-import { Listeners } from '../client/listeners.ts'
+
 import type { ClientParts, Counts } from '../client/parts.ts'
-import type { OpenStorage } from '../client/storage-provider.ts'
+import { Listeners } from '../common/listeners.ts'
+import { type ClientContext, ofPresentPerson } from '../document/context.ts'
 import type { Document } from '../document/documents.ts'
 import { connectWaitMs } from '../local/retry.ts'
 import { usableStorage } from '../local/storage-error.ts'
+import type { OpenStorage } from '../local/storage-provider.ts'
 import { Background } from './background.ts'
 import { type Delivery, deliver, type Outcome } from './deliver.ts'
 import { readEdits, type StoredEdits, unsent, unsentIn } from './stored-edits.ts'

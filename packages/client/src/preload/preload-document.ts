@@ -1,5 +1,5 @@
 import { checkNames, systemFetch, systemHost } from '@joinery/http-client/common'
-import type { ClientOptions } from '../client/types.ts'
+import type { ClientOptions } from '../connection/client-options.ts'
 import { readSnapshot } from '../requests/stored-document.ts'
 
 /** A document's content at one moment. It is plain JSON, so a server can pass it to a page. */

@@ -3,7 +3,7 @@ import type { FieldSpecs, Schema, TypeTable } from '@joinery/core'
 import { fromBase64 } from '@joinery/core/base64'
 import { BareDoc } from '@joinery/core/internal'
 import { inertDoc } from '../binding/inert.ts'
-import { drawActor } from '../client/host.ts'
+import { drawActor } from '../common/host.ts'
 import type { DocStatus, OpenDoc } from '../document/types.ts'
 
 /** Like the placeholder of `useDoc`, it is never ready, and its status is constant. */

@@ -5,8 +5,8 @@ import type { Host } from '@joinery/http-client/common'
 import { refuse } from '@joinery/http-client/common'
 import { facadeOf } from '@joinery/http-client/internal'
 import type { Peers } from '@joinery/sync'
-import type { LiveLimits } from '../client/limits.ts'
-import { Listeners } from '../client/listeners.ts'
+import type { LiveLimits } from '../common/limits.ts'
+import { Listeners } from '../common/listeners.ts'
 import type { DocPresence, PresencePeer, TypedPresence } from '../document/presence-types.ts'
 
 export interface PresenceOptions {

@@ -1,6 +1,7 @@
 /** Implements `doc.presence`. */
-import { hookOf } from '../client/features.ts'
+
 import type { ClientFeature } from '../client/parts.ts'
+import { hookOf } from '../common/features.ts'
 import { PresenceState } from './presence-state.ts'
 
 export const presence: ClientFeature = {

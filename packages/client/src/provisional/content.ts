@@ -1,7 +1,7 @@
 /** The interface to documents whose changes carry the changes of another document, as encrypted ones do. */
 import type { ChangeRecord, FieldSpecs } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
-import type { ReplicaOptions } from '../client/context.ts'
+import type { ReplicaOptions } from '../document/context.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import type { Repeated, repeatEdits } from './repeat.ts'
 

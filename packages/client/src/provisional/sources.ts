@@ -1,9 +1,9 @@
 /** Makes a client's documents take provisional changes. */
 
 import { refuse } from '@joinery/http-client/common'
-import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import type { ClientContext } from '../document/context.ts'
 import { recovery } from '../full/on-demand.ts'
 import { ProvisionalReplica, type Settings } from './replica.ts'
 import type { Source } from './types.ts'

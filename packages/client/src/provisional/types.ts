@@ -2,7 +2,7 @@
 import type { ChangeRecord, Dot, FieldSpecs, VersionVector } from '@joinery/core'
 import type { AccessState, AuthorName, Peers } from '@joinery/sync'
 import type { DeliveryOutcome, DocumentSession, ExtensionFrame } from '@joinery/sync/internal'
-import type { ReplicaOptions } from '../client/context.ts'
+import type { ReplicaOptions } from '../document/context.ts'
 
 /**
  * - `applied`: the document has the change, possibly since before.

@@ -1,5 +1,5 @@
 /** User-facing messages for refused edits. */
-import type { RefusedEdit } from '../document/types.ts'
+import type { RefusedEdit } from '../local/types.ts'
 
 const texts: Readonly<Record<string, string>> = {
   behind: 'Your change of * waits for an earlier one.',

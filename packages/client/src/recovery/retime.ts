@@ -1,7 +1,7 @@
 /** Corrects the timestamps of pending changes that were made while the device clock was wrong. */
 import type { FieldSpecs } from '@joinery/core'
 import { isSeedActor, restampChanges } from '@joinery/core'
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import type { Recovery, ReplicaParts } from '../document/replica-hooks.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'

@@ -3,7 +3,7 @@
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/internal/errors'
 import type { SessionRefusal } from '@joinery/sync'
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import { discard, placeOf, removeStashed } from './discard.ts'
 import { withEditFirst, withOnly } from './settle-edit.ts'
 import type { Refused } from './settle-tools.ts'

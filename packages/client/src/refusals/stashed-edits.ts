@@ -1,13 +1,13 @@
 /** Tracks refused edits: stashed ones, which were removed from the document, and those awaiting a decision. */
 import type { FieldSpecs, JsonValue } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
+import { refusedError } from '../common/refused-error.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { countEdits, splitSeed } from '../local/pending-changes.ts'
 import type { StashedEdit } from '../local/records.ts'
 import type { Contents } from '../local/replica-state.ts'
 import { describeEdits, type Reason } from './describe-edits.ts'
 import { earliestBaseOf } from './earliest-base.ts'
-import { refusedError } from './refused-error.ts'
 
 export class StashedEdits<S extends FieldSpecs> {
   readonly #copy: LocalCopy<S>

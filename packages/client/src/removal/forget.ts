@@ -2,9 +2,8 @@
 
 import { refuse } from '@joinery/http-client/common'
 import type { DamagedRecordError } from '@joinery/sync'
-import type { ClientContext } from '../client/context.ts'
-import type { OpenStorage } from '../client/storage-provider.ts'
 import type { ForgetOptions } from '../client/types.ts'
+import type { ClientContext } from '../document/context.ts'
 import { loadReplica } from '../local/load.ts'
 import { documentOf, recordPrefix, rowName, scopeOf, scopePrefix } from '../local/record-listing.ts'
 import {
@@ -18,6 +17,7 @@ import {
   writeRecord,
 } from '../local/records.ts'
 import { storeCode } from '../local/storage-error.ts'
+import type { OpenStorage } from '../local/storage-provider.ts'
 import { endGeneration } from '../local/stored-document.ts'
 import { freeGeneration } from '../local/stored-log.ts'
 import { isMadeBy } from '../local/unsent.ts'

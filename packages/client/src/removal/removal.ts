@@ -1,8 +1,8 @@
 /** Implements `client.delete` and `client.forget`, and removes idle documents from the device. */
 import type { deleteDocument } from '@joinery/http-client/document-requests'
-import { ofPresentPerson } from '../client/context.ts'
 import type { ClientFeature, ClientParts } from '../client/parts.ts'
 import type { ForgetOptions } from '../client/types.ts'
+import { ofPresentPerson } from '../document/context.ts'
 import { storageError } from '../local/storage-error.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 import { forgetDocument, idleDocuments } from './forget.ts'

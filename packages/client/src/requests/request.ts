@@ -1,7 +1,7 @@
 /** Sends a JSON request with a client's credentials. `@joinery/client` must not import this: it loads `send` later. */
 import type { WireRequest } from '@joinery/http-client/internal'
 import { send } from '@joinery/http-client/internal/send'
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import { withCredentials } from './with-credentials.ts'
 
 export function request<Answer>(

@@ -1,8 +1,8 @@
 /** Sends the HTTP requests of a client's features with its credentials. */
 import { ClientError, type Fetch, systemFetch } from '@joinery/http-client/common'
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
-import type { ClientContext } from '../client/context.ts'
-import { hookOf } from '../client/features.ts'
+import { hookOf } from '../common/features.ts'
+import type { ClientContext } from '../document/context.ts'
 
 /** Calls `send` with the server URL and the current credential. If that is rejected, retries once with a new one. */
 export async function withCredentials<A>(

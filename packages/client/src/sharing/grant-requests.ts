@@ -1,5 +1,5 @@
 /** The requests for a document's grants, which encrypted documents also use. */
-import type { ClientContext } from '../client/context.ts'
+import type { ClientContext } from '../document/context.ts'
 import { documentPath, segmentOf } from '../requests/document-path.ts'
 import { request } from '../requests/request.ts'
 import type { Grant, GrantedRole } from './types.ts'

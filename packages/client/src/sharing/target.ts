@@ -1,6 +1,6 @@
-import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import type { ClientContext } from '../document/context.ts'
 import type { DocumentOrId } from './types.ts'
 
 /** Resolves the first two arguments of a sharing function. */

@@ -1,5 +1,5 @@
 /** The locks and channels that the tabs of one storage share. Their names must never change. */
-import type { TabChannel } from '../client/storage-provider.ts'
+import type { TabChannel } from '../local/storage-provider.ts'
 
 /** The browser APIs through which tabs coordinate. */
 export interface TabsPlatform {

@@ -1,5 +1,5 @@
 /** Finds out in which documents other tabs may have left edits, even if they have crashed. */
-import type { TabWatcher } from '../client/storage-provider.ts'
+import type { TabWatcher } from '../local/storage-provider.ts'
 import type { Bus } from './bus.ts'
 
 interface Note {

@@ -1,9 +1,9 @@
 /** A storage that all tabs of an origin read and write. None of them owns it. */
 import type { FieldSpecs } from '@joinery/core'
 import { type Store, StoreError } from '@joinery/sync'
-import type { ReplicaOptions } from '../client/context.ts'
-import type { StorageProvider, TabReplica } from '../client/storage-provider.ts'
-import type { JoinableTabs } from '../local/persistence.ts'
+import type { ReplicaOptions } from '../document/context.ts'
+import type { JoinableTabs } from '../document/persistence.ts'
+import type { StorageProvider, TabReplica } from '../local/storage-provider.ts'
 import type { Bus } from './bus.ts'
 import { watchTabs } from './left-edits.ts'
 import { joinDocument, openLock } from './shared-document.ts'

@@ -1,4 +1,4 @@
-import type { Shelf } from '../client/storage-provider.ts'
+import type { Shelf } from '../local/storage-provider.ts'
 
 /** Returns per-tab string storage that survives a reload. */
 export function tabShelf(name: string): Shelf {

@@ -6,11 +6,11 @@
 import { type ActorId, type JsonValue, typedIn, type UndoManner } from '@joinery/core'
 import type { GestureUndoManager } from '@joinery/core/internal'
 import { undoManagerOf } from '@joinery/core/internal'
-import { contentCipherOf } from '../client/context.ts'
-import type { Shelf } from '../client/storage-provider.ts'
+import { contentCipherOf } from '../document/context.ts'
 import type { Document } from '../document/documents.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import { undoName } from '../local/records.ts'
+import type { Shelf } from '../local/storage-provider.ts'
 
 type Undoable = Document['replica']['doc']
 

@@ -1,6 +1,7 @@
 /** Implements `doc.undo`. */
-import { onHide } from '../client/host.ts'
+
 import type { ClientFeature } from '../client/parts.ts'
+import { onHide } from '../common/host.ts'
 import type { Document } from '../document/documents.ts'
 import type { DocUndo } from '../document/types.ts'
 import { UndoHistory } from './undo-history.ts'

@@ -1,11 +1,11 @@
 /** Attaches direct connections to a client. */
 
 import { refuse } from '@joinery/http-client/common'
-import { hookOf } from '../client/features.ts'
-import { randomName } from '../client/host.ts'
-import { Watched } from '../client/listeners.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import { hookOf } from '../common/features.ts'
+import { randomName } from '../common/host.ts'
+import { Watched } from '../common/listeners.ts'
 import { addSource } from '../provisional/sources.ts'
 import type { DocumentSource, ProvisionalDocument, Source } from '../provisional/types.ts'
 import { SigningCourier } from './courier.ts'

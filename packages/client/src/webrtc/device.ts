@@ -1,6 +1,6 @@
 /** Lets one tab connect to the other pages of a document, and passes presence between it and the other tabs. */
-import { randomName } from '../client/host.ts'
-import type { TabChannel } from '../client/storage-provider.ts'
+import { randomName } from '../common/host.ts'
+import type { TabChannel } from '../local/storage-provider.ts'
 import type { PeerState } from '../presence/presence-state.ts'
 import type { ProvisionalDocument } from '../provisional/types.ts'
 import { ABSENT, MergedPresence } from './presence.ts'

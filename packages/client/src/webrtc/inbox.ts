@@ -1,7 +1,7 @@
 /** Queues one page's changes to one document, checks them against its role, and offers them in order. */
 import { type ActorId, type ChangeRecord, CoreError, changedFields, isReservedActor, replicaOf } from '@joinery/core'
 import type { ListedPage } from '@joinery/sync/internal'
-import { mayWrite } from '../document/access.ts'
+import { mayWrite } from '../local/may-write.ts'
 import type { ProvisionalDocument } from '../provisional/types.ts'
 import type { SigningCourier } from './courier.ts'
 import type { WebRtcLimits } from './limits.ts'

@@ -1,7 +1,7 @@
 /** The signatures of a document's provisional changes. They are stored only if the server is absent or late. */
 import type { ChangeRecord } from '@joinery/core'
 import type { Store } from '@joinery/sync'
-import { randomName } from '../client/host.ts'
+import { randomName } from '../common/host.ts'
 import { signaturesPrefix } from '../local/records.ts'
 import type { ProvisionalDocument } from '../provisional/types.ts'
 

@@ -4,7 +4,7 @@ import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/m
 import type { Store } from '@joinery/sync'
 import { describe, expect, it } from 'vitest'
 import { type FakeHost, fakeHost, settle } from '../../../http-client/test/support/fake-host.ts'
-import { defaultLiveLimits, type LiveLimits } from '../../src/client/limits.ts'
+import { defaultLiveLimits, type LiveLimits } from '../../src/common/limits.ts'
 import { loadRecord } from '../../src/local/load.ts'
 import { LogWriter } from '../../src/local/log-writer.ts'
 import type { LocalChange } from '../../src/local/pending-changes.ts'

@@ -4,7 +4,7 @@ import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/m
 import type { Store } from '@joinery/sync'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { pageWriteAhead } from '../../src/browser/page-write-ahead.ts'
-import { randomName } from '../../src/client/host.ts'
+import { randomName } from '../../src/common/host.ts'
 import type { Client, ClientOptions } from '../../src/index.ts'
 import { Bus, type TabsPlatform } from '../../src/tabs/bus.ts'
 import { sharedStorage } from '../../src/tabs/shared-storage.ts'

@@ -1,7 +1,7 @@
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { describe, expect, it } from 'vitest'
 import { fakeHost, settle } from '../../../http-client/test/support/fake-host.ts'
-import { defaultLiveLimits } from '../../src/client/limits.ts'
+import { defaultLiveLimits } from '../../src/common/limits.ts'
 import { ServerClock } from '../../src/connection/server-clock.ts'
 import { createClient } from '../../src/index.ts'
 import { PresenceState } from '../../src/presence/presence-state.ts'

@@ -1,7 +1,7 @@
 /** Single parts of what keeps a document on a device, where a scenario would meet the case only now and then. */
 import { defineSchema, orSet, SchemaDoc } from '@joinery/core'
 import { expect, it } from 'vitest'
-import { drawActor } from '../../src/client/host.ts'
+import { drawActor } from '../../src/common/host.ts'
 import { localChange, nameOf } from '../../src/local/pending-changes.ts'
 import { forIncarnation } from '../../src/local/restamp.ts'
 

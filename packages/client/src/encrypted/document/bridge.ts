@@ -1,12 +1,12 @@
 /** Connects the parts that keep a decrypted document and its carrier in step, and starts and closes them. */
 
 import type { FieldSpecs, SchemaDoc } from '@joinery/core'
-import type { ClientContext, ReplicaOptions } from '../../client/context.ts'
-import { hookOf } from '../../client/features.ts'
-import { Listeners } from '../../client/listeners.ts'
-import type { DocReplica } from '../../client/storage-provider.ts'
-import { mayWrite } from '../../document/access.ts'
-import type { LiveDocEvent } from '../../document/types.ts'
+import { hookOf } from '../../common/features.ts'
+import { Listeners } from '../../common/listeners.ts'
+import type { ClientContext, ReplicaOptions } from '../../document/context.ts'
+import { mayWrite } from '../../local/may-write.ts'
+import type { DocReplica } from '../../local/storage-provider.ts'
+import type { LiveDocEvent } from '../../local/types.ts'
 import type { CarrierOptions } from '../../provisional/content.ts'
 import { type CarrierFields, carrierSchema } from '../content/carrier.ts'
 import type { Keyring } from '../identity/keyring.ts'

@@ -2,8 +2,8 @@
 
 import { CoreError, type Patch } from '@joinery/core'
 import { diffOf } from '@joinery/core/internal'
-import type { DocReplica } from '../../client/storage-provider.ts'
 import { type Contents, storedVersion } from '../../local/replica-state.ts'
+import type { DocReplica } from '../../local/storage-provider.ts'
 import { type Carrier, type CarrierFields, ENVELOPES, envelopeAt, FILES, idOf, REVISION } from '../content/carrier.ts'
 import { readHeader } from '../content/envelope.ts'
 

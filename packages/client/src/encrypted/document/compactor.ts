@@ -1,6 +1,6 @@
 /** Keeps the whole document readable with the current key, and lets `pruner.ts` keep the carrier small. */
 import { type ChangeRecord, CoreError, type FieldSpecs } from '@joinery/core'
-import type { DocReplica } from '../../client/storage-provider.ts'
+import type { DocReplica } from '../../local/storage-provider.ts'
 import type { CarrierFields } from '../content/carrier.ts'
 import type { Opened } from '../content/inspect.ts'
 import type { Part, Snapshot } from '../content/parts.ts'

@@ -5,8 +5,8 @@
  * A **draft** is an unsent envelope under the person's own key. If the document turns out to have a key log, the
  * draft is sealed again for its members.
  */
-import type { Listeners } from '../../client/listeners.ts'
-import type { DocReplica } from '../../client/storage-provider.ts'
+import type { Listeners } from '../../common/listeners.ts'
+import type { DocReplica } from '../../local/storage-provider.ts'
 import type { CarrierFields } from '../content/carrier.ts'
 import type { Sealer } from '../content/envelope.ts'
 import { isAccepted, type Opened } from '../content/inspect.ts'

@@ -1,7 +1,7 @@
 /** Reports edits of the decrypted document with their authors, and passes local ones to the outbox. */
 import { type DocEvent, type FieldSpecs, readChangeRecord, replicaOf, type Seed } from '@joinery/core'
-import type { ReplicaOptions } from '../../client/context.ts'
-import type { Listeners } from '../../client/listeners.ts'
+import type { Listeners } from '../../common/listeners.ts'
+import type { ReplicaOptions } from '../../document/context.ts'
 import { INCARNATION, type Part } from '../content/parts.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { EncryptionState } from '../types.ts'

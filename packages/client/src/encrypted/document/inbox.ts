@@ -3,8 +3,8 @@
 import { type ChangeRecord, CoreError, type JsonValue, openSnapshot, replicaOf } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
 import { randomBytes } from '@noble/hashes/utils.js'
-import type { LiveDocEvent } from '../../document/types.ts'
 import type { LocalChange } from '../../local/pending-changes.ts'
+import type { LiveDocEvent } from '../../local/types.ts'
 import {
   type CarrierFields,
   carrierSchema,

@@ -1,7 +1,7 @@
 /** Applies a reading of the carrier to the decrypted document, or builds the document again if it cannot continue. */
 import type { ActorId, FieldSpecs } from '@joinery/core'
-import type { ReplicaOptions } from '../../client/context.ts'
-import type { DocReplica } from '../../client/storage-provider.ts'
+import type { ReplicaOptions } from '../../document/context.ts'
+import type { DocReplica } from '../../local/storage-provider.ts'
 import type { CarrierFields } from '../content/carrier.ts'
 import { type Inspected, isAccepted, type Opened } from '../content/inspect.ts'
 import { includes, replay, versionBefore } from '../content/replay.ts'

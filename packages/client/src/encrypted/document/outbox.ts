@@ -1,7 +1,7 @@
 /** Collects local changes, and writes them to the carrier as envelopes. */
 import { type ChangeRecord, editedPlace, isSeedActor, type SchemaDoc } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
-import type { DocReplica } from '../../client/storage-provider.ts'
+import type { DocReplica } from '../../local/storage-provider.ts'
 import {
   type Carrier,
   type CarrierFields,

@@ -3,8 +3,8 @@
  * and then updates the document at once.
  */
 import type { FieldSpecs } from '@joinery/core'
-import type { Listeners } from '../../client/listeners.ts'
-import type { DocReplica } from '../../client/storage-provider.ts'
+import type { Listeners } from '../../common/listeners.ts'
+import type { DocReplica } from '../../local/storage-provider.ts'
 import type { CarrierFields } from '../content/carrier.ts'
 import { Serial } from '../waiting.ts'
 import type { Inbox } from './inbox.ts'

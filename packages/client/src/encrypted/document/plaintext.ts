@@ -1,7 +1,7 @@
 /** The decrypted document that the application reads and edits. It exists only in memory. */
 import { type ActorId, CoreError, type DocEvent, type FieldSpecs, HybridClock, type Seed } from '@joinery/core'
 import { BareDoc } from '@joinery/core/internal'
-import type { ReplicaOptions } from '../../client/context.ts'
+import type { ReplicaOptions } from '../../document/context.ts'
 import { INCARNATION, type Part } from '../content/parts.ts'
 import { includesPart, type Known, replay } from '../content/replay.ts'
 import type { LastDot } from './actor-record.ts'

@@ -1,5 +1,5 @@
 import type { FieldSpecs } from '@joinery/core'
-import { mayWrite } from '../../document/access.ts'
+import { mayWrite } from '../../local/may-write.ts'
 import type { Bridge } from './bridge.ts'
 
 /** Gives a live carrier some time to send what a restored server has lost of it. */

@@ -3,8 +3,8 @@
  * on the removed member's, or exist only in their packs, so the device signs a snapshot of it all.
  */
 import type { FieldSpecs } from '@joinery/core'
-import type { DocReplica } from '../../client/storage-provider.ts'
-import { mayWrite } from '../../document/access.ts'
+import { mayWrite } from '../../local/may-write.ts'
+import type { DocReplica } from '../../local/storage-provider.ts'
 import { type CarrierFields, envelopeAt, envelopeIds, idOf, KEYS } from '../content/carrier.ts'
 import { inspect, isAccepted } from '../content/inspect.ts'
 import { includes, replay, versionBefore } from '../content/replay.ts'

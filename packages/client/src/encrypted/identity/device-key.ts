@@ -1,6 +1,6 @@
 /** The secret from which a device derives its keys. */
 import { refuse } from '@joinery/http-client/common'
-import type { ClientContext } from '../../client/context.ts'
+import type { ClientContext } from '../../document/context.ts'
 import { toText } from '../crypto/base64url.ts'
 import { KEY_BYTES, label } from '../crypto/symmetric.ts'
 import { fail } from '../errors.ts'

@@ -1,6 +1,6 @@
 /** The server's append-only lists of identity entries, one per person. */
 import { refuse } from '@joinery/http-client/common'
-import type { ClientContext } from '../../client/context.ts'
+import type { ClientContext } from '../../document/context.ts'
 import { request } from '../../requests/request.ts'
 import { type Identity, readIdentities } from './identity-log.ts'
 

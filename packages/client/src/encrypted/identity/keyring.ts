@@ -1,8 +1,8 @@
 /** One person's keys on this device. It loads or creates their identity, and keeps it up to date. */
 import { refuse } from '@joinery/http-client/common'
-import type { ClientContext } from '../../client/context.ts'
-import { Listeners } from '../../client/listeners.ts'
-import type { OpenStorage, TabChannel } from '../../client/storage-provider.ts'
+import { Listeners } from '../../common/listeners.ts'
+import type { ClientContext } from '../../document/context.ts'
+import type { OpenStorage, TabChannel } from '../../local/storage-provider.ts'
 import { KeyCache } from '../crypto/key-cache.ts'
 import { KeyPair } from '../crypto/key-pair.ts'
 import { derive } from '../crypto/symmetric.ts'

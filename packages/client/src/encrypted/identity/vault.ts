@@ -1,6 +1,6 @@
 /** Small records in the client's storage, encrypted with the device's key. Without a storage, they stay in memory. */
 import { refuse } from '@joinery/http-client/common'
-import type { ClientContext } from '../../client/context.ts'
+import type { ClientContext } from '../../document/context.ts'
 import { storageError } from '../../local/storage-error.ts'
 import type { KeyPair } from '../crypto/key-pair.ts'
 import { openJson, sealJson } from '../crypto/symmetric.ts'

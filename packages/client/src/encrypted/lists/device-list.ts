@@ -1,6 +1,6 @@
 /** A live list that is filtered, sorted and limited on the device. */
 import type { LiveQuery } from '@joinery/query'
-import { Watched } from '../../client/listeners.ts'
+import { Watched } from '../../common/listeners.ts'
 import type { AnyList, ListRequest } from '../../lists/device-lists.ts'
 import { isSameRow, type Shown } from '../../lists/shown-fields.ts'
 import type { RowSource } from './row-source.ts'

@@ -1,5 +1,5 @@
 /** A list that was requested before the code of lists had loaded. It is empty until then. */
-import { Listeners } from '../../client/listeners.ts'
+import { Listeners } from '../../common/listeners.ts'
 import type { AnyList, ListRequest } from '../../lists/device-lists.ts'
 import type { ListFinder } from './list-finder.ts'
 

@@ -1,5 +1,5 @@
 /** What a device knows about the encrypted documents of a collection. It is stored in the vault. */
-import { Listeners } from '../../client/listeners.ts'
+import { Listeners } from '../../common/listeners.ts'
 import type { Shown } from '../../lists/shown-fields.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { EncryptionState } from '../types.ts'

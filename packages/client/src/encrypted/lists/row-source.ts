@@ -2,7 +2,7 @@
 import type { FieldSpecs } from '@joinery/core'
 import type { ListUpdate, RemoteList } from '@joinery/sync'
 import { supports } from '@joinery/sync/internal'
-import { Listeners } from '../../client/listeners.ts'
+import { Listeners } from '../../common/listeners.ts'
 import type { Document, Documents } from '../../document/documents.ts'
 import type { ListRequest } from '../../lists/device-lists.ts'
 import { REVISION } from '../content/carrier.ts'

@@ -1,6 +1,6 @@
 /** What lists need of the client's encryption. Their code loads on demand, and does not import the rest. */
 import type { FieldSpecs } from '@joinery/core'
-import type { Listeners } from '../../client/listeners.ts'
+import type { Listeners } from '../../common/listeners.ts'
 import type { Bridge } from '../document/bridge.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Review } from '../members/review.ts'

@@ -1,7 +1,7 @@
 /** Waits for the server, which orders all changes of members. */
 import type { FieldSpecs } from '@joinery/core'
 import { ClientError, quotaError, refuse } from '@joinery/http-client/common'
-import { refusedError } from '../../refusals/refused-error.ts'
+import { refusedError } from '../../common/refused-error.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { REASONS } from '../document/status.ts'
 import { fail } from '../errors.ts'

@@ -1,9 +1,9 @@
 /** Makes the edits in own envelopes again without the envelopes that a carrier has lost, and seals them anew. */
 import { type ChangeRecord, encodeBundle, type FieldSpecs, isSeedActor, readChangeRecord } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
-import type { DocReplica } from '../../client/storage-provider.ts'
 import { type LocalChange, localChange } from '../../local/pending-changes.ts'
 import type { StashedEdit } from '../../local/records.ts'
+import type { DocReplica } from '../../local/storage-provider.ts'
 import type { Loss } from '../../provisional/content.ts'
 import type { Repeated } from '../../provisional/repeat.ts'
 import type { CarrierFields } from '../content/carrier.ts'

@@ -3,8 +3,8 @@ import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joiner
 import type { BareDoc } from '@joinery/core/internal'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
-import type { StashedEdit } from '../local/records.ts'
-import type { ReplicaState } from '../local/replica-state.ts'
+import type { StashedEdit } from './records.ts'
+import type { ReplicaState } from './replica-state.ts'
 
 /** Opens the storage on demand, and reopens it if it is lost. See `browserStorage` in `@joinery/client/browser`. */
 export interface StorageProvider {

@@ -1,8 +1,8 @@
 /** The hooks through which `provisional/` takes part in a replica, so that other pages do not carry its code. */
 import type { FollowedEvents, RemoteOptions } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
-import type { LocalChange } from '../local/pending-changes.ts'
-import type { StashedEdit } from '../local/records.ts'
+import type { LocalChange } from './pending-changes.ts'
+import type { StashedEdit } from './records.ts'
 
 export interface ReplicaExtension {
   /** The pending changes that were made on this device. */

@@ -1,15 +1,15 @@
 /** Builds a replica's state from the stored document, its own unwritten edits, and those that closed pages left. */
 import { type FieldSpecs, isSeedActor, openChange } from '@joinery/core'
+import { carry, updatesSince } from '../local/carry.ts'
+import type { Claim } from '../local/document-tabs.ts'
+import type { LoadedReplica } from '../local/load.ts'
+import type { LocalCopy } from '../local/local-copy.ts'
+import { editIdOf, type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
+import type { StashedEdit } from '../local/records.ts'
+import { baseOf, type ReplicaState, showsOnlySeed } from '../local/replica-state.ts'
 import { describeEdits } from '../refusals/describe-edits.ts'
 import { earliestBaseOf } from '../refusals/earliest-base.ts'
 import type { StashedEdits } from '../refusals/stashed-edits.ts'
-import { carry, updatesSince } from './carry.ts'
-import type { Claim } from './document-tabs.ts'
-import type { LoadedReplica } from './load.ts'
-import type { LocalCopy } from './local-copy.ts'
-import { editIdOf, type LocalChange, localChange, nameOf } from './pending-changes.ts'
-import type { StashedEdit } from './records.ts'
-import { baseOf, type ReplicaState, showsOnlySeed } from './replica-state.ts'
 
 const ORPHANED = { code: 'incarnation_mismatch', message: 'depends on state that another tab discarded' } as const
 

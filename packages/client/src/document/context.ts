@@ -1,20 +1,22 @@
 /** State shared by all documents of a client, and the options for creating a replica. */
 
-import type { ActorId, FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
+import type { ActorId, FieldSpecs } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
-import type { ClientError, Host } from '@joinery/http-client/common'
+import type { Host } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
-import type { Peers, SyncSession } from '@joinery/sync'
+import type { Peers } from '@joinery/sync'
 import type { EventFrame } from '@joinery/sync/internal'
+import { hookOf } from '../common/features.ts'
+import type { LiveLimits } from '../common/limits.ts'
+import type { ClientOptions } from '../connection/client-options.ts'
+import type { ConnectionHooks } from '../connection/connection.ts'
+import type { Identity, Session } from '../connection/connections.ts'
 import type { Turn } from '../connection/device-user.ts'
 import type { ServerClock } from '../connection/server-clock.ts'
-import type { LiveDocEvent } from '../document/types.ts'
 import type { PageWriteAhead } from '../local/deferred-writes.ts'
+import type { CopyOptions } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
-import { hookOf } from './features.ts'
-import type { LiveLimits } from './limits.ts'
-import type { DocReplica, OpenStorage, Shelf, Tabs } from './storage-provider.ts'
-import type { ClientOptions } from './types.ts'
+import type { DocReplica, OpenStorage, Shelf, Tabs } from '../local/storage-provider.ts'
 
 /** Translates between a document and what the server or the device stores of it. */
 export interface ContentCipher {
@@ -38,27 +40,11 @@ export interface StoredForm {
 }
 
 /** What features tell each other. */
-export interface ContextHooks {
-  /** Keeps the client from connecting and from sending requests, with this error. */
-  readonly offline?: ClientError
+export interface ContextHooks extends Pick<ConnectionHooks, 'offline'> {
   /** Returns undefined for a plain document. */
   contentCipher?(id: string): ContentCipher | undefined
   /** Set if documents take changes of other devices that the server has not stored. */
   readonly takesProvisional?: true
-}
-
-/** The part of a sync session that documents and features use. */
-export type Session = Pick<SyncSession, 'online' | 'welcome' | 'storeId' | 'add' | 'unfollow' | 'retry' | 'send'> &
-  Partial<Pick<SyncSession, 'isParked' | 'goodbye'>>
-
-/** Who the client is to the server, on its connections and in requests. */
-export interface Identity {
-  /** The `auth` option. If it is a function, it is wrapped to retry calls that time out. */
-  readonly auth: ClientOptions['auth']
-  /** The most recently used API key or token. */
-  key: string
-  /** The client's `user` option, or else the user that the server last reported on the first connection. */
-  readonly subject: string | undefined
 }
 
 export interface ClientContext
@@ -101,13 +87,7 @@ export function ofPresentPerson(context: ClientContext): ClientContext {
   return Object.create(context, { turn: { value: context.turn } })
 }
 
-export interface ReplicaOptions<S extends FieldSpecs> {
-  readonly id: string
-  readonly schema: Schema<S>
-  readonly types: TypeTable | undefined
-  readonly seed: Seed | undefined
-  /** Appended to the incarnation id of a locally created document, to mark the migrations that it can skip. */
-  readonly incarnationSuffix?: string
+export interface ReplicaOptions<S extends FieldSpecs> extends CopyOptions<S> {
   /** Set for a replica without a handle, of which other pages must not learn. */
   readonly isBackground?: true
   /** Whether a background replica counts as an opening, which keeps its copy from expiring. */
@@ -126,9 +106,6 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly context: ClientContext
   /** Resolves when the previous handle has finished writing. The storage is not read before that. */
   readonly after: Promise<void> | undefined
-  /** @param gone local changes that the new state no longer contains. */
-  readonly onChange: (event: LiveDocEvent, gone?: readonly LocalChange[]) => void
-  readonly onStatus: () => void
   readonly onPeers: (peers: Peers['peers']) => void
   readonly onEvent?: (frame: EventFrame) => void
 }
