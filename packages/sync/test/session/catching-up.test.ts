@@ -1,7 +1,7 @@
 /** Who joins may be sent what there is in several parts: an older snapshot, then what came since. */
 import { type Actor, Doc, defineSchema, encodeBundle, lww, ShortBundleWriter } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import {
   type CatchUp,
   type ClientFrame,
@@ -72,6 +72,28 @@ describe('a server', () => {
     say({ ...subscribe('d'), resume: { transfer: '', offset: 1_000 } } as ClientFrame)
     await turn()
     expect(heard.find(({ kind }) => kind === 'chunk')).toMatchObject({ offset: 0 })
+  })
+
+  it('sends nothing of a catch-up that is ready only after the subscription has ended', async () => {
+    const host = new TestHost()
+    const document = hosted(host, [])
+    const release = vi.fn()
+    let finish: ((catchUp: CatchUp) => void) | undefined
+    const catchUp = () =>
+      new Promise<CatchUp>((resolve) => {
+        finish = resolve
+      })
+    Object.assign(document, { catchUp })
+    const { say, heard } = await host.connect()
+    say(subscribe('d'))
+    await turn()
+    say({ kind: 'unsubscribe', handle: document.handle })
+    await turn()
+    const before = heard.length
+    finish!({ payload: change, version: 30, transfer: 'life/30', release })
+    await turn()
+    expect(heard.slice(before)).toEqual([])
+    expect(release).toHaveBeenCalledOnce()
   })
 
   it('does not put that off for what is stored meanwhile', async () => {

@@ -37,6 +37,17 @@ interface Transfer extends CatchUp {
 }
 
 /**
+ * Where the next payload comes from. `stopped` follows any phase, and is final.
+ *
+ *     following -> preparing -> transferring -> following
+ *
+ * `preparing` awaits a catch-up. A large update needs none before its transfer, and an empty catch-up has no transfer.
+ */
+type ChannelState =
+  | { readonly phase: 'following' | 'preparing' | 'stopped' }
+  | { readonly phase: 'transferring'; readonly transfer: Transfer }
+
+/**
  * The server's state of one document on one connection: the version sent and the flow-control window. It holds at most
  * one payload, so memory stays bounded even if the client stops reading.
  */
@@ -54,12 +65,9 @@ export class Channel implements Follower {
   readonly #shorts: ShortUpdates
   /** All updates after this log version, except the client's own, have been sent delta-encoded. */
   #shortSince = 0
-  #transfer: Transfer | undefined
-  #catchingUp = false
-  /** The document version at subscription time. `synced` is sent once the client reaches it. */
-  #wanted = 0
-  #synced = false
-  #isStopped = false
+  #state: ChannelState = { phase: 'following' }
+  /** The version at which the client is sent `synced`: the document's at subscription time. Undefined afterwards. */
+  #syncedAt: number | undefined = 0
   /** Number of author names already sent to the client. */
   #named = 0
   /** Flow-control window: the maximum number of bytes in flight. */
@@ -95,11 +103,19 @@ export class Channel implements Follower {
 
   /** Whether the client follows the feed, and has room in its window. */
   get isCaughtUp(): boolean {
-    return this.#synced && this.#transfer === undefined && !this.#isBlocked
+    return this.#syncedAt === undefined && this.#state.phase === 'following' && this.#hasRoom
   }
 
-  get #isBlocked(): boolean {
-    return this.#catchingUp || this.#sentBytes - this.#takenBytes >= this.window
+  get #hasRoom(): boolean {
+    return this.#sentBytes - this.#takenBytes < this.window
+  }
+
+  /** Makes every transition, and releases the payload of a transfer that ends. */
+  #enter(state: ChannelState): void {
+    const before = this.#state
+    if (before.phase === 'stopped') return
+    this.#state = state
+    if (before.phase === 'transferring') before.transfer.release?.()
   }
 
   /** Whether an update with this source came from this channel's client. */
@@ -114,14 +130,13 @@ export class Channel implements Follower {
       this.wake()
       return
     }
-    this.#wanted = this.document.feed.version
+    this.#syncedAt = this.document.feed.version
     this.#catchUp(this.request.from, this.request.resume?.transfer)
   }
 
   /** Stops following the feed, and releases the document. */
   stop(): void {
-    this.#isStopped = true
-    this.#transfer?.release?.()
+    this.#enter({ phase: 'stopped' })
     this.#unfollow()
     this.document.release()
   }
@@ -136,7 +151,7 @@ export class Channel implements Follower {
 
   /** The log version up to which the client has every change, including its own. */
   get reached(): number {
-    if (this.#transfer === undefined && !this.#catchingUp) {
+    if (this.#state.phase === 'following') {
       for (let own = this.#ownUpdate(); own !== undefined; own = this.#ownUpdate()) this.#skip(own)
     }
     return Math.max(0, this.#version)
@@ -161,23 +176,30 @@ export class Channel implements Follower {
   }
 
   #catchUp(from: From, resume?: string): void {
-    if (this.#catchingUp) return
-    this.#catchingUp = true
+    if (this.#state.phase !== 'following') return
+    this.#enter({ phase: 'preparing' })
     this.document.catchUp(from, plainName(resume)).then(
-      (plain) => {
-        this.#catchingUp = false
-        this.#owner.prepared(plain.payload.length)
-        const catchUp = this.#packed(plain)
-        // Resume only if the transfer name matches, which guarantees identical bytes.
-        const isSame = catchUp.transfer !== '' && resume === catchUp.transfer
-        const offset = isSame ? (this.request.resume?.offset ?? 0) : 0
-        if (offset < catchUp.payload.length) this.#transfer = { offset, ...catchUp }
-        else this.#reach(catchUp.version)
-        if (this.#isStopped || this.#transfer === undefined) plain.release?.()
-        this.wake()
-      },
+      (plain) => this.#prepared(plain, resume),
       (error: unknown) => this.#owner.failed(this, error),
     )
+  }
+
+  #prepared(plain: CatchUp, resume: string | undefined): void {
+    this.#owner.prepared(plain.payload.length)
+    if (this.#state.phase === 'stopped') {
+      plain.release?.()
+      return
+    }
+    const catchUp = this.#packed(plain)
+    // Resume only if the transfer name matches, which guarantees identical bytes.
+    const isSame = catchUp.transfer !== '' && resume === catchUp.transfer
+    const offset = isSame ? (this.request.resume?.offset ?? 0) : 0
+    if (offset < catchUp.payload.length) this.#enter({ phase: 'transferring', transfer: { offset, ...catchUp } })
+    else {
+      this.#reach(catchUp.version)
+      plain.release?.()
+    }
+    this.wake()
   }
 
   /** Deflates a payload if possible. A deflated transfer gets a different name, because its bytes differ. */
@@ -190,12 +212,13 @@ export class Channel implements Follower {
 
   /** Returns the next frame to send, or undefined if none is ready or the flow-control window is full. */
   next(): Uint8Array | undefined {
-    if (this.#isBlocked) return undefined
+    const state = this.#state
+    if (state.phase === 'preparing' || state.phase === 'stopped' || !this.#hasRoom) return undefined
     const names = this.#nextNames()
     if (names !== undefined) return names
-    if (this.#transfer !== undefined) return this.#counted(this.#nextOf(this.#transfer))
-    if (!this.#synced && this.#version >= this.#wanted) {
-      this.#synced = true
+    if (state.phase === 'transferring') return this.#counted(this.#nextOf(state.transfer))
+    if (this.#syncedAt !== undefined && this.#version >= this.#syncedAt) {
+      this.#syncedAt = undefined
       return encodeFrame({ kind: 'synced', handle: this.handle, version: this.#version })
     }
     return this.#nextUpdate()
@@ -232,8 +255,9 @@ export class Channel implements Follower {
       const name = `${incarnation}/${update.from}-${update.to}`
       const { payload, transfer } = this.#packed({ payload: update.payload, transfer: name })
       if (payload.length <= this.#chunkBytes) return this.#counted(frameOf(update, payload, this.handle))
-      this.#transfer = { payload, version: update.to, transfer, offset: 0 }
-      return this.#counted(this.#nextOf(this.#transfer))
+      const large = { payload, version: update.to, transfer, offset: 0 }
+      this.#enter({ phase: 'transferring', transfer: large })
+      return this.#counted(this.#nextOf(large))
     }
     return this.#nextPosition()
   }
@@ -257,7 +281,9 @@ export class Channel implements Follower {
     return payload.length <= this.#chunkBytes ? payload : undefined
   }
 
+  /** Follows the feed from `version`. */
   #reach(version: number): void {
+    this.#enter({ phase: 'following' })
     this.#version = version
     this.#shortSince = version
     this.#skippedBytes = 0
@@ -274,11 +300,7 @@ export class Channel implements Follower {
     const to = Math.min(total, offset + this.#chunkBytes)
     const part = payload.subarray(offset, to)
     transfer.offset = to
-    if (to === total) {
-      transfer.release?.()
-      this.#transfer = undefined
-      this.#reach(version)
-    }
+    if (to === total) this.#reach(version)
     if (part.length === total) return encodeFrame({ kind: 'update', handle, version, payload })
     return encodeFrame({ kind: 'chunk', handle, version, transfer: transfer.transfer, total, offset, payload: part })
   }
