@@ -9,8 +9,8 @@ import type { IncarnationKey } from './messages/messages.ts'
 /** Returns an id for a document's stored state, or undefined if writes are pending or that state is unknown. */
 export function durableState(engine: object, key: IncarnationKey): string | undefined {
   const replica = engineParts.get(engine)?.documents.index.peek(key)
-  if (replica?.digestItem === undefined || replica.tombstone !== undefined || replica.wasEvicted) return undefined
-  const isSettled = replica.staged.length === 0 && replica.writing === undefined && !replica.damaged
+  if (replica?.digestItem === undefined || replica.isDeleted) return undefined
+  const isSettled = replica.staged.length === 0 && replica.writing === undefined && replica.condition !== 'damaged'
   return isSettled ? `${key.incarnation}.${hashText(replica.sum)}` : undefined
 }
 

@@ -239,7 +239,7 @@ export class NodeEngine {
     const { index } = this.#documents
     const found = index.peek(key)
     if (found === undefined) return index.isEvicted(key) ? 'ended' : 'absent'
-    return found.tombstone !== undefined || found.wasEvicted ? 'ended' : 'alive'
+    return found.isDeleted ? 'ended' : 'alive'
   }
 
   /** All incarnations with durable content, deleted ones included. */
@@ -336,7 +336,7 @@ export class NodeEngine {
   /** Runs the timers that are due, and asks the host to wake the engine for the next one. */
   #wake(): void {
     for (const part of this.#timed) part.wake()
-    // Round up: a timer that fired a fraction of a millisecond early would have to be requested again.
+    // Round up: a timer that fired a fraction of a millisecond too soon would have to be requested again.
     const atMs = Math.ceil(this.#timed.reduce((least, { dueMs }) => Math.min(least, dueMs), Infinity))
     if (atMs === this.#wakeMs || atMs === Infinity) return
     this.#wakeMs = atMs

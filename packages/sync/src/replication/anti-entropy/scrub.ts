@@ -119,7 +119,7 @@ export class Scrub {
 
 /** Hashes a replica's state. Returns undefined if the state is absent, damaged or not yet fully durable. */
 function stateOf(context: Context, replica: DocumentReplica): Hash64 | undefined {
-  if (replica.staged.length > 0 || replica.damaged || replica.tombstone !== undefined) return undefined
+  if (replica.staged.length > 0 || replica.condition === 'damaged' || replica.tombstone !== undefined) return undefined
   const snapshot = replica.snapshot()
   return snapshot === undefined ? undefined : hash64(context.hashKey, snapshot)
 }

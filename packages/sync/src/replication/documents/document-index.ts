@@ -25,9 +25,9 @@ export class DocumentIndex {
   epoch = 0
   #digestOf = (_key: IncarnationKey): Digest => this.common
 
-  constructor(hashKey: HashKey, earlyBytesMax: number) {
+  constructor(hashKey: HashKey, blockedBytesMax: number) {
     this.#hashKey = hashKey
-    this.#blocked = { sum: 0, max: earlyBytesMax }
+    this.#blocked = { sum: 0, max: blockedBytesMax }
   }
 
   /** Divides all documents among new, empty digests, one of which is `common`. */
@@ -89,7 +89,7 @@ export class DocumentIndex {
 
   #deletedReplicas(): string[] {
     const names: string[] = []
-    for (const { name, tombstone, wasEvicted } of this.#byItem.values()) if (tombstone || wasEvicted) names.push(name)
+    for (const { name, isDeleted } of this.#byItem.values()) if (isDeleted) names.push(name)
     return names
   }
 
@@ -131,7 +131,7 @@ export class DocumentIndex {
     const item = this.#deleted.take(name)
     if (item === undefined) return undefined
     const replica = this.create(keyOfName(name))
-    replica.wasEvicted = true
+    replica.note('found-deleted')
     replica.digestItem = item
     this.#byItem.set(hashText(item), replica)
     return replica

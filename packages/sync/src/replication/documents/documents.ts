@@ -60,7 +60,7 @@ export class Documents {
         this.index.update(replica)
       }
       if (summary) replica.epoch = readEpoch(summary)
-      replica.wasEvicted = ended
+      if (ended) replica.note('found-deleted')
       if (sum === undefined || isForkedSummary(summary)) this.residents.loadLater(replica)
     }
   }

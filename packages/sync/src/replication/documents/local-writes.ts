@@ -60,7 +60,7 @@ export class LocalWrites {
   /** Like `#whenLoaded`, but refuses a damaged replica. For writes that depend on the existing content. */
   #whenWhole(key: IncarnationKey, ticket: number, write: Write): void {
     this.#whenLoaded(key, ticket, (replica, document) => {
-      if (replica.damaged)
+      if (replica.condition === 'damaged')
         this.#refuse(ticket, 'REPLICATION_DAMAGED', 'the stored document is unreadable, and no peer has sent a copy')
       else write(replica, document)
     })

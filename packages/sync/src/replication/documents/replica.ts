@@ -8,6 +8,7 @@ import type { FrontierEntry, IncarnationKey } from '../messages/messages.ts'
 import { type BlockedBytes, BlockedChanges } from './blocked-changes.ts'
 import type { Histories } from './histories.ts'
 import type { PendingWrite, StagedPart } from './parts.ts'
+import { conditionAfter, SOUND, type StoredCondition, type StoredEvent } from './stored-condition.ts'
 
 export class DocumentReplica {
   readonly key: IncarnationKey
@@ -20,10 +21,6 @@ export class DocumentReplica {
   histories: Histories | undefined
   /** Set once the document is deleted. */
   tombstone: Uint8Array | undefined
-  /** Whether the document was evicted to `DeletedIndex`, so its tombstone must be read from the store. */
-  wasEvicted = false
-  /** Number of failed attempts to read the tombstone. */
-  unreadable = 0
   /** Changes and snapshots waiting to be stored, in order. The first few may belong to the pending write. */
   staged: StagedPart[] = []
   writing: PendingWrite | undefined
@@ -47,11 +44,8 @@ export class DocumentReplica {
   onceLoaded: (() => void)[] = []
   /** Tasks to run when `storedCount` reaches `count`. */
   onceDurable: { readonly count: number; readonly task: () => void }[] = []
+  /** Whether a read from the store is queued, running or due to be repeated. */
   loading = false
-  /** Whether the stored content was lost and is being fetched from peers. */
-  damaged = false
-  /** Set when most peers have a different state, so that signatures are verified on the next load. */
-  isSuspect = false
   /** Counts of requested and completed full rewrites of the stored document. */
   rewrites = 0
   rewritten = 0
@@ -63,12 +57,28 @@ export class DocumentReplica {
   readonly #durable = new Map<ActorId, FrontierEntry>()
   /** Sum of the hashes of the `#durable` entries, so that updates take constant time for any number of actors. */
   #sum: Hash64 = ZERO
+  #condition: StoredCondition = SOUND
 
   constructor(key: IncarnationKey, hashKey: HashKey, blocked: BlockedBytes) {
     this.key = key
     this.blocked = new BlockedChanges(blocked)
     this.name = nameOfKey(key)
     this.#key = hashKey
+  }
+
+  /** What is known about the stored content. */
+  get condition(): StoredCondition['kind'] {
+    return this.#condition.kind
+  }
+
+  /** Records an event that changes what is known about the stored content. */
+  note(event: StoredEvent): void {
+    this.#condition = conditionAfter(this.#condition, event)
+  }
+
+  /** Whether the document is deleted, even if its tombstone is not in memory. */
+  get isDeleted(): boolean {
+    return this.tombstone !== undefined || this.condition === 'evicted'
   }
 
   /** Whether the document predates signing, so peers that require signatures would refuse it. */

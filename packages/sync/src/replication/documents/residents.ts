@@ -14,16 +14,19 @@ import type { DocumentReplica } from './replica.ts'
 import { readSummary } from './summary.ts'
 import { isTombstone } from './tombstone.ts'
 
-/** Retry delay and retry limit for a tombstone that cannot be read. */
+/** Retry delay for a tombstone that cannot be read. */
 const UNREADABLE_MS = 5_000
-const TOMBSTONE_READS_MAX = 3
 
 /** Maximum number of eviction candidates examined per call. */
 const LOOKS_MAX = 8
 
 /** Returns whether a replica cannot be evicted, because it has unstored state or a task has pinned it. */
-const isNeeded = ({ staged, writing, blocked, damaged, isPrivate, pins }: DocumentReplica): boolean =>
-  staged.length > 0 || writing !== undefined || blocked.size > 0 || damaged || isPrivate || pins > 0
+const isNeeded = ({ staged, writing, blocked, condition, isPrivate, pins }: DocumentReplica): boolean =>
+  staged.length > 0 || writing !== undefined || blocked.size > 0 || condition === 'damaged' || isPrivate || pins > 0
+
+/** Returns whether a replica is being read, written or repaired, or a task has pinned it. */
+const isBusy = ({ loading, writing, condition, pins }: DocumentReplica): boolean =>
+  loading || writing !== undefined || condition === 'damaged' || pins > 0
 
 export class Residents {
   readonly #context: Context
@@ -133,8 +136,7 @@ export class Residents {
       this.damaged(key)
       return
     }
-    replica.isSuspect = false
-    replica.wasEvicted = false
+    replica.note('loaded')
     this.#loads.end(replica)
     replica.logBytes = parts.reduce((sum, part) => sum + part.length, 0)
     replica.snapshotBytes = parts[0]?.length ?? 0
@@ -158,7 +160,7 @@ export class Residents {
     }
     const sum = parts.length === 0 ? undefined : readSummary(this.#context.hashKey, summary)
     if (sum !== undefined && !sameHash(sum, replica.sum)) return false
-    return !replica.isSuspect || replica.histories?.isSound() !== false
+    return replica.condition !== 'suspect' || replica.histories?.isSound() !== false
   }
 
   /** Handles lost content by resetting the replica to empty, so that peers send the whole document again. */
@@ -166,16 +168,12 @@ export class Residents {
     const replica = this.#index.peek(key)
     if (replica === undefined) return
     this.#loads.end(replica)
-    if (replica.wasEvicted && replica.unreadable < TOMBSTONE_READS_MAX) {
-      // Retry, as the disk failure may be transient. Without the tombstone, a peer could resurrect the document.
-      replica.unreadable += 1
+    replica.note('unreadable')
+    if (replica.condition === 'evicted') {
       replica.loading = true
       this.#unreadable.set(replica, this.#context.nowMs + UNREADABLE_MS)
       return
     }
-    replica.wasEvicted = false
-    replica.damaged = true
-    replica.isSuspect = false
     this.#index.removeFromDigest(replica)
     replica.useDocument(this.#policy.open(replica, [], 'new'))
     this.keep(replica)
@@ -192,7 +190,7 @@ export class Residents {
       return
     }
     if (replica.staged.length > 0 || replica.writing !== undefined || replica.pins > 0) return
-    replica.isSuspect = true
+    replica.note('outvoted')
     this.#resident.delete(replica)
     replica.unload()
     this.whenLoaded(replica, () => {})
@@ -284,7 +282,7 @@ export class Residents {
   /** Forgets a replica that has no content. */
   forgetIfEmpty(replica: DocumentReplica): void {
     const isEmpty = replica.digestItem === undefined && replica.staged.length === 0 && replica.blocked.size === 0
-    if (!isEmpty || replica.loading || replica.damaged || replica.writing !== undefined || replica.pins > 0) return
+    if (!isEmpty || isBusy(replica)) return
     this.#resident.delete(replica)
     this.#index.forget(replica)
   }
@@ -294,8 +292,7 @@ export class Residents {
    * false if the replica is in use.
    */
   dropBlocked(replica: DocumentReplica): boolean {
-    if (replica.staged.length > 0 || replica.writing !== undefined || replica.damaged || replica.loading) return false
-    if (replica.pins > 0) return false
+    if (replica.staged.length > 0 || isBusy(replica)) return false
     this.#resident.delete(replica)
     replica.unload()
     this.forgetIfEmpty(replica)

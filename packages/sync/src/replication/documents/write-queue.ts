@@ -72,7 +72,7 @@ export class WriteQueue {
     // Without `keepsChanges`, the staged parts of a rewrite already start with a full snapshot.
     const content = (isRewrite && histories?.keepsChanges ? histories.parts() : undefined) ?? news
     const parts = tombstone === undefined ? content : [tombstone]
-    const kind = tombstone !== undefined ? 'end' : replica.damaged || isRewrite ? 'replace' : 'append'
+    const kind = tombstone !== undefined ? 'end' : replica.condition === 'damaged' || isRewrite ? 'replace' : 'append'
     this.#write(replica, kind, parts, staged.length)
   }
 
@@ -99,8 +99,8 @@ export class WriteQueue {
     for (const { ticket, headers } of parts) {
       if (ticket !== undefined) this.#context.emit({ type: 'admitted', ticket, headers })
     }
-    if (replica.damaged && writing.kind === 'replace') {
-      replica.damaged = false
+    if (replica.condition === 'damaged' && writing.kind === 'replace') {
+      replica.note('replaced')
       this.#context.emit({ type: 'repaired', life: replica.key })
     }
     this.#onDurable(replica, parts)

@@ -86,7 +86,7 @@ function transfer(
 export function serveHeirs(site: Site): void {
   site.callee.serve(heir, (from, { version, key }, respond) =>
     whenStored(site, key, (replica) => {
-      const actor = replica?.damaged || site.hasOutdatedActors ? undefined : replica?.document?.actor.id
+      const actor = replica?.condition === 'damaged' || site.hasOutdatedActors ? undefined : replica?.document?.actor.id
       if (actor === undefined || version !== site.layout.version || !site.owns(site.shardOf(key))) return respond([])
       site.awaitedCredits.add(key.document, from)
       respond([actor])

@@ -157,8 +157,9 @@ export class Finder {
 }
 
 /** Returns all of a loaded replica, or undefined if it cannot be sent. */
-export function contentOf({ key, tombstone, histories, damaged, isPrivate }: DocumentReplica): Content | undefined {
+export function contentOf({ key, tombstone, histories, condition, isPrivate }: DocumentReplica): Content | undefined {
   if (tombstone !== undefined) return { key, ended: true, parts: [tombstone] }
-  const parts = damaged || isPrivate ? undefined : (histories?.parts() ?? histories?.changesBeyond(new Map()))
+  const parts =
+    condition === 'damaged' || isPrivate ? undefined : (histories?.parts() ?? histories?.changesBeyond(new Map()))
   return parts && { key, ended: false, parts }
 }

@@ -65,7 +65,7 @@ export class Holdings {
     if (site.layout.version === '') return false
     const { shard, replica } = this.#about(document)
     if (!site.owns(shard) || !site.admits(reader, shard) || site.dropping.has(document)) return false
-    if (site.parts.documents.index.named(replica)?.damaged) return false
+    if (site.parts.documents.index.named(replica)?.condition === 'damaged') return false
     return this.#reports.isComplete(shard) || this.#fetched.has(document) || site.coverage.hasSliceOf(document)
   }
 

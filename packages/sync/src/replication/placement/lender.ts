@@ -32,8 +32,8 @@ export function serveBorrowers(site: Site, finder: Finder): void {
 }
 
 function loanOf(replica: DocumentReplica, { incarnation, entries }: BorrowRequest): Loan | undefined {
-  const { key, histories, damaged } = replica
-  if (histories === undefined || damaged) return undefined
+  const { key, histories, condition } = replica
+  if (histories === undefined || condition === 'damaged') return undefined
   const isAhead = incarnation === key.incarnation && covers(replica, entries)
   const changes = isAhead
     ? histories.changesBeyond(new Map(entries.map(({ actor, counter }) => [actor, counter])))

@@ -278,9 +278,9 @@ export class PlacedEngine {
     const replica = index.peek(placementKey)
     if (replica === undefined) return
     replica.pins = 1
-    const { document, digestItem, staged, damaged, loading } = replica
+    const { document, digestItem, staged, condition, loading } = replica
     if (document === undefined && !loading) residents.whenLoaded(replica, () => {})
-    if (document === undefined || digestItem === undefined || damaged || staged.length > 0) return
+    if (document === undefined || digestItem === undefined || condition === 'damaged' || staged.length > 0) return
     const version = hashText(digestItem)
     if (version !== site.layout.version) this.#adopt(new Layout(readPlacement(document), version))
   }

@@ -21,14 +21,14 @@ export function hasContent({ parts }: Site, key: IncarnationKey): boolean {
   const { index } = parts.documents
   const replica = index.peek(key)
   if (replica === undefined) return index.isEvicted(key)
-  const { digestItem, staged, loading, damaged, isPrivate } = replica
-  return digestItem !== undefined || staged.length > 0 || loading || damaged || isPrivate
+  const { digestItem, staged, loading, condition, isPrivate } = replica
+  return digestItem !== undefined || staged.length > 0 || loading || condition === 'damaged' || isPrivate
 }
 
 export function isDeleted({ parts }: Site, key: IncarnationKey): boolean {
   const { index } = parts.documents
   const replica = index.peek(key)
-  return replica === undefined ? index.isEvicted(key) : replica.tombstone !== undefined || replica.wasEvicted
+  return replica === undefined ? index.isEvicted(key) : replica.isDeleted
 }
 
 export function isIdle({ staged, writing, loading, onceLoaded, pins }: DocumentReplica): boolean {

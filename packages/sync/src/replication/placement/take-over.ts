@@ -27,7 +27,7 @@ export function serveMatches(site: Site, digests: ShardDigests): void {
 }
 
 function equals(replica: DocumentReplica | undefined, item: Hash64): boolean {
-  return replica?.digestItem !== undefined && !replica.damaged && sameHash(replica.digestItem, item)
+  return replica?.digestItem !== undefined && replica.condition !== 'damaged' && sameHash(replica.digestItem, item)
 }
 
 export function serveOffers(site: Site, digests: ShardDigests): void {
@@ -51,7 +51,7 @@ export function serveOffers(site: Site, digests: ShardDigests): void {
 }
 
 function includes(replica: DocumentReplica | undefined, { entries, tombstone }: Offered): boolean {
-  if (replica?.digestItem === undefined || replica.damaged) return false
+  if (replica?.digestItem === undefined || replica.condition === 'damaged') return false
   if (tombstone.length === 0) return replica.tombstone === undefined && covers(replica, entries)
   return joinTombstones(replica.tombstone, tombstone) === replica.tombstone
 }
