@@ -9,7 +9,8 @@ import type { Turn } from '../connection/device-user.ts'
 import type { ContentCipher } from '../document/context.ts'
 import { type ClientContext, ofPresentPerson } from '../document/context.ts'
 import { partsOfDocument } from '../document/parts.ts'
-import { migrateDocument, recovery } from '../full/on-demand.ts'
+import { migrateDocument } from '../full/on-demand.ts'
+import { recovery } from '../full/recovery.ts'
 import type { DocReplica } from '../local/storage-provider.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 import { carrierSchema } from './content/carrier.ts'
@@ -48,8 +49,8 @@ export class ClientEncryption {
     this.#parts = partsOf(client)
     const { context, documents } = this.#parts
     this.isEncrypted = selectorOf(options.documents)
-    const early = [...documents.living].find(({ id }) => this.isEncrypted(id))
-    if (early) refuse('CLIENT_ARGUMENT', `call openEncryption() before opening "${early.id}"`)
+    const open = [...documents.living].find(({ id }) => this.isEncrypted(id))
+    if (open) refuse('CLIENT_ARGUMENT', `call openEncryption() before opening "${open.id}"`)
     this.#options = {
       ...options,
       deviceKey: deviceKeySource(options.deviceKey),

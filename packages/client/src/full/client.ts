@@ -21,7 +21,8 @@ import { renewal } from '../renewal/renewal.ts'
 import { seeds } from '../seeds/seeds.ts'
 import { selectorsWith } from '../selectors/selectors.ts'
 import { undo } from '../undo/undo.ts'
-import { deleteDocument, migrateDocument, readHistory, recovery, requests } from './on-demand.ts'
+import { deleteDocument, migrateDocument, readHistory, requests } from './on-demand.ts'
+import { recovery } from './recovery.ts'
 
 // Imported last, because this order of modules compresses better in a bundle.
 

@@ -1,8 +1,6 @@
-/** The requests and the recovery of `@joinery/client`, which load when they are first used. */
+/** The requests of `@joinery/client`, which load when they are first used. */
 import { toBase64 } from '@joinery/core/base64'
 import type { migrateDocument as migrate } from '@joinery/http-client/document-requests'
-import type { ClientFeature } from '../client/parts.ts'
-import { recoveryWith } from '../recovery/recovery.ts'
 import { loadLater } from './load-later.ts'
 import type * as Requests from './requests.ts'
 
@@ -17,7 +15,3 @@ export const migrateDocument: typeof migrate = async (id, change, options) =>
 export const readHistory: typeof Requests.readHistory = async (...args) => (await requests()).readHistory(...args)
 
 export const send: typeof Requests.send = async (...args) => (await requests()).send(...args)
-
-export const recovery: ClientFeature = /* @__PURE__ */ recoveryWith(() =>
-  loadLater(() => import('../recovery/settle.ts')),
-)
