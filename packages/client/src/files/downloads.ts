@@ -9,7 +9,7 @@ import type { ReadOptions } from './types.ts'
 
 interface Download {
   readonly key: FileKey
-  /** Completes the download early with content obtained elsewhere. */
+  /** Completes the download at once, with content obtained elsewhere. */
   readonly finish: (content: Blob) => void
   readonly content: Promise<Blob>
   readonly listeners: Set<(received: number) => void>

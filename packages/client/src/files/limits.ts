@@ -16,7 +16,7 @@ export const defaultFileLimits = {
   downloadsMax: 6,
   /** Initial delay before retrying a failed transfer. It doubles with each failure. */
   retryMsMin: 500,
-  /** Maximum retry delay. Reconnecting ends the delay early. */
+  /** Maximum retry delay. Reconnecting ends the delay. */
   retryMsMax: 30_000,
 } as const
 

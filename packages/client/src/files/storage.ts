@@ -22,7 +22,7 @@ export interface KeptFile extends FileKey {
   readonly upload?: PendingUpload
   /** For locally added files: the id of the server store that received the upload. */
   readonly storeId?: string | undefined
-  /** For locally added files: when the file's presence on the server was last checked. */
+  /** For locally added files: when the client last checked that the server has the file. */
   readonly checkedMs?: number
   /** For locally added files: the document's incarnation, once it has reached the server. */
   readonly incarnation?: string | undefined

@@ -1,4 +1,4 @@
-/** Waits that end early when a document is closed, the server refuses it or the key, or a signal is aborted. */
+/** Waits that are cut short when a document is closed, the server refuses it or the key, or a signal is aborted. */
 import { ClientError } from '@joinery/http-client/common'
 import type { Document } from '../document/documents.ts'
 import type { HandlePart } from '../document/handle-part.ts'
@@ -29,7 +29,7 @@ export class DocumentWatch {
     }
   }
 
-  /** Returns the outcome of `task`, unless the wait ends early. */
+  /** Returns the outcome of `task`, unless the wait is cut short. */
   async race<T>(task: Promise<T>): Promise<T> {
     let isSettled = false
     const settle = (): void => {

@@ -103,7 +103,7 @@ export class SyncSession implements DocumentSession {
     return Math.max(this.#goodbye?.retryAfterMs ?? 0, waitMs)
   }
 
-  /** Whether to reconnect early in the `windowMs` set by the server's `goodbye`, because there are unsent edits. */
+  /** Whether to reconnect near the start of the `windowMs` of the server's `goodbye`, because of unsent edits. */
   get isAwaited(): boolean {
     const isFirst = this.#failures === 1 && this.#goodbye !== undefined && this.#goodbye.windowMs > 0
     return isFirst && [...this.#table.documents].some(({ hasUnsent }) => hasUnsent)
