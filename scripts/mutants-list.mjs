@@ -89,9 +89,9 @@ export const mutants = [
     only: 'refreshes the existence',
   },
   {
-    name: 'early-removals-forgotten',
+    name: 'deferred-removals-forgotten',
     file: `${core}/types/or-set.ts`,
-    find: 'this.#early.add(dot)',
+    find: 'this.#deferred.add(dot)',
     replace: 'void dot',
     tests: [...lattice, ...named],
     only: 'lattice orset|not forgotten',

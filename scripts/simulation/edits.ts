@@ -70,7 +70,7 @@ function record({ ledger }: World, edit: Edit, wish: Wish & { place: Place }, af
 }
 
 const mayRemove = ({ features }: World, page: Page) =>
-  page.wasLive || !features.has('seed') || features.has('earlyRemoval')
+  page.wasLive || !features.has('seed') || features.has('removalBeforeSync')
 
 export const editInPage = (wisher: Wisher, when?: 'even if unknown') => (world: World, page: Page, step: Step) =>
   page.run((doc) => {

@@ -28,7 +28,7 @@ export const SHARES = {
   seed: 25,
   changedSeed: 40,
   /** Devices remove or rewrite seeded content before they have reached the server. */
-  earlyRemoval: 70,
+  removalBeforeSync: 70,
   migration: 15,
   tabs: 40,
   lazy: 20,
@@ -76,7 +76,7 @@ export type Features = ReadonlySet<Feature>
 export const PREREQUISITES: Readonly<Partial<Record<Feature, readonly Feature[]>>> = {
   endedTickets: ['webrtc'],
   changedSeed: ['seed'],
-  earlyRemoval: ['seed', 'removal'],
+  removalBeforeSync: ['seed', 'removal'],
   released: ['format1'],
   earlyBackup: ['restore'],
   jointCreation: ['seed', 'rules'],

@@ -44,7 +44,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   /** Removed dots to include in the next delta. */
   #gone: number[] = []
   /** Dots whose removal arrived before their addition. */
-  readonly #early = new Set<number>()
+  readonly #deferred = new Set<number>()
 
   /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode<T extends JsonValue>(bytes: Uint8Array, actor: Actor): OrSet<T> {
@@ -211,14 +211,14 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
 
   /** @deprecated Not part of the public API. */
   isBottom(): boolean {
-    this.#settleEarly()
-    return this.#table.size === 0 && this.#early.size === 0
+    this.#settleDeferred()
+    return this.#table.size === 0 && this.#deferred.size === 0
   }
 
   /** @internal */
   [$.mentions](actor: number): boolean {
-    this.#settleEarly()
-    return mentionsActor(this.#early, actor)
+    this.#settleDeferred()
+    return mentionsActor(this.#deferred, actor)
   }
 
   /** @internal */
@@ -226,7 +226,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     this.#table = new ElementTable()
     this.#added = []
     this.#gone = []
-    this.#early.clear()
+    this.#deferred.clear()
   }
 
   /** @internal */
@@ -260,14 +260,14 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   /** @internal */
   [$.writeState](out: Encoder): void {
     writeAdditions(out, this.#table.additions(dotOrder(out)))
-    this.#settleEarly()
-    writeDots(out, [...this.#early])
+    this.#settleDeferred()
+    writeDots(out, [...this.#deferred])
   }
 
   /** Forgets removals that arrived before their additions, once those additions have arrived too. */
-  #settleEarly(): void {
+  #settleDeferred(): void {
     const { site } = this[$.place]
-    for (const dot of this.#early) if (knows(site, dot)) this.#early.delete(dot)
+    for (const dot of this.#deferred) if (knows(site, dot)) this.#deferred.delete(dot)
   }
 
   /** @internal */
@@ -284,7 +284,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
    */
   override [$.joinPlain](input: Decoder): boolean {
     const { reader } = input
-    if (reader.byte() !== 1 || this.#early.size > 0) return false
+    if (reader.byte() !== 1 || this.#deferred.size > 0) return false
     const dot = readOwnDot(input)
     const elem = readJson(reader) as T
     if (!reader.endsInZeros(1)) return false
@@ -300,13 +300,13 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     for (const dot of removed) {
       this.#joinRemoval(dot)
       if (knows(site, dot)) continue
-      this.#early.add(dot)
+      this.#deferred.add(dot)
       site.mentioned.add(dotActor(dot))
     }
     for (let i = 0; i < dots.length; i += 1) {
       const dot = dots[i] as number
       // Skip known dots: their elements are either in the set already or have been removed.
-      if (!knows(site, dot) && !this.#early.has(dot)) this.#joinAddition(elems[i] as T, dot)
+      if (!knows(site, dot) && !this.#deferred.has(dot)) this.#joinAddition(elems[i] as T, dot)
     }
   }
 

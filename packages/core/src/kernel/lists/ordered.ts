@@ -42,7 +42,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   #unread: UnreadIds | undefined
   #waiting: Entry<C>[] = NOTHING_YET
   /** Ids whose deletion arrived before their insertion. */
-  #early: CausalContext | undefined
+  #deferred: CausalContext | undefined
 
   constructor(at: Actor | Place) {
     super(at)
@@ -85,7 +85,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** Records a deletion of ids that have not arrived yet. @internal */
   protected [$.buryEarly](actor: number, counter: number, count: number): void {
-    this.#deleteEarly(actor, counter, counter + count - 1)
+    this.#defer(actor, counter, counter + count - 1)
   }
 
   /** Merges a block's tombstones for ids that are already known. @internal */
@@ -98,7 +98,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** Whether the deletion of an id has arrived before the id. @internal */
   protected [$.isEarly](dot: number): boolean {
-    if (this.#early?.has(dot)) return true
+    if (this.#deferred?.has(dot)) return true
     const holds = ({ run }: Entry<C>): boolean => run.deleted && dot >= firstDot(run) && dot < firstDot(run) + run.count
     return this.#waiting.some(holds)
   }
@@ -117,7 +117,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** Deletes a run that is still waiting for its parent, as part of a reset. */
   #deleteWaiting({ actor, counter, count, deleted }: Run): void {
-    if (deleted || this.#early?.covers(packDot(actor, counter), count)) return
+    if (deleted || this.#deferred?.covers(packDot(actor, counter), count)) return
     this[$.place].site.mark()
     this[$.buryEarly](actor, counter, count)
     this[$.gone] = added(this[$.gone], { actor, counter, count })
@@ -125,13 +125,13 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** @deprecated Not part of the public API. */
   isBottom(): boolean {
-    return !this.#unread && this.#sequence.idCount === 0 && this.#waiting.length === 0 && !this.#early
+    return !this.#unread && this.#sequence.idCount === 0 && this.#waiting.length === 0 && !this.#deferred
   }
 
   /** @internal */
   [$.mentions](actor: number): boolean {
     if (this.#waiting.some(({ run }) => run.actor === actor || run.placement.parentActor === actor)) return true
-    return this.#early !== undefined && !this.#early.isEmpty(actor)
+    return this.#deferred !== undefined && !this.#deferred.isEmpty(actor)
   }
 
   /** @internal */
@@ -141,7 +141,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     this[$.gone] = NOTHING_YET
     this.inserted = false
     this.#waiting = NOTHING_YET
-    this.#early = undefined
+    this.#deferred = undefined
     this[$.forgetRestored]()
   }
 
@@ -152,7 +152,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     if (actors.length > 1) actors.sort((a, b) => out.reference(a) - out.reference(b))
     for (const actor of actors) this[$.sequence].collect(runs, actor)
     this[$.writeRuns](out, runs, [{ content: undefined, from: 0, count: this.length }])
-    writeIds(out, this.#earlyIds(out.table))
+    writeIds(out, this.#deferredIds(out.table))
     const order = dotOrder(out)
     const waiting = [...this.#waiting].sort((a, b) => order(firstDot(a.run), firstDot(b.run)))
     const columns = waiting.length === 0 ? NO_RUNS : new RunColumns()
@@ -169,19 +169,19 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   }
 
   /** Returns the ids whose deletion has arrived but whose insertion has not. Stops tracking ids that have arrived. */
-  #earlyIds(table: readonly number[]): Ids[] {
-    const early = this.#early
-    if (!early) return []
+  #deferredIds(table: readonly number[]): Ids[] {
+    const deferred = this.#deferred
+    if (!deferred) return []
     const left = table.flatMap((actor) => {
-      const runs = early.runs(actor)
+      const runs = deferred.runs(actor)
       if (runs.length === 0) return []
       return toIds(
         actor,
         subtractRuns(runs, knownIn(this[$.sequence], actor, runs[0] as number, runs.at(-1) as number)),
       )
     })
-    this.#early = undefined
-    for (const { actor, counter, count } of left) this.#deleteEarly(actor, counter, counter + count - 1)
+    this.#deferred = undefined
+    for (const { actor, counter, count } of left) this.#defer(actor, counter, counter + count - 1)
     return left
   }
 
@@ -354,11 +354,11 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     const position = this[$.sequence].integrate(run.actor, run.counter, run.count, run.placement, run.deleted)
     if (run.deleted) this[$.arriveHidden](run)
     else this[$.insertContent](position, content, run.offset, run.count)
-    if (!this.#early) return
-    const early = this.#early.runs(run.actor)
-    for (let i = 0; i < early.length; i += 2) {
-      const first = Math.max(run.counter, early[i] as number)
-      const last = Math.min(run.counter + run.count - 1, early[i + 1] as number)
+    if (!this.#deferred) return
+    const deferred = this.#deferred.runs(run.actor)
+    for (let i = 0; i < deferred.length; i += 2) {
+      const first = Math.max(run.counter, deferred[i] as number)
+      const last = Math.min(run.counter + run.count - 1, deferred[i + 1] as number)
       if (first <= last) this[$.bury](run.actor, first, last - first + 1)
     }
   }
@@ -367,17 +367,17 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   #release(arrived: readonly Entry<C>[]): void {
     this.#arriveAll(arrived)
     const entries = withoutDuplicates([...this.#waiting, ...arrived], (run) =>
-      this.#deleteEarly(run.actor, run.counter, run.counter + run.count - 1),
+      this.#defer(run.actor, run.counter, run.counter + run.count - 1),
     )
     const { ordered, circular } = orderRuns(entries)
     this.#waiting = [...circular]
     for (const entry of this[$.arrange](ordered)) this.#integrate(entry)
   }
 
-  #deleteEarly(actor: number, first: number, last: number): void {
+  #defer(actor: number, first: number, last: number): void {
     this[$.place].site.mentioned.add(actor)
-    this.#early ??= new CausalContext()
-    this.#early.add(actor, first, last)
+    this.#deferred ??= new CausalContext()
+    this.#deferred.add(actor, first, last)
   }
 
   #delete(ids: Ids): void {

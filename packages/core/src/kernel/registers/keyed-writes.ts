@@ -21,7 +21,7 @@ type Changes = (key: string) => void
 export class KeyedWrites {
   #table = new WriteTable()
   /** Dots whose removal arrived before their write, by key. */
-  readonly #early = new Map<string, Set<number>>()
+  readonly #deferred = new Map<string, Set<number>>()
   #pending = new PendingWrites()
 
   /** Decodes the argument of `join`. @internal */
@@ -152,32 +152,32 @@ export class KeyedWrites {
   }
 
   isBottom(site: Site): boolean {
-    this.#settleEarly(site)
-    return this.#table.size === 0 && this.#early.size === 0
+    this.#settleDeferred(site)
+    return this.#table.size === 0 && this.#deferred.size === 0
   }
 
   mentions(site: Site, actor: number): boolean {
-    this.#settleEarly(site)
-    for (const dots of this.#early.values()) if (mentionsActor(dots, actor)) return true
+    this.#settleDeferred(site)
+    for (const dots of this.#deferred.values()) if (mentionsActor(dots, actor)) return true
     return false
   }
 
   /** Returns, for one key, the dots of writes that were removed before they arrived. */
-  earlyOf(key: string): Iterable<number> {
-    return this.#early.get(key) ?? []
+  deferredOf(key: string): Iterable<number> {
+    return this.#deferred.get(key) ?? []
   }
 
   /** Stops tracking out-of-order removals whose writes have now arrived. */
-  #settleEarly(site: Site): void {
-    for (const [key, dots] of this.#early) {
+  #settleDeferred(site: Site): void {
+    for (const [key, dots] of this.#deferred) {
       for (const dot of dots) if (knows(site, dot)) dots.delete(dot)
-      if (dots.size === 0) this.#early.delete(key)
+      if (dots.size === 0) this.#deferred.delete(key)
     }
   }
 
   clear(): void {
     this.#table = new WriteTable()
-    this.#early.clear()
+    this.#deferred.clear()
     this.#pending = new PendingWrites()
   }
 
@@ -190,12 +190,12 @@ export class KeyedWrites {
     const { block, table } = this.#table.inOrder(site)
     this.#table = table
     writeWrites(out, block, 0)
-    this.#settleEarly(site)
-    writer.varint(this.#early.size)
-    for (const key of [...this.#early.keys()].sort()) {
+    this.#settleDeferred(site)
+    writer.varint(this.#deferred.size)
+    for (const key of [...this.#deferred.keys()].sort()) {
       writer.varint(0)
       writer.string(key)
-      writeDots(out, [...(this.#early.get(key) as Set<number>)])
+      writeDots(out, [...(this.#deferred.get(key) as Set<number>)])
     }
   }
 
@@ -215,7 +215,7 @@ export class KeyedWrites {
 
   #joinSingle(site: Site, write: SingleWrite, changes: Changes | undefined): void {
     const { key, dot, value } = write
-    if (knows(site, dot) || this.#isEarly(key, dot)) return
+    if (knows(site, dot) || this.#isDeferred(key, dot)) return
     changes?.(key)
     this.#table.add(site, key, this.#learn(site, write), value)
   }
@@ -228,7 +228,7 @@ export class KeyedWrites {
     const { reader, site } = input
     const table = this.#table
     const { key, value } = write
-    if (this.#early.size > 0) return false
+    if (this.#deferred.size > 0) return false
     if (reader.endsInZeros(2)) table.add(site, key, this.#learn(site, write), value)
     else {
       const row = table.head(key)
@@ -243,7 +243,7 @@ export class KeyedWrites {
     const { site } = input
     const table = this.#table
     const known = block.table.dots.map((dot) => knows(site, dot))
-    if (table.size === 0 && this.#early.size === 0 && !changes && !known.includes(true)) {
+    if (table.size === 0 && this.#deferred.size === 0 && !changes && !known.includes(true)) {
       for (const time of block.table.times) site.clock.observe(time)
       this.#table = WriteTable.of(site, block, isCanonical(input))
       return
@@ -255,7 +255,7 @@ export class KeyedWrites {
       const stamp = stamps[i] as number
       if (known[stamp]) continue
       const key = keys[i] as string
-      if (this.#early.size > 0 && this.#isEarly(key, block.table.dots[stamp] as number)) continue
+      if (this.#deferred.size > 0 && this.#isDeferred(key, block.table.dots[stamp] as number)) continue
       if (numbers[stamp] === NONE) numbers[stamp] = this.#learn(site, block.table.at(stamp))
       changes?.(key)
       table.add(site, key, numbers[stamp] as number, values[i] as JsonValue)
@@ -269,24 +269,24 @@ export class KeyedWrites {
     return this.#table.stamps.add(dot, time, by)
   }
 
-  #isEarly(key: string, dot: number): boolean {
-    return this.#early.get(key)?.has(dot) === true
+  #isDeferred(key: string, dot: number): boolean {
+    return this.#deferred.get(key)?.has(dot) === true
   }
 
   #joinRemoval(site: Site, { key, dots }: Removal, changes: Changes | undefined): void {
     const table = this.#table
     // Remember removals of unknown dots, so that their writes are ignored in this block and in later ones.
-    for (const dot of dots) if (!knows(site, dot)) this.#removeEarly(site, key, dot)
+    for (const dot of dots) if (!knows(site, dot)) this.#defer(site, key, dot)
     if (!table.has(key)) return
     const removed = new Set(dots)
     table.retain(site, key, (row) => !removed.has(table.dotAt(row)) || this.#lose(site, key, row, changes))
   }
 
-  #removeEarly(site: Site, key: string, dot: number): void {
+  #defer(site: Site, key: string, dot: number): void {
     site.mentioned.add(dotActor(dot))
-    const early = this.#early.get(key)
-    if (!early) this.#early.set(key, new Set([dot]))
-    else early.add(dot)
+    const deferred = this.#deferred.get(key)
+    if (!deferred) this.#deferred.set(key, new Set([dot]))
+    else deferred.add(dot)
   }
 
   /** Called before a received block removes a write. Always returns false, for use in `retain`. */
