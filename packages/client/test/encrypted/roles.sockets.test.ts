@@ -270,3 +270,20 @@ it.each(['withdrawn', 'revoked', 'completed and removed', 'for another fingerpri
     expect(membersOf(anns)).toEqual({ ann: 'owner', ben: 'writer' })
   },
 )
+
+it('changes the members on a server that refuses `seen`, as release 0.3.0 does', async () => {
+  const statuses: number[] = []
+  const olderServer: typeof fetch = async (url, init) => {
+    if (!`${url}`.endsWith('/keys')) return fetch(url, init)
+    const response = await fetch(url, { ...init, body: `${init?.body}`.replace('"seen":', '"unknown":') })
+    statuses.push(response.status)
+    return response
+  }
+  const at = await startPeople()
+  const [ann] = await Promise.all([startDevice(at, 'ann', {}, () => ({ fetch: olderServer })), startDevice(at, 'ben')])
+  const doc = await ann.open()
+  await write(doc, 'one')
+  await documentEncryption(doc).share('user:ben')
+  expect(membersOf(doc)).toEqual({ ann: 'owner', ben: 'writer' })
+  expect(statuses.slice(-2)).toEqual([400, 200])
+})

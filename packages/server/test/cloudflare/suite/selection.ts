@@ -96,6 +96,7 @@ export const selection: Readonly<Record<string, Readonly<Record<string, string>>
   'live/short-bundles': {},
   'live/sync': { 'the server is gone for a while': STOPS, 'a server that stops': STOPS, 'half-closes': WIRE },
   'permissions/invitation-makers': { 'earlier: true': STORE, 'an earlier invitation': STORE },
+  'permissions/new-documents': {},
   'signalling/delivery': {
     'after a restart': STORE,
     'another tenant': TENANTS,
