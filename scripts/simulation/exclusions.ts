@@ -51,12 +51,9 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: ['revived-by-repetition'] },
   'repeated-value-meets-the-one-it-replaced': {
     features: ['relay', 'serverCrashes', 'register'],
-    tolerates: ['revived-by-repetition'],
+    tolerates: ['revived-by-repetition', 'revived-after-refusal'],
   },
-  'value-of-a-peer-returns-after-a-restore': {
-    features: ['webrtc', 'restore', 'register'],
-    tolerates: ['revived-by-repetition'],
-  },
+  'refused-edit-escapes-its-removal': { features: ['webrtc'], tolerates: ['revived-after-refusal'] },
   'encrypted-document-gets-both-seeds': { features: ['encryption', 'changedSeed', 'seed'] },
   'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: ['doubled', 'doubled-after-removal'] },
 }

@@ -196,6 +196,7 @@ export class Page {
     for (const edit of this.device.isFormer ? [] : this.edits) {
       if (!this.client.status.storage.durable && edit.local === 'unflushed') edit.local = 'memory'
       if (edit.user === undefined || edit.user !== this.#user) continue
+      if (connection === 'refused') edit.wasRefused ||= !edit.isSaved
       if (this.client.status.storage.durable && durable === 0) edit.local = 'durable'
       if (connection === 'live' && pending + refused === 0 && !isAhead) edit.isSaved = true
     }
