@@ -8,13 +8,13 @@ import { expect, onTestFinished, test } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../scripts/browser/chromium.ts'
 import type { Program } from '../../../scripts/browser/programs.ts'
 import { startProvider } from '../../server/test/access/provider.ts'
+import { accept, createAgenda, invite, lists, notesOf, signIn } from './agenda-page.ts'
 import { interrupt, newApplication, printed } from './application.ts'
 import { GuideSteps, shell } from './guide-steps.ts'
 
 const timeout = 60_000
 
 const shows = (page: Page, text: string) => page.getByText(text, { exact: true }).waitFor()
-const notesOf = (page: Page) => page.getByRole('textbox', { name: 'Notes' })
 const hasNotes = (page: Page, text: string) => expect.poll(() => notesOf(page).inputValue(), { timeout }).toBe(text)
 
 async function open({ browser }: TestBrowser, url: string): Promise<Page> {
@@ -23,35 +23,6 @@ async function open({ browser }: TestBrowser, url: string): Promise<Page> {
   await page.goto(url)
   return page
 }
-
-async function signIn(page: Page, name: string): Promise<void> {
-  await page.fill('input[name=login]', name)
-  await page.fill('input[name=password]', 'any')
-  await page.click('button[type=submit]')
-  await page.waitForSelector('input[name=prompt][value=consent]', { state: 'attached' })
-  await page.click('button[type=submit]')
-  await page.getByLabel('Search').waitFor()
-}
-
-const lists = (page: Page, ...titles: string[]) =>
-  expect.poll(() => page.getByRole('link').allTextContents(), { timeout }).toEqual(titles)
-
-async function createAgenda(page: Page, title: string): Promise<void> {
-  await page.getByRole('button', { name: 'New agenda' }).click()
-  await expect.poll(() => page.getByLabel('Title').inputValue(), { timeout }).toBe('Untitled')
-  await page.getByLabel('Title').fill(title)
-  await page.getByRole('link', { name: title, exact: true }).waitFor()
-}
-
-/** Returns the link of a new invitation to the open agenda. */
-async function invite(page: Page, role: 'reader' | 'writer'): Promise<string> {
-  await page.getByLabel('May edit').setChecked(role === 'writer')
-  await page.getByRole('button', { name: 'Invite' }).click()
-  await expect.poll(() => page.getByLabel('Link').inputValue(), { timeout }).toMatch(/^https:/)
-  return page.getByLabel('Link').inputValue()
-}
-
-const accept = (page: Page) => page.getByRole('button', { name: 'Accept the invitation' }).click()
 
 async function addTopic(page: Page, name: string): Promise<void> {
   await page.getByLabel('New topic').fill(name)
