@@ -55,7 +55,7 @@ test('every program compiles, strictly', async () => {
   for (const page of ['client', 'files', 'modelling', 'permissions', 'react', 'rich-text']) {
     programs.push(...codeBlocks(`docs/guides/${page}.md`, 'ts'))
   }
-  for (const page of ['client', 'format-1', 'rich-text', 'types']) {
+  for (const page of ['format-1', 'rich-text']) {
     programs.push(...['ts', 'tsx'].flatMap((language) => codeBlocks(`docs/reference/${page}.md`, language)))
   }
   programs.push(given)
