@@ -72,10 +72,15 @@ test('one person suggests, and another accepts and rejects', async () => {
   await ben.getByRole('button', { name: 'Suggest', exact: true }).click()
   await paper(ben).click()
   await goBehind(ben, ['Control+End', 'ArrowLeft'], ann, 'The boat leaves at noon')
-  for (const deleted of ['n', 'on', 'oon', 'noon']) {
-    await ben.keyboard.press('Backspace')
-    await expect.poll(() => ben.locator('.ProseMirror del').allInnerTexts()).toEqual([deleted])
-  }
+  // Each key seems to take a second, as on a busy device. ProseMirror then cannot tell which "o" was deleted.
+  await ben.evaluate(() => {
+    const now = Date.now
+    let lagMs = 0
+    Date.now = () => now() + lagMs
+    addEventListener('beforeinput', () => (lagMs = 1000))
+    addEventListener('keyup', () => (lagMs = 0))
+  })
+  for (const _ of 'noon') await ben.keyboard.press('Backspace')
   await ben.keyboard.type('dusk')
   await expect.poll(() => ann.locator('.ProseMirror del').allInnerTexts()).toEqual(['noon'])
   await expect.poll(() => ann.locator('.ProseMirror ins').allInnerTexts()).toEqual(['dusk'])

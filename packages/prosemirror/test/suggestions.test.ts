@@ -7,9 +7,10 @@ import { type SuggestedPart, suggest, suggestions } from '@joinery/core/suggesti
 import { joinBackward, liftEmptyBlock, splitBlock, toggleMark, wrapIn } from 'prosemirror-commands'
 import type { NodeType } from 'prosemirror-model'
 import { liftListItem, splitListItem, wrapInList } from 'prosemirror-schema-list'
+import { TextSelection } from 'prosemirror-state'
 import type { DecorationSet } from 'prosemirror-view'
 import { expect, test } from 'vitest'
-import { refusedSuggestion, suggestionsPlugin } from '../src/suggestions.ts'
+import { refusedSuggestion, suggestionsPlugin, toggleSuggesting } from '../src/suggestions.ts'
 import { Editor, makeDoc, meet, nodes, setContent } from './editor.ts'
 
 async function open(...lines: readonly string[]): Promise<Editor> {
@@ -86,6 +87,21 @@ test('typing inserts, and backspace strikes out, one character after the other',
   expect(stored(editor.doc.root.body)).toBe('one +si+-two-')
   expect(`${editor.doc.root.body}`).toBe('one two')
   expect(suggestions(editor.doc.root.body).all).toHaveLength(1)
+})
+
+test.each([
+  ['while suggesting', true, 'at n-oon-'],
+  ['in a direct edit', false, 'at n-on-'],
+])('backspace takes the letter before the caret if the editor reports its twin, %s', async (_, isOn, wanted) => {
+  const editor = await open('at noon')
+  backspace(editor.select(6, 8))
+  await settled()
+  if (!isOn) editor.run(toggleSuggesting)
+  const { tr } = editor.select(6).state
+  editor.view.dispatch(tr.delete(6, 7).setSelection(TextSelection.create(tr.doc, 5)))
+  await settled()
+  expect(stored(editor.doc.root.body)).toBe(wanted)
+  expect(editor.state.selection.head).toBe(5)
 })
 
 test('the key Delete goes on behind what it strikes out', async () => {

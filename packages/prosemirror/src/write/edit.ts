@@ -2,6 +2,7 @@
 import type { Block } from '@joinery/core'
 import type { BlockView } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
+import { Transaction } from 'prosemirror-state'
 import { Mapping, ReplaceStep, type Step, type Transform } from 'prosemirror-transform'
 import { FILLER, type Layout, type LeafStart } from '../layout/layout.ts'
 import { type Leaf, leafAt, type Span } from '../layout/leaves.ts'
@@ -18,8 +19,9 @@ export type Edit = { readonly steps: readonly Step[]; readonly doc: Node }
  */
 export function editsOf(transforms: readonly Transform[]): Edit[] {
   const edits: { steps: Step[]; doc: Node; isInline: boolean }[] = []
-  for (const { steps, docs, doc: result } of transforms) {
-    for (const [i, step] of steps.entries()) {
+  for (const transform of transforms) {
+    const { docs, doc: result } = transform
+    for (const [i, step] of stepsOf(transform).entries()) {
       const [isInline, doc, last] = [isInlineStep(step, docs[i] as Node), docs[i + 1] ?? result, edits.at(-1)]
       if (last === undefined || last.isInline || isInline) edits.push({ steps: [step], doc, isInline })
       else {
@@ -32,9 +34,24 @@ export function editsOf(transforms: readonly Transform[]): Edit[] {
 }
 
 export const asOneEdit = (transforms: readonly Transform[]): Edit => ({
-  steps: transforms.flatMap(({ steps }) => steps),
+  steps: transforms.flatMap(stepsOf),
   doc: (transforms.at(-1) as Transform).doc,
 })
+
+/**
+ * Returns the steps that the user meant. ProseMirror finds a deletion by comparing the DOM, and among equal letters it
+ * takes the one after the caret unless it saw Backspace within the last 100 ms. The new caret shows which one it was.
+ */
+function stepsOf(transform: Transform): readonly Step[] {
+  const { steps, before, doc } = transform
+  const [step, other] = steps
+  if (other || !(step instanceof ReplaceStep && transform instanceof Transaction && transform.selectionSet))
+    return steps
+  const { head } = transform.selection
+  if (head >= step.from || step.slice.size > 0) return steps
+  const atCaret = new ReplaceStep(head, head + step.to - step.from, step.slice)
+  return isInlineStep(atCaret, before) && atCaret.apply(before).doc?.eq(doc) ? [atCaret] : steps
+}
 
 /** Returns whether an edit deletes the character after a position. */
 export function deletes({ steps }: Edit, position: number | undefined): boolean {
