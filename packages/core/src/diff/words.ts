@@ -25,6 +25,12 @@ export const tokensOf = (text: string, format?: number): string[] => text.match(
 /** Whether a character can be part of a longer word. */
 export const isLetter = (character = ''): boolean => character !== '' && tokensOf(`a${character}`).length === 1
 
+/** The ranges are fixed, because replicas must agree whichever version of Unicode their runtimes have. */
+const SPACED_SCRIPT = /[0-9A-Za-z\u00c0-\u0dff\u10a0-\u177f\u1e00-\u1fff\uac00-\ud7a3]/
+
+/** Whether a code unit is a letter or digit of a script that puts spaces between words. */
+export const needsSpace = (unit: string): boolean => SPACED_SCRIPT.test(unit)
+
 /** Returns the changes that turn `old` into `next`, in order. */
 export function wordChanges(old: string, next: string, pattern: RegExp = WORDS): TextChange[] {
   const whole = { at: 0, count: old.length, inserted: next }

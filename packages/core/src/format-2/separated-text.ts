@@ -2,6 +2,7 @@
 
 import { dotActor, packDot } from '../causality/dot.ts'
 import { isWellFormed } from '../codec/utf8.ts'
+import { needsSpace } from '../diff/words.ts'
 import type { Decoder, Encoder, Inverse } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { formatElementId } from '../kernel/lists/element-id.ts'
@@ -14,7 +15,7 @@ import { added, NOTHING_YET } from '../lists.ts'
 import { isReproducible, sideOf, unitAt } from '../rich/units.ts'
 import { LEFT } from '../sequence/spans.ts'
 import type { Text } from '../types/text.ts'
-import { candidatesIn, kindOf, needsSpace, REMOVED } from './separators.ts'
+import { candidatesIn, kindOf, REMOVED } from './separators.ts'
 import { Spacing } from './spacing.ts'
 
 const spacing: unique symbol = Symbol.for('joinery.spacing')

@@ -13,12 +13,6 @@ export const AUTOMATIC = 2
 export const PINNED = 3
 export const REMOVED = 4
 
-/** The ranges are fixed, because replicas must agree whichever version of Unicode their runtimes have. */
-const SPACED_SCRIPT = /[0-9A-Za-z\u00c0-\u0dff\u10a0-\u177f\u1e00-\u1fff\uac00-\ud7a3]/
-
-/** Whether a code unit is a letter or digit of a script that puts spaces between words. */
-export const needsSpace = (unit: string): boolean => SPACED_SCRIPT.test(unit)
-
 /** Maps each separator to the other one of its pair, unless it is single. */
 export type Pairs = Map<number, number | undefined>
 

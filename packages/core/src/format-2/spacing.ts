@@ -3,6 +3,7 @@
  * give exactly the text that its author asked for, so it pins or removes the separators that would change.
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
+import { needsSpace } from '../diff/words.ts'
 import { isOwn } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { sees } from '../kernel/seen.ts'
@@ -13,7 +14,6 @@ import {
   AUTOMATIC,
   addChild,
   kindOf,
-  needsSpace,
   type Pairs,
   PINNED,
   REMOVED,

@@ -3,8 +3,9 @@
  * inserts a space between them, if it is still open. This never runs for format 2.
  */
 import type { RichText } from '@joinery/core'
-import { concurrentTextBehind, formatIn, needsSpace } from '@joinery/core/internal'
+import { concurrentTextBehind, formatIn } from '@joinery/core/internal'
 import type { TextChange } from '@joinery/core/internal/diff'
+import { needsSpace } from '@joinery/core/internal/diff'
 
 const REMEMBERED_MAX = 200
 

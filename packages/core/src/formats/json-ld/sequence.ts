@@ -2,21 +2,22 @@
  * A text or list as its original value plus edits: deleted ranges of the original, and a list of insertions for each
  * gap in it. Replicas that import the same value therefore share one original, and their edits of it merge.
  */
-import { isSameJson, textDifference } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isObject } from '../../codec/json-shapes.ts'
 import { unmoved } from '../../diff/order.ts'
-import { wordChanges } from '../../diff/words.ts'
 import { list } from '../../document/schema.ts'
 import { refuse } from '../../errors.ts'
 import { unrecorded } from '../../kernel/container.ts'
-import { matchElements, type Origin } from '../../kernel/lists/match-elements.ts'
+import type { Origin } from '../../kernel/lists/match-elements.ts'
 import * as $ from '../../kernel/members.ts'
 import { pushTo } from '../../lists.ts'
+import { formatIn, isReproducible } from '../../rich/units.ts'
 import { takenIds } from '../../types/new-ids.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import type { Rga } from '../../types/rga.ts'
 import * as tags from '../../types/tag-numbers.ts'
+import { listOrigins, textOrigins } from './origins.ts'
+import { type SeparatorRun, separatorFor, separatorRuns } from './separators.ts'
 import { digest, isList, isTerm, prefixOf, type Term, termKey } from './terms.ts'
 
 /** A list item, or a code point of a text. */
@@ -28,6 +29,7 @@ interface Cell {
   readonly at: number
   /** Of several cells with the same identity, only the first is visible. */
   readonly identity: string | undefined
+  readonly isSeparator?: boolean
 }
 
 const ORIGINAL = Number.MAX_SAFE_INTEGER
@@ -43,6 +45,7 @@ export class EditedSequence {
   readonly #original: Term
   readonly #all: Cell[] = []
   readonly #visible: Cell[]
+  readonly #separatorRuns: SeparatorRun<Cell>[]
   /** A flag for each original item. */
   readonly #deleted: Uint8Array
 
@@ -64,14 +67,20 @@ export class EditedSequence {
     }
     this.#all.sort((a, b) => a.gap - b.gap || a.at - b.at)
     const seen = new Set<string>()
-    this.#visible = this.#all.filter(({ identity }) => !identity || (!seen.has(identity) && seen.add(identity)))
+    const distinct = this.#all.filter(({ identity }) => !identity || (!seen.has(identity) && seen.add(identity)))
+    this.#separatorRuns = separatorRuns(distinct)
+    const spaces = new Set(this.#separatorRuns.map(({ shown }) => shown))
+    this.#visible = distinct.filter((cell) => !cell.isSeparator || spaces.has(cell))
   }
 
   #readGap(gap: number): void {
     for (const [at, element] of this.#insertions(gap)?.toJSON().entries() ?? []) {
-      const { v: item, id } = isObject(element) ? element : { v: element, id: undefined }
+      const { v: item, id, separator } = isObject(element) ? element : { v: element, id: undefined, separator: false }
+      const identity = typeof id === 'string' ? id : undefined
       const isValid = isList(this.#original) ? isTerm(item) : typeof item === 'string' && /^.$/su.test(item)
-      if (isValid) this.#all.push({ item: item as Term, gap, at, identity: typeof id === 'string' ? id : undefined })
+      if (isValid) this.#all.push({ item: item as Term, gap, at, identity })
+      else if (separator === true && !isList(this.#original))
+        this.#all.push({ item: ' ', gap, at, identity, isSeparator: true })
     }
   }
 
@@ -105,24 +114,33 @@ export class EditedSequence {
     const items = itemsOf(term)
     const origins = this.#origins(this.items, items)
     const staying = new Set(unmoved(origins))
-    const removed = new Set(this.#visible)
+    const kept = new Set(Array.from(staying, (index) => origins[index]?.from))
+    const separates = !isList(term) && formatIn(this.#node) === 2 && !isReproducible(this.#node)
     const added = new Map<number, JsonValue[]>()
     const prefix = this.#unusedPrefix(termKey(term))
     let behind = -1
     for (const [index, v] of items.entries()) {
       const from = origins[index]?.from ?? -1
       if (staying.has(index)) {
-        removed.delete(this.#visible[from] as Cell)
         behind = from
-      } else pushTo(added, behind, { v, id: this.#visible[from]?.identity ?? prefix + index })
+        continue
+      }
+      const id = this.#visible[from]?.identity ?? prefix + index
+      const replaces = separates && behind + 1 < this.#visible.length && !kept.has(behind + 1)
+      const beside = (other: number, side: string): JsonValue[] =>
+        replaces && (staying.has(other) || items[other] === undefined) ? separatorFor(v, items[other], id + side) : []
+      for (const element of [...beside(index - 1, '<'), { v, id }, ...beside(index + 1, '>')])
+        pushTo(added, behind, element)
     }
-    this.#edit([...removed], added)
+    const removed = this.#visible.filter((_, index) => !kept.has(index))
+    this.#edit(removed, added)
     // Delete the originals of returning items again, so that undoing their first deletion does not double them.
     this.#deleteOriginals(this.#returning(items, new Set(items.filter((_, index) => !origins[index]).map(termKey))))
   }
 
   #origins(before: readonly Term[], after: readonly Term[]): (Origin | undefined)[] {
-    return isList(this.#original) ? listOrigins(before, after) : textOrigins(before.join(''), after.join(''))
+    if (isList(this.#original)) return listOrigins(before, after)
+    return textOrigins(this.#node, before.join(''), after.join(''))
   }
 
   /** Returns the indices of the deleted original items that a new version has inserted again. */
@@ -148,6 +166,15 @@ export class EditedSequence {
     const gone = new Set(removed.map((cell) => cell.identity || cell))
     const isGone = (cell: Cell): boolean => gone.has(cell.identity || cell)
     const behind = new Map([...added].map(([index, elements]) => [this.#visible[index], elements]))
+    // An edit must give exactly the text that was asked for. It removes the separators beside it, which could otherwise
+    // appear or vanish, and writes a space for one that shows.
+    for (const { before, separators, after, shown } of this.#separatorRuns) {
+      const isBesideInsertion = behind.has(before) || (shown !== undefined && behind.has(shown))
+      if (!isBesideInsertion && ![before, shown, after].some((cell) => cell && isGone(cell))) continue
+      if (shown && !isGone(shown))
+        behind.set(shown, [{ v: ' ', id: shown.identity ? `${shown.identity}=` : null }, ...(behind.get(shown) ?? [])])
+      for (const cell of separators) gone.add(cell.identity || cell)
+    }
     // Work backwards, so that the indices of earlier cells stay valid.
     for (const cell of this.#all.toReversed()) {
       if (cell.at === ORIGINAL) this.#insert(cell.gap + 1, 0, behind.get(cell))
@@ -195,25 +222,4 @@ export class EditedSequence {
     const at = side >= 0 ? ORIGINAL + side : (this.#insertions(gap)?.resolveCursor(inner) ?? 0)
     return this.#visible.filter((cell) => (cell.gap - gap || cell.at - at) < 0).map(({ item }) => item)
   }
-}
-
-/** Pairs equal items. An edited item counts as a new one. */
-function listOrigins(before: readonly Term[], after: readonly Term[]): (Origin | undefined)[] {
-  return matchElements(before, after).map((origin, index) =>
-    origin && isSameJson(before[origin.from], after[index] as Term) ? origin : undefined,
-  )
-}
-
-/** Pairs the code points of unchanged words, and of the common prefix and suffix of each change. */
-function textOrigins(before: string, after: string): (Origin | undefined)[] {
-  const origins: (Origin | undefined)[] = []
-  let [offset, from] = [0, 0]
-  for (const { at, count, inserted } of wordChanges(before, after)) {
-    const { start, end } = textDifference(before.slice(at, at + count), inserted)
-    for (const _ of before.slice(offset, at + start)) origins.push({ from: from++ })
-    for (const _ of inserted.slice(start, inserted.length - end)) origins.push(undefined)
-    offset = at + count - end
-    from += [...before.slice(at + start, offset)].length
-  }
-  return origins.concat(Array.from(before.slice(offset), (_, index) => ({ from: from + index })))
 }

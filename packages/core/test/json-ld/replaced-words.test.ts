@@ -1,0 +1,74 @@
+/** Concurrent replacements of a word in a linked text. */
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { defineSchema, type Fields } from '../../src/index.ts'
+import { team } from '../format-2/users.ts'
+import { EX, field } from './replicas.ts'
+
+const about = ({ data }: Fields<{ data: typeof field }>) => data.node(`${EX}a`).text('about')
+
+/** Ann and Ben have each set the text, and have not synced. */
+function replaced(first: string, one: string, other: string, format: 1 | 2 = 2) {
+  const { ann, ben, sync } = team(defineSchema({ data: field }, { format }), (root) => about(root).set(first))
+  ann.edit((root) => about(root).set(one))
+  ben.edit((root) => about(root).set(other))
+  function merged(): string {
+    sync()
+    return `${about(ann.doc.root)}`
+  }
+  return { ann, ben, merged }
+}
+
+test.each([
+  ['100', '300', '150', ['300 150', '150 300']],
+  ['100', '300', '300', ['300']],
+  ['(1.00)', '(3.00)', '(1.50)', ['(3.00 1.50)', '(1.50 3.00)']],
+  ['We drink red wine', 'We drink beer', 'We drink red juice', ['We drink beer juice']],
+])('"%s" is replaced with both "%s" and "%s"', (first, one, other, results) => {
+  expect(results).toContain(replaced(first, one, other).merged())
+})
+
+test('format 1 merges the letters of a word', () => {
+  expect(replaced('100', '300', '150', 1).merged()).toBe('350')
+})
+
+test('undo takes the space away with the word, and redo brings both back', () => {
+  const { ann, merged } = replaced('It is 100 now', 'It is 300 now', 'It is 150 now')
+  const both = merged()
+  ann.undo()
+  expect(merged()).toBe('It is 150 now')
+  ann.redo()
+  expect(merged()).toBe(both)
+})
+
+test('users who both type beside the space leave one space', () => {
+  const { ann, ben, merged } = replaced('100', '300', '150')
+  const both = merged()
+  ann.edit((root) => about(root).insert(3, 'a'))
+  ben.edit((root) => about(root).insert(4, 'b'))
+  expect(merged()).toBe(both.replace(' ', 'a b'))
+})
+
+test('an edit gives exactly the text that was asked for, whatever has merged before', () => {
+  const inserted = fc.string({ unit: fc.constantFrom(...'12a .'), maxLength: 3 })
+  const edit = fc.record({ by: fc.nat(1), at: fc.nat(), count: fc.nat(3), inserted, how: fc.nat(2) })
+  const property = fc.property(fc.array(edit, { maxLength: 20, size: 'max' }), (edits) => {
+    const { ann, ben, merged } = replaced('a 100 a', 'a 300 a', 'a 150 a')
+    for (const { by, at, count, inserted, how } of edits) {
+      if (how === 0) merged()
+      const user = by === 0 ? ann : ben
+      const before = `${about(user.doc.root)}`
+      const from = at % (before.length + 1)
+      const to = Math.min(from + count, before.length)
+      const wanted = before.slice(0, from) + inserted + before.slice(to)
+      user.edit((root) => {
+        if (how === 1) return about(root).set(wanted)
+        about(root).delete(from, to - from)
+        about(root).insert(from, inserted)
+      })
+      expect(`${about(user.doc.root)}`).toBe(wanted)
+    }
+    merged()
+  })
+  fc.assert(property, { numRuns: 200 })
+})
