@@ -2,6 +2,7 @@
  * Converts between JSON Schema and document schemas, so that JSON Schema tools can validate, describe and display
  * documents. A separate entry point, so that it is bundled only when used.
  */
+import type { SchemaOptions } from './document/schema.ts'
 import {
   descriptionOf,
   type SchemaDescription,
@@ -20,7 +21,7 @@ export type { FieldType, FieldTypes, JsonSchema, SchemaDescription, SchemaRegist
 declare const console: { warn(message: string): void }
 
 /** Options of `fromJsonSchema`. */
-export interface JsonSchemaOptions {
+export interface JsonSchemaOptions extends SchemaOptions {
   /** Called once per field that reads as empty because its value has another type. Default: a console warning. */
   readonly onWarning?: (message: string) => void
   /** Whether properties that become registers read as their `default` until they are written. Default false. */
@@ -38,7 +39,7 @@ export function fromJsonSchema<const J extends JsonSchema>(schema: J, options?: 
 export function fromJsonSchema<const J extends AnyJsonSchema>(schema: J, options?: JsonSchemaOptions): SchemaFor<J>
 export function fromJsonSchema(schema: JsonSchema | AnyJsonSchema, options?: JsonSchemaOptions): Spec {
   const warn = options?.onWarning ?? ((message: string) => console.warn(`Joinery: ${message}`))
-  return specFrom(schema as JsonSchema, warn, options?.defaults === true)
+  return specFrom(schema as JsonSchema, warn, options)
 }
 
 /**

@@ -3,6 +3,7 @@
  * satisfy.
  */
 import { expect, test } from 'vitest'
+import { enableFormat2, formatOf } from '../src/format-2.ts'
 import {
   Doc,
   defineSchema,
@@ -18,7 +19,7 @@ import {
   text,
   tree,
 } from '../src/index.ts'
-import { fromJsonSchema, type JsonSchema, toJsonSchema } from '../src/json-schema.ts'
+import { describeSchemas, fromJsonSchema, type JsonSchema, toJsonSchema } from '../src/json-schema.ts'
 import { testActor } from './fuzz/actors.ts'
 import { INCARNATION } from './fuzz/documents.ts'
 
@@ -191,4 +192,15 @@ test('fields that are left out while they are empty are not required', () => {
   const step = { required: ['name', 'tags'], properties: { name: { type: 'string' }, tags: { type: 'array' } } }
   const described = toJsonSchema(fromJsonSchema({ properties: { step: { $ref: '#/$defs/step' } }, $defs: { step } }))
   expect([described.$defs?.step?.required, step.required]).toEqual([['name'], ['name', 'tags']])
+})
+
+test.each([undefined, 1, 2] as const)('the option format: %s applies to new documents', (format) => {
+  enableFormat2()
+  const source = { type: 'object', properties: { title: { type: 'string' } }, required: ['title'] } as const
+  const schema = fromJsonSchema(source, format && { format })
+  const doc = new Doc({ schema, actor: testActor('a'), incarnation: INCARNATION })
+  doc.change(({ title }) => title.set('Sail'))
+  expect([formatOf(doc), doc.toJSON()]).toEqual([format ?? 1, { title: 'Sail' }])
+  const [described] = describeSchemas({ task: schema })
+  expect([described?.format ?? 1, described?.constraints]).toMatchObject([format ?? 1, source])
 })

@@ -10,6 +10,7 @@ import {
   type RichTextOptions,
   richText,
   type Schema,
+  type SchemaOptions,
   type Spec,
   text,
 } from '@joinery/core'
@@ -65,8 +66,8 @@ export function richOptions({ inline, overlapping }: RichShape): RichTextOptions
   }
 }
 
-export function schemaOf(shapes: Shapes): Schema<FieldSpecs> {
-  return defineSchema(Object.fromEntries([...shapes].map(([name, shape]) => [name, specOf(shape)])))
+export function schemaOf(shapes: Shapes, options: SchemaOptions): Schema<FieldSpecs> {
+  return defineSchema(Object.fromEntries([...shapes].map(([name, shape]) => [name, specOf(shape)])), options)
 }
 
 function specOf(shape: Shape): Spec {
@@ -76,10 +77,10 @@ function specOf(shape: Shape): Spec {
   return create()
 }
 
-export function schemaCodeOf(shapes: Shapes): string {
+export function schemaCodeOf(shapes: Shapes, format?: 1 | 2): string {
   const keyOf = (name: string) => (/^[a-z]\w*$/i.test(name) ? name : `[${JSON.stringify(name)}]`)
   const fields = [...shapes].map(([name, shape]) => `  ${keyOf(name)}: ${codeOf(shape)},\n`)
-  return `defineSchema({\n${fields.join('')}})`
+  return `defineSchema({\n${fields.join('')}}${format === 2 ? ', { format: 2 }' : ''})`
 }
 
 function codeOf(shape: Shape): string {

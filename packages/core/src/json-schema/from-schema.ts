@@ -29,7 +29,11 @@ const plainTypes = {
   json,
 } as const satisfies Partial<Record<TypedField, () => Spec>>
 
-export function specFrom(schema: JsonSchema, warn: Warn, readsDefaults: boolean): Spec {
+export function specFrom(
+  schema: JsonSchema,
+  warn: Warn,
+  options: (types.SchemaOptions & { readonly defaults?: boolean }) | undefined,
+): Spec {
   const outlines = new Outlines(new References(schema))
   const root = outlines.root(schema)
   const isObject = root.schema.type === undefined ? root.fields?.size : [root.schema.type].flat().includes('object')
@@ -38,8 +42,10 @@ export function specFrom(schema: JsonSchema, warn: Warn, readsDefaults: boolean)
       schema.$ref?.startsWith('#') === false ? `pass the schema at "${schema.$ref}"` : 'wrap it in an object'
     refuse('CORE_SCHEMA_INVALID', `#: expected type "object" (a document is an object): ${advice}`)
   }
-  const builder = new Builder(outlines, warn, readsDefaults)
-  const spec = withPlainValues(builder.specFor(root))
+  const builder = new Builder(outlines, warn, options?.defaults === true)
+  const record = withPlainValues(builder.specFor(root))
+  // Of the empty schema, only its choice of a format remains.
+  const spec = options?.format === 2 ? { ...types.defineSchema({}, options), ...record } : record
   sources.set(spec, { schema, optional: builder.optional })
   return spec
 }
