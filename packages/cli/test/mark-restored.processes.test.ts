@@ -37,13 +37,17 @@ test('on PostgreSQL, earlier versions, ETags and positions are refused, and coun
   const { version, storeId, incarnation } = (await (await count(before, 'increment')).json()) as Record<string, unknown>
   const etag = (await call(before, 'GET', 'docs/stock')).headers.get('etag')
   await before.stop()
-  expect((await joineryHere(['mark-restored', '--store', store])).code).toBe(0)
+  expect(await joineryHere(['mark-restored', '--store', store])).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('decrement a counter only by what you add'),
+  })
   const server = await serveHere(['--store', store])
   const put = (more = {}) => call(server, 'PUT', 'docs/stock', { type: 'bcounter', value: 10 }, more)
   expect((await count(server, 'increment', { since: version, storeId, incarnation })).status).toBe(409)
   expect((await put({ 'If-Match': etag })).status).toBe(412)
   expect((await call(server, 'GET', `ops?since=1&storeId=${storeId}`)).status).toBe(409)
   expect((await count(server, 'decrement')).status).toBe(409)
+  expect([(await count(server, 'increment')).status, (await count(server, 'decrement')).status]).toEqual([200, 200])
   await call(server, 'DELETE', 'docs/stock')
   await put()
   expect((await count(server, 'decrement')).status).toBe(200)

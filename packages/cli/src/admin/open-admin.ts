@@ -7,7 +7,7 @@ import type { ObjectUrl } from './cloudflare/object-url.ts'
 import { objectAdmin } from './cloudflare/open-object.ts'
 import { objectTarget } from './cloudflare/restore-target.ts'
 import { openDirectly, storeTarget, warnIfIncomplete } from './direct.ts'
-import { connectToOwner } from './running.ts'
+import { connectToOwner, explainLock } from './running.ts'
 import type { OpenedAdmin, OpenOptions, RestoreTarget, TargetFlags } from './types.ts'
 
 type AdminUrl = StoreUrl | ObjectUrl
@@ -19,9 +19,9 @@ type AdminUrl = StoreUrl | ObjectUrl
 export async function openAdmin(url: AdminUrl, options: OpenOptions, environment: Environment): Promise<OpenedAdmin> {
   if (url.kind === 'object') return objectAdmin(url, options, environment)
   return openDirectly(url, options, environment).catch(async (error: unknown) => {
-    const isLocked = error instanceof StoreError && error.code === 'STORE_LOCKED'
-    const running = isLocked ? await connectToOwner(url, options, environment) : undefined
-    if (running === undefined) throw error
+    if (!(error instanceof StoreError) || error.code !== 'STORE_LOCKED') throw error
+    const running = await connectToOwner(url, options, environment)
+    if (running === undefined) throw explainLock(error, url, options)
     return running
   })
 }

@@ -13,8 +13,8 @@ export function restoreWarning(invitations: number, areWithdrawn: boolean, hasAu
   roles and rules that were removed or added, keys that were revoked or created, sign-outs, erasures
   and deletions of documents.${hasAuditLog ? ' The audit log has all of these except the deletions.' : ''}
 If repeating a deletion returns 404, PUT an empty document under the id and DELETE it, or a device may bring it back.
-The server has no rights in existing bounded counters, so it cannot decrement them over HTTP. Read the value,
-then DELETE the document and PUT it again, or continue in a new field.
+The server has lost its share of each bounded counter, so over HTTP you can decrement a counter only by what you add
+from now on. To use the whole value again, continue in a new field.
 When a device re-uploads a document in which a role may have been revoked, the document is closed until an owner
 confirms its roles. See joinery access closed and joinery access reopen.
 `

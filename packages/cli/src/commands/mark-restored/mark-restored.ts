@@ -4,6 +4,7 @@ import { formatStoreUrl } from '@joinery/storage/url'
 import { openExisting } from '../../admin/existing-store.ts'
 import { lastingStore } from '../../admin/stores.ts'
 import { restoreWarning } from '../../data/restore-warning.ts'
+import { nodeRestoreAdvice } from '../../nodes/restore-advice.ts'
 import type { StoreFlags } from '../../options/options.ts'
 import type { Environment } from '../../process/environment.ts'
 import { printLine } from '../../process/output.ts'
@@ -17,9 +18,9 @@ export async function markRestored(options: StoreFlags, { stdout, stderr }: Envi
   const before = await openExisting(url)
   await discardIdentity(url).finally(() => before.close())
   const after = await openExisting(url)
-  await after.close()
+  const nodeAdvice = await nodeRestoreAdvice(after).finally(() => after.close())
   const [previousStoreId, storeId] = [before.identity.storeId, after.identity.storeId]
   const text = `${formatStoreUrl(url)} now has the id ${storeId} instead of ${previousStoreId}`
   printLine(stdout, options.json ? { storeId, previousStoreId } : text)
-  stderr.write(restoreWarning(0, false) + NEXT)
+  stderr.write(nodeAdvice ?? restoreWarning(0, false) + NEXT)
 }
