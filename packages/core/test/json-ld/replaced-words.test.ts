@@ -1,7 +1,7 @@
 /** Concurrent replacements of a word in a linked text. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { defineSchema, type Fields } from '../../src/index.ts'
+import { defineMigration, defineSchema, defineSeed, type Fields, openChange } from '../../src/index.ts'
 import { team } from '../format-2/users.ts'
 import { EX, field } from './replicas.ts'
 
@@ -30,6 +30,19 @@ test.each([
 
 test('format 1 merges the letters of a word', () => {
   expect(replaced('100', '300', '150', 1).merged()).toBe('350')
+})
+
+test('a seed and a migration keep their bytes, whose hashes are in their actors', () => {
+  const schema = defineSchema({ data: field }, { format: 2 })
+  const seed = defineSeed(schema, (root) => {
+    for (const text of ['It is 100 now', 'It is 300 now']) about(root).set(text)
+  })
+  const migration = defineMigration({ name: 'raise', from: schema, to: schema }, (root) => about(root).set('It is 300'))
+  const { ann } = team(schema, (root) => about(root).set('It is 100'))
+  expect([seed.actor, openChange(migration.change(ann.doc.snapshot())).header.actor]).toEqual([
+    'joinery:seed~Ppc4tZ_eQQxo4Cgz',
+    'joinery:migration:raise~3WDRCm7InnKlE-6r',
+  ])
 })
 
 test('undo takes the space away with the word, and redo brings both back', () => {
