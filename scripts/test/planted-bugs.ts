@@ -74,6 +74,11 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: 'membership.mayWrite(sender)',
     replace: 'true',
   },
+  'removed-member-keeps-the-key': {
+    file: `${client}/encrypted/keys/key-log.ts`,
+    find: 'keys.get(id)?.sign !== sign || keys.get(id)?.kem !== kem',
+    replace: 'keys.has(id) && keys.get(id)?.sign !== sign',
+  },
   'removed-device-reads-later-edits': {
     file: `${client}/encrypted/members/identities.ts`,
     find: 'identity && isNewer &&',

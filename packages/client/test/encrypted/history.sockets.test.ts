@@ -3,14 +3,13 @@
 import { expect, test } from 'vitest'
 import { readAuthors } from '../../src/authors.ts'
 import { partsOf } from '../../src/client/parts.ts'
-import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { ENVELOPES, piecesOf } from '../../src/encrypted/content/carrier.ts'
 import { sealPart } from '../../src/encrypted/document/outbox.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
 import { listVersions, nameVersion, readVersion } from '../../src/history/versions.ts'
+import { bridgeOf, readableWith } from './carriers.ts'
 import { expectBody, ID, type Note, startDevice, startPeople, startShared, until, write } from './support.ts'
 
-const bridgeOf = (doc: Note) => replicaOfDocument(doc).bridge
 const kindsOf = (doc: Note) => bridgeOf(doc).inbox.accepted.map(({ part }) => part.kind)
 
 /** Returns the author, the inserted text and the resulting body of each entry, oldest first. */
@@ -98,6 +97,21 @@ test('a member without history gets later entries, and an error for every earlie
     await expect(readVersion(cats, each)).rejects.toMatchObject({ code: 'ENCRYPTION_NO_HISTORY' })
   expect((await story(bens)).map(([, inserted]) => inserted).join('')).toBe('one two')
   expect((await readVersion(bens, version)).body).toBe('one')
+})
+
+test('the keys of a member without history open nothing that was overwritten before they joined', async () => {
+  const { at, anns, bens } = await startShared()
+  const cat = await startDevice(at, 'cat', { acceptFrom: () => true })
+  for (const value of ['draft', 'final']) {
+    anns.change(({ title }) => title.set(value))
+    await anns.saved()
+  }
+  expect(await readableWith(bridgeOf(bens).keyring.keys, anns)).toContain('draft')
+  await documentEncryption(anns).share('user:cat', { history: false })
+  const cats = await cat.open()
+  await expectBody(cats, 'one')
+  const found = await readableWith(bridgeOf(cats).keyring.keys, anns)
+  expect([found.includes('final'), found.includes('draft')]).toEqual([true, false])
 })
 
 test('the signature decides whether an envelope counts, and whose it is', async () => {
