@@ -21,6 +21,7 @@ const PHRASES = [
   "heal stallDisk insert'' cut insert crashPage' repairDisk crashPage",
   "heal insert' insert' insert' insert' insert cut crashPage insert",
   "heal addDevice removeDevice insert insert' reconnect",
+  "heal expel insert' insert''",
   "heal backUp cut'' expel cut' restore reconnect insert reconnect'' insert'' reload'' cut'' reconnect'",
 ].map((phrase) =>
   phrase.split(' ').map((word) => ({ action: word.replaceAll("'", ''), offset: word.split("'").length - 1 })),
