@@ -149,7 +149,7 @@ export interface DocumentList<S extends FieldSpecs = FieldSpecs, K extends ListF
   readonly items: readonly ListItem<S, K>[]
   /** Whether the server is currently sending updates for the list. */
   readonly isLive: boolean
-  /** The reason why the server refused the list, if it did. */
+  /** The reason why the server refused the list or the client's key, if it did. */
   readonly refusal: string | undefined
   /** Defined once a list with `search` has results. */
   readonly search?: SearchStatus | undefined

@@ -20,6 +20,7 @@ import { deviceLists } from './device-lists.ts'
 import { KeptDocuments } from './kept-documents.ts'
 import { ListSource, type ListSourceOptions } from './list-source.ts'
 import { LiveList, queryOf } from './live-list.ts'
+import { returnLostDocuments } from './lost-documents.ts'
 import { SearchList } from './search/search-list.ts'
 import { rowReader, shownDocument } from './shown-fields.ts'
 import { warnOfUnmigrated } from './unmigrated.ts'
@@ -43,7 +44,8 @@ export function collection<S extends FieldSpecs, K extends ListField<S>>(
       })
       const kept = keep ? new KeptDocuments(open) : undefined
       const query = { fields: shown, ...asked } as ListQuery
-      const askServer = (sent: ListQuery, held?: KeptDocuments) => new LiveList<FieldSpecs, never>(source, sent, held)
+      const askServer = (sent: ListQuery, held?: KeptDocuments) =>
+        new LiveList<FieldSpecs, never>(client, source, sent, held)
       const request = { prefix, query, kept, open, queryOf, RemoteList, shownDocument, askServer }
       const onDevice = deviceLists.get(partsOf(client).documents)
       const list = search?.trim()
@@ -91,6 +93,7 @@ function sourceFor<S extends FieldSpecs>(
   const outbox = outboxOf(partsOf(client))
   const rowOf = rowReader(fields, migrations.length > 0 ? schema.fields : {})
   const source = new ListSource({ context, documents, outbox, prefix, fields, rowOf, name: key })
+  if (![...all.values()].some((each) => each.source.prefix === prefix)) returnLostDocuments(partsOf(client), prefix)
   sources.set(client, all.set(key, { schema, source }))
   const migration = migrations.at(-1)
   if (migration !== undefined) {

@@ -5,7 +5,9 @@ import { refuse } from '@joinery/http-client/common'
 import { LiveQuery, QueryError, type Where } from '@joinery/query'
 import { type ListedValue, type ListQuery, type ListUpdate, RemoteList } from '@joinery/sync'
 import { supports } from '@joinery/sync/internal'
+import type { Client } from '../client/types.ts'
 import { Watched } from '../common/listeners.ts'
+import { refusalOfKey } from '../document/refused-key.ts'
 import { storeCode } from '../local/storage-error.ts'
 import type { DocumentList, ListField, ListItem } from './collection-types.ts'
 import type { KeptDocuments } from './kept-documents.ts'
@@ -40,6 +42,7 @@ export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements D
     show: (id) => this.#show(id),
     expect: (id, row) => this.#expect(id, row),
   }
+  readonly #unwatch: () => void
   #remote: RemoteList<ListedValue>
   #items: State<S, K>['items'] = []
   /** Rows that the server has sent over the current connection. Undefined until the first update. */
@@ -47,7 +50,7 @@ export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements D
   #load!: () => void
 
   /** Throws `CLIENT_ARGUMENT` for an invalid query. */
-  constructor(source: ListSource, asked: ListQuery, kept?: KeptDocuments) {
+  constructor(client: Pick<Client, 'onStatus'>, source: ListSource, asked: ListQuery, kept?: KeptDocuments) {
     this.#source = source
     this.#asked = asked
     this.#kept = kept
@@ -69,6 +72,8 @@ export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements D
     // Even if the client seems to be online, since the list may never be answered.
     this.#showFetched()
     source.context.session.add(this.#remote)
+    this.#unwatch = client.onStatus(() => this.#publish())
+    this.#publish()
   }
 
   get items(): readonly ListItem<S, K>[] {
@@ -86,6 +91,7 @@ export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements D
   readonly subscribe = (listener: () => void): (() => void) => this.#watched.listen(listener)
 
   close(): void {
+    this.#unwatch()
     this.#source.lists.delete(this.#open)
     this.#remember()
     this.#source.context.session.unfollow(this.#remote)
@@ -125,7 +131,11 @@ export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements D
     const items = this.#query.items as unknown as State<S, K>['items']
     const isSame = items.length === this.#items.length && items.every((item, i) => item === this.#items[i])
     if (!isSame) this.#items = items
-    return { items: this.#items, isLive: state === 'live', refusal: refusal?.message }
+    return {
+      items: this.#items,
+      isLive: state === 'live',
+      refusal: refusal?.message ?? refusalOfKey(this.#source.context),
+    }
   }
 
   #touch(): void {
@@ -136,9 +146,13 @@ export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements D
       void Promise.resolve().then(() => this.#showAll())
       this.#showFetched()
     }
+    this.#publish()
+  }
+
+  #publish(): void {
     // Notify listeners before `loaded` resolves.
     this.#watched.touch()
-    if (state !== 'connecting') this.#load()
+    if (this.#remote.state !== 'connecting' || refusalOfKey(this.#source.context) !== undefined) this.#load()
   }
 
   #showFetched(): void {

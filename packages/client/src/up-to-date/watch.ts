@@ -2,6 +2,7 @@
 import { ClientError } from '@joinery/http-client/common'
 import type { Document } from '../document/documents.ts'
 import type { HandlePart } from '../document/handle-part.ts'
+import { refusalOfKey } from '../document/refused-key.ts'
 
 export class DocumentWatch {
   readonly #document: Document
@@ -53,9 +54,7 @@ export class DocumentWatch {
     if (this.#document.isClosed) throw new ClientError('CLIENT_CLOSED', 'the document was closed')
     const { connection, lastError } = this.#document.status
     if (connection === 'refused') throw lastError
-    // Without a function that returns another key, the client does not try again.
-    const { session, identity } = this.#document.context
-    if (session.goodbye?.code === 'unauthenticated' && typeof identity.auth !== 'function')
-      throw new ClientError('CLIENT_UNAUTHENTICATED', session.goodbye.message)
+    const refusal = refusalOfKey(this.#document.context)
+    if (refusal !== undefined) throw new ClientError('CLIENT_UNAUTHENTICATED', refusal)
   }
 }

@@ -5,6 +5,7 @@ import { type ListedValue, type ListUpdate, RemoteList } from '@joinery/sync'
 import { supports, warningsOfPaths } from '@joinery/sync/internal'
 import { partsOf } from '../../client/parts.ts'
 import { Watched } from '../../common/listeners.ts'
+import { refusalOfKey } from '../../document/refused-key.ts'
 import type { SearchStatus } from '../collection-types.ts'
 import { type AnyList, deviceLists } from '../device-lists.ts'
 import { isSameRow } from '../shown-fields.ts'
@@ -101,6 +102,8 @@ export class SearchList implements AnyList {
     if (isFinal || isOffline) {
       if (this.#device?.isFinal !== isFinal) this.#leaveDevice()
       this.#device ??= { stop: this.#startDevice(isFinal), isFinal }
+      const refusal = refusalOfKey(this.#request.source.context)
+      if (refusal !== undefined) this.#show({ isLive: false, refusal }, true)
     } else if (remote.state !== 'connecting') {
       this.#leaveDevice()
       if (remote.refusal) this.#publish([], undefined)
@@ -112,7 +115,8 @@ export class SearchList implements AnyList {
     try {
       return deviceSearch.start(this.#request, ({ items, status, isLive }) => {
         this.#publish(items, status)
-        this.#show({ isLive, refusal: undefined }, status.isTotalExact && (this.#remote ? isFinal : isLive))
+        const refusal = refusalOfKey(this.#request.source.context)
+        this.#show({ isLive, refusal }, status.isTotalExact && (this.#remote ? isFinal : isLive))
       })
     } catch (error) {
       const refusal = isFinal ? (this.#remote?.refusal ?? (error as Error)).message : undefined
