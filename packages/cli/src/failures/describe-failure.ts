@@ -63,7 +63,8 @@ const nodeAdvice: Readonly<Record<string, string>> = {
   NODE_NOT_HANDED_OVER:
     'The node is still running. Run joinery node status to list connected nodes, or use --force to leave anyway.',
   NODE_STORE_SHARED: 'Use --store sqlite:PATH or leveldb:DIR.',
-  NODE_KEY_FILE: 'Create keys and secrets with joinery node keygen, which never overwrites a file. Each line of a node list must be NAME ed25519:KEY.',
+  NODE_KEY_FILE:
+    'Create keys and secrets with joinery node keygen, which never overwrites a file. Each line of a node list must be NAME ed25519:KEY.',
   PLACEMENT_INVALID: 'Nothing was changed. Run joinery node status to see the rules, nodes and regions.',
   PLACEMENT_NO_OWNER: 'Run joinery node status to see which nodes are down.',
   PLACEMENT_UNCONFIRMED: 'Read the document before you repeat the change, because it may have been stored.',
