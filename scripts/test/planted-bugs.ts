@@ -74,6 +74,11 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: 'membership.mayWrite(sender)',
     replace: 'true',
   },
+  'lost-copy-is-stashed-unread': {
+    file: `${client}/document/reactions.ts`,
+    find: 'this.#options.isUnread?.()',
+    replace: 'false',
+  },
   'removed-member-keeps-the-key': {
     file: `${client}/encrypted/keys/key-log.ts`,
     find: 'keys.get(id)?.sign !== sign || keys.get(id)?.kem !== kem',

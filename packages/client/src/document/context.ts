@@ -99,6 +99,8 @@ export interface ReplicaOptions<S extends FieldSpecs> extends CopyOptions<S> {
   }
   /** Set if edits depend on each other in ways that the document does not show, as encrypted ones do. */
   readonly isOpaque?: true
+  /** Keeps the copy from being set aside while it returns true, because its content could not be shown then. */
+  readonly isUnread?: () => boolean
   /** Keeps edits on the device while it returns false. */
   readonly maySend?: () => boolean
   /** The document's type name on the server. */

@@ -214,6 +214,7 @@ export class Reactions<S extends FieldSpecs> {
     const { copy, stashed, subscription } = this.#parts
     // It takes the schema to describe edits to the user.
     if (this.#options.schemaless) return this.#ask(state, refusal)
+    if (this.#options.isUnread?.()) return this.#tryLater(state)
     if (refusal.code === 'forked' && !this.#options.isOpaque) {
       await this.#replica.recovery?.unfork(refusal).catch((cause: unknown) => {
         // All edits are stashed instead.

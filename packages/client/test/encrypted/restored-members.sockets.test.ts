@@ -1,7 +1,9 @@
 // Integration test: many key exchanges.
 /** An owner changes the members after a restore, before another has brought back the end of the key log. */
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
+import { Inbox } from '../../src/encrypted/document/inbox.ts'
+import type { ReplicaState } from '../../src/local/replica-state.ts'
 import { bridgeOf, readableWith } from './carriers.ts'
 import { expectMembers, statusOf } from './members.ts'
 import { expectBody, expectState, until, write } from './support.ts'
@@ -97,4 +99,33 @@ it('keeps one branch if two owners resolve a fork at the same time', async () =>
   }
   const overriding = bridgeOf(ann.tab.doc).membership?.held.log.nodes.filter(({ entry }) => entry.overrides.length > 0)
   expect(overriding).toHaveLength(1)
+})
+
+it('keeps a readable copy of a document that was replaced while it was closed', async () => {
+  const world = await startWorld({})
+  const [ann, ben] = [await world.add('ann'), await world.add('ben')]
+  await ben.setOnline(false)
+  await world.backUp()
+  await write(ann.tab.doc, 'lost')
+  await ann.close()
+  await world.restore()
+  await ben.setOnline(true)
+  await write(ben.tab.doc, 'other')
+  await ben.tab.sharing.share('user:ann')
+  ann.line.restore()
+  // Keeps the first reading back until the server has reported the other document.
+  const { read } = Inbox.prototype
+  const slow = vi.spyOn(Inbox.prototype, 'read').mockImplementation(async function (this: Inbox, ...given) {
+    await reported
+    return read.apply(this, given)
+  })
+  onTestFinished(() => slow.mockRestore())
+  let reported: Promise<void> | undefined
+  await ann.restart((doc) => {
+    const { carrier } = bridgeOf(doc)
+    reported = until(
+      () => carrier.refusedCount > 0 || (carrier.state as ReplicaState<never>)?.remote?.state === 'refused',
+    )
+  })
+  await expect.poll(() => ann.tab.doc.refused.list).toMatchObject([{ value: { body: 'lost' } }])
 })

@@ -90,6 +90,7 @@ export class Bridge<S extends FieldSpecs> {
       content: this.unconfirmed,
       schema: carrierSchema,
       isOpaque: true,
+      isUnread: () => this.inbox.state === 'loading' || this.inbox.state === 'locked',
       maySend: () => this.dispatch.maySend(),
       type: 'doc',
       types: undefined,
