@@ -7,6 +7,7 @@ export function broadcastChannels(): unknown {
 
   class Channel {
     onmessage: ((event: { data: unknown }) => void) | undefined
+    readonly #listeners: ((event: { data: unknown }) => void)[] = []
     readonly #name: string
     readonly #process = scheduler.current
     readonly #inbox = new Lane(2)
@@ -21,8 +22,16 @@ export function broadcastChannels(): unknown {
       for (const other of open) {
         if (other === this || other.#name !== this.#name) continue
         const data = structuredClone(message)
-        other.#inbox.push(() => open.has(other) && other.onmessage?.({ data }), other.#process)
+        other.#inbox.push(() => open.has(other) && other.#receive(data), other.#process)
       }
+    }
+
+    addEventListener(_: 'message', listener: (event: { data: unknown }) => void): void {
+      this.#listeners.push(listener)
+    }
+
+    #receive(data: unknown): void {
+      for (const listener of [this.onmessage, ...this.#listeners]) listener?.({ data })
     }
 
     close(): void {

@@ -2,6 +2,7 @@
 import type { Client, OpenOptions } from '@joinery/client'
 import type { DocumentEncryption, Encryption } from '@joinery/client/encrypted'
 import type { Files } from '@joinery/client/files'
+import { tabsOf } from '../../../packages/client/src/browser/file-tabs.ts'
 import { pageStorage } from '../../../packages/client/src/browser/page-storage.ts'
 import type { FakeNetwork } from '../../../packages/client/test/webrtc/fake-rtc.ts'
 import type { Features } from '../history.ts'
@@ -46,6 +47,7 @@ export class Page {
   lastSeen = ''
   lastFailure = ''
   #attempts = 0
+  #files: Files | undefined
   /** The session in which the page was last connected, or for whose user it was opened. */
   #session: Device['session'] | undefined
   readonly #process = scheduler.current
@@ -103,7 +105,12 @@ export class Page {
   }
 
   files(): Files {
-    return this.options.sdk.files.openFiles(this.client, { storage: this.device.files })
+    if (this.#files === undefined) {
+      const tabs = tabsOf('files')!
+      const storage = { ...this.device.files, tabs, close: tabs.close }
+      this.#files = this.options.sdk.files.openFiles(this.client, { storage })
+    }
+    return this.#files
   }
 
   run<T>(use: (doc: Board) => T): Promise<Awaited<T>> {

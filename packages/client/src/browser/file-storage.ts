@@ -1,14 +1,7 @@
 /** Stores a client's files in a separate IndexedDB database that all tabs share. */
 import { isFull } from '../files/room.ts'
-import {
-  type FileStorage,
-  type FileTabs,
-  type KeptFile,
-  memoryFileStorage,
-  nameOfKey,
-  type TabNote,
-} from '../files/storage.ts'
-import { whenPutAside } from '../tabs/page-locks.ts'
+import { type FileStorage, type FileTabs, type KeptFile, memoryFileStorage, nameOfKey } from '../files/storage.ts'
+import { tabsOf } from './file-tabs.ts'
 import { ReadBlobs } from './read-blobs.ts'
 
 const RECORDS = 'records'
@@ -105,35 +98,5 @@ function storageIn(database: IDBDatabase): FileStorage {
         contents.delete(nameOfKey(key))
       }),
     close: () => database.close(),
-  }
-}
-
-/** Returns undefined if tabs cannot communicate. Each tab then uploads on its own and the server deduplicates. */
-function tabsOf(name: string): (FileTabs & { readonly close: () => void }) | undefined {
-  const { locks } = navigator as { readonly locks?: LockManager }
-  if (locks === undefined || !('BroadcastChannel' in globalThis) || globalThis.origin === 'null') return undefined
-  const channel = new BroadcastChannel(`joinery-files/${name}`)
-  const life = new AbortController()
-  const { signal } = life
-  const closed = new Promise((resolve) => signal.addEventListener('abort', resolve))
-  const turn = (scope: string): Promise<() => void> =>
-    new Promise((resolve) => {
-      const held = () => Promise.race([new Promise<void>((release) => resolve(release)), closed])
-      locks.request(`joinery-files/${name}/${scope}`, { signal }, held).catch(() => {
-        // Closing aborts the lock request.
-      })
-    })
-  const close = (): void => {
-    channel.close()
-    life.abort()
-  }
-  whenPutAside(close)
-  return {
-    turn,
-    tell: (note) => channel.postMessage(note),
-    listen(listener) {
-      channel.addEventListener('message', ({ data }) => listener(data as TabNote))
-    },
-    close,
   }
 }
