@@ -149,8 +149,18 @@ export const shownSuggestions = (state: EditorState): readonly ShownSuggestion[]
 export const refusedSuggestion = (state: EditorState): string | undefined => key.getState(state)?.refused
 
 /** A command that turns suggestion mode on or off. */
-export const toggleSuggesting: Command = (state, dispatch) => {
+export const toggleSuggesting: Command = (state, dispatch) => switchMode(state, dispatch, (isOn) => !isOn)
+
+/** Returns a command that puts suggestion mode into the given state. */
+export function setSuggesting(isOn: boolean): Command {
+  return (state, dispatch) => switchMode(state, dispatch, () => isOn)
+}
+
+function switchMode(state: EditorState, dispatch: Parameters<Command>[1], next: (isOn: boolean) => boolean): boolean {
   if (key.getState(state) === undefined) return false
-  dispatch?.(state.tr.setMeta(key, { isOn: !isSuggesting(state), refused: undefined }))
+  // The commands of a TipTap chain share one transaction, which may have switched the mode already.
+  const { tr } = state
+  const wasOn = (tr.getMeta(key) as Partial<State> | undefined)?.isOn ?? isSuggesting(state)
+  if (next(wasOn) !== wasOn) dispatch?.(tr.setMeta(key, { isOn: !wasOn, refused: undefined }))
   return true
 }

@@ -1,6 +1,6 @@
 /** The commands for suggestions. */
 import { suggestions } from '@joinery/core/suggestions'
-import { isSuggesting, shownSuggestions, toggleSuggesting } from '@joinery/prosemirror/suggestions'
+import { isSuggesting, setSuggesting, shownSuggestions, toggleSuggesting } from '@joinery/prosemirror/suggestions'
 import type { Command, CommandProps, RawCommands } from '@tiptap/core'
 import { afterDispatch, changeAsStep } from './effects.ts'
 import { type CollaborationOptions, mayEdit, textOf } from './options.ts'
@@ -30,7 +30,7 @@ export function suggestionCommands(options: CollaborationOptions): Partial<RawCo
     setSuggesting:
       (isOn) =>
       ({ state, dispatch }) =>
-        isSuggesting(state) === isOn || toggleSuggesting(state, dispatch),
+        setSuggesting(isOn)(state, dispatch),
     acceptSuggestion: (id) => settle('accept', { id }),
     rejectSuggestion: (id) => settle('reject', { id }),
     acceptAllSuggestions: () => settle('accept'),

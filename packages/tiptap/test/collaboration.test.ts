@@ -115,6 +115,16 @@ test('suggestions are accepted and rejected, each as one undo step', async () =>
   expect(`${ada.doc.root.body}`).toBe('Sail home at noon today')
 })
 
+test('the last switch of suggestion mode in a chain decides', async () => {
+  const { ada } = await pair()
+  ada.chain().setSuggesting(true).setSuggesting(false).run()
+  expect(isSuggesting(ada.state)).toBe(false)
+  ada.chain().toggleSuggesting().toggleSuggesting().run()
+  expect(isSuggesting(ada.state)).toBe(false)
+  ada.chain().setSuggesting(false).toggleSuggesting().setSuggesting(true).run()
+  expect(isSuggesting(ada.state)).toBe(true)
+})
+
 test.each(['toggleBulletList', 'toggleBlockquote', 'toggleCodeBlock'] as const)(
   'suggesting %s in the last paragraph leaves the caret there',
   async (command) => {
