@@ -3,7 +3,7 @@ import type { ServiceParts } from '../../api/assemble.ts'
 import { ownNameOf } from '../../permissions/who.ts'
 import type { Caller } from '../../types.ts'
 
-const ADVICE = 'use `--new-documents private` (the option `newDocuments`), or pass `strictRoles` to openEncryption()'
+const ADVICE = 'add a rule, use `--new-documents private` (`newDocuments`), or pass `strictRoles` to openEncryption()'
 
 /** Warns about the first such document that a person creates. */
 export function warnOfUnowned({ permissions, onWarning }: ServiceParts): (caller: Caller) => void {
