@@ -63,7 +63,7 @@ export class KeyedRegisterState implements RegisterState {
   }
 
   mentions(_site: Site, actor: number): boolean {
-    return mentionsActor(this.#writes.deferredOf(this.#key), actor)
+    return mentionsActor(this.#writes.earlyOf(this.#key), actor)
   }
 }
 

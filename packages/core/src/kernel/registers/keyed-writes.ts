@@ -163,7 +163,7 @@ export class KeyedWrites {
   }
 
   /** Returns, for one key, the dots of writes that were removed before they arrived. */
-  deferredOf(key: string): Iterable<number> {
+  earlyOf(key: string): Iterable<number> {
     return this.#deferred.get(key) ?? []
   }
 

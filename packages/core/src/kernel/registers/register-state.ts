@@ -67,7 +67,7 @@ export class DotWrites implements RegisterState {
   /** Removed dots to include in the next delta. */
   gone: number[] | undefined = undefined
   /** Dots whose removal arrived before their write. */
-  deferred: Set<number> | undefined = undefined
+  early: Set<number> | undefined = undefined
   /** Whether the parent map has queued this register for the next delta. */
   queued = false
 
@@ -195,14 +195,14 @@ export class DotWrites implements RegisterState {
 
   isBottom(site: Site): boolean {
     this.#settleDeferred(site)
-    return this.dot === 0 && !this.deferred
+    return this.dot === 0 && !this.early
   }
 
   clear(): void {
     this.#take(BOTTOM)
     this.rest = undefined
     this.gone = undefined
-    this.deferred = undefined
+    this.early = undefined
     this.queued = false
   }
 
@@ -226,19 +226,19 @@ export class DotWrites implements RegisterState {
 
   writeState(out: Encoder): void {
     this.#settleDeferred(out.site)
-    writeRegister(out, this.live(), [...(this.deferred ?? [])], undefined)
+    writeRegister(out, this.live(), [...(this.early ?? [])], undefined)
   }
 
   mentions(site: Site, actor: number): boolean {
     this.#settleDeferred(site)
-    return this.deferred !== undefined && mentionsActor(this.deferred, actor)
+    return this.early !== undefined && mentionsActor(this.early, actor)
   }
 
   /** Stops tracking out-of-order removals whose writes have now arrived. */
   #settleDeferred(site: Site): void {
-    if (!this.deferred) return
-    for (const dot of this.deferred) if (knows(site, dot)) this.deferred.delete(dot)
-    if (this.deferred.size === 0) this.deferred = undefined
+    if (!this.early) return
+    for (const dot of this.early) if (knows(site, dot)) this.early.delete(dot)
+    if (this.early.size === 0) this.early = undefined
   }
 
   /** Merges a block. Returns whether anything changed. */
@@ -258,7 +258,7 @@ export class DotWrites implements RegisterState {
     }
     const removed = new Set(delta.removed)
     const fresh = delta.writes.filter(
-      ({ dot }) => !knows(site, dot) && !removed.has(dot) && this.deferred?.has(dot) !== true,
+      ({ dot }) => !knows(site, dot) && !removed.has(dot) && this.early?.has(dot) !== true,
     )
     const shown = context ? new Set(delta.writes.map((write) => write.dot)) : undefined
     const kept = this.live().filter(({ dot }) => {
@@ -285,7 +285,7 @@ export class DotWrites implements RegisterState {
     const { reader, site, time } = input
     const before = this.dot
     const head = reader.byte()
-    if (head >> 1 !== 1 || this.rest || this.deferred) return false
+    if (head >> 1 !== 1 || this.rest || this.early) return false
     const dot = readOwnDot(input)
     if (reader.byte() !== 0) return false
     const value = readJson(reader)
@@ -303,7 +303,7 @@ export class DotWrites implements RegisterState {
   #isReplacedBy(site: Site, { writes, removed }: RegisterDelta, keep: Keep, context: Decoder['context']): boolean {
     const write = writes[0]
     if (!FAST_PATHS || !write || writes.length > 1) return false
-    if (this.rest || this.deferred) return false
+    if (this.rest || this.early) return false
     if (knows(site, write.dot)) return false
     // A full state may have removed the current write, so use the general path.
     if (context && this.dot !== 0) return false
@@ -315,14 +315,14 @@ export class DotWrites implements RegisterState {
 
   /** Whether a delta only adds one write that is concurrent with the existing ones. */
   #isBeside(site: Site, { writes, removed }: RegisterDelta, keep: Keep, context: Decoder['context']): boolean {
-    if (writes.length > 1 || removed.length > 0 || context || this.deferred) return false
+    if (writes.length > 1 || removed.length > 0 || context || this.early) return false
     return this.dot !== 0 && keep !== 'winner' && !knows(site, (writes[0] as Write).dot)
   }
 
   #defer(site: Site, dot: number): void {
     site.mentioned.add(dotActor(dot))
-    this.deferred ??= new Set()
-    this.deferred.add(dot)
+    this.early ??= new Set()
+    this.early.add(dot)
   }
 }
 
