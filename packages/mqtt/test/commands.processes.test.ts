@@ -81,7 +81,7 @@ test.each([4, 5] as const)('protocol level %i: a kept session has what was misse
   const options = { keepSession: 60_000, broker: { protocolVersion: level } }
   const start = () => plant.agent('leak -> d leak\nmode <-> d mode', options)
   const first = await start()
-  const { send } = await plant.device()
+  const { send, heard } = await plant.device(['mode'])
   const doc = plant.client().open('d', defineSchema({ leak: lww(), mode: lww() }))
   await send('leak', true)
   await expect.poll(doc.toJSON).toEqual({ leak: true })
@@ -94,8 +94,9 @@ test.each([4, 5] as const)('protocol level %i: a kept session has what was misse
   await doc.saved()
   await start()
   await expect.poll(doc.toJSON).toEqual({ leak: true, mode: 'edited' })
-  await send('mode', 'live')
-  await expect.poll(doc.toJSON).toEqual({ leak: true, mode: 'live' })
+  // The agent drops a report that arrives before it has finished publishing the edit, so the device keeps reporting.
+  await expect.poll(() => heard).toContain('mode edited')
+  await expect.poll(() => send('mode', 'live').then(doc.toJSON)).toEqual({ leak: true, mode: 'live' })
 })
 
 test('a spike of a meter is taken back and logged', async () => {
