@@ -9,6 +9,7 @@ import type { CarrierFields } from '../content/carrier.ts'
 import { Serial } from '../waiting.ts'
 import type { Inbox } from './inbox.ts'
 import type { Intake } from './intake.ts'
+import type { Refusals } from './refusals.ts'
 import type { Salvage } from './salvage.ts'
 
 type Progress = Required<Pick<DocReplica<CarrierFields>, 'isLive' | 'contact'>>
@@ -17,6 +18,7 @@ interface PassParts<S extends FieldSpecs> {
   readonly carrier: DocReplica<CarrierFields>
   readonly inbox: Inbox
   readonly intake: Intake<S>
+  readonly refusals: Refusals<S>
   readonly salvage: Salvage<S>
   readonly changed: Listeners<[]>
   readonly isClosed: boolean
@@ -67,9 +69,12 @@ export class Passes<S extends FieldSpecs> {
 
   /** Returns false if the carrier was replaced meanwhile. */
   async #pass(): Promise<boolean> {
-    const { doc, state, isLive, contact = 'none' } = this.#bridge.carrier
-    const reading = await this.#bridge.inbox.read(doc, state?.pending ?? [])
-    if (doc !== this.#bridge.carrier.doc) return false
+    const { carrier, inbox, refusals } = this.#bridge
+    const { doc, state, isLive, contact = 'none' } = carrier
+    const reading = await inbox.read(doc, state?.pending ?? [])
+    const { decision } = reading
+    if (carrier.refusedCount > 0 && decision !== inbox.decision) await refusals.openDetached(decision.membership)
+    if (doc !== carrier.doc) return false
     this.#bridge.intake.take(reading)
     await this.#bridge.salvage.run()
     this.#progress = { isLive, contact }

@@ -8,11 +8,13 @@ import { ClientError, refuse } from '@joinery/http-client/common'
 import { mayWrite } from '../../local/may-write.ts'
 import type { StashedEdit } from '../../local/records.ts'
 import type { DocReplica } from '../../local/storage-provider.ts'
-import type { CarrierFields } from '../content/carrier.ts'
+import { type CarrierFields, idOf } from '../content/carrier.ts'
+import { inspect } from '../content/inspect.ts'
 import { replay, versionBefore } from '../content/replay.ts'
 import { fail } from '../errors.ts'
 import type { Keyring } from '../identity/keyring.ts'
-import { addedBy } from '../unconfirmed/additions.ts'
+import type { Membership } from '../keys/membership.ts'
+import { addedBy, textsAddedBy } from '../unconfirmed/additions.ts'
 import { isCompaction } from './compaction-changes.ts'
 import type { Inbox } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
@@ -43,6 +45,8 @@ const DISCARDED = { code: 'behind', message: 'depends on content that is no long
 const isSealed = ({ id, change }: StashedEdit): boolean => id.startsWith(SEALED) || change.startsWith(SEALED)
 /** An edit with a `value` stands for a whole copy of the carrier. */
 const hasOneChange = (edit: StashedEdit): boolean => !isSealed(edit) && edit.value === undefined
+const changesOf = (edits: readonly StashedEdit[]) =>
+  edits.filter(hasOneChange).map(({ change }) => ({ bytes: fromBase64(change) }))
 
 export class Refusals<S extends FieldSpecs> {
   /** Set while a refused compaction is being undone. */
@@ -50,6 +54,8 @@ export class Refusals<S extends FieldSpecs> {
   /** Pauses compaction, which the server would refuse again, until the next regular check. */
   hasWithdrawn = false
   readonly #parts: RefusalParts<S>
+  /** The edits in refused envelopes that are not in the carrier, by the id of the envelope. */
+  readonly #detached = new Map<string, readonly ChangeRecord[]>()
   #withdrawn: string | undefined
   #shown: { readonly of: readonly StashedEdit[]; readonly list: readonly StashedEdit[] } | undefined
 
@@ -71,6 +77,18 @@ export class Refusals<S extends FieldSpecs> {
       }
     }
     return this.#shown.list
+  }
+
+  /** Opens the refused envelopes that never reached the inbox, as when a closed page has left them behind. */
+  async openDetached(membership: Membership): Promise<void> {
+    const { carrier, inbox } = this.#parts
+    for (const text of textsAddedBy(carrier.doc, changesOf(this.#split().rest))) {
+      const id = idOf(text)
+      if (inbox.envelopes.has(id) || this.#detached.has(id)) continue
+      const { part } = await inspect(membership, text, { isOwn: true })
+      if (part?.kind === 'changes') this.#detached.set(id, part.records)
+      this.#shown = undefined
+    }
   }
 
   /** Undoes a refused compaction, which the user has not made, and which would block their later edits. */
@@ -164,8 +182,7 @@ export class Refusals<S extends FieldSpecs> {
 
   #describe(reason: Reason, refused: readonly StashedEdit[]): StashedEdit {
     // Patches cannot tell: an edit has none if the carrier has merged a snapshot since.
-    const changes = refused.filter(hasOneChange).map(({ change }) => ({ bytes: fromBase64(change) }))
-    const ids = new Set(addedBy(this.#parts.carrier.doc, changes))
+    const ids = new Set(addedBy(this.#parts.carrier.doc, changesOf(refused)))
     return this.#describeEnvelopes(reason, ids, this.#parts.outbox.unsealed)
   }
 
@@ -175,7 +192,7 @@ export class Refusals<S extends FieldSpecs> {
     unsealed: readonly ChangeRecord[],
   ): StashedEdit {
     const { inbox, options, plaintext } = this.#parts
-    const records = [...inbox.editsIn(ids), ...unsealed]
+    const records = [...[...ids].flatMap((id) => this.#detached.get(id) ?? inbox.editsIn([id])), ...unsealed]
     const all = [...inbox.envelopes.values()]
       .flatMap(({ id, part, verdict }) => (part && (verdict === 'accepted' || ids.has(id)) ? part : []))
       .filter((part) => !plaintext.failures.has(part))

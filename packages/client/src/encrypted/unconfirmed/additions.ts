@@ -16,6 +16,7 @@ import {
 import { type Header, readHeader } from '../content/envelope.ts'
 
 type CarrierDoc = Pick<SchemaDoc<CarrierFields>, 'root' | 'actor'>
+type Changes = readonly Pick<LocalChange, 'bytes'>[]
 
 function isAddition(root: Carrier, { name, tag, isPlain, removed }: MapWrites): boolean {
   if (name === REVISION) return tag === carrierSchema.fields[REVISION].tag
@@ -25,6 +26,9 @@ function isAddition(root: Carrier, { name, tag, isPlain, removed }: MapWrites): 
 
 const piecesIn = (fields: readonly MapWrites[]) =>
   fields.flatMap(({ name, entries }) => (name === ENVELOPES ? entries : []))
+
+const piecesAddedBy = ({ actor }: CarrierDoc, changes: Changes) =>
+  changes.flatMap(({ bytes }) => piecesIn(mapWritesIn(readChangeRecord(bytes), actor)))
 
 /** A draft refers to no entry of the key log. Passed on, it would reach the server before its author seals it again. */
 function isDraft(root: Carrier, { reference }: Header): boolean {
@@ -61,7 +65,11 @@ export function removalsAmong({ root, actor }: CarrierDoc, changes: readonly Loc
 }
 
 /** Returns the ids of the envelopes of which the changes add a piece. */
-export function addedBy({ actor }: CarrierDoc, changes: readonly Pick<LocalChange, 'bytes'>[]): string[] {
-  const pieces = changes.flatMap(({ bytes }) => piecesIn(mapWritesIn(readChangeRecord(bytes), actor)))
-  return [...new Set(pieces.map(([key]) => idOf(key)))]
+export function addedBy(doc: CarrierDoc, changes: Changes): string[] {
+  return [...new Set(piecesAddedBy(doc, changes).map(([key]) => idOf(key)))]
+}
+
+/** Returns the texts of the envelopes that the changes add. That of an envelope in several pieces is incomplete. */
+export function textsAddedBy(doc: CarrierDoc, changes: Changes): string[] {
+  return piecesAddedBy(doc, changes).flatMap(([key, value]) => (key === idOf(key) ? key + value : []))
 }
