@@ -36,13 +36,26 @@ function rebaseIndex(op: Operation, before: Elements, after: Elements): Operatio
   if (typeof before !== typeof after) return undefined
   const alignment = isArray(before) ? alignLists(before, after as JsonValue[]) : alignTexts(before, after as string)
   const index = op.index as number
-  if (op.type !== 'delete') return { ...op, index: gapAt(alignment, index) }
+  if (op.type !== 'delete') {
+    const gap = gapAt(alignment, index)
+    const lostSpace = typeof after === 'string' && before[index - 1] === ' ' && !isFound(alignment[index - 1])
+    return { ...op, index: lostSpace ? wordStartFrom(after, gap) : gap }
+  }
   const range = deletedRange(alignment, index, index + Number(op.count ?? 1), before, after)
   return range && { ...op, ...range }
 }
 
 /** Returns the position after the nearest surviving predecessor. */
 const gapAt = (alignment: Alignment, index: number): number => (alignment.slice(0, index).findLast(isFound) ?? -1) + 1
+
+/**
+ * Moves an insertion that began a word out of another word. A diff cannot tell which space went with a removed word,
+ * and may match letters by chance. The length is limited because some scripts have no spaces.
+ */
+function wordStartFrom(text: string, index: number): number {
+  if (!/\S/.test(text[index - 1] ?? '')) return index
+  return index + (/^\S{0,30} /.exec(text.slice(index))?.[0].length ?? 0)
+}
 
 /** Returns the remains of a range, unless they are no longer adjacent, or an element may have been rewritten. */
 function deletedRange(alignment: Alignment, from: number, end: number, before: Elements, after: Elements) {
