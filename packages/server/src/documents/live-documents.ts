@@ -11,7 +11,6 @@ import {
 } from '@joinery/sync'
 import { measure } from '../metrics/measure.ts'
 import { denial } from '../permissions/permission.ts'
-import { roleToRecover } from '../permissions/rights.ts'
 import type { Gate } from '../policy/gate.ts'
 import { reading } from '../policy/requests.ts'
 import type { SessionDocuments } from '../session-documents.ts'
@@ -92,16 +91,15 @@ export class LiveDocuments implements SessionDocuments {
         const standIn = await hooks.losses?.standIn(caller, wanted)
         if (standIn !== undefined) return standIn
         const found = await this.#find(key, wanted.from)
-        const opening: Opening = Object.assign({}, wanted, { key, principal: caller, found })
         const permission = this.#options.permissions.of(caller, id, grantsOf(found?.head))
+        const opening: Opening = Object.assign({}, wanted, { key, principal: caller, permission, found })
         const reason = denial(permission, 'reader')
         if (reason !== undefined) {
           await hooks.losses?.denied(opening)
           throw new SessionRefusal('permission_denied', reason)
         }
         if (wanted.from.by === 'nothing') hooks.sizeGuard?.downloads.requireRoom(key)
-        const mayRecover = denial(permission, roleToRecover(found !== undefined)) === undefined
-        return this.#follow(opening, mayRecover)
+        return this.#follow(opening)
       })
     } catch (error) {
       throw asSessionRefusal(error, this.limits)
@@ -120,11 +118,11 @@ export class LiveDocuments implements SessionDocuments {
   }
 
   /** Subscribes a client to a document. The caller must hold the document's lock. */
-  async #follow(opening: Opening, mayRecover: boolean): Promise<Opened> {
+  async #follow(opening: Opening): Promise<Opened> {
     const { registry, compactor, hooks } = this.#options
     const { key, found, actor, type } = opening
     const obstacle = found && obstacleOf(found.head, type)
-    const unmergeable = await hooks.losses?.unmergeable(opening, obstacle)
+    const unmergeable = obstacle && (await hooks.losses?.unmergeable(opening, obstacle))
     if (unmergeable !== undefined) {
       return { document: registry.follow(key, found?.head), ...UNKNOWN, isLacking: false, isLost: true, unmergeable }
     }
@@ -134,7 +132,7 @@ export class LiveDocuments implements SessionDocuments {
     const document = registry.follow(key, found?.head)
     try {
       const known = actor === '' || found === undefined ? UNKNOWN : await document.catchUps.known(actorOf(actor), found)
-      return { document, ...known, isLacking: false, ...(await hooks.losses?.compare(opening, mayRecover)) }
+      return { document, ...known, isLacking: false, ...(await hooks.losses?.compare(opening)) }
     } catch (error) {
       document.release()
       throw error

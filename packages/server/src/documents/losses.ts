@@ -1,5 +1,6 @@
 /** The hooks through which a feature deals with documents that the store has lost, wholly or in part. */
 import type { DocumentKey, Opened, SessionRefusal, Subscribe } from '@joinery/sync'
+import type { Permission } from '../permissions/permission.ts'
 import type { Caller } from '../types.ts'
 import type { FoundDocument } from './loaded-document.ts'
 
@@ -10,6 +11,7 @@ export type Wanted = Pick<Subscribe, 'id' | 'type' | 'actor' | 'from' | 'deflate
 export interface Opening extends Wanted {
   readonly key: DocumentKey
   readonly principal: Caller
+  readonly permission: Permission
   readonly found: FoundDocument | undefined
 }
 
@@ -23,15 +25,9 @@ export interface Losses {
    * Returns a value if the client must set its copy aside, because that may be the last of something lost.
    * @param obstacle why the client would otherwise be refused.
    */
-  unmergeable(opening: Opening, obstacle: SessionRefusal | undefined): Promise<Opened['unmergeable']>
-  /**
-   * Compares a subscribed client's copy with the document. Throws `SessionRefusal`.
-   * @param mayRecover whether the client's role allows it to bring back what is lost.
-   */
-  compare(
-    opening: Opening,
-    mayRecover: boolean,
-  ): Promise<Pick<Opened, 'isLacking' | 'whenBack' | 'isLost' | 'isPositionVoid'>>
+  unmergeable(opening: Opening, obstacle: SessionRefusal): Promise<Opened['unmergeable']>
+  /** Compares a subscribed client's copy with the document, and amends the reply. Throws `SessionRefusal`. */
+  compare(opening: Opening): Promise<Partial<Opened>>
   /** Whether a backup may have omitted a missing document. @param isCopy false if a client creates it. */
   isLeftOut(key: DocumentKey, isCopy: boolean): Promise<boolean>
 }

@@ -1,15 +1,14 @@
-/** Finds out, when a client subscribes, whether its copy has something that the store has lost. */
-import { type Opened, SessionRefusal } from '@joinery/sync'
+/** Acts on a document's condition when a client subscribes: asks for what is lost, or warns the operator. */
+import { type Opened, type Role, SessionRefusal } from '@joinery/sync'
 import type { ServiceParts } from '../api/assemble.ts'
 import { documentAttributes } from '../documents/attributes.ts'
-import { isAhead } from '../documents/catch-up.ts'
+import { UNKNOWN } from '../documents/catch-up.ts'
 import type { LiveDocument } from '../documents/live-document.ts'
-import type { FoundDocument } from '../documents/loaded-document.ts'
 import type { Losses, Opening, Wanted } from '../documents/losses.ts'
-import { isMigratedAgain } from '../documents/lost-migrations.ts'
+import { denial } from '../permissions/permission.ts'
+import { conditionOf, hasReceived } from './condition.ts'
 import { LossReports } from './loss-reports.ts'
 import { whenBack } from './lost-changes.ts'
-import { hasReceived, isLostIncarnation, outlivesDeletion } from './lost-incarnations.ts'
 
 /** A reserved incarnation, sent to a client to make it set its copy aside. No real document uses it. */
 const MIGRATED_AGAIN = 'joinery:migrated-again'
@@ -26,59 +25,68 @@ export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'co
   }
 
   /** Warns the operator if the device may hold the only copy of lost data. Nothing is revealed to the device. */
-  async denied({ principal, key, found, from }: Opening): Promise<void> {
+  async denied(opening: Opening): Promise<void> {
+    const { principal, key, found, from } = opening
     if (from.by === 'nothing' || !hasReceived(from)) return
-    const isLost =
-      found === undefined ||
-      isLostIncarnation(from, found.head, this.#storeId) ||
-      (from.by === 'position' && from.storeId === this.#storeId && from.version > found.head.version) ||
-      (await isAhead(from, found))
+    const { type } = await conditionOf(opening, this.#storeId)
+    const isPastHead =
+      from.by === 'position' && from.storeId === this.#storeId && from.version > (found?.head.version ?? 0)
+    const isLost = isPastHead || (type !== 'intact' && type !== 'unknown-incarnation')
     const owns = from.by === 'vector' && from.owns
     if (isLost) this.#reports.report(key, { what: 'a copy', principal, owns })
     if (owns && from.incarnation === found?.head.incarnation) this.#reports.claimed(found.head, principal)
   }
 
-  async unmergeable(opening: Opening, obstacle: SessionRefusal | undefined): Promise<Opened['unmergeable']> {
+  async unmergeable(opening: Opening, refusal: SessionRefusal): Promise<Opened['unmergeable']> {
     const { principal, key, found, from } = opening
-    if (found === undefined) return undefined
-    if (obstacle !== undefined) {
-      if (!outlivesDeletion(from, found.head, this.#storeId)) return undefined
-      this.#reports.report(key, { what: 'an incarnation', principal })
-      return { as: found.head.incarnation, refusal: obstacle }
-    }
-    if (!(await isMigratedAgain(from, found))) return undefined
-    this.#reports.report(key, { what: 'a migration', principal })
-    const message = 'the document was migrated again after a restore from a backup'
-    return { as: MIGRATED_AGAIN, refusal: new SessionRefusal('schema_mismatch', message) }
+    const as = found?.head.incarnation
+    if (as === undefined || from.by === 'nothing' || from.incarnation === as || !hasReceived(from)) return undefined
+    if ((await conditionOf(opening, this.#storeId)).type === 'intact') return undefined
+    this.#reports.report(key, { what: 'an incarnation', principal })
+    return { as, refusal }
   }
 
-  async compare(opening: Opening, mayRecover: boolean): ReturnType<Losses['compare']> {
-    const { principal, key, found, from, actor } = opening
+  async compare(opening: Opening): Promise<Partial<Opened>> {
+    const { principal, key, from } = opening
     const document = this.#parts.registry.live(key) as LiveDocument
-    if (found === undefined && from.by === 'vector') document.recovery.missing(principal, from)
-    const lacking = await this.#lacking(document, opening, mayRecover)
-    const isLost = found !== undefined && isLostIncarnation(from, found.head, this.#storeId)
-    if (isLost && !mayHaveJustBegun(opening)) this.#reports.report(key, { what: 'an incarnation', principal })
-    const isPositionVoid =
-      found !== undefined &&
-      (isBeforeRepair(opening, found) || !(await document.catchUps.isSameLog(from, actor, found)))
-    return { ...lacking, isLost, isPositionVoid }
+    const condition = await conditionOf(opening, this.#storeId)
+    switch (condition.type) {
+      case 'intact':
+        return { isPositionVoid: await isPositionVoid(opening, document) }
+      case 'missing':
+        if (from.by === 'vector') document.recovery.missing(principal, from)
+        return this.#askFor(document, opening, condition.role)
+      case 'lost-changes':
+        return this.#askFor(document, opening, condition.role)
+      case 'migrated-again': {
+        this.#reports.report(key, { what: 'a migration', principal })
+        const refusal = new SessionRefusal(
+          'schema_mismatch',
+          'the document was migrated again after a restore from a backup',
+        )
+        return { ...UNKNOWN, isLost: true, unmergeable: { as: MIGRATED_AGAIN, refusal } }
+      }
+      case 'lost-incarnation':
+        if (!mayHaveJustBegun(opening)) this.#reports.report(key, { what: 'an incarnation', principal })
+        return { isLost: true }
+      case 'unknown-incarnation':
+        return {}
+    }
   }
 
   /**
-   * Determines whether the client has changes that this server lost, and whether it should resend them. Clients take
-   * turns, because most hold the same changes and only the first needs to send them.
+   * Asks the client to resend what is lost, if it has `role`. Clients take turns, because most hold the same changes
+   * and only the first needs to send them.
    */
-  async #lacking(
+  async #askFor(
     document: LiveDocument,
-    { found, from, deflates, principal }: Opening,
-    mayRecover: boolean,
-  ): Promise<Pick<Opened, 'isLacking' | 'whenBack'>> {
+    { found, from, deflates, principal, permission }: Opening,
+    role: Role,
+  ): Promise<Partial<Opened>> {
     const { registry, scheduler, sessionLimits, onWarning } = this.#parts
     // Clients on an older protocol version do not support recovery.
-    if (deflates === undefined || from.by !== 'vector' || !(await document.catchUps.isLacking(from, found))) {
-      return { isLacking: false }
-    }
+    if (deflates === undefined || from.by !== 'vector' || !(await document.catchUps.isLacking(from, found))) return {}
+    const mayRecover = denial(permission, role) === undefined
     if ((await found?.isBehind()) || (mayRecover && !document.recovery.begin(scheduler.nowMs()))) {
       const { retryAfterMs } = sessionLimits
       throw new SessionRefusal('rate_limited', 'another client is restoring changes that the server lost', {
@@ -98,8 +106,10 @@ function mayHaveJustBegun({ from, actor }: Wanted): boolean {
   return from.by === 'vector' && from.owns === undefined && from.entries.every(([author]) => author === actor)
 }
 
-/** Returns whether the client's position predates a repair, so it may have changes that the repair dropped. */
-function isBeforeRepair({ from, deflates }: Wanted, found: FoundDocument): boolean {
-  if (from.by !== 'position' || deflates === undefined || from.incarnation !== found.head.incarnation) return false
-  return from.version > 0 && from.version <= (documentAttributes(found.head).repairedAt ?? 0)
+/** Returns whether the client's position predates a repair or rollback, which may have dropped its changes. */
+async function isPositionVoid({ from, found, actor, deflates }: Opening, { catchUps }: LiveDocument): Promise<boolean> {
+  if (from.by !== 'position' || from.incarnation !== found?.head.incarnation) return false
+  const { repairedAt = 0 } = documentAttributes(found.head)
+  if (deflates !== undefined && from.version > 0 && from.version <= repairedAt) return true
+  return !(await catchUps.isSameLog(from, actor, found))
 }

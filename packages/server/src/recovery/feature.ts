@@ -16,7 +16,7 @@ export const recoveryFeature: Feature<{ readonly store: Store }, { readonly [DAM
         standIn: (caller, wanted) => damage.open(caller, wanted),
         denied: (opening) => copies.denied(opening),
         unmergeable: (opening, obstacle) => copies.unmergeable(opening, obstacle),
-        compare: (opening, mayRecover) => copies.compare(opening, mayRecover),
+        compare: (opening) => copies.compare(opening),
         isLeftOut: (key, isCopy) => isLeftOut(parts.store, key, isCopy),
       },
       afterDamagedRead: (error) => damage.noticed(error),
