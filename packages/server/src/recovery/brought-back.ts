@@ -1,9 +1,11 @@
 /** Restores the lost parts of a damaged document from a device's copy. */
-import { CoreError, openChange } from '@joinery/core'
+import { type ActorId, CoreError, openChange } from '@joinery/core'
+import { pushTo } from '@joinery/core/internal'
 import { SessionRefusal } from '@joinery/sync'
 import type { Arrived } from '../documents/attributes.ts'
 import { subjectOf } from '../documents/attributes.ts'
 import { type RecoveryRules, recover } from '../documents/recovery.ts'
+import type { Remains } from './remains.ts'
 import { applyReady, type Salvage } from './salvage.ts'
 
 /**
@@ -14,7 +16,7 @@ import { applyReady, type Salvage } from './salvage.ts'
 export function bringBack(
   { doc, arrivals, blocked, isRefilled }: Salvage,
   snapshot: Uint8Array,
-  { version, ...rules }: RecoveryRules & { readonly version: number },
+  rules: RecoveryRules,
 ): readonly Arrived[] | undefined {
   const known = new Map(doc.version().entries())
   try {
@@ -27,12 +29,35 @@ export function bringBack(
     if (subject !== undefined) arrivals.bind(openChange(entry.change).header.actor, subject)
   })
   if (left.length > 0) return undefined
-  const arrived: Arrived[] = []
-  for (const [actor, last] of doc.version().entries()) {
+  return [...doc.version().entries()].flatMap(([actor, last]): Arrived[] => {
     const first = (known.get(actor) ?? 0) + 1
-    if (first > last) continue
-    arrived.push([actor, first, last])
-    arrivals.add(actor, { first, last, version })
+    return first > last ? [] : [[actor, first, last]]
+  })
+}
+
+/** Returns a version by which the store had everything that is damaged, or else the version of the repair. */
+export function lostBy({ head, isSnapshotLost, lastLost, version }: Remains): number {
+  return (head && Math.max(lastLost, isSnapshotLost ? head.snapshotVersion : 0)) || version + 1
+}
+
+/**
+ * Gives recovered dots the versions at which they were first stored, so that a request with `since` can remove them.
+ * @param version stands in for the versions of damaged records.
+ */
+export function noteArrivals({ arrivals, blocked }: Salvage, arrived: readonly Arrived[], version: number): void {
+  const ends = new Map<ActorId, [counter: number, version: number][]>()
+  for (const entry of blocked) {
+    const { actor, first, length } = openChange(entry.change).header
+    pushTo(ends, actor, [first - 1, Math.min(version, entry.version)])
+    pushTo(ends, actor, [first + length - 1, entry.version])
   }
-  return arrived
+  for (const [actor, start, end] of arrived) {
+    let first = start
+    for (const [last, storedAt] of [...(ends.get(actor) ?? []), [end, version] as const]) {
+      if (last < first) continue
+      const earliest = arrivals.versionOf({ actor, counter: first - 1 })
+      arrivals.add(actor, { first, last, version: Math.max(earliest, storedAt) })
+      first = last + 1
+    }
+  }
 }

@@ -28,12 +28,12 @@ import type { RunActors } from '../documents/run-actor.ts'
 import { unlessDamaged } from '../documents/watched-store.ts'
 import type { Closed } from '../permissions/closing.ts'
 import { denial } from '../permissions/permission.ts'
-import { Rights } from '../permissions/rights.ts'
+import { Rights, roleToRecover } from '../permissions/rights.ts'
 import type { Gate } from '../policy/gate.ts'
 import { judge } from '../policy/judge.ts'
 import type { Caller } from '../types.ts'
 import { announceDamage, onDamageAnnounced } from './announce.ts'
-import { bringBack } from './brought-back.ts'
+import { bringBack, lostBy, noteArrivals } from './brought-back.ts'
 import { authorsLostInRestore, isForeignPosition } from './hidden-restore.ts'
 import { copyOf, isUsable, type LastCopy, salvageWith } from './last-copy.ts'
 import { type Remains, readRemains } from './remains.ts'
@@ -255,7 +255,7 @@ export class DamagedDocuments {
     const reason = head && denial(permission, 'reader')
     if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
     // Clients that use an older protocol version cannot resend lost data.
-    const mayRecover = wanted.deflates !== undefined && denial(permission, 'owner') === undefined
+    const mayRecover = wanted.deflates !== undefined && denial(permission, roleToRecover(true)) === undefined
     if (!mayRecover || !mayHelp(wanted.from, damage, scheduler.nowMs())) {
       throw new SessionRefusal('unavailable', DAMAGED, { retryAfterMs: limits.retryAfterMs })
     }
@@ -289,15 +289,18 @@ export class DamagedDocuments {
       const how = this.#bestOf(remains)
       const { content } = how
       if (content === undefined) return
-      // Require the owner role: the snapshot contains other users' changes, which the server cannot verify.
-      const reason = denial(permissions.of(principal, key.id, head === undefined ? CLOSED : grantsOf(head)), 'owner')
+      const permission = permissions.of(principal, key.id, head === undefined ? CLOSED : grantsOf(head))
+      const reason = denial(permission, roleToRecover(true))
       if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
       const type = head === undefined ? 'doc' : documentAttributes(head).type
       const timeMaxMicros = (nowMs() + limits.clockDriftMsMax) * 1000
-      const arrived = bringBack(content, payload, { type, timeMaxMicros, version: remains.version + 1 })
+      const arrived = bringBack(content, payload, { type, timeMaxMicros })
       if (arrived === undefined) return
       const described = head ?? how.knownHead
-      const closed = described && this.#closing(described, submission, { content, arrived })
+      const lost = described ? this.#lostInRestore(described, content, arrived) : []
+      // The clients of a restored store have never seen what the restore lost.
+      noteArrivals(content, arrived, lost.length > 0 ? remains.version + 1 : lostBy(remains))
+      const closed = described && this.#closing(described, submission, { content, lost })
       const run = () => this.#repair(remains, { ...how, arrived, closed, node: principal.node })
       const entry = closed && entryBy(principal, { event: 'document closed', document: key.id, grants: closed.access })
       await (entry ? audited(audit, entry, run) : run())
@@ -305,15 +308,18 @@ export class DamagedDocuments {
     await registry.locked(key, () => this.#withRemains(key, complete))
   }
 
+  #lostInRestore(head: DocumentHead, content: Salvage, arrived: readonly Arrived[]): ActorId[] {
+    const { hasForeignPosition = false } = this.#damaged.get(nameOf(head.key)) ?? {}
+    return authorsLostInRestore(content, arrived, { ownActor: this.#options.actors.of(head), hasForeignPosition })
+  }
+
   /** Returns the remaining and suspended grants, if a device's snapshot reveals a restore. */
   #closing(
     head: DocumentHead,
     { payload, principal }: Submission,
-    { content, arrived }: { readonly content: Salvage; readonly arrived: readonly Arrived[] },
+    { content, lost }: { readonly content: Salvage; readonly lost: readonly ActorId[] },
   ): Closed | undefined {
-    const { actors, permissions } = this.#options
-    const { hasForeignPosition = false } = this.#damaged.get(nameOf(head.key)) ?? {}
-    const lost = authorsLostInRestore(content, arrived, { ownActor: actors.of(head).id, hasForeignPosition })
+    const { permissions } = this.#options
     if (lost.length === 0) return undefined
     const roles = { grants: grantsOf(head), suspended: suspendedOf(head) }
     return new Rights({ permissions, document: head.key.id, ...roles, exists: true }).recovered(principal, {

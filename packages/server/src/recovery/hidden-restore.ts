@@ -2,15 +2,16 @@
  * Tells whether the copy that repairs a document also has changes that a restore lost. Damage to the log leaves the
  * grants intact, but a restore rolls them back, and after the repair no device could reveal that any more.
  */
-import { type ActorId, openChange } from '@joinery/core'
+import { type Actor, type ActorId, openChange } from '@joinery/core'
 import type { DocumentHead, From } from '@joinery/sync'
 import type { Arrived } from '../documents/attributes.ts'
 import { isServerActor } from '../documents/recovery.ts'
+import { withCopyActors } from '../documents/successor.ts'
 import type { Salvage } from './salvage.ts'
 
 interface Evidence {
   /** The actor with which this server writes to the document. A restored store gets a new one. */
-  readonly ownActor: ActorId
+  readonly ownActor: Actor
   /** Whether a device has reported a position that `isForeignPosition`. */
   readonly hasForeignPosition: boolean
 }
@@ -26,7 +27,8 @@ export function isForeignPosition(from: From, head: DocumentHead, storeId: strin
  */
 export function authorsLostInRestore(content: Salvage, arrived: readonly Arrived[], evidence: Evidence): ActorId[] {
   const authors = unprovenAuthors(content, arrived)
-  const isFormerServer = (actor: ActorId) => actor !== evidence.ownActor && isServerActor(actor, content.arrivals)
+  const own = withCopyActors(evidence.ownActor, content.doc)
+  const isFormerServer = (actor: ActorId) => !own.includes(actor) && isServerActor(actor, content.arrivals)
   return evidence.hasForeignPosition || authors.some(isFormerServer) ? authors : []
 }
 

@@ -155,6 +155,21 @@ test('a document whose grants are damaged comes back closed', async () => {
   for (const who of ['ann', 'ben']) expect((await server.call(who, 'GET', 'docs/bill')).status).toBe(403)
 })
 
+test('a back end brings back a document whose grants and content are both damaged', async () => {
+  const disk = newDisk()
+  const medium = memoryMedium()
+  let server = await disk.start()
+  await writePrivate(server, memoryMedium())
+  await visit(server, 'backend', medium, [])
+  await server.stop()
+  disk.damage('"access":{"user:ann"', '"access":{"user:ben"')
+  disk.damage('pay 100', 'pay 900')
+  server = await disk.start()
+  openOn(server, 'backend', medium)
+  await expect.poll(() => noteAt(server)).toBe('pay 100')
+  for (const who of ['ann', 'ben']) expect((await server.call(who, 'GET', 'docs/bill')).status).toBe(403)
+})
+
 async function write(server: Server, method: string, path: string, body?: object): Promise<void> {
   expect((await server.call('backend', method, `docs/bill/${path}`, body)).status).toBeLessThan(300)
 }
@@ -229,6 +244,46 @@ test.each([
   openOn(server, 'ann', phone)
   await expect.poll(() => noteAt(server, 'ann')).toBe('pay 100')
   expect((await server.call('ben', 'GET', 'docs/bill')).status).toBe(status)
+})
+
+/** The back end adds a tag, in an entry that is then damaged. Returns the repaired server, and each tag's version. */
+async function repairTag({ isLate, laterWrites }: { isLate: boolean; laterWrites: readonly string[] }) {
+  const [disk, phone] = [newDisk(), memoryMedium()]
+  let server = await disk.start()
+  const version = async (): Promise<number> => (await server.call('backend', 'GET', 'docs/bill')).json.version
+  await writePrivate(server, phone)
+  const seen = await version()
+  await grant(server, 'ben', 'reader')
+  await changeTag(server, 'add', 'urgent', isLate ? { since: seen, branch: 'queue' } : {})
+  const versions = [await version()]
+  for (const tag of laterWrites) {
+    await changeTag(server, 'add', tag)
+    versions.push(await version())
+  }
+  const { doc, close } = openOn(server, 'ann', phone)
+  await expect.poll(() => doc.status.connection).toBe('live')
+  await close()
+  await server.stop()
+  disk.damage('urgent', 'urgenz')
+  server = await disk.start()
+  expect((await server.call('ben', 'GET', 'docs/bill')).status).toBe(503)
+  openOn(server, 'ann', phone)
+  await expect.poll(() => noteAt(server, 'ann')).toBe('pay 100')
+  return { server, versions }
+}
+
+const changeTag = (server: Server, type: 'add' | 'remove', elem: string, base?: object) =>
+  write(server, 'POST', 'ops', { type: 'doc', ...base, ops: [{ path: ['tags'], of: 'orset', type, elem }] })
+
+test('damage to a request that was applied to an earlier version does not close the document', async () => {
+  const { server } = await repairTag({ isLate: true, laterWrites: [] })
+  expect((await server.call('ben', 'GET', 'docs/bill')).status).toBe(200)
+})
+
+test('a removal takes what its author had seen before a repair, and nothing else', async () => {
+  const { server, versions } = await repairTag({ isLate: false, laterWrites: ['seen', 'unseen'] })
+  for (const tag of ['urgent', 'seen', 'unseen']) await changeTag(server, 'remove', tag, { since: versions[1] })
+  expect((await server.call('ann', 'GET', 'docs/bill')).json.value.tags).toEqual(['unseen'])
 })
 
 test('no client writes under the actor that a server takes after a loss', () => {

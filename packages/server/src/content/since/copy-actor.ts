@@ -1,6 +1,6 @@
 /** Chooses the actor that the server uses to edit a copy of an earlier document version. */
 import type { Actor, Doc } from '@joinery/core'
-import { successorOf } from '../../documents/successor.ts'
+import { copyActorOf } from '../../documents/successor.ts'
 
 /**
  * Returns the first derived actor that has written nothing since `past`, because an actor's changes must be sequential.
@@ -9,7 +9,7 @@ import { successorOf } from '../../documents/successor.ts'
  */
 export function copyActor(present: Doc, past: Doc): Actor {
   for (let number = 0; ; number += 1) {
-    const actor = successorOf(present.actor, `copy ${number}`)
+    const actor = copyActorOf(present.actor, number)
     if (present.known(actor.id) === past.known(actor.id)) return actor
   }
 }
