@@ -2,6 +2,7 @@
 import { damageDevice, damageServer, damageSyncedServer } from './damage.ts'
 import { editInPage, editOverHttp, revert, wishes } from './edits.ts'
 import { attach, damageFiles } from './files.ts'
+import { forkKeyLog } from './fork.ts'
 import { choose, type Feature, type Step } from './history.ts'
 import {
   addDevice,
@@ -136,8 +137,9 @@ export const actions: Readonly<Record<string, Action>> = {
   }),
   evict: action(4, ['parking'], ({ server }) => server.evict()),
   backUp: action(1, ['restore'], ({ operator, backEnd }) => operator.backUp(backEnd.client.status.pending === 0)),
-  restore: action(2, ['restore'], ({ operator }, _, { choices }) =>
-    operator.restore(choose(['new id', 'same id'] as const, choices[1])!),
+  restore: action(2, ['restore'], ({ operator, features }, _, { choices }) =>
+    // HTTP requests name versions by number, so they depend on the operator running `mark-restored`.
+    operator.restore(features.has('http') ? 'new id' : choose(['new id', 'same id'] as const, choices[1])!),
   ),
   readmit: action(3, ['restore'], async ({ operator, users }) => {
     for (const user of users) await operator.admit(user)
@@ -181,6 +183,7 @@ export const actions: Readonly<Record<string, Action>> = {
   expel: action(1, ['encryption', 'turnover'], expel),
   repeatRemovals: action(2, ['encryption', 'turnover', 'restore'], repeatRemovals),
   demote: action(2, ['encryption', 'revocation'], demote),
+  forkKeyLog: action(2, ['encryption', 'revocation', 'restore'], forkKeyLog),
 }
 
 export function isAllowed(name: string, features: readonly Feature[]): boolean {

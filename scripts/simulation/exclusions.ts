@@ -48,6 +48,11 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
     features: ['relay', 'serverCrashes'],
     tolerates: ['reordered-by-repetition'],
   },
+  'edits-behind-a-refused-change-change-places': {
+    features: ['webrtc', 'revocation'],
+    tolerates: ['reordered-by-repetition'],
+  },
+  'old-and-new-tab-repeat-one-edit': { features: ['webrtc', 'released'], tolerates: ['doubled-by-repetition'] },
   'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: ['revived-by-repetition'] },
   'repeated-value-meets-the-one-it-replaced': {
     features: ['relay', 'serverCrashes', 'register'],
@@ -55,7 +60,6 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   },
   'refused-edit-escapes-its-removal': { features: ['webrtc'], tolerates: ['revived-after-refusal'] },
   'encrypted-document-gets-both-seeds': { features: ['encryption', 'changedSeed', 'seed'] },
-  'restore-loses-a-receipt': { features: ['restore', 'http'], tolerates: ['doubled', 'doubled-after-removal'] },
 }
 
 function applyingTo(present: readonly Feature[]): Exclusion[] {

@@ -94,10 +94,20 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: 'await this.#bridge.salvage.run()',
     replace: '',
   },
+  'two-owners-resolve-one-fork': {
+    file: 'packages/server/src/features/encryption/key-log.ts',
+    find: 'size <= seen',
+    replace: 'true',
+  },
   'parked-envelope-shows-nothing': {
     file: `${client}/encrypted/document/refusals.ts`,
     find: 'edit.value === undefined',
     replace: 'edit.patches.length > 0',
+  },
+  'left-behind-envelope-shows-nothing': {
+    file: `${client}/encrypted/document/refusals.ts`,
+    find: 'this.#detached.get(id) ??',
+    replace: '',
   },
   'commit-with-unknown-outcome': {
     file: 'packages/server/src/documents/commit.ts',

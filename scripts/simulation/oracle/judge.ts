@@ -32,10 +32,11 @@ export function judge(ledger: Ledger, document: readonly Content[], tolerated: r
   }
 }
 
-/** A second copy of something that was removed, or is in a removed record, has a kind of its own. */
+/** A second copy has a kind of its own if the mark or its record was removed, or if its edit may have been repeated. */
 function doublingOf({ intentions }: Ledger, mark: Mark, { path: [, record = ''] }: Content): string {
   const wasRemoved = (each: Mark) => intentions.get(each)?.events.some(({ effect }) => effect === 'remove')
-  return wasRemoved(mark) || wasRemoved(record) ? 'doubled-after-removal' : 'doubled'
+  if (wasRemoved(mark) || wasRemoved(record)) return 'doubled-after-removal'
+  return intentions.get(mark)?.edit.mayBeRepeated ? 'doubled-by-repetition' : 'doubled'
 }
 
 /** A removed record that is back without its content counts as revived. */

@@ -13,6 +13,8 @@ export class Edit {
   isExcused = false
   /** Its device replaced the document while the edit was unsaved, and may have repeated it with other ids. */
   mayBeRepeated = false
+  /** It was made with the released client. */
+  isOfRelease = false
   /** The server refused its author while the edit was unsaved, so devices that had it from a peer have given it up. */
   wasRefused = false
   /** Its device had been removed, and all others knew that. It must have no effect. */

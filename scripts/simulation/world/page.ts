@@ -75,8 +75,11 @@ export class Page {
     this.doc = this.client.open(options.id, schema, options.opening)
     this.doc.onStatus(() => this.#noteStatus())
     this.doc.subscribe(({ origin }) => {
-      if (origin === 'reset')
-        for (const edit of options.ledger.editsOf(device.name)) edit.mayBeRepeated ||= !edit.isSaved
+      if (origin !== 'reset') return
+      // A tab that has imported an edit from a tab of the released client may not know that it is saved.
+      const mayBeImported = (edit: Edit) => edit.isOfRelease && options.sdk === currentSdk
+      for (const edit of options.ledger.editsOf(device.name))
+        edit.mayBeRepeated ||= !edit.isSaved || mayBeImported(edit)
     })
   }
 
@@ -128,6 +131,12 @@ export class Page {
 
   /** Makes calls that faults may fail or delay, one after the other. Returns the outcome of the last. */
   async attempt<Value>(...calls: (() => Promise<Value>)[]): Promise<Attempt<Value>> {
+    const wait = await this.beginAttempt(...calls)
+    return wait()
+  }
+
+  /** Returns a function that waits for the outcome, so that other pages can begin meanwhile. */
+  async beginAttempt<Value>(...calls: (() => Promise<Value>)[]): Promise<() => Promise<Attempt<Value>>> {
     let outcome: Attempt<Value> = { state: 'running' }
     const failed = (error: Error & { code?: string }): Attempt<Value> => {
       // The released client passes the errors of its storage on.
@@ -144,14 +153,17 @@ export class Page {
     }
     this.#attempts += 1
     await this.run(() => void callAll())
-    for (let ms = 0; ms < ATTEMPT_MS && outcome.state === 'running'; ms += 20) await scheduler.pass(20)
-    return outcome
+    return async () => {
+      for (let ms = 0; ms < ATTEMPT_MS && outcome.state === 'running'; ms += 20) await scheduler.pass(20)
+      return outcome
+    }
   }
 
   /** Records that the page has just made an edit. */
   edited(): Edit {
     const edit = this.options.ledger.begin(this.device.name, this.device.localStorage.isFull ? 'memory' : 'unflushed')
     edit.user = this.#user
+    edit.isOfRelease = this.options.sdk !== currentSdk
     if (this.device.isFormer) edit.loseLocalCopy()
     this.edits.push(edit)
     return edit

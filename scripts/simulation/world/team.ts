@@ -81,6 +81,14 @@ export class Team {
     await page.attempt(() => (keeps ? page.sharing.keepRejected() : page.sharing.discardRejected()))
   }
 
+  /** Has the pages resolve a fork at the same moment. Returns whether all calls succeeded. */
+  async resolveTogether(pages: readonly Page[]): Promise<boolean> {
+    const waits = []
+    for (const page of pages) waits.push(await page.beginAttempt(() => this.#resolveFork(page)))
+    for (const wait of waits) if ((await wait()).state !== 'done') return false
+    return true
+  }
+
   #deviceTasks({ keys }: Page): Task[] {
     const gone = keys.status.devices.filter(({ name }) => [...this.gone].some((device) => device.name === name))
     return keys.status.state === 'ready' ? gone.map((device) => () => keys.removeDevice(device.id)) : []

@@ -49,7 +49,6 @@ async function startBrowser(
     user,
     line,
     tabs,
-    isOnline: true,
     get tab() {
       return tabs.at(-1)!
     },
@@ -67,7 +66,6 @@ async function startBrowser(
       tabs.push(await openTab(undefined, onOpen))
     },
     async setOnline(isOnline: boolean) {
-      this.isOnline = isOnline
       line[isOnline ? 'restore' : 'cut']()
       await until(() => tabs.every(({ client }) => client.status.online === isOnline))
     },

@@ -1,0 +1,57 @@
+/** The step in which a restore forks the key log of an encrypted document. */
+import { choose, type Step } from './history.ts'
+import { Violation } from './oracle/judge.ts'
+import { scheduler } from './runtime/scheduler.ts'
+import { ROUND_MS } from './settle.ts'
+import type { Page } from './world/page.ts'
+import { sdk } from './world/sdk.ts'
+import type { World } from './world/world.ts'
+
+/** One owner changes a role, the server loses that, and a second owner changes it again. */
+export async function forkKeyLog(world: World, { device: { user } }: Page, { choices }: Step) {
+  const { operator, team } = world
+  await catchUp(world)
+  const owners = world.currentPages.filter((page) => page.device.user !== user && isCurrentOwner(page))
+  const first = choose(owners, choices[0])
+  const second = owners.find(({ device }) => device !== first?.device)
+  if (!first || !second) return undefined
+  const roles = ['reader', undefined] as const
+  const changeRole = async (owner: Page, choice: number) => {
+    for (const { line } of world.devices) line.cut()
+    owner.device.line.restore()
+    await owner.run(() => owner.client.connectNow())
+    await scheduler.pass(ROUND_MS)
+    operator.revoked.set(user, choose(roles, choice))
+    await team!.attend(owner)
+    owner.device.line.cut()
+  }
+  await operator.backUp()
+  await changeRole(first, choices[1])
+  await operator.restore('new id')
+  await changeRole(second, choices[2])
+  await catchUp(world)
+  // The server closes a document whose lost changes may have included a revocation.
+  for (const { device } of [first, second]) await operator.admit(device.user)
+  await catchUp(world)
+  return resolveTogether(world, [first, second])
+}
+
+const isCurrentOwner = ({ doc, options }: Page) => doc.access.role === 'owner' && options.sdk === sdk
+
+async function catchUp(world: World): Promise<void> {
+  await world.heal()
+  await scheduler.pass(ROUND_MS)
+}
+
+async function resolveTogether({ team }: World, pages: readonly Page[]) {
+  const forked = async () => {
+    const found: Page[] = []
+    for (const page of pages) if ((await page.run(() => page.sharing.status.state)) === 'forked') found.push(page)
+    return found
+  }
+  if ((await forked()).length < pages.length || !(await team!.resolveTogether(pages))) return undefined
+  await scheduler.pass(ROUND_MS)
+  const [again] = await forked()
+  if (again) throw new Violation('diverged', `the key log of ${again.device.name} is forked after resolveFork()`)
+  return 'which both resolve at once'
+}
