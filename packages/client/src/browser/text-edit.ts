@@ -22,6 +22,7 @@ export function editBetween(before: string, after: string, caret: number = after
   if (!before.endsWith(after.slice(after.length - suffix))) suffix = 0
   let prefix = shorter - suffix
   if (!before.startsWith(after.slice(0, prefix))) prefix = 0
+  // Core's `difference` would give the same result, but its callback makes these scans take twice as long.
   while (prefix < shorter - suffix && before[prefix] === after[prefix]) prefix += 1
   // Extend the common suffix, since the edit may end before the caret.
   while (suffix < shorter - prefix && before.at(-1 - suffix) === after.at(-1 - suffix)) suffix += 1

@@ -12,7 +12,10 @@ interface Replacing {
   readonly isDeleted: (offset: number) => boolean
 }
 
-/** A user who replaces a date or an address means all of it, including the punctuation between its words. */
+/**
+ * A user who replaces a date or an address means all of it, including the punctuation between its words. Core's
+ * `tokensOf` splits an address, because it compares texts without knowing what the user has selected.
+ */
 const isInWord = (text: string, at: number): boolean =>
   isLetter(text[at]) || (/[.,:'’/@_-]/.test(text.charAt(at)) && isLetter(text[at - 1]) && isLetter(text[at + 1]))
 

@@ -39,6 +39,17 @@ describe.each<[string, (editor: Editor, old: string, next: string) => void]>([
   })
 })
 
+test.each([
+  ['ann@old.example', 'bob@old.example', 'ann@new.example'],
+  ['north-west', 'south-west', 'north-east'],
+])('%s, selected and replaced with %s and %s, is not mixed at its punctuation', async (old, one, other) => {
+  const [a, b] = await pair([p(old)])
+  a.view.dispatch(a.state.tr.insertText(one, 1, 1 + old.length))
+  b.view.dispatch(b.state.tr.insertText(other, 1, 1 + old.length))
+  await exchange(a, b)
+  expect([a.getText(), b.getText()]).toEqual([`${one} ${other}`, `${one} ${other}`])
+})
+
 test('a paragraph that is pasted into a word does not write its letters again', async () => {
   const [a, b] = await pair([p('abcd')])
   a.commands.setTextSelection(behind(a, 'abc'))
