@@ -170,7 +170,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '[]',
   },
   'device-repairs-a-damaged-document': {
-    file: 'packages/server/src/recovery/damaged-documents.ts',
+    file: 'packages/server/src/recovery/device-repairs.ts',
     find: 'hasMore || found.isRefilled',
     replace: 'found.isRefilled',
   },

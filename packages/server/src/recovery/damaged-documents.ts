@@ -2,56 +2,28 @@
  * Tracks the damaged documents that this server has found. If no content is lost, a document is repaired at once.
  * Otherwise it is left unchanged and not served until a device resends the lost data or an operator accepts the loss.
  */
-import { type ActorId, isSnapshot } from '@joinery/core'
-import {
-  type DamagedRecordError,
-  type DocumentHead,
-  type DocumentKey,
-  type From,
-  type Opened,
-  type Scheduler,
-  type SessionLimits,
-  SessionRefusal,
-  type Store,
-  type Submission,
-  type Subscribe,
-} from '@joinery/sync'
+import type { ActorId } from '@joinery/core'
+import type { DamagedRecordError, DocumentHead, DocumentKey, Store } from '@joinery/sync'
 import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
-import { audited, entryBy } from '../audit/audit.ts'
-import { type Arrived, documentAttributes, grantsOf, suspendedOf } from '../documents/attributes.ts'
-import { UNKNOWN } from '../documents/catch-up.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { nameOf } from '../documents/document-name.ts'
-import { hasWritten, isServerActor, RecoveryTurn } from '../documents/recovery.ts'
+import { RecoveryTurn } from '../documents/recovery.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
-import type { RunActors } from '../documents/run-actor.ts'
 import { unlessDamaged } from '../documents/watched-store.ts'
-import type { Closed } from '../permissions/closing.ts'
-import { denial } from '../permissions/permission.ts'
-import { Rights, roleToRecover } from '../permissions/rights.ts'
-import type { Gate } from '../policy/gate.ts'
-import { judge } from '../policy/judge.ts'
-import type { Caller } from '../types.ts'
 import { announceDamage, onDamageAnnounced } from './announce.ts'
-import { bringBack, lostBy, noteArrivals } from './brought-back.ts'
-import { authorsLostInRestore, isForeignPosition } from './hidden-restore.ts'
 import { copyOf, isUsable, type LastCopy, salvageWith } from './last-copy.ts'
 import { type Remains, readRemains } from './remains.ts'
-import { CLOSED, type Repair, repair } from './repair.ts'
+import { REPAIR_NODE, type Repair, repair } from './repair.ts'
 import { missingOf, type Salvage } from './salvage.ts'
-import { DAMAGED, standIn } from './stand-in.ts'
+import { DAMAGED } from './stand-in.ts'
 
-export interface DamagedDocumentsOptions extends ServiceContext {
+interface DamagedDocumentsOptions extends ServiceContext {
   /** The store without damage reporting, because the documents read here are already known to be damaged. */
   readonly store: Store
   readonly registry: DocumentRegistry
-  readonly actors: Pick<RunActors, 'of'>
-  readonly gate: Gate
-  readonly sessionLimits: SessionLimits
-  readonly scheduler: Scheduler
 }
 
-interface Damage {
+export interface Damage {
   readonly error: DamagedRecordError
   readonly key: DocumentKey
   readonly turn: RecoveryTurn
@@ -75,14 +47,17 @@ interface Found {
   readonly isRefilled: boolean
 }
 
+/** As much of a damaged document as the store and memory still have. */
+export interface Rebuilt extends Pick<Repair, 'knownHead' | 'knownVersion'> {
+  readonly remains: Remains
+  readonly content: Salvage | undefined
+}
+
 /** The maximum number of damaged documents tracked. An evicted one is detected again on the next read. */
 const DAMAGED_MAX = 10_000
 
 /** A damaged document is read again after this time, in case the read error was transient. */
 const EXAMINE_AGAIN_MS = 60_000
-
-/** The node id logged for repairs made without data from a device. */
-export const REPAIR_NODE = 'repair'
 
 export class DamagedDocuments {
   readonly #options: DamagedDocumentsOptions
@@ -161,11 +136,10 @@ export class DamagedDocuments {
     const { registry, nowMs } = this.#options
     const damage = this.#damaged.get(nameOf(key))
     if (damage === undefined) return
-    await this.#withRemains(key, async (remains) => {
-      const how = this.#bestOf(remains)
-      const { content } = how
+    await this.withRebuilt(key, async (rebuilt) => {
+      const { remains, content } = rebuilt
       const isComplete = content === undefined || content.isComplete
-      if (isComplete && (await this.#repair(remains, { ...how, node: REPAIR_NODE }))) return
+      if (isComplete && (await this.repair(rebuilt, { node: REPAIR_NODE }))) return
       await this.#saveCopy(damage, remains)
       const known = new Map(content?.doc.version().entries())
       const missing = content ? missingOf(content) : new Map()
@@ -175,8 +149,7 @@ export class DamagedDocuments {
     })
   }
 
-  /** Rebuilds as much of a document as possible from the store and from memory. The caller holds its lock. */
-  #bestOf(remains: Remains) {
+  #rebuild(remains: Remains): Rebuilt {
     const { registry, store } = this.#options
     const damage = this.#damaged.get(nameOf(remains.key))
     const copy = copyOf(registry.peek(remains.key)) ?? damage?.copy
@@ -184,7 +157,7 @@ export class DamagedDocuments {
     // If the stored head is lost, the in-memory head is known to be current only if the store is not shared.
     const isLast = store.watch === undefined && copy !== undefined && copy.head.version >= remains.version
     const knownHead = isLast ? copy.head : undefined
-    return { content: salvageWith(remains, copy), knownHead, knownVersion: copy?.head.version }
+    return { remains, content: salvageWith(remains, copy), knownHead, knownVersion: copy?.head.version }
   }
 
   /** Saves an outdated in-memory copy as the snapshot of its version. The log is left unchanged. */
@@ -199,27 +172,31 @@ export class DamagedDocuments {
     damage.copy = undefined
   }
 
-  /** Acquires the document's cross-server write lock, and runs `task` if the document is still damaged. */
-  async #withRemains(key: DocumentKey, task: (remains: Remains) => Promise<void>): Promise<void> {
+  /**
+   * Acquires the document's cross-server write lock, and runs `task` if the document is still damaged. The caller must
+   * hold this server's lock on the document.
+   */
+  async withRebuilt(key: DocumentKey, task: (rebuilt: Rebuilt) => Promise<void>): Promise<void> {
     const { store } = this.#options
     const endTurn = await store.turn?.(key)
     try {
       // Ignore damaged tombstones on a shared store: the repair is an import, which overwrites concurrent commits.
       const remains = await readRemains(store, key, store.watch === undefined)
       if (remains === undefined) this.#damaged.delete(nameOf(key))
-      else await task(remains)
+      else await task(this.#rebuild(remains))
     } finally {
       endTurn?.()
     }
   }
 
-  async #repair(remains: Remains, how: Omit<Repair, 'nowMs'>): Promise<boolean> {
+  /** Stores a rebuilt document, within `withRebuilt`. Resolves to false if too little of it survives. */
+  async repair({ remains, ...kept }: Rebuilt, how: Pick<Repair, 'node' | 'arrived' | 'closed'>): Promise<boolean> {
     const { store, registry, nowMs, observer, hooks, onWarning } = this.#options
     const { key } = remains
-    const head = await repair(store, remains, { ...how, nowMs: nowMs() })
+    const head = await repair(store, remains, { ...kept, ...how, nowMs: nowMs() })
     if (head === undefined) return false
     registry.drop(key)
-    const isClosed = remains.head === undefined && how.knownHead === undefined && !head.deleted
+    const isClosed = remains.head === undefined && kept.knownHead === undefined && !head.deleted
     const message = `${shown(key)} was repaired${isClosed ? `; ${lossOfHead(key)}` : ''}`
     onWarning?.(message, this.#damaged.get(nameOf(key))?.error)
     this.#damaged.delete(nameOf(key))
@@ -233,40 +210,24 @@ export class DamagedDocuments {
   acceptLoss(key: DocumentKey): Promise<boolean> {
     return this.#options.registry.locked(key, async () => {
       let isIntact = true
-      await this.#withRemains(key, async (remains) => {
-        isIntact = await this.#repair(remains, { ...this.#bestOf(remains), node: REPAIR_NODE })
+      await this.withRebuilt(key, async (rebuilt) => {
+        isIntact = await this.repair(rebuilt, { node: REPAIR_NODE })
       })
       return isIntact
     })
   }
 
-  /**
-   * Opens a placeholder for a document that is known to be damaged; returns undefined for other documents. The caller
-   * holds the document's lock. Throws `SessionRefusal` unless the device may have the lost data.
-   */
-  async open(caller: Caller, wanted: Pick<Subscribe, 'id' | 'from' | 'deflates'>): Promise<Opened | undefined> {
-    const { store, permissions, registry, sessionLimits: limits, scheduler } = this.#options
-    const { tenant } = caller
-    const key = { tenant, id: wanted.id }
-    const damage = this.#damaged.size === 0 ? undefined : await this.#current(key)
-    if (damage === undefined) return undefined
-    const { head } = damage.found ?? {}
-    const permission = permissions.of(caller, key.id, head === undefined ? CLOSED : grantsOf(head))
-    const reason = head && denial(permission, 'reader')
-    if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
-    // Clients that use an older protocol version cannot resend lost data.
-    const mayRecover = wanted.deflates !== undefined && denial(permission, roleToRecover(true)) === undefined
-    if (!mayRecover || !mayHelp(wanted.from, damage, scheduler.nowMs())) {
-      throw new SessionRefusal('unavailable', DAMAGED, { retryAfterMs: limits.retryAfterMs })
-    }
-    if (head && isForeignPosition(wanted.from, head, store.identity.storeId)) damage.hasForeignPosition = true
-    const take = (submission: Submission) => this.#take(key, submission)
-    const document = standIn({ handle: registry.newHandle(), tenant, limits, scheduler, take })
-    return { document, ...UNKNOWN, isLacking: true }
+  get isEmpty(): boolean {
+    return this.#damaged.size === 0
+  }
+
+  /** Returns what is known of a document's damage, without reading the store. */
+  peek(key: DocumentKey): Damage | undefined {
+    return this.#damaged.get(nameOf(key))
   }
 
   /** Returns a document's damage, rechecking it if needed, because another server may have repaired it. */
-  async #current(key: DocumentKey): Promise<Damage | undefined> {
+  async current(key: DocumentKey): Promise<Damage | undefined> {
     const damage = this.#damaged.get(nameOf(key))
     if (damage === undefined) return undefined
     const head = await unlessDamaged(this.#options.store.head(key))
@@ -274,70 +235,6 @@ export class DamagedDocuments {
     if (found === undefined || this.#isStale(damage) || head?.version !== found.head?.version) await this.#examine(key)
     return this.#damaged.get(nameOf(key))
   }
-
-  /** Repairs a document from a device's snapshot, if that has the lost data. Throws `SessionRefusal`. */
-  async #take(key: DocumentKey, submission: Submission): Promise<void> {
-    const { gate, registry, permissions, limits, nowMs, audit } = this.#options
-    const { payload, principal } = submission
-    if (!isSnapshot(payload)) {
-      throw new SessionRefusal('unavailable', DAMAGED, { retryAfterMs: this.#options.sessionLimits.retryAfterMs })
-    }
-    const [denied] = await judge(gate, key, { submission, changes: [payload] })
-    if (denied !== undefined) throw denied
-    const complete = async (remains: Remains): Promise<void> => {
-      const { head } = remains
-      const how = this.#bestOf(remains)
-      const { content } = how
-      if (content === undefined) return
-      const permission = permissions.of(principal, key.id, head === undefined ? CLOSED : grantsOf(head))
-      const reason = denial(permission, roleToRecover(true))
-      if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
-      const type = head === undefined ? 'doc' : documentAttributes(head).type
-      const timeMaxMicros = (nowMs() + limits.clockDriftMsMax) * 1000
-      const arrived = bringBack(content, payload, { type, timeMaxMicros })
-      if (arrived === undefined) return
-      const described = head ?? how.knownHead
-      const lost = described ? this.#lostInRestore(described, content, arrived) : []
-      // The clients of a restored store have never seen what the restore lost.
-      noteArrivals(content, arrived, lost.length > 0 ? remains.version + 1 : lostBy(remains))
-      const closed = described && this.#closing(described, submission, { content, lost })
-      const run = () => this.#repair(remains, { ...how, arrived, closed, node: principal.node })
-      const entry = closed && entryBy(principal, { event: 'document closed', document: key.id, grants: closed.access })
-      await (entry ? audited(audit, entry, run) : run())
-    }
-    await registry.locked(key, () => this.#withRemains(key, complete))
-  }
-
-  #lostInRestore(head: DocumentHead, content: Salvage, arrived: readonly Arrived[]): ActorId[] {
-    const { hasForeignPosition = false } = this.#damaged.get(nameOf(head.key)) ?? {}
-    return authorsLostInRestore(content, arrived, { ownActor: this.#options.actors.of(head), hasForeignPosition })
-  }
-
-  /** Returns the remaining and suspended grants, if a device's snapshot reveals a restore. */
-  #closing(
-    head: DocumentHead,
-    { payload, principal }: Submission,
-    { content, lost }: { readonly content: Salvage; readonly lost: readonly ActorId[] },
-  ): Closed | undefined {
-    const { permissions } = this.#options
-    if (lost.length === 0) return undefined
-    const roles = { grants: grantsOf(head), suspended: suspendedOf(head) }
-    return new Rights({ permissions, document: head.key.id, ...roles, exists: true }).recovered(principal, {
-      mayLackGrants: lost.some((actor) => isServerActor(actor, content.arrivals)),
-      hasWritten: hasWritten(payload, principal.node),
-    })
-  }
-}
-
-/** Whether a device may have the lost data. If it sent only a log position, it will retry with a version vector. */
-function mayHelp(from: From, { found, turn }: Damage, nowMs: number): boolean {
-  if (from.by === 'nothing' || found === undefined) return false
-  if (found.head !== undefined && found.head.incarnation !== from.incarnation) return false
-  if (from.by === 'position') return true
-  const has = new Map<string, number>(from.entries)
-  const hasMore = from.entries.some(([actor, counter]) => counter > (found.known.get(actor) ?? 0))
-  const isEnough = [...found.missing].every(([actor, counter]) => (has.get(actor) ?? 0) >= counter)
-  return (hasMore || found.isRefilled) && isEnough && turn.begin(nowMs)
 }
 
 function lossOfHead({ tenant }: DocumentKey): string {

@@ -4,16 +4,18 @@ import type { Feature } from '../feature.ts'
 import { ClientCopies } from './client-copies.ts'
 import { DAMAGE, type DamageControl } from './control.ts'
 import { DamagedDocuments } from './damaged-documents.ts'
+import { DeviceRepairs } from './device-repairs.ts'
 import { isLeftOut } from './unnamed-documents.ts'
 
 export const recoveryFeature: Feature<{ readonly store: Store }, { readonly [DAMAGE]?: DamageControl }> = {
   attach(parts, { store }) {
-    const damage = new DamagedDocuments({ ...parts, store, actors: parts.loader.actors })
+    const damage = new DamagedDocuments({ ...parts, store })
+    const repairs = new DeviceRepairs(damage, { ...parts, actors: parts.loader.actors })
     const copies = new ClientCopies(parts)
     return {
       api: { [DAMAGE]: damage },
       losses: {
-        standIn: (caller, wanted) => damage.open(caller, wanted),
+        standIn: (caller, wanted) => repairs.open(caller, wanted),
         denied: (opening) => copies.denied(opening),
         unmergeable: (opening, obstacle) => copies.unmergeable(opening, obstacle),
         compare: (opening) => copies.compare(opening),

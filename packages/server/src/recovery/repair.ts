@@ -30,6 +30,9 @@ import type { Salvage } from './salvage.ts'
 /** Fallback grants for a damaged head. They disable tenant rules, in case the lost grants also disabled them. */
 export const CLOSED: Grants = { [RULES]: 'none' }
 
+/** The node id logged for repairs made without data from a device. */
+export const REPAIR_NODE = 'repair'
+
 export interface Repair {
   /** The content after the repair; absent if the document is deleted or entirely lost. */
   readonly content: Pick<Salvage, 'doc' | 'arrivals' | 'isComplete'> | undefined
