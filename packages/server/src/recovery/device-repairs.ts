@@ -8,7 +8,6 @@ import {
   type Scheduler,
   type SessionLimits,
   SessionRefusal,
-  type Store,
   type Submission,
 } from '@joinery/sync'
 import { audited, entryBy } from '../audit/audit.ts'
@@ -33,7 +32,6 @@ import type { Salvage } from './salvage.ts'
 import { DAMAGED, standIn } from './stand-in.ts'
 
 interface DeviceRepairsOptions extends ServiceContext {
-  readonly store: Pick<Store, 'identity'>
   readonly registry: DocumentRegistry
   readonly actors: Pick<RunActors, 'of'>
   readonly gate: Gate
