@@ -30,7 +30,7 @@ function project(
       // Tests allocate quickly, and a larger young generation saves most collections.
       execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=32'],
       // Compiled modules are kept in node_modules. The mutants of scripts/mutants.mjs are compiled differently.
-      experimental: { fsModuleCache: process.env.JOINERY_MUTANT === undefined },
+      fsModuleCache: process.env.JOINERY_MUTANT === undefined,
       // Random histories per type; @joinery/testing makes 200 by default, and 20,000 in a soak.
       env: process.env.JOINERY_SOAK ? {} : { JOINERY_RUNS: process.env.JOINERY_RUNS ?? '40' },
       testTimeout: process.env.JOINERY_SOAK ? soakMs : 3 * patienceMs,

@@ -1,9 +1,6 @@
 /** The catalog's entries in SQLite: JSON metadata, an index on each field, FTS5, and prepared statements. */
-import { createRequire } from 'node:module'
+import { DatabaseSync } from 'node:sqlite'
 import { entryOf, metadataOf } from './stage.mjs'
-
-// The same driver as the SQLite store.
-const { DatabaseSync } = createRequire(import.meta.resolve('@joinery/storage/sqlite'))('@photostructure/sqlite')
 
 const FIELDS = Object.keys(metadataOf(0))
 const PAGE = 50

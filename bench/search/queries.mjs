@@ -1,10 +1,8 @@
 /** Times searches beside SQLite's FTS5 in one process. Each returns 50 ranked results with snippets and a count. */
-import { createRequire } from 'node:module'
+import { DatabaseSync } from 'node:sqlite'
 import { idle } from '../lib/idle.mjs'
 import { percentile } from '../lib/statistics.mjs'
 import { issueOf, searches } from './corpus.mjs'
-
-const { DatabaseSync } = createRequire(import.meta.resolve('@joinery/storage/sqlite'))('@photostructure/sqlite')
 
 export const caller = { tenant: 'bench', node: 'backend' }
 

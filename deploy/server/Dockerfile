@@ -1,6 +1,6 @@
 # The sync server. Build it in the root of the repository: docker build -f deploy/server/Dockerfile -t joinery .
 
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /build
 COPY . .
 RUN npm ci
@@ -10,7 +10,7 @@ WORKDIR /opt/joinery
 # Without development dependencies.
 RUN npm install --omit=dev --ignore-scripts --no-audit --no-fund /tmp/joinery-*.tgz
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 COPY --from=build /opt/joinery /opt/joinery
 RUN install --directory --owner=node --group=node /data
 ENV NODE_ENV=production

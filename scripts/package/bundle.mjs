@@ -19,7 +19,7 @@ const SQLITE_WORKER = join(root, 'packages/storage/src/sqlite/thread/sqlite-work
 const WORKERS = [join(root, 'packages/server/src/compaction/compaction-worker.ts'), SQLITE_WORKER]
 
 /** To import a CommonJS package, Node scans its source for exports, which can cost more than running it. */
-const REQUIRED = new Set(['commander', 'pino', 'prom-client', 'ws'])
+const REQUIRED = new Set(['pino', 'prom-client', 'ws'])
 const WRAPPER = '\0required:'
 
 /** @type {import('rolldown').Plugin} */
@@ -45,7 +45,7 @@ function bundle(input, output) {
     platform: 'node',
     resolve: { conditionNames: ['@joinery/source', 'node', 'default'] },
     plugins: [dependenciesOutside],
-    transform: { target: 'node20.19' },
+    transform: { target: 'node26' },
     output: {
       format: 'esm',
       comments: false,

@@ -104,7 +104,7 @@ export async function withBundle(use, bug) {
       bundle: true,
       format: 'esm',
       platform: 'node',
-      target: 'node20.19',
+      target: 'node26',
       conditions: ['@joinery/source'],
       tsconfigRaw: {},
       ignoreAnnotations: true,

@@ -4,7 +4,6 @@ import { setMaxListeners } from 'node:events'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { setFlagsFromString } from 'node:v8'
 import { generate } from './generate.ts'
 import { type Feature, FIELDS, type History, SHARES } from './history.ts'
 import { play } from './play.ts'
@@ -65,8 +64,6 @@ async function explain(history: History): Promise<void> {
   console.log(`  To repeat it: npm run sim -- --stack ${save(history)}`)
 }
 
-// Few functions are hot enough to repay their optimization. Later versions of V8 do not have this flag.
-if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=2000000')
 // Some devices do without `strictRoles` on purpose.
 const { warn } = console
 console.warn = (...parts) => void (`${parts[0]}`.includes('`strictRoles`') || warn(...parts))

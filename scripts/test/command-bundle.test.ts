@@ -14,7 +14,7 @@ const chunks = readdirSync(dist).filter((file) => file.endsWith('.js'))
 /** The chunks and packages that a chunk imports statically or requires. */
 function importsOf(chunk: string): string[] {
   const found = read(chunk).matchAll(/(?:^|;)import\s*(?:[\w$*,{} ]+from\s*)?"(?:\.\/)?([^"]+)"/gm)
-  const required = read(chunk).matchAll(/\.exports=[\w$]+\(`([^`]+)`\)/g)
+  const required = read(chunk).matchAll(/\.exports=[\w$]+\(\)\(`([^`]+)`\)/g)
   return [...found, ...required].map(([, name]) => name as string)
 }
 

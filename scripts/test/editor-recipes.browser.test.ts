@@ -18,8 +18,8 @@ const run = promisify(execFile)
 const INSTALL_MS = 600_000
 const [tiptapInstall = ''] = codeBlocks('docs/reference/tiptap.md', 'sh')
 const EDITORS = [
-  ...Array.from(tiptapInstall.matchAll(/@tiptap\/\S+/g), ([name]) => `${name}@3.35.3`),
-  '@blocknote/core@0.57.0',
+  ...Array.from(tiptapInstall.matchAll(/@tiptap\/\S+/g), ([name]) => `${name}@3.35.4`),
+  '@blocknote/core@0.59.0',
   '@milkdown/kit@7.23.0',
 ]
 const RECIPES = ['tiptap.ts', 'blocknote.ts', 'milkdown.ts']

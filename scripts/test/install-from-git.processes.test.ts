@@ -16,7 +16,7 @@ const PEERS = [
   ...['@codemirror/state@6', '@codemirror/view@6', 'prosemirror-model@1', 'prosemirror-state@1', 'prosemirror-view@1'],
   ...['@tiptap/core@3', '@tiptap/pm@3', 'fast-check@4', 'mqtt@5', 'vue@3'],
 ]
-const TYPES = ['@types/node@20', '@types/react@19', '@types/ws@8']
+const TYPES = ['@types/node@26', '@types/react@19', '@types/ws@8']
 
 const app = temporaryDirectory()
 

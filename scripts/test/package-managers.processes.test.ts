@@ -12,7 +12,7 @@ import { npmInstall, npmVariables } from '../vitest/npm.ts'
 const run = promisify(execFile)
 const env = { ...process.env, ...npmVariables }
 const TARBALL = './joinery.tgz'
-const MANAGERS = ['pnpm@10.34.10', 'yarn@1.22.22', '@yarnpkg/cli-dist@4.18.1', 'bun@1.5.0', 'deno@2.9.6']
+const MANAGERS = ['pnpm@10.34.10', 'yarn@1.22.22', '@yarnpkg/cli-dist@4.18.1', 'bun@1.5.0', 'deno@2.9.10']
 const program = `
   import { Doc, defineSchema, text } from 'joinery'
   import { levelStore } from 'joinery/storage/leveldb'

@@ -35,7 +35,7 @@ export async function releasedCheckout(commit: string): Promise<string> {
       bundle: true,
       format: 'esm',
       platform: 'node',
-      target: 'node20.19',
+      target: 'node26',
       tsconfigRaw: {},
       plugins: [separateModules],
     })

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 
 /** npm ignores versions published after this date, also for indirect dependencies. Advance it when you upgrade one. */
-const PUBLISHED_BEFORE = '2027-01-01'
+const PUBLISHED_BEFORE = '2027-01-08T10:00:00Z'
 
 export const npmSettings = {
   npm_config_before: PUBLISHED_BEFORE,

@@ -23,6 +23,7 @@ it.each(['firefox', 'webkit'] as const)(
         while (active?.state !== 'activated') await new Promise(requestAnimationFrame)
         // The page is notified and updated in later turns of the event loop.
         for (let i = 0; i < 10; i += 1) await new Promise(requestAnimationFrame)
+        // biome-ignore lint/performance/useDomNodeTextContent: only the visible text counts
         return document.body.innerText
       })
       expect(text).toContain('New list')

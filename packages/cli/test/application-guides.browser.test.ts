@@ -67,7 +67,7 @@ async function followBackEnd(guide: GuideSteps, variables: string, ann: Page): P
 
   await ann.getByRole('link', { name: 'Planning' }).click()
   await expect.poll(() => notesOf(ann).inputValue()).toBe('Bring the figures.\n')
-  const watcher = application.start(...shell(`${variables}npx tsx server/watch.ts ${new URL(ann.url()).hash.slice(1)}`))
+  const watcher = application.start(...shell(`${variables}node server/watch.ts ${new URL(ann.url()).hash.slice(1)}`))
   await printed(watcher, /Still to discuss: (2)/)
   await ann.getByLabel('Budget').click()
   await printed(watcher, /Still to discuss: 2.*Still to discuss: (1)/s)

@@ -2,7 +2,7 @@
 /** No import puts later versions and files under the grants of an older copy of their document. */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
-import { DatabaseSync } from '@photostructure/sqlite'
+import { DatabaseSync } from 'node:sqlite'
 import { expect, test } from 'vitest'
 import { type PeopleServer, startPeople } from '../../server/test/live/people.ts'
 import { withStore } from './data-helpers.ts'

@@ -2,9 +2,9 @@
 /** The commands that fill a store, interrupted at each of their transactions. */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { readStore } from '@joinery/storage/archive'
 import { StoreError } from '@joinery/sync'
-import { DatabaseSync } from '@photostructure/sqlite'
 import { expect, test, vi } from 'vitest'
 import { startPeople } from '../../server/test/live/people.ts'
 import { refused } from '../../storage/src/common/outcome.ts'

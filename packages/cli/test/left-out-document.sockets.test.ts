@@ -2,10 +2,10 @@
 /** A document that the backup of a damaged store left out has lost its grants, and its files are still there. */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import type { Client } from '@joinery/client'
 import { defineSchema, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
-import { DatabaseSync } from '@photostructure/sqlite'
 import { expect, test } from 'vitest'
 import { type PeopleServer, startPeople } from '../../server/test/live/people.ts'
 import { joineryHere, temporaryDirectory } from './joinery.ts'

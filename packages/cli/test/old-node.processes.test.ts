@@ -9,18 +9,11 @@ const underNode = (version: string, name: string) => {
   return command(process.execPath, [...before, join(ROOT, 'packages/cli/bin', `${name}.js`), '--version'])
 }
 
-test.each(['joinery', 'nats-kv-syncd'])('%s says in one sentence that Node is too old', async (name) => {
-  for (const version of ['18.20.8', '20.18.3']) {
-    expect(await underNode(version, name)).toEqual({
-      code: 1,
-      stdout: '',
-      stderr: `Joinery needs Node 20.19 or later; this is ${version}.\n`,
-    })
+test.each(['joinery', 'nats-kv-syncd'])('%s warns that Node is too old, and runs all the same', async (name) => {
+  const printsVersion = { code: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) }
+  for (const version of ['20.19.0', '25.9.0']) {
+    const stderr = `Joinery needs Node 26 or later, and may fail on ${version}.\n`
+    expect(await underNode(version, name)).toEqual({ ...printsVersion, stderr })
   }
-  for (const version of ['20.19.0', '22.0.0']) {
-    expect(await underNode(version, name)).toMatchObject({
-      code: 0,
-      stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/),
-    })
-  }
+  expect(await underNode('26.0.0', name)).toEqual({ ...printsVersion, stderr: '' })
 })

@@ -247,7 +247,7 @@ test.runIf(isSoak)(
     const application = await newApplication('node')
     await checkAndBuild(application)
     const port = await freePort()
-    const server = ['joinery', 'dev', '--addr', `127.0.0.1:${port}`, '--', 'tsx', 'src/main.ts', 'ann']
+    const server = ['joinery', 'dev', '--addr', `127.0.0.1:${port}`, '--', 'node', 'src/main.ts', 'ann']
     const ann = application.start('npm', 'exec', '--offline', '--', ...server)
     const url = await printed(ann, /listening on (http:\S+)/)
     await printed(ann, /(ann \(you\) \| Saved)/)

@@ -1,7 +1,6 @@
 /** Runs Wrangler without contacting Cloudflare, GitHub or npm. Review these settings when upgrading it. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { installed } from '@joinery/test-servers'
 import { temporaryDirectory } from './joinery.ts'
 
 /** Returns the words to put before a command that starts Wrangler. */
@@ -15,7 +14,7 @@ export function offlineWrangler(): string[] {
     'env',
     // Inherits no credentials, proxies or settings.
     '-i',
-    `PATH=${dirname(installed('node22'))}:${process.env.PATH}`,
+    `PATH=${process.env.PATH}`,
     `HOME=${home}`,
     `TMPDIR=${home}`,
     'NO_COLOR=1',

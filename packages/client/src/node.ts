@@ -1,4 +1,4 @@
-/** Node.js support for the client: a WebSocket for Node.js before 22, compression, and file storage in a folder. */
+/** Node.js support for the client: a WebSocket from the `ws` package, compression, and file storage in a folder. */
 import { Packer } from '@joinery/sync'
 import { nodeCompression } from '@joinery/transport/deflate'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'

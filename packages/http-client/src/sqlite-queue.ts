@@ -1,9 +1,9 @@
 /** A queue in one SQLite file, owned by one process at a time. Node only. */
 import { closeSync, mkdirSync, openSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { DatabaseSync, type StatementSync } from 'node:sqlite'
 import { type ClientError, type ClientErrorCode, queueError, refuse } from './errors.ts'
 import type { Queue, QueueChange } from './queue/port.ts'
-import { loadSqlite, type SqliteDatabase } from './queue/sqlite-driver.ts'
 
 /** Options of `sqliteQueue`. */
 export interface SqliteQueueOptions {
@@ -30,7 +30,6 @@ const codes: Readonly<Record<number, ClientErrorCode>> = {
 export async function sqliteQueue(options: SqliteQueueOptions): Promise<Queue> {
   const path = resolve(options.path)
   try {
-    const { DatabaseSync } = await loadSqlite()
     createFile(path)
     const database = new DatabaseSync(path)
     try {
@@ -46,12 +45,12 @@ export async function sqliteQueue(options: SqliteQueueOptions): Promise<Queue> {
 }
 
 class SqliteQueue implements Queue {
-  readonly #database: SqliteDatabase
-  readonly #set: ReturnType<SqliteDatabase['prepare']>
-  readonly #delete: ReturnType<SqliteDatabase['prepare']>
+  readonly #database: DatabaseSync
+  readonly #set: StatementSync
+  readonly #delete: StatementSync
   #closed = false
 
-  constructor(database: SqliteDatabase) {
+  constructor(database: DatabaseSync) {
     this.#database = database
     this.#set = database.prepare(
       'INSERT INTO record (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value',
@@ -129,7 +128,7 @@ function sizeOf(path: string): number {
 }
 
 /** Acquires an exclusive lock, held until close or process exit, and creates the schema in an empty file. */
-function takeOwnership(database: SqliteDatabase): void {
+function takeOwnership(database: DatabaseSync): void {
   database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL; BEGIN EXCLUSIVE; COMMIT')
   const pragma = (name: string): number => {
     const [row] = database.prepare(`PRAGMA ${name}`).all() as Record<string, number>[]

@@ -8,11 +8,10 @@ import { objections, pointed, sentence } from './issues.ts'
 
 /** Validates the query string against `schema`. Throws `BODY_INVALID`. */
 export function checkQuery<Query>(c: Context<HttpEnv>, schema: z.ZodType<Query>): Query {
-  const sent = c.req.queries()
-  for (const [name, values] of Object.entries(sent)) {
+  for (const [name, values = []] of Object.entries(c.req.queries())) {
     if (values.length > 1) throw new HttpError('BODY_INVALID', `the parameter ${name} was sent ${values.length} times`)
   }
-  const parsed = schema.safeParse(Object.fromEntries(Object.entries(sent).map(([name, [value]]) => [name, value])))
+  const parsed = schema.safeParse({ ...c.req.query() })
   if (parsed.success) return parsed.data
   const all = objections(parsed.error.issues)
   throw new HttpError('BODY_INVALID', `the query is malformed: ${all.map(sentence).join('; ')}`, {

@@ -47,7 +47,7 @@ export function createListener({ fetch, limits, tls, newRequestId }: ListenerOpt
     handshakeTimeout: limits.headersTimeoutMs,
     // Let the application reject a missing `Host` header, so that the error has a request id.
     requireHostHeader: false,
-    // Ignore upgrades to protocols other than WebSocket. Supported since Node 22.21 and 24.9.
+    // Ignore upgrades to protocols other than WebSocket.
     shouldUpgradeCallback: ({ headers }: IncomingMessage) => headers.upgrade?.toLowerCase() === 'websocket',
     connectionsCheckingInterval: TIMEOUT_CHECK_MS,
   }

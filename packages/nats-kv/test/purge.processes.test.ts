@@ -11,10 +11,14 @@ for (const { connection } of [a, b]) {
 
 afterAll(() => cluster.close())
 
-async function historyOf({ bucket }: TestSite, key: string): Promise<string[]> {
+/** Reads the stream, because `bucket.history` never ends if a purge removes a message that it is waiting for. */
+async function historyOf({ connection }: TestSite, key: string): Promise<string[]> {
+  const { streams } = await jetstreamManager(connection)
+  const { state } = await streams.info('KV_config')
   const history: string[] = []
-  for await (const entry of await bucket.history({ key })) {
-    history.push(entry.operation === 'PUT' ? entry.string() : entry.operation)
+  for (let seq = 1; seq <= state.last_seq; seq += 1) {
+    const message = await streams.getMessage('KV_config', { seq })
+    if (message?.subject === `$KV.config.${key}`) history.push(message.header.get('KV-Operation') || message.string())
   }
   return history
 }

@@ -54,6 +54,7 @@ test('RichTextEditor shows changes, stores formatting and undoes it', async () =
 test('a layout from useRichText suggests, shows and accepts', async () => {
   const [doc, onShow] = [open(), vi.fn()]
   const plugins = [suggestionsPlugin(doc, { by: 'Ada' })]
+  // biome-ignore lint/correctness/noComponentHookFactories: the test defines it once
   function Reviewed(): ReactElement {
     const editor = useRichText(doc, select, { plugins })
     const toolbar = h(RichTextToolbar, { editor }, h(SuggestButton, { editor }))

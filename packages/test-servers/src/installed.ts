@@ -70,18 +70,8 @@ export const requirements: Readonly<Record<string, Requirement>> = {
   nginx: { stage: 'release', source: unpacked('nginx'), brew: 'nginx' },
   caddy: { stage: 'release', source: unpacked('caddy'), brew: 'caddy' },
   weed: { stage: 'release', source: { from: 'conda', packages: 'seaweedfs' }, brew: 'seaweedfs' },
-  // Wrangler needs it.
-  node22: {
-    stage: 'release',
-    source: { from: 'conda', packages: 'nodejs>=22.19,<23' },
-    brew: 'node@22',
-    aliases: [
-      join(toolsDirectory, 'node22/bin/node'),
-      ...(Number.parseInt(process.versions.node, 10) >= 22 ? [process.execPath] : []),
-    ],
-  },
   bun: { stage: 'release', source: { from: 'npm', packages: 'bun@1.5.0', binary: '@oven/*/bin/bun' } },
-  deno: { stage: 'release', source: { from: 'npm', packages: 'deno@2.9.6', binary: '@deno/*/deno' } },
+  deno: { stage: 'release', source: { from: 'npm', packages: 'deno@2.9.10', binary: '@deno/*/deno' } },
   jmeter: { stage: 'soak', source: debian('jmeter jmeter-http'), brew: 'jmeter' },
   javac: { stage: 'soak', source: debian('default-jdk-headless'), brew: 'openjdk' },
 }

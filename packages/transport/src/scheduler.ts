@@ -6,7 +6,8 @@ export function nodeScheduler(nowMs: () => number): Scheduler {
   return {
     nowMs,
     after(ms, task) {
-      const timer = setTimeout(task, ms).unref()
+      // A task can be overdue, and Node warns about a negative delay.
+      const timer = setTimeout(task, Math.max(0, ms)).unref()
       return () => clearTimeout(timer)
     },
     soon: endOfTurn(),

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { nodeScheduler } from '../src/scheduler.ts'
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
@@ -45,4 +45,13 @@ test('a task that fails does not take others with it', async () => {
     process.removeAllListeners('uncaughtException')
     for (const listener of listeners) process.on('uncaughtException', listener)
   }
+})
+
+test('an overdue task runs without a negative delay, about which Node would warn', async () => {
+  const timers = vi.spyOn(globalThis, 'setTimeout')
+  onTestFinished(() => timers.mockRestore())
+  const { promise, resolve } = Promise.withResolvers<void>()
+  nodeScheduler(Date.now).after(-0.5, resolve)
+  expect(timers).toHaveBeenLastCalledWith(resolve, 0)
+  await promise
 })

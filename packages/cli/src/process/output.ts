@@ -62,9 +62,7 @@ export function outputOver(stream: Stream, fail?: (error: NodeJS.ErrnoException)
 
 /** Returns whether the stream is a file or a non-terminal device. These are written synchronously. */
 function isFile({ fd, isTTY }: Stream): boolean {
-  // Works around a Node 20 bug: without `bigint`, the result lands in a buffer shared with the module loader, which
-  // stops resolving symbolic links if that result describes a pipe.
-  const kind = fstatSync(fd, { bigint: true })
+  const kind = fstatSync(fd)
   return kind.isFile() || (kind.isCharacterDevice() && !isTTY)
 }
 

@@ -32,7 +32,7 @@ export interface ClientOptions {
    * process or page ends, and `status.storage.warning` is set.
    */
   readonly storage?: Store | Promise<Store> | StorageProvider
-  /** Opens a WebSocket. Required if there is no global `WebSocket`, as in Node 20: see `@joinery/client/node`. */
+  /** Opens a WebSocket. Required if there is no global `WebSocket`. */
   readonly openSocket?: OpenConnection
   /**
    * Compresses documents in transit. Pass `compression` from `@joinery/client/node`, or a `Packer` (`@joinery/sync`)

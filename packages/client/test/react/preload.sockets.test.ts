@@ -34,16 +34,17 @@ async function start() {
   return { at, ann, append, preload, storage: memoryStore({ medium }), plan: await preload('plan') }
 }
 
+function Title({ preloaded, rendered }: { preloaded: PreloadedDocument; rendered: string[] }) {
+  const doc = usePreloadedDoc(preloaded, schema)
+  const shown = `${useValue(doc, ({ title }) => `${title}`)}${doc.isReady ? '' : ' (read-only)'}`
+  if (rendered.at(-1) !== shown) rendered.push(shown)
+  return createElement('h1', null, shown)
+}
+
 /** Renders on the server and hydrates. Returns the HTML, and each different result of a render. */
 async function visit(preloaded: PreloadedDocument, client: Client) {
   const rendered: string[] = []
-  function Title() {
-    const doc = usePreloadedDoc(preloaded, schema)
-    const shown = `${useValue(doc, ({ title }) => `${title}`)}${doc.isReady ? '' : ' (read-only)'}`
-    if (rendered.at(-1) !== shown) rendered.push(shown)
-    return createElement('h1', null, shown)
-  }
-  const page = createElement(JoineryProvider, { client }, createElement(Title))
+  const page = createElement(JoineryProvider, { client }, createElement(Title, { preloaded, rendered }))
   const html = renderToString(page)
   const { window } = new JSDOM(`<main>${html}</main>`)
   vi.stubGlobal('window', window)

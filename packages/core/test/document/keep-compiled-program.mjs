@@ -3,10 +3,9 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { Doc, defineSchema, SchemaDoc, text } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 
-const OPTIMIZED = 16
-const statusOf = new Function('f', 'return %GetOptimizationStatus(f)')
+const isOptimized = new Function('f', 'return %ActiveTierIsTurbofan(f)')
 const neverOptimize = new Function('f', '%NeverOptimizeFunction(f)')
-const isCompiled = () => (statusOf(SchemaDoc.prototype.change) & OPTIMIZED) !== 0
+const isCompiled = () => isOptimized(SchemaDoc.prototype.change)
 const schema = defineSchema({ body: text() })
 
 function type(count) {

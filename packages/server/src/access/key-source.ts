@@ -87,12 +87,10 @@ async function fetchText(url: string, closed: AbortSignal | undefined): Promise<
   const { username, password } = new URL(url)
   if (username !== '' || password !== '') throw wrong(url, 'must not contain a user name or password')
   closed?.throwIfAborted()
-  const [request, timeout] = [new AbortController(), AbortSignal.timeout(FETCH_MS_MAX)]
-  // Avoid `AbortSignal.any`: in Node 20, a timeout signal passed to it may never fire.
-  const abort = (): void => request.abort(timeout.reason)
-  for (const signal of [timeout, closed]) signal?.addEventListener('abort', abort)
+  const timeout = AbortSignal.timeout(FETCH_MS_MAX)
+  const signal = closed === undefined ? timeout : AbortSignal.any([timeout, closed])
   try {
-    const response = await fetch(url, { redirect: 'manual', signal: request.signal })
+    const response = await fetch(url, { redirect: 'manual', signal })
     if (response.status !== 200) {
       await response.body?.cancel()
       throw statusError(url, response)
@@ -104,8 +102,6 @@ async function fetchText(url: string, closed: AbortSignal | undefined): Promise<
     // `fetch` says only "fetch failed". Its cause names the refused connection, unknown host or bad certificate.
     const { message, code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException
     throw new KeySetUnavailable(url, message || `${code}`)
-  } finally {
-    for (const signal of [timeout, closed]) signal?.removeEventListener('abort', abort)
   }
 }
 

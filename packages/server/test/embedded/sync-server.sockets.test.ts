@@ -15,6 +15,7 @@ import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import express from 'express'
 import { type FastifyInstance, fastify } from 'fastify'
 import { Hono } from 'hono'
+import { mount } from 'hono/mount'
 import { pino } from 'pino'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocket, WebSocketServer } from 'ws'
@@ -307,7 +308,7 @@ describe('beside others', () => {
 
   it('answers requests from which Hono has removed the mount path', async () => {
     const { sync } = await started({ path: '/sync' })
-    const app = new Hono().mount('/sync', sync.fetch)
+    const app = new Hono().all('/sync/*', mount(sync.fetch))
     const server = serve({ fetch: app.fetch, port: 0, hostname: '127.0.0.1' }) as Server
     ends.push(() => server.close())
     await expect.poll(() => server.listening).toBe(true)

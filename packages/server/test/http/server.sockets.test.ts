@@ -200,14 +200,19 @@ describe('what it does not wait for', () => {
   })
 })
 
-test('more connections than the bound are dropped, silent ones closed', async () => {
-  const { port, url } = await start({ limits: { connectionsMax: 1, idleTimeoutMs: 2_000 } })
-  const first = connect(port, '127.0.0.1')
-  await once(first, 'connect')
-  await expect(fetch(`${url}/healthz`)).rejects.toThrow()
-  first.resume()
-  await once(first, 'close')
+test('a connection past the limit is dropped, and a silent one is closed to make room', async () => {
+  const { port, url } = await start({ limits: { connectionsMax: 1 } })
+  const silent = connect(port, '127.0.0.1').resume()
+  await once(silent, 'connect')
+  await Promise.all([expect(fetch(`${url}/healthz`)).rejects.toThrow(), once(silent, 'close')])
   expect((await fetch(`${url}/healthz`)).status).toBe(200)
+})
+
+test('a silent connection is closed after the idle timeout', async () => {
+  const { port } = await start({ limits: { idleTimeoutMs: 200 } })
+  const silent = connect(port, '127.0.0.1').resume()
+  await once(silent, 'close')
+  expect(silent.bytesRead).toBe(0)
 })
 
 describe('TLS', () => {

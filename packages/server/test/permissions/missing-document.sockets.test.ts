@@ -36,7 +36,7 @@ test.each(['plain', 'seeded', 'over HTTP'])('its creator brings it back and owns
   const before = await site.read()
   await site.restore('new id')
   const { doc } = await site.open('ann', how === 'seeded')
-  await expect.poll(site.read, OFTEN).toEqual(before)
+  await expect.poll(() => site.read(), OFTEN).toEqual(before)
   await expect.poll(() => doc.status, OFTEN).toMatchObject({ connection: 'live', lastError: undefined })
   expect([await site.owners(), await site.isClosed()]).toEqual([['ann'], true])
 })
@@ -53,7 +53,7 @@ test('a writer who began it offline as well brings it back without owning it', a
   await edit(site, 'ann', 'only with ann')
   await site.restore('new id')
   await site.open('ben')
-  await expect.poll(site.read, OFTEN).toEqual(['a', 'b', 'offline'])
+  await expect.poll(() => site.read(), OFTEN).toEqual(['a', 'b', 'offline'])
   expect([await site.owners(), await site.isClosed(), await site.read('ben')]).toEqual([[], true, await site.read()])
   expect((await site.call('ben', 'DELETE', 'docs/plan')).status).toBe(403)
 
@@ -67,7 +67,7 @@ test('a writer who began it offline as well brings it back without owning it', a
   await closed.close()
   await site.grant('ann', 'owner')
   await site.open('ann')
-  await expect.poll(site.read, OFTEN).toContain('only with ann')
+  await expect.poll(() => site.read(), OFTEN).toContain('only with ann')
 })
 
 test('whoever creates the id anew owns it, and the copy of the first creator is kept and reported', async () => {
@@ -120,7 +120,7 @@ test('an open document goes on when a restore has undone its deletion', async ()
   await expect.poll(() => doc.status.lastError?.message, OFTEN).toContain('deleted')
   await site.restore('new id')
   await expect.poll(() => doc.status, OFTEN).toMatchObject({ connection: 'live', lastError: undefined })
-  await expect.poll(site.read, OFTEN).toEqual(['a', 'b'])
+  await expect.poll(() => site.read(), OFTEN).toEqual(['a', 'b'])
 })
 
 test('what the server keeps about a person includes suspended roles', async () => {

@@ -38,7 +38,7 @@ test.each(['same id', 'running'] as const)('a store that is written past a posit
   await visit(site, 'ben', 'b1', 'b2')
   const ann = await site.open('ann')
   const all = ['a', 'b1', 'b2', 'h1', 'h2', 'h3', 'h4', 'h5', 'secret']
-  await expect.poll(site.read, OFTEN).toEqual(all)
+  await expect.poll(() => site.read(), OFTEN).toEqual(all)
   await expect.poll(ann.items, OFTEN).toEqual(all)
   expect(await site.read('eve')).toEqual([])
 })
@@ -50,7 +50,7 @@ test('a device whose changes another one has brought back gets what was written 
   await site.restore('same id')
   await site.write('early')
   const ann = await site.open('ann')
-  await expect.poll(site.read, OFTEN).toContain('4')
+  await expect.poll(() => site.read(), OFTEN).toContain('4')
   for (const item of ['5', '6', '7']) ann.add(item)
   await ann.doc.saved()
   const ben = await site.open('ben')
@@ -64,7 +64,7 @@ test('a connected device brings back what a running server has lost', async () =
   await ann.doc.saved()
   await site.restore('running')
   await expect.poll(site.logged, OFTEN).toContain('went back from version')
-  await expect.poll(site.read, OFTEN).toEqual(['a', 'h1', 'later'])
+  await expect.poll(() => site.read(), OFTEN).toEqual(['a', 'h1', 'later'])
 })
 
 test('rights in a bounded counter outlast the run of a server', async () => {
@@ -102,7 +102,7 @@ test.each(['connected', 'away'])('a writer that becomes an owner while %s brings
   if (when === 'away') await before.close()
   await site.grant('ben', 'owner')
   const ben = when === 'away' ? await site.open('ben') : before
-  await expect.poll(site.read, OFTEN).toContain('lost')
+  await expect.poll(() => site.read(), OFTEN).toContain('lost')
   await expect.poll(() => ben.doc.status.lastError, OFTEN).toBeUndefined()
   await ben.doc.close()
   expect(await ben.client.unsent()).toEqual([])
@@ -112,7 +112,7 @@ test("a writer's edits are saved once an owner has brought back what they follow
   const { site, ben } = await writerAhead()
   ben.add('new')
   await site.open('ann')
-  await expect.poll(site.read, OFTEN).toEqual(['a', 'h1', 'lost', 'new'])
+  await expect.poll(() => site.read(), OFTEN).toEqual(['a', 'h1', 'lost', 'new'])
   await expect.poll(() => ben.doc.status, OFTEN).toMatchObject({ connection: 'live', pending: 0, lastError: undefined })
 })
 
@@ -125,7 +125,7 @@ test('a copy comes back although a snapshot has arrived while edits were waiting
   const ben = await site.open('ben')
   await expect.poll(ben.items, OFTEN).toContain('h2')
   await site.grant('ben', 'owner')
-  await expect.poll(site.read, OFTEN).toEqual(['a', 'h1', 'h2', 'lost', 'waiting'])
+  await expect.poll(() => site.read(), OFTEN).toEqual(['a', 'h1', 'h2', 'lost', 'waiting'])
   await expect.poll(() => ben.doc.status, OFTEN).toMatchObject({ connection: 'live', pending: 0, lastError: undefined })
 })
 
@@ -192,5 +192,5 @@ test('an idle copy stays on the device until the restored store has confirmed it
   await expect.poll(names, OFTEN).toEqual(['client/doc/["acme","plan"]'])
   await close()
   await site.open('ann')
-  await expect.poll(site.read, OFTEN).toContain('only here')
+  await expect.poll(() => site.read(), OFTEN).toContain('only here')
 })

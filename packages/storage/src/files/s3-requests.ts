@@ -78,18 +78,15 @@ export function bucketRequests({ endpoint, bucket, ...access }: BucketAccess, cl
 
 type Attempt = (signal: AbortSignal) => Promise<Reply>
 
-/** Runs an attempt with a timeout. Avoids `AbortSignal.any`, which in Node 20 leaks and can lose a timeout. */
+/** Runs an attempt with a timeout. */
 async function limited(attempt: Attempt, closed: AbortSignal): Promise<Reply> {
   closed.throwIfAborted()
   const request = new AbortController()
-  const close = (): void => request.abort(closed.reason)
   const timer = setTimeout(() => request.abort(new Error(`no response within ${ATTEMPT_MS_MAX} ms`)), ATTEMPT_MS_MAX)
-  closed.addEventListener('abort', close)
   try {
-    return await attempt(request.signal)
+    return await attempt(AbortSignal.any([request.signal, closed]))
   } finally {
     clearTimeout(timer)
-    closed.removeEventListener('abort', close)
   }
 }
 

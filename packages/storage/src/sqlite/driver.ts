@@ -1,10 +1,8 @@
 /**
- * The subset of the `node:sqlite` API that this package uses. It is built into Node 22.13 and later;
- * `@photostructure/sqlite` provides the same API on older versions.
+ * The subset of the `node:sqlite` API that this package uses. The option `driver` can supply another implementation.
  *
- * Strings are always bound and read as bytes, because one of the two drivers truncates text at a NUL character.
+ * Strings are always bound and read as bytes, because some drivers truncate text at a NUL character.
  */
-import { loadDriver as loadPackage } from '../common/driver.ts'
 
 export type SqlValue = number | Uint8Array | null
 
@@ -32,26 +30,15 @@ export interface SqliteDriver {
   open(path: string): SqliteDatabase
 }
 
-interface SqliteModule {
-  readonly DatabaseSync: new (path: string, options?: { readonly readOnly: boolean }) => SqliteDatabase
-}
-
-/** Loads Node's built-in SQLite, falling back to `@photostructure/sqlite`. */
-export async function loadSqlite(): Promise<SqliteModule> {
-  const builtIn = process.getBuiltinModule?.('node:sqlite') as SqliteModule | undefined
-  // Import lazily, so that platforms without a prebuilt binary still work if Node has SQLite built in.
-  return builtIn ?? loadPackage('@photostructure/sqlite', () => import('@photostructure/sqlite'))
-}
-
 export async function loadDriver(): Promise<SqliteDriver> {
-  const { DatabaseSync } = await loadSqlite()
+  const { DatabaseSync } = await import('node:sqlite')
   return { open: (path) => new DatabaseSync(path) }
 }
 
 /**
  * Returns the first column of the first row without creating a prepared statement.
  *
- * In `@photostructure/sqlite`, a prepared statement keeps a closed database and its file lock alive until it is garbage
+ * With some drivers, a prepared statement keeps a closed database and its file lock alive until it is garbage
  * collected. Queries on a file not yet known to be a store must avoid that, so they use `exec`, which finalizes its
  * statements, and capture the result with a SQL function.
  */

@@ -46,7 +46,7 @@ export function isRefusedRow(error: unknown): boolean {
 function resultCode(error: unknown): number {
   if (typeof error !== 'object' || error === null) return 0
   if ('errcode' in error && typeof error.errcode === 'number') return error.errcode
-  // In `@photostructure/sqlite`, errors from `all()` have only a message, as have those from `exec()` in Deno.
+  // Errors from `exec()` in Deno have only a message, as have some errors of other drivers.
   const { message } = error as Partial<Error>
   if (message === 'database is locked') return BUSY
   return message === 'database disk image is malformed' ? CORRUPT : 0

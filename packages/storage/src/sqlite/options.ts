@@ -18,7 +18,7 @@ export interface SqliteStoreOptions {
   readonly limits?: Partial<SqliteLimits>
   /** The source of randomness for the store id and fencing token. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes
-  /** A driver compatible with `node:sqlite`. Default: `node:sqlite`, or else `@photostructure/sqlite`. */
+  /** A driver compatible with `node:sqlite`. Default: `node:sqlite` itself. */
   readonly driver?: SqliteDriver
   /** Returns the disk space for a directory. Default: queries the file system. */
   readonly space?: (directory: string) => DiskSpace

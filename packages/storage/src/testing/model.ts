@@ -137,7 +137,7 @@ export class Model {
     if (snapshot.version < oldest || snapshot.version > head.version) return 'STORE_CONFLICT'
     this.snapshots = [...this.snapshots.filter((other) => !isKey(other.key, key)), { ...snapshot, key }]
     this.entries = this.entries.filter((entry) => !isKey(entry.key, key) || entry.isEnd || entry.version > keepAfter)
-    const compactedVersion = keepAfter > head.compactedVersion ? keepAfter : head.compactedVersion
+    const compactedVersion = Math.max(keepAfter, head.compactedVersion)
     this.setHead({ ...head, snapshotVersion: snapshot.version, compactedVersion })
     return undefined
   }

@@ -1,6 +1,6 @@
 /**
  * The process that is killed: writes without end and reports each acknowledged step as a line of JSON. It runs the
- * built package, as Node 20 does not run TypeScript.
+ * built package.
  *
  *     node writer.mjs STORE OPTIONS SEED      STORE: sqlite, leveldb, postgres or key-value; OPTIONS: JSON, as that
  *     store takes them

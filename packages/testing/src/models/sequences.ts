@@ -33,7 +33,10 @@ function performMove(rga: Rga<unknown>, op: MoveOp): MoveOp | undefined {
 }
 
 /** Performs a deletion, adjusted to fit the sequence. Returns undefined if there is nothing to delete. */
-function performDelete<Op extends { at: number; count: number }>(from: Rga<unknown> | Text, op: Op): Op | undefined {
+function performDelete<Op extends { at: number; count: number }>(
+  from: Pick<Text, 'length' | 'delete'>,
+  op: Op,
+): Op | undefined {
   if (from.length === 0) return undefined
   const at = op.at % from.length
   const count = Math.min(op.count, from.length - at)

@@ -104,9 +104,6 @@ function isAt(own: string, address: string): boolean {
 }
 
 async function load() {
-  // Polyfill `Promise.withResolvers`, which libp2p needs and Node 20 lacks.
-  const promise = Promise as { withResolvers?: () => unknown }
-  promise.withResolvers ??= withResolvers
   try {
     const [libp2p, gossipsub, identify, multiaddr, noise, tcp, yamux] = await Promise.all([
       import('libp2p'),
@@ -122,18 +119,4 @@ async function load() {
     const message = `libp2p packages are missing: npm install ${packages}`
     throw new TransportError('TRANSPORT_LIBP2P_MISSING', message, { cause })
   }
-}
-
-function withResolvers<T>(this: PromiseConstructor): {
-  promise: Promise<T>
-  resolve: (value: T | PromiseLike<T>) => void
-  reject: (reason?: unknown) => void
-} {
-  let resolve: (value: T | PromiseLike<T>) => void = () => {}
-  let reject: (reason?: unknown) => void = () => {}
-  const promise = new this<T>((done, failed) => {
-    resolve = done
-    reject = failed
-  })
-  return { promise, resolve, reject }
 }

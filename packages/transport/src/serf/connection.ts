@@ -84,7 +84,7 @@ export class SerfConnection {
       this.#end = resolve
     })
     this.#socket = connect({ ...parseAgentAddress(options.address), noDelay: true })
-    this.#socket.on('data', (chunk) => this.#receive(chunk))
+    this.#socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     this.#socket.on('error', (cause: NodeJS.ErrnoException) =>
       this.#fail(unreachable(dialFailure(cause) ?? cause.message, cause)),
     )

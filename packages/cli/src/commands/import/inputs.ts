@@ -4,7 +4,6 @@ import { basename, join, sep } from 'node:path'
 import { createInterface } from 'node:readline'
 import { buffer } from 'node:stream/consumers'
 import { pushTo } from '@joinery/core/internal'
-import { loadSqlite } from '@joinery/storage/internal/drivers'
 import { UsageError } from '../../failures/failure.ts'
 import { decodeInput, requireSize, unreadable } from './decode-input.ts'
 import type { Origin } from './import-flags.ts'
@@ -87,7 +86,7 @@ async function isSqlite(path: string): Promise<boolean> {
 
 /** Reads one row per statement, so that a running Hocuspocus is not locked out of its database. */
 async function* inDatabase(path: string): AsyncGenerator<Input> {
-  const { DatabaseSync } = await loadSqlite()
+  const { DatabaseSync } = await import('node:sqlite')
   const database = new DatabaseSync(path, { readOnly: true })
   try {
     database.exec('PRAGMA busy_timeout = 10000')

@@ -8,7 +8,6 @@ export interface PackageManager {
 
 /** pnpm requires each install script to be allowed or denied. These packages ship prebuilt and need none. */
 const PNPM = `allowBuilds:
-  '@photostructure/sqlite': false
   classic-level: false
   esbuild: false
   sharp: false

@@ -33,7 +33,7 @@ export const templates: Readonly<Record<TemplateName, Template>> = {
   cloudflare: {
     description: 'React and Cloudflare Workers',
     parts: ['every', 'page', 'components', 'react', 'cloudflare'],
-    trial: 'This needs Node 22.19 or later. Open the page in two windows, and enter the printed access code.',
+    trial: 'Open the page in two windows, and enter the printed access code.',
     // The name must be valid for an R2 bucket, and for a Worker with preview URLs.
     names: {
       pattern: /^[a-z0-9-]{0,53}[a-z0-9]$/,

@@ -1,7 +1,6 @@
 /** A list that is open in several terminals at once. */
 import { createInterface } from 'node:readline'
 import { createClient } from 'joinery/client'
-import { openSocket } from 'joinery/client/node'
 import { sqliteStore } from 'joinery/storage/sqlite'
 import { addItem, itemOf, itemsOf, removeItem, schema } from './list.ts'
 import { describeStatus } from './status.ts'
@@ -12,7 +11,6 @@ const client = createClient({
   url: process.env.JOINERY_URL ?? 'http://127.0.0.1:8080',
   tenant: 'my-app',
   nodeId: me,
-  openSocket,
   // Each user has a local copy, which also works offline.
   storage: sqliteStore({ path: `.joinery/${me}.sqlite` }),
 })
