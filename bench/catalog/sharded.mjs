@@ -190,7 +190,7 @@ async function replace(stage, nodes, count) {
   // The new node must now answer alone for the shards that it shares with this one.
   await stage.stop(first, 'SIGKILL')
   const found = new Set()
-  for (let cursor = ''; cursor !== undefined; ) {
+  for (let cursor = ''; cursor !== undefined;) {
     const page = await read(others.at(-1), `/catalog/query?type=images&limit=1000${cursor && `&cursor=${cursor}`}`)
     for (const { id } of page.items) found.add(id)
     cursor = page.cursor

@@ -64,7 +64,7 @@ for (let i = 0; i < LOADS; i += 1) {
 const own = []
 const others = []
 const touched = []
-for (const from = performance.now(); own.length < LETTERS && performance.now() - from < TYPING_MS; ) {
+for (const from = performance.now(); own.length < LETTERS && performance.now() - from < TYPING_MS;) {
   await writer.editor.settled()
   await reader.editor.settled()
   const { state } = writer.editor

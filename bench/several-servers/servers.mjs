@@ -27,7 +27,7 @@ async function unconnected({ url }) {
 }
 
 async function connected(servers) {
-  for (const until = performance.now() + FOUND_MS; ; ) {
+  for (const until = performance.now() + FOUND_MS; ;) {
     const found = await Promise.all(servers.map(unconnected))
     if (found.every(({ running, unreachable }) => running === servers.length - 1 && unreachable === 0)) return
     if (performance.now() > until) throw new Error('the servers do not find each other')

@@ -1,8 +1,7 @@
 /** The side of the page: cases that the tests call by name. Imported by scripts that run in a browser. */
 
 export type PageOutcome =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly message: string; readonly stack: string }
+  { readonly ok: true } | { readonly ok: false; readonly message: string; readonly stack: string }
 
 export interface PageCases {
   run(name: string): Promise<PageOutcome>

@@ -6,7 +6,7 @@ import { Writer } from './bytes.mjs'
 /** Decodes WTF-8 into UTF-16 units. An edit may have left half of a surrogate pair, which UTF-8 cannot represent. */
 function units(bytes) {
   const found = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes[at]
     const size = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4
     let point = size === 1 ? first : first & (0x7f >> size)

@@ -74,7 +74,7 @@ function isMissing({ actor, first }: WrittenStretch, entries: readonly HistoryEn
 function partsOf(stretch: WrittenStretch, entries: readonly HistoryEntry[]): AuthoredPart[] {
   const { from, to, text, actor, first, node } = stretch
   const parts: AuthoredPart[] = []
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const { last, entry } = node === undefined ? NOTHING : find(entries, actor, first + at - from)
     const end = Math.min(to, from + last - first + 1)
     parts.push({

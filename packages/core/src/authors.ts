@@ -78,7 +78,7 @@ function writtenIn(stored: Text, copies: readonly Copied[], from: number, to: nu
   const place = stored[$.place]
   const { sequence } = stored.units
   const stretches: WrittenStretch[] = []
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const { actor, counter } = sequence.idAt(at)
     const original = originalOf(copies, packDot(actor, counter), Math.min(to - at, sequence.stretchAt(at)))
     const id = place.site.actors.id(dotActor(original.unit))

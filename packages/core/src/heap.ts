@@ -4,7 +4,7 @@ type IsBefore<T> = (a: T, b: T) => boolean
 
 /** Sifts up the last element of a binary heap. */
 export function siftUp<T>(heap: T[], isBefore: IsBefore<T>): void {
-  for (let at = heap.length - 1; at > 0; ) {
+  for (let at = heap.length - 1; at > 0;) {
     const parent = (at - 1) >>> 1
     if (!swapIf(heap, at, parent, isBefore)) return
     at = parent
@@ -13,7 +13,7 @@ export function siftUp<T>(heap: T[], isBefore: IsBefore<T>): void {
 
 /** Sifts down the root of a binary heap. */
 export function siftDown<T>(heap: T[], isBefore: IsBefore<T>): void {
-  for (let at = 0; 2 * at + 1 < heap.length; ) {
+  for (let at = 0; 2 * at + 1 < heap.length;) {
     const left = 2 * at + 1
     const right = left + 1 < heap.length ? left + 1 : left
     const child = isBefore(heap[right] as T, heap[left] as T) ? right : left

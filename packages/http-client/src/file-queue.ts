@@ -141,7 +141,7 @@ class FileQueue implements Queue {
 
   /** Appends all bytes, looping over partial writes. */
   #append(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) at += writeSync(this.#file, bytes, at)
+    for (let at = 0; at < bytes.length;) at += writeSync(this.#file, bytes, at)
     this.#journalBytes += bytes.length
   }
 

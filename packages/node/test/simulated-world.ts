@@ -130,7 +130,7 @@ export abstract class SimulatedWorld<Host extends { stop(): Promise<void> }> {
   }
 
   async pass(ms: number): Promise<void> {
-    for (const endMs = this.#schedule.nowMs + ms; this.#schedule.nowMs < endMs; ) {
+    for (const endMs = this.#schedule.nowMs + ms; this.#schedule.nowMs < endMs;) {
       if (this.#schedule.runUntil(this.#schedule.nowMs + TICK_MS) > 0) await setImmediate()
     }
   }

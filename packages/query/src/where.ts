@@ -35,9 +35,7 @@ export type Conditions<Fields extends object = EntryFields> = { readonly [Field 
 
 /** A filter: a conditions object, a text query, or an array of these that must all match. */
 export type Where<Fields extends object = EntryFields> =
-  | string
-  | Conditions<Fields>
-  | readonly (string | Conditions<Fields>)[]
+  string | Conditions<Fields> | readonly (string | Conditions<Fields>)[]
 
 /** Compiles an untrusted filter. Returns undefined if it matches everything. Throws `QUERY_INVALID`. */
 export function expressionOf(where: unknown, limits: ParseLimits): Expression | undefined {

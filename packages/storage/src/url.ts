@@ -4,9 +4,7 @@ import type { Store } from '@joinery/sync'
 import { quoteUrl } from './quote-url.ts'
 
 export type StoreUrl =
-  | { readonly kind: 'memory' }
-  | { readonly kind: 'sqlite' | 'leveldb'; readonly path: string }
-  | PostgresUrl
+  { readonly kind: 'memory' } | { readonly kind: 'sqlite' | 'leveldb'; readonly path: string } | PostgresUrl
 
 export interface PostgresUrl {
   readonly kind: 'postgres'

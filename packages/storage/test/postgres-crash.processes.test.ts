@@ -30,7 +30,7 @@ describe('a server that crashes', () => {
     const key = { tenant: 'tenant', id }
     const acknowledged: number[] = []
     const refusals = new Set<string>()
-    for (let version = 0; !state.isOver; ) {
+    for (let version = 0; !state.isOver;) {
       try {
         await store.commit(change(key, version))
         version += 1

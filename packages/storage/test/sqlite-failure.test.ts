@@ -190,7 +190,7 @@ describe('a full disk', () => {
     const { store, path, grow } = await smallStore()
     const stored: string[] = []
     let refused = 0
-    for (let version = 0; refused < 5; ) {
+    for (let version = 0; refused < 5;) {
       const text = `${version} ${'x'.repeat(3000)}`
       const [code] = await codesOf([store.commit(change(doc, version, text))])
       if (code === 'stored') {

@@ -85,7 +85,7 @@ export class Table {
   /** Applies changed rows. Returns the changed entries. */
   apply(rows: readonly RowChange[]): EntryKey[] {
     const changed: EntryKey[] = []
-    for (let from = 0; from < rows.length; ) {
+    for (let from = 0; from < rows.length;) {
       const { kind, id } = rows[from] as RowChange
       let to = from + 1
       while (to < rows.length && rows[to]?.id === id && rows[to]?.kind === kind) to += 1

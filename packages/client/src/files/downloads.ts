@@ -90,7 +90,7 @@ export class Downloads {
         readPart({ document, hash, size }, { from: received, to }, options),
       )
     }
-    for (let failures = 0; received < size || parts.length === 0; ) {
+    for (let failures = 0; received < size || parts.length === 0;) {
       if (!isWanted()) throw new ClientError('CLIENT_CLOSED', 'the download was aborted')
       try {
         // Only requests queue, so a download that waits for a retry holds up no other.

@@ -29,7 +29,7 @@ export async function sendFile(kept: KeptFile, sending: Sending): Promise<Receiv
   if (state.complete) return state
   const content = await ledger.content(kept)
   if (content === undefined) return undefined
-  for (let damaged = 0; !state.complete; ) {
+  for (let damaged = 0; !state.complete;) {
     if (transfer.isClosed) throw new ClientError('CLIENT_CLOSED', 'the file store was closed')
     if ((await ledger.get(kept))?.upload === undefined) return undefined
     const from = state.received

@@ -272,7 +272,7 @@ export class UploadQueue implements Uploads {
     if (this.#isSending) return
     this.#isSending = true
     try {
-      for (let failures = 0; !transfer.isClosed && this.#turn?.isMine; ) {
+      for (let failures = 0; !transfer.isClosed && this.#turn?.isMine;) {
         const next = this.#holds.next(this.#pending.filter((each) => !isRefused(each)))
         if (next === undefined) return
         failures = (await this.#try(next)) ? 0 : failures + 1

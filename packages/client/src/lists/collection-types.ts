@@ -63,9 +63,7 @@ type ConditionsOn<S extends FieldSpecs, K extends string> = {
 
 /** A filter: conditions on fields that must all hold, search words, or an array of both. */
 export type ListWhere<S extends FieldSpecs, K extends string> =
-  | string
-  | ConditionsOn<S, K>
-  | readonly (string | ConditionsOn<S, K>)[]
+  string | ConditionsOn<S, K> | readonly (string | ConditionsOn<S, K>)[]
 
 /** The filter, order and length of a document list. */
 export interface ListOptions<S extends FieldSpecs, K extends string> {

@@ -40,7 +40,7 @@ export async function migrateDocuments<S extends FieldSpecs>(
       await doc.close()
     }
   }
-  for (let after: string | undefined; ; ) {
+  for (let after: string | undefined; ;) {
     const ids = await unmigratedIds(client, { prefix, migration, limit: PAGE, after })
     if (ids === undefined)
       refuse('CLIENT_ARGUMENT', `the server cannot list the documents of "${prefix}" that need migrating`)

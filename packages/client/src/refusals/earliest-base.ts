@@ -8,7 +8,7 @@ import { baseOf, type Contents } from '../local/replica-state.ts'
 export function earliestBaseOf<S extends FieldSpecs>({ doc, pending }: Contents<S>): readonly Uint8Array[] {
   const baseBehind = (count: number) => baseOf({ doc, pending: pending.slice(count) })
   let base = baseBehind(0)
-  for (let [from, to] = [1, pending.length]; base === undefined && from <= to; ) {
+  for (let [from, to] = [1, pending.length]; base === undefined && from <= to;) {
     const middle = (from + to) >> 1
     if (baseBehind(middle) === undefined) from = middle + 1
     else if (from === to) base = baseBehind(middle)

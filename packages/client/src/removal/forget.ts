@@ -114,7 +114,7 @@ export async function withoutDamaged<T>(
   read: () => Promise<T>,
   report?: (name: string, error: unknown) => void,
 ): Promise<T> {
-  for (const removed = new Set<string>(); ; ) {
+  for (const removed = new Set<string>(); ;) {
     try {
       return await read()
     } catch (error) {

@@ -23,7 +23,7 @@ export const manual = { compactionDelayMsMax: 3_600_000 }
 
 /** Takes steps of compaction until none is left. */
 export async function compact(doc: Note): Promise<void> {
-  for (let before = ''; before !== versionOf(doc); ) {
+  for (let before = ''; before !== versionOf(doc);) {
     before = versionOf(doc)
     await bridgeOf(doc).compact()
     await bridgeOf(doc).carrier.saved()

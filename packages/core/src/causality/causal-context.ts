@@ -123,7 +123,7 @@ function insertRun(runs: number[], first: number, last: number): void {
 /** Union of two ascending lists of runs. */
 function uniteRuns(a: readonly number[], b: readonly number[]): number[] {
   const union: number[] = []
-  for (let i = 0, j = 0; i < a.length || j < b.length; ) {
+  for (let i = 0, j = 0; i < a.length || j < b.length;) {
     if ((a[i] ?? Infinity) <= (b[j] ?? Infinity)) insertRun(union, a[i++] as number, a[i++] as number)
     else insertRun(union, b[j++] as number, b[j++] as number)
   }

@@ -20,7 +20,7 @@ export function writeTexts(writer: Writer, texts: readonly string[]): void {
   const lengths = new Uint32Array(count)
   const start = writer.length
   writer.byte(0)
-  for (let i = 0; i < count; ) {
+  for (let i = 0; i < count;) {
     let piece = ''
     for (const end = Math.min(count, i + PIECE_TEXTS); i < end && piece.length < PIECE_UNITS; i += 1) {
       const text = texts[i] as string
@@ -36,7 +36,7 @@ export function writeTexts(writer: Writer, texts: readonly string[]): void {
 
 function writeLengths(writer: Writer, lengths: Uint32Array): void {
   const count = lengths.length
-  for (let i = 0; i < count; ) {
+  for (let i = 0; i < count;) {
     const length = lengths[i] as number
     let end = i + 1
     while (end < count && lengths[end] === length) end += 1
@@ -58,7 +58,7 @@ export function readTexts(reader: Reader, count: number, bytesMax: number): stri
   const texts = new Array<string>(count)
   let from = 0
   let before = -1
-  for (let i = 0; i < count; ) {
+  for (let i = 0; i < count;) {
     const head = reader.varint()
     const length = Math.floor(head / 2)
     const times = head % 2 === 0 ? 1 : reader.varint() + 2

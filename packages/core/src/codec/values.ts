@@ -18,7 +18,7 @@ import { putVarint, type Writer } from './writer.ts'
 /** Writes normalised values. */
 export function writeValues(writer: Writer, values: readonly JsonValue[]): void {
   const count = values.length
-  for (let from = 0; from < count; ) {
+  for (let from = 0; from < count;) {
     const kind = jsonKind(values[from] as JsonValue)
     const to = kind === JsonKind.integer ? endOfIntegers(values, from + 1) : endOfKind(values, kind, from + 1)
     writer.byte(kind)
@@ -78,7 +78,7 @@ function writeIntegers(writer: Writer, values: readonly JsonValue[], from: numbe
 export function readValues(reader: Reader, count: number): JsonValue[] {
   const values = new Array<JsonValue>(count)
   let before = -1
-  for (let from = 0; from < count; ) {
+  for (let from = 0; from < count;) {
     const kind = reader.byte()
     const length = reader.varint() + 1
     if (kind === before) reader.invalid('invalid encoding')

@@ -83,7 +83,7 @@ function putDifferences(out: Uint8Array, from: number, words: readonly number[],
   let end = from
   for (let wordAt = 0, behind = 0; wordAt < size; wordAt += 4) {
     const word = words[wordAt >> 2] as number
-    for (let different = word ^ view.getInt32(wordAt, true); different !== 0; ) {
+    for (let different = word ^ view.getInt32(wordAt, true); different !== 0;) {
       // The offset in bits of the first byte that differs.
       const shift = (31 - Math.clz32(different & -different)) & 24
       const at = wordAt + (shift >> 3)

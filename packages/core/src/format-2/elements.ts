@@ -59,7 +59,7 @@ export function showElements(order: Order, { first, count }: ElementRun): number
   const { sequence, moves } = order
   const { tree } = sequence.inspect()
   const slot = moves?.slotOf(first) ?? first
-  for (let at = slot; at < slot + count; ) {
+  for (let at = slot; at < slot + count;) {
     const span = tree.ids.floor(dotActor(at), dotCounter(at))
     const row = tree.expose(span, dotCounter(at) - tree.spans.counter(span), LEFT)
     const size = Math.min(tree.spans.count(row), slot + count - at)

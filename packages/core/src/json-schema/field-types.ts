@@ -5,10 +5,7 @@ import { tags } from '../types/tags.ts'
 
 /** The name of a type, a register with its default, a collection with the type of its elements, or a record. */
 export type FieldType =
-  | string
-  | readonly ['lww', JsonValue]
-  | readonly ['rga' | 'ormap' | 'tree', FieldType]
-  | FieldTypes
+  string | readonly ['lww', JsonValue] | readonly ['rga' | 'ormap' | 'tree', FieldType] | FieldTypes
 
 /** The types of a record's fields. */
 export interface FieldTypes {

@@ -41,7 +41,7 @@ export class Copies {
   /** Splits a range of element ids into pieces that have either consecutive copies or no copies. */
   static pieces(copies: Copies, first: number, count: number): readonly Readonly<Piece>[] {
     const found: Piece[] = []
-    for (let at = first; at < first + count; ) {
+    for (let at = first; at < first + count;) {
       const run = copies.#runFrom(at)
       const copy = run && copies.get(at)
       const end = !run ? (Math.floor(at / GROUP) + 1) * GROUP : run.first > at ? run.first : endOf(run)
@@ -56,7 +56,7 @@ export class Copies {
 
   /** Records copies for a range of elements, replacing any earlier entries for them. */
   set(first: number, copy: number, count: number): void {
-    for (let from = first; from < first + count; ) {
+    for (let from = first; from < first + count;) {
       const group = Math.floor(from / GROUP)
       const to = Math.min(first + count, (group + 1) * GROUP)
       this.#setIn(group, { first: from, copy: copy + from - first, count: to - from })

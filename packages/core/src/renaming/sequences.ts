@@ -96,7 +96,7 @@ function writeRuns({ input, out }: Copying, runs: readonly Run[], content: Conte
 function piecesOf(run: Run, byDot: readonly Run[], content: Content): Content[] {
   const pieces: Content[] = []
   const end = firstDot(run) + run.count
-  for (let at = firstDot(run); !run.deleted && at < end; ) {
+  for (let at = firstDot(run); !run.deleted && at < end;) {
     const source = byDot[firstWhere(byDot.length, (i) => firstDot(byDot[i] as Run) > at) - 1] as Run
     const from = at - firstDot(source)
     const count = Math.min(source.count - from, end - at)

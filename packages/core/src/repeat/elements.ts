@@ -143,7 +143,7 @@ function slotOf(list: Target, id = ''): number {
 /** Reorders the list `to` from the order `before` to the order `now`. This usually takes a single move. */
 function move(before: readonly string[], now: readonly string[], to: Target, isMoved: (id: string) => boolean): void {
   const order = [...before]
-  for (let [from, end] = [0, now.length]; ; ) {
+  for (let [from, end] = [0, now.length]; ;) {
     while (from < end && order[from] === now[from]) from += 1
     while (from < end && order[end - 1] === now[end - 1]) end -= 1
     if (from === end) return

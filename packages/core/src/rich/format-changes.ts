@@ -39,7 +39,7 @@ function valueChanges(
 /** Diffs the inline formatting of two versions of a block. Changes to types that an editor lacks are unintentional. */
 function runChanges({ from: start, runs: present }: StoredBlock, wanted: readonly Run[], knows: Knows): Wanted[] {
   const changes: Wanted[] = []
-  for (let i = 0, k = 0, a = start, b = start; i < present.length && k < wanted.length; ) {
+  for (let i = 0, k = 0, a = start, b = start; i < present.length && k < wanted.length;) {
     const old = present[i] as Run
     const shall = wanted[k] as Run
     const from = Math.max(a, b)

@@ -109,7 +109,7 @@ function createSpans({ spans }: FugueTree, runs: RunColumns, cut: Float64Array):
   let base = 0
   for (let i = 0; i < length; i += 1) {
     const end = base + (counts[i] as number)
-    for (let from = base; from < end; ) {
+    for (let from = base; from < end;) {
       while ((cut[nextCut] as number) <= from) nextCut += 1
       while (from >= stretchEnd) {
         stretch += 1

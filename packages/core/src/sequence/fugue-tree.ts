@@ -200,7 +200,7 @@ export class FugueTree {
     const outside = (row: number): number => (side === RIGHT ? spans.prev(row) : row)
     let inner = child
     let outer = child
-    for (let rising = true; ; ) {
+    for (let rising = true; ;) {
       const below = this.#outermost(inner, side)
       if (below === ROOT) return inside(inner)
       inner = below

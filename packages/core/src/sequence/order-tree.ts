@@ -98,7 +98,7 @@ export class OrderTree {
     const nodes = this.#nodes
     let node = this.#spans.cells[row + LEAF]!
     this.#spans.release(row)
-    for (let kid = row; ; ) {
+    for (let kid = row; ;) {
       const slot = this.#slotOf(node, kid)
       nodes.copyWithin(slot, slot + 1, node + KIDS + nodes[node + FILL]!--)
       if (nodes[node + FILL]! > 0) break

@@ -182,7 +182,7 @@ export class Sequence {
   delete(position: number, count: number, visit: (actor: number, counter: number, count: number) => void): void {
     this.#checkRange(position, count)
     const spans = this.#spans
-    for (let rest = count; rest > 0; ) {
+    for (let rest = count; rest > 0;) {
       this.#seek(position)
       const row = this.#row
       const from = position - this.#start
@@ -201,7 +201,7 @@ export class Sequence {
    */
   remove(actor: number, counter: number, count: number, visit: (position: number, count: number) => void): void {
     const spans = this.#spans
-    for (let next = counter, end = counter + count; next < end; ) {
+    for (let next = counter, end = counter + count; next < end;) {
       const row = this.#find(actor, next)
       const from = next - spans.counter(row)
       const size = Math.min(end - next, spans.count(row) - from)
@@ -258,7 +258,7 @@ export class Sequence {
   /** Visits the maximal runs in document order. Each run is entirely visible or entirely deleted. */
   forEachRun(visit: RunVisitor): void {
     const spans = this.#spans
-    for (let row = spans.next(ROOT); row !== ROOT; ) row = spans.next(visitRun(spans, row, 0, COUNTER_MAX, visit))
+    for (let row = spans.next(ROOT); row !== ROOT;) row = spans.next(visitRun(spans, row, 0, COUNTER_MAX, visit))
   }
 
   /**
@@ -268,7 +268,7 @@ export class Sequence {
   forEachRunOf(actor: number, first: number, last: number, visit: RunVisitor): void {
     const spans = this.#spans
     const { ids } = this.#tree
-    for (let next = first; next <= last; ) {
+    for (let next = first; next <= last;) {
       const row = FAST_PATHS && spans.holds(this.#row, actor, next) ? this.#row : ids.ceil(actor, next)
       if (spans.actor(row) !== actor || spans.counter(row) > last) return
       const end = visitRun(spans, row, Math.max(next - spans.counter(row), 0), last, visit)

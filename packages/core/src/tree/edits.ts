@@ -258,7 +258,7 @@ export class TreeEdits {
     if (this.#postponed?.stamp !== stamp) this.#postponed = { stamp, moves: new Set() }
     const { moves } = this.#postponed
     moves.add(note)
-    for (let size = 0; size !== moves.size; ) {
+    for (let size = 0; size !== moves.size;) {
       size = moves.size
       for (const move of moves) if (this.#tryMoveBack(move)) moves.delete(move)
     }

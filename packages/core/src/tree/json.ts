@@ -100,8 +100,7 @@ export class TreeJson implements ShapeListener {
 }
 
 type Splice =
-  | { readonly type: 'insert'; readonly value: JsonValue }
-  | { readonly type: 'delete'; readonly count: number }
+  { readonly type: 'insert'; readonly value: JsonValue } | { readonly type: 'delete'; readonly count: number }
 
 /** Returns siblings as listed in the JSON. The last level also includes all their descendants. */
 function listed(nodes: readonly TreeNode[], levels: number): readonly TreeNode[] {

@@ -40,7 +40,7 @@ test('among equally short results, it matches and then deletes as early as possi
     word.map((b) => `${b}b`),
     (a, b) => {
       const pairs: Pair[] = []
-      for (let x = 0, y = 0; x < a.length && y < b.length; ) {
+      for (let x = 0, y = 0; x < a.length && y < b.length;) {
         if (a[x] === b[y]) pairs.push([x++, y++])
         else if (distance(a.slice(x + 1), b.slice(y)) <= distance(a.slice(x), b.slice(y + 1))) x += 1
         else y += 1

@@ -41,7 +41,7 @@ function changesOf(random: Random, authors: number, count: number): Uint8Array[]
 function shorten(changes: readonly Uint8Array[], random: Random): { short: ShortBundle; from: number; to: number }[] {
   const writer = new ShortBundleWriter()
   const sent = []
-  for (let from = 0; from < changes.length; ) {
+  for (let from = 0; from < changes.length;) {
     const to = Math.min(changes.length, from + 1 + random.int(4))
     sent.push({ short: writer.write(changes.slice(from, to), from), from, to })
     from = to

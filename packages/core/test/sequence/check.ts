@@ -21,7 +21,7 @@ function checkOrder(sequence: Sequence): void {
   const { spans, ids } = tree
   let known = 0
   let row = ROOT
-  for (const stack = [ROOT]; stack.length > 0; ) {
+  for (const stack = [ROOT]; stack.length > 0;) {
     const top = stack.pop()!
     if (top >= 0) {
       for (const child of tree.children(top, RIGHT).toReversed()) stack.push(child)

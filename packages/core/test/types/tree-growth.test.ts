@@ -69,7 +69,7 @@ interface Node {
 /** The ids and titles on each level, through trees in nodes, too. */
 function levels(json: unknown): string[][] {
   const found: string[][] = []
-  for (let level = (json as { pages: Node[] }).pages; level.length > 0; ) {
+  for (let level = (json as { pages: Node[] }).pages; level.length > 0;) {
     found.push(level.map(({ id, title = '' }) => id + title))
     level = level.flatMap(({ children, inner = [] }) => [...children, ...inner])
   }

@@ -12,7 +12,7 @@ export const startsWithChunk = (bytes: Uint8Array): boolean => hex(bytes.subarra
 
 /** @param hashOfChange returns the hash of a deflated change, which covers its inflated form. */
 export function checkChunks(bytes: Uint8Array, hashOfChange: (chunk: Uint8Array) => string): void {
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const chunk = bytes.subarray(start, endOf(bytes, start))
     if (!startsWithChunk(chunk)) throw new Error(`expected a chunk at byte ${start}`)
     const hash = chunk[TYPE_AT] === DEFLATED_CHANGE ? hashOfChange(chunk) : hex(sha256(chunk.subarray(TYPE_AT)))

@@ -85,7 +85,7 @@ export class Ownership {
   async #vacancy(onWaiting: () => void): Promise<Owner | undefined> {
     const { limits, logger, closing } = this.#site
     let watched: string | undefined
-    for (let silentMs = 0; ; ) {
+    for (let silentMs = 0; ;) {
       const owner = await this.#store.owner()
       if (owner === undefined || owner.lease_ms === 0) return owner
       if (owner.instance !== watched) silentMs = 0

@@ -84,7 +84,7 @@ export async function compareWith({ connection }: Site, instance: string, table:
   const theirs: Row[] = []
   const ranges = new Set<number>()
   const sums = table.sums()
-  for (let from: number | undefined = 0; from !== undefined; ) {
+  for (let from: number | undefined = 0; from !== undefined;) {
     const question = Buffer.concat([Buffer.from(sums.buffer), Buffer.of(from & 255, from >>> 8)])
     const answer = await connection.request(agentSubject(instance, 'compare'), question, { timeout: REQUEST_MS })
     const page = answer.json<Page>()

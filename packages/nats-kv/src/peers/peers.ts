@@ -161,7 +161,7 @@ export class Peers {
   /** Waits until both sides have applied all in-flight operations, which would otherwise appear to be missing. */
   async #settle({ instance }: Presence): Promise<void> {
     const endMs = performance.now() + SETTLE_MS_MAX
-    for (let before = ''; !this.#isStopped && performance.now() < endMs; ) {
+    for (let before = ''; !this.#isStopped && performance.now() < endMs;) {
       const both = await Promise.all([this.#options.source.backlog(), requestStatus(this.#site, instance)])
       // Wait for a stable lag rather than 0: servers before 2.10 also count messages that this site never fetches.
       const lags = both.map(({ lag }) => lag).join()

@@ -52,7 +52,7 @@ export class WordIndex {
     const { length } = this.#sorted
     const from = firstWhere(length, (i) => this.#wordAt(i) >= first)
     const to = firstFrom(from, length, (i) => !accepts(this.#wordAt(i)))
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const frequent = this.#frequent.get(at)
       if (frequent === undefined) this.#collectAt(at, into)
       else into.unite(frequent.bits)

@@ -3,17 +3,7 @@ import type { DamagedRecord, DocumentType } from '@joinery/sync'
 
 /** The operations of the document service, as labelled in metrics. */
 export type OperationName =
-  | 'put'
-  | 'apply'
-  | 'delete'
-  | 'read'
-  | 'list'
-  | 'log'
-  | 'poll'
-  | 'tenant_log'
-  | 'stream'
-  | 'subscribe'
-  | 'change'
+  'put' | 'apply' | 'delete' | 'read' | 'list' | 'log' | 'poll' | 'tenant_log' | 'stream' | 'subscribe' | 'change'
 
 /** `refused` means a client error, and `failed` a server or store error. */
 export type OperationOutcome = 'done' | 'refused' | 'failed'

@@ -117,7 +117,7 @@ test('finds documents by a part of their id among thousands', async () => {
   await Promise.all(ids.map((id) => at.service.put(caller, id, { type: 'lww', value: 1 })))
   const find = async (query: string) => (await at.ask('GET', `documents?tenant=acme&${query}`)).json
   const all: string[] = []
-  for (let cursor = ''; ; ) {
+  for (let cursor = ''; ;) {
     const page = await find(`q=7${cursor}`)
     expect(page.documents.length).toBeLessThanOrEqual(50)
     all.push(...page.documents.map(({ id }: { readonly id: string }) => id))

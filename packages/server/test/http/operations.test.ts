@@ -299,7 +299,7 @@ describe('answers', () => {
   test('pages', async () => {
     for (const id of ['a', 'b', 'c']) await at.call('PUT', `/v1/docs/${id}`, { body: { type: 'lww', value: id } })
     const seen: string[] = []
-    for (let cursor = ''; ; ) {
+    for (let cursor = ''; ;) {
       const page = shaped(await at.call('GET', `/v1/docs?limit=1${cursor}`), answers.documentList)
       seen.push(...page.json.documents.map(({ id }: { id: string }) => id))
       if (page.json.cursor === undefined) break

@@ -76,7 +76,7 @@ test('comes in pages, and each says what was changed at the time', async () => {
   }
   await doc.saved()
   const seen: HistoryEntry[] = []
-  for (let query: string | undefined = '?limit=3'; query !== undefined; ) {
+  for (let query: string | undefined = '?limit=3'; query !== undefined;) {
     const { entries, next } = await history(at, 'plan', query)
     seen.push(...entries)
     query = next === undefined ? undefined : `?limit=3&before=${next}`

@@ -167,7 +167,7 @@ describe('over HTTP', () => {
     expect(seen).toEqual(['open-00', 'open-03', 'open-06', 'open-09'])
     const logged: string[] = []
     let since = 0
-    for (let next: number | undefined = 0; next !== undefined; ) {
+    for (let next: number | undefined = 0; next !== undefined;) {
       since = next
       const { json } = await call(at, 'GET', `ops?limit=5&since=${since}`)
       logged.push(...json.ops.map(({ id }: { id: string }) => id))

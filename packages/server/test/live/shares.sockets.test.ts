@@ -103,7 +103,7 @@ describe('over WebSocket', () => {
     one.socket.close()
     await one.end()
     // Its place is free a moment after it is closed.
-    for (let welcomed = false; !welcomed; ) {
+    for (let welcomed = false; !welcomed;) {
       const four = await greet('acme')
       await until(() => four.heard.length > 0, 'an answer')
       welcomed = four.heard[0]?.kind === 'welcome'

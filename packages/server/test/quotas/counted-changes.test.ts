@@ -34,7 +34,7 @@ test('what the server cannot take yet counts when it is sent again', async () =>
   const wanted = { id: 'plan', type: 'doc', actor: actor.id, from: { by: 'nothing' } } as const
   const { document } = await service.live.open(principal, wanted)
   const batch = { principal, source: {}, type: 'doc', mayRecover: false }
-  for (let sent = 0; sent < changes.length; ) {
+  for (let sent = 0; sent < changes.length;) {
     const { accepted } = await document.submit({ ...batch, payload: encodeBundle(changes.slice(sent)) })
     expect(accepted).toBeGreaterThan(0)
     sent += accepted

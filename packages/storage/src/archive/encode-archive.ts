@@ -155,7 +155,7 @@ export function* inPieces(line: Line, pieceCharsMax: number): Iterable<Line> {
 }
 
 function* split(text: string, pieceCharsMax: number): Iterable<string> {
-  for (let from = 0; from < text.length; ) {
+  for (let from = 0; from < text.length;) {
     let to = Math.min(text.length, from + pieceCharsMax)
     // Do not split a surrogate pair.
     if (to < text.length && to - from > 1 && /[\ud800-\udbff]/.test(text[to - 1]!)) to -= 1

@@ -183,7 +183,7 @@ export class AdapterStore<Source, T extends Transaction> implements Store {
     const limit = this.#purgeReceiptsMax
     const purge = () => this.#adapter.purge(nowMs, limit, (write) => this.#calls.submit(0, write))
     return this.#calls.run(async () => {
-      for (let total = 0; ; ) {
+      for (let total = 0; ;) {
         const purged = await this.#calls.attempt(purge)
         total += purged
         if (purged < limit) return total

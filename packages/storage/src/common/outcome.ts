@@ -2,8 +2,7 @@ import { StoreError } from '@joinery/sync/internal/store'
 
 /** The result of one write. On failure, the caller's promise rejects with `error`. */
 export type Outcome =
-  | { readonly ok: true; readonly value: unknown }
-  | { readonly ok: false; readonly error: StoreError }
+  { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly error: StoreError }
 
 export function refused(error: StoreError): Outcome {
   return { ok: false, error }

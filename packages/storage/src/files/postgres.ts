@@ -100,7 +100,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
     async *list(folder) {
       // `0` is the character after `/` in ASCII, so this is the upper bound for names in the folder.
       const end = folder === '' ? '~' : `${folder.slice(0, -1)}0`
-      for (let after = folder; ; ) {
+      for (let after = folder; ;) {
         const rows = await query<{ name: string; bytes: number; written: number }>(
           `SELECT name, octet_length(bytes) AS bytes, extract(epoch FROM written_at)::float8 * 1000 AS written
             FROM file_pieces WHERE name > $1 AND name < $2 ORDER BY name LIMIT $3`,

@@ -61,7 +61,7 @@ async function* logRecordsOf(context: ReadContext, documents: readonly DocumentK
 
 async function* recordsIn(context: ReadContext, range: keys.KeyRange): AsyncGenerator<[string, Uint8Array]> {
   const limit = context.limits.scanItemsMax
-  for (let { gte } = range; ; ) {
+  for (let { gte } = range; ;) {
     const found = await scan(context, { ...range, gte, limit })
     yield* found
     if (found.length < limit) return

@@ -102,7 +102,7 @@ export async function findPositions(client: Client, { transaction, locking }: De
 /** Begins the transaction and runs the writes against the current heads, creating missing tenants first. */
 async function decide(client: Client, slot: OwnerSlot, writes: Writes, wanted: Locking): Promise<Decided> {
   const tenants = new Set(writes.flatMap(({ document }) => (document ? [document.tenant] : [])))
-  for (let locking = wanted; ; ) {
+  for (let locking = wanted; ;) {
     const started = await start(client, slot, { writes, names: tenants, locking })
     const outcomes = writes.map((write) => runWrite(write, started.transaction))
     const { missingTenants, keepsPositions } = started.transaction

@@ -61,7 +61,7 @@ export function scanTable(database: SqliteDatabase, { columns, from: table, onRo
 
 /** Finds the next readable row id after a damaged one. The step grows slowly, so few intact pages are skipped. */
 function firstReadable(damaged: number, isReadable: (rowid: number) => boolean): number | undefined {
-  for (let start = damaged, last = damaged; last < Number.MAX_SAFE_INTEGER / 2; ) {
+  for (let start = damaged, last = damaged; last < Number.MAX_SAFE_INTEGER / 2;) {
     const step = Math.ceil((last - start + 1) / 64)
     if (!isReadable(last + step)) last += step
     else if (step === 1) return last + 1

@@ -54,7 +54,7 @@ export const logCases: readonly StoreCase[] = [
     }
     assertEqual(await tenantLogOf(store), expected, 'log order')
     const read = []
-    for (let after = 0; ; ) {
+    for (let after = 0; ;) {
       const page = await store.tenantLog('tenant', { after, limit: 7 })
       if (page.length === 0) break
       for (const entry of page) {

@@ -20,7 +20,7 @@ async function until(holds: () => boolean, what: string): Promise<void> {
 /** Appends to the documents round-robin, retrying each commit until it succeeds. Returns the stored changes. */
 async function writeMany(store: Store, name: string, commits: number): Promise<string[]> {
   const acknowledged: string[] = []
-  for (let i = 0; i < commits; ) {
+  for (let i = 0; i < commits;) {
     const key = documents[i % documents.length]!
     const { version } = (await store.head(key))!
     const change = `${name} ${i}`
@@ -89,7 +89,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     let isDone = false
     const read: string[] = []
     const reading = (async () => {
-      for (let after = 0; ; ) {
+      for (let after = 0; ;) {
         // Check before reading, so that the loop ends only on an empty page read after all writes finished.
         const isLast = isDone
         const page = await reader.tenantLog('tenant', { after, limit: 7 })

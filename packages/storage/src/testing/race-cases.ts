@@ -121,7 +121,7 @@ export const raceCases: readonly StoreCase[] = [
     await store.commit(begin(doc))
     let isDone = false
     const reading = Array.from({ length: 4 }, async () => {
-      for (let last = 1; !isDone; ) {
+      for (let last = 1; !isDone;) {
         const head = await store.head(doc)
         assert(head !== undefined, 'a created document must have a head')
         assert(head!.version >= last, 'versions must never decrease')

@@ -38,7 +38,7 @@ export async function readLog(
   { after, upTo = version, pageEntriesMax = PAGE_ENTRIES_MAX }: ReadLogOptions,
 ): Promise<readonly LogEntry[] | undefined> {
   const log: LogEntry[] = []
-  for (let last = after; last < upTo; ) {
+  for (let last = after; last < upTo;) {
     const page = await store.log(key, { after: last, limit: Math.min(pageEntriesMax, upTo - last) })
     if (page.length === 0) return undefined
     for (const entry of page) {

@@ -45,7 +45,7 @@ function sets(seed: number, common: number, mine: number, theirs: number) {
 function reconcile(a: readonly Hash64[], b: readonly Hash64[]) {
   const theirs = new Sketch(() => b)
   const decoder = new SketchDecoder(new Sketch(() => a))
-  for (let cells = 0; cells < 100_000; ) {
+  for (let cells = 0; cells < 100_000;) {
     const count = Math.max(4, cells >> 3)
     const found = decoder.take(theirs.cells(cells, count))
     cells += count

@@ -12,7 +12,7 @@ const histories = fc
 
 function told(board: AuthorBoard): AuthorName[] {
   const all: AuthorName[] = []
-  for (let count = 0; count < board.count; ) {
+  for (let count = 0; count < board.count;) {
     const next = board.after(count)
     all.push(...next.names)
     count = next.count

@@ -35,7 +35,7 @@ describe('frames', () => {
       )
       const stream = Buffer.concat(bodies.map((body, kind) => encodeNodeFrame(kind, body)))
       const chunks: Uint8Array[] = []
-      for (let at = 0; at < stream.length; ) {
+      for (let at = 0; at < stream.length;) {
         const count = 1 + random(20)
         chunks.push(stream.subarray(at, at + count))
         at += count

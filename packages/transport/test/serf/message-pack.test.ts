@@ -66,7 +66,7 @@ test('values arrive whole, wherever their bytes are cut', () => {
       const bytes = Buffer.concat(values.map(pack))
       const reader = unpacker()
       const found: unknown[] = []
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const { value: length } = cuts.next() as { readonly value: number }
         found.push(...reader.push(bytes.subarray(at, at + length)).map(plain))
         at += length

@@ -34,7 +34,7 @@ export async function diffDocument(
   options: TenantOptions,
   { stdout }: Environment,
 ): Promise<void> {
-  for (let since: number | undefined = from; since !== undefined && since < to; ) {
+  for (let since: number | undefined = from; since !== undefined && since < to;) {
     const page: LogAnswer = await apiOf(options).get(`${pathOf(id)}/ops?since=${since}&limit=1000`)
     for (const logged of page.ops) if (logged.version <= to) printLine(stdout, lineOf(logged, options))
     since = page.next

@@ -65,7 +65,7 @@ export function replay(parts: readonly Part[], { from, upTo }: { from?: Known; u
     queues.delete(actor)
   }
   function advanceAll(): void {
-    for (let count = -1; count < steps.length; ) {
+    for (let count = -1; count < steps.length;) {
       count = steps.length
       for (const [actor, queue] of queues) advance(actor, queue)
     }

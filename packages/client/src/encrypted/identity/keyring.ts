@@ -211,7 +211,7 @@ export class Keyring {
 
   /** Appends the entries that the identity needs without anybody asking. */
   async #keepUp(device: Device, there: Listing): Promise<Listing> {
-    for (let listing = there; ; ) {
+    for (let listing = there; ;) {
       const [ours, theirs] = [this.listing.identities.at(-1), listing.identities.at(-1)]
       if (this.state !== 'ready' || !ours || !theirs) return listing
       const { pair: signer } = device

@@ -5,7 +5,7 @@ import type { Work } from './replay.ts'
 const TURN_MS = 10
 
 export async function inTurns<T>(work: Work<T>, nowMs: () => number, pause: () => Promise<void>): Promise<T> {
-  for (let sinceMs = nowMs(); ; ) {
+  for (let sinceMs = nowMs(); ;) {
     const step = work.next()
     if (step.done) return step.value
     if (nowMs() - sinceMs < TURN_MS) continue

@@ -66,7 +66,7 @@ class Chains {
   /** Returns the list that starts at `head`, or `head` itself if there is none. */
   fold(head: string, graph: string): Term {
     const items = new Map<string, string>()
-    for (let cell = head; cell !== NIL; ) {
+    for (let cell = head; cell !== NIL;) {
       const own = this.#bySubject.get(cell) ?? []
       // The cells of a stored list may also be referred to by cells that have been unlinked.
       if (own.length !== 2 || (!isCell(cell) && this.#uses.get(cell)?.length !== 1)) return head

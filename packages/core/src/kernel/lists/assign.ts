@@ -76,7 +76,7 @@ function revertAssignment(list: List, inverse: Inverse): void {
 export function originalsOf(list: List, element: number): number[] {
   const sequence = list[$.sequence]
   const originals: number[] = []
-  for (let at = element; originals.length < COPIES_MAX; ) {
+  for (let at = element; originals.length < COPIES_MAX;) {
     const actor = dotActor(at)
     const counter = dotCounter(at) - 1
     if (counter === 0 || !isMark(sequence, { actor, counter, count: 1 })) break

@@ -61,7 +61,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
   /** Inserts more items than fit in the current chunk. */
   #insertLarge(index: number, count: number, put: Put<B>): void {
     this.#makeRoom(index, count)
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       const chunk = this.#chunks[this.#at] as GapBuffer<V, B>
       const size = Math.min(count - from, this.#chunkMax - chunk.length)
       const offset = chunk.insert(index + from - this.#start, size)
@@ -75,7 +75,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
 
   /** Deletes items. Calls `release` with each freed range, so that the caller can clear its references. */
   delete(index: number, count: number, release?: (block: B, from: number, to: number) => void): void {
-    for (let left = count; left > 0; ) {
+    for (let left = count; left > 0;) {
       const chunk = this.#seek(index)
       const offset = index - this.#start
       const size = Math.min(left, chunk.length - offset)
@@ -92,7 +92,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
 
   /** Visits the contiguous block ranges that hold the items `from..to`. */
   stretches(from: number, to: number, visit: (block: B, start: number, end: number) => void): void {
-    for (let index = from; index < to; ) {
+    for (let index = from; index < to;) {
       const chunk = this.#seek(index)
       const end = Math.min(to, this.#start + chunk.length)
       chunk.stretches(index - this.#start, end - this.#start, visit)

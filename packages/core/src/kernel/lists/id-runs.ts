@@ -23,7 +23,7 @@ export function idRuns(list: ElementIds, position = 0, count: number = list.leng
   list[$.checkRange](position, count)
   const runs: [first: string, count: number][] = []
   let next = -1
-  for (let at = position; at < position + count; ) {
+  for (let at = position; at < position + count;) {
     const element = list[$.dotAt](at)
     const size = runSizeAt(list, at, position + count)
     if (element === next) (runs.at(-1) as [string, number])[1] += size

@@ -269,7 +269,7 @@ export function toRuns(columns: RunColumns): Run[] {
       },
       offset: 0,
     }
-    for (let from = 0; from < whole.count; ) {
+    for (let from = 0; from < whole.count;) {
       while (left === 0) {
         stretch += 1
         left = stretches[stretch] ?? Infinity

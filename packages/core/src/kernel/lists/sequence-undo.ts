@@ -21,7 +21,7 @@ export function noteDeleted(list: List, position: number, count: number): void {
   const { site } = list[$.place]
   if (!site.inverses) return
   const runs: Deleted[] = []
-  for (let at = position; at < position + count; ) {
+  for (let at = position; at < position + count;) {
     const { actor, counter } = list[$.sequence].idAt(at)
     const slot = packDot(actor, counter)
     const element = list[$.elementOf](slot)

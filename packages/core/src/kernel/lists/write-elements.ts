@@ -51,7 +51,7 @@ export function arrangeElements<Value>(
   const staying = new Set(unmoved(origins))
   const behind = (id: string | undefined): number => (id === undefined ? 0 : (into[$.namedAt](id) as number) + 1)
   let previous: string | undefined
-  for (let to = 0; to < values.length; ) {
+  for (let to = 0; to < values.length;) {
     const origin = origins[to]
     let end = to + 1
     if (!origin) {

@@ -34,12 +34,12 @@ function skipColumns(reader: Reader, count: number): void {
     skipStretches(reader, reader.count())
   }
   skipTexts(reader, count)
-  for (let left = count; left > 0; ) left -= skipTime(reader)
+  for (let left = count; left > 0;) left -= skipTime(reader)
   for (let stretches = reader.count(2); stretches > 0; stretches -= 1) {
     skipText(reader)
     reader.varint()
   }
-  for (let left = count; left > 0; ) left -= skipValues(reader, left)
+  for (let left = count; left > 0;) left -= skipValues(reader, left)
 }
 
 /** Skips varints whose lowest bit indicates that a repeat count follows. */
@@ -57,7 +57,7 @@ function skipTime(reader: Reader): number {
 
 function skipTexts(reader: Reader, count: number): void {
   skipText(reader)
-  for (let left = count; left > 0; ) left -= reader.varint() % 2 === 1 ? reader.varint() + 2 : 1
+  for (let left = count; left > 0;) left -= reader.varint() % 2 === 1 ? reader.varint() + 2 : 1
 }
 
 /** Skips a run of values of one kind and returns its length. `max` bounds the run, as some values take no bytes. */

@@ -43,7 +43,7 @@ export interface TimeColumn {
 export function readTimes(reader: Reader, before: number, total: number): TimeColumn {
   const times: number[] = []
   const counts: number[] = []
-  for (let left = total; left > 0; ) {
+  for (let left = total; left > 0;) {
     const head = reader.varint()
     const last = times.length === 0 ? before : (times[times.length - 1] as number)
     const time = follow(reader, head, last)

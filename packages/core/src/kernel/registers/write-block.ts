@@ -89,7 +89,7 @@ function writeDotsOf(out: Encoder, stamps: Int32Array, table: Stamps, count: num
 
 function writeTimesOf(writer: Writer, stamps: Int32Array, table: Stamps, count: number, time: number): void {
   let before = time
-  for (let from = 0; from < count; ) {
+  for (let from = 0; from < count;) {
     const stamp = stamps[from] as number
     const own = table.times[stamp] as number
     let to = from + 1
@@ -209,7 +209,7 @@ function combine(
   const ofDot = new Stretches(dotCounts)
   const ofTime = new Stretches(timeCounts)
   const ofName = new Stretches(nameCounts)
-  for (let from = 0; from < count; ) {
+  for (let from = 0; from < count;) {
     const length = Math.min(ofDot.left, ofTime.left, ofName.left)
     const name = names[ofName.index] as string
     const stamp = table.add(dots[ofDot.index] as number, times[ofTime.index] as number, name === '' ? undefined : name)

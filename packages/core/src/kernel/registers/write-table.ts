@@ -182,7 +182,7 @@ export class WriteTable {
     const head = this.head(key)
     let first = NONE
     let last = NONE
-    for (let row = head; row !== NONE; ) {
+    for (let row = head; row !== NONE;) {
       const next = this.after(row)
       if (keeps(row)) {
         if (last === NONE) first = row

@@ -109,7 +109,7 @@ function markChanges(
   position: number,
 ): MarkChange[] {
   const changes: MarkChange[] = []
-  for (let i = 0; i < present.length; ) {
+  for (let i = 0; i < present.length;) {
     const [old, shall] = [present[i], wanted[i]]
     let end = i + 1
     while (end < present.length && present[end] === old && wanted[end] === shall) end += 1

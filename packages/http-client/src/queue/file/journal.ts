@@ -51,7 +51,7 @@ export function readJournal(bytes: Buffer, path: string): Journal {
 }
 
 function hasWholeLine(bytes: Buffer, from: number): boolean {
-  for (let at = from; ; ) {
+  for (let at = from; ;) {
     const end = bytes.indexOf(10, at)
     if (end < 0) return false
     if (decodeLine(bytes.subarray(at, end)) !== undefined) return true

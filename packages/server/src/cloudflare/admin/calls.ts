@@ -59,7 +59,7 @@ export function readCalls(store: Store, host: AdminHost, onDamaged: OnDamaged): 
 
 async function logPart(store: Store, key: DocumentKey, { after, limit, onDamaged }: LogOptions): Promise<LogPart> {
   const entries: LogEntry[] = []
-  for (let bytes = 0; entries.length < limit; ) {
+  for (let bytes = 0; entries.length < limit;) {
     if (bytes >= adminLimits.batchBytesMax) return { entries, isCut: true }
     const range = { after: entries.at(-1)?.version ?? after, limit: Math.min(LOG_STEP, limit - entries.length) }
     const step = await store.log(key, { ...range, onDamaged })

@@ -53,7 +53,7 @@ export function encodeAdminMessage(message: unknown): Uint8Array {
 export function decodeAdminMessages(body: ArrayBuffer): unknown[] {
   const view = new DataView(body)
   const messages: unknown[] = []
-  for (let at = 0; at < body.byteLength; ) {
+  for (let at = 0; at < body.byteLength;) {
     const json = Buffer.from(body, at + HEADER_BYTES, view.getUint32(at))
     const arrays = new Uint8Array(body, at + HEADER_BYTES + json.length, view.getUint32(at + 4))
     const attach = (_: string, value: { readonly $bytes?: [number, number] } | null) =>

@@ -10,8 +10,7 @@ import { partsOf } from '../parts.ts'
 import { copyActor } from './copy-actor.ts'
 
 export type Attempt<R> =
-  | { readonly result: R; readonly change: Uint8Array | undefined }
-  | { readonly refusal: OperationError }
+  { readonly result: R; readonly change: Uint8Array | undefined } | { readonly refusal: OperationError }
 
 interface CopyOptions {
   /** A copy with the same content as `past`, which saves loading one. */

@@ -20,7 +20,7 @@ export async function cutIntoPieces(
     for await (const chunk of content) {
       if (start + length + chunk.length > size)
         throw new ServerError('BODY_INVALID', `the file exceeds its declared size of ${size} bytes`)
-      for (let rest = chunk; rest.length > 0; ) {
+      for (let rest = chunk; rest.length > 0;) {
         const taken = rest.subarray(0, buffer.length - length)
         buffer.set(taken, length)
         length += taken.length

@@ -24,7 +24,7 @@ export async function withoutKnown(
   let chunk: Uint8Array = new Uint8Array()
   for (const piece of pieces.filter(({ start, length }) => start + length > from)) {
     const stored = await read(piece)
-    for (let at = Math.max(0, from - piece.start); at < piece.length; ) {
+    for (let at = Math.max(0, from - piece.start); at < piece.length;) {
       if (chunk.length === 0) {
         const next = await chunks.next()
         if (next.done) return { from: end, content: rest }

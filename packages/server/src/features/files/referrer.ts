@@ -79,7 +79,7 @@ export async function keptReferences(
 
 /** Whether any change after `version` contains the hash. Compacted changes are not searched. */
 export async function isInHistory(store: Store, head: DocumentHead, version: number, hash: string): Promise<boolean> {
-  for (let after = version; after < head.version; ) {
+  for (let after = version; after < head.version;) {
     const entries = await store.log(head.key, { after, limit: PAGE })
     if (entries.some(({ change }) => Buffer.from(change).includes(hash))) return true
     after = entries.at(-1)?.version ?? head.version

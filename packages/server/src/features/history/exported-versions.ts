@@ -17,8 +17,7 @@ export interface ExportedState extends DocumentKey {
 
 /** Whether a version is kept. `reason` is ASCII without any input of the caller, so it can go into a header. */
 export type Keeping =
-  | { readonly status: 'kept'; readonly untilMs: number }
-  | { readonly status: 'not-kept'; readonly reason: string }
+  { readonly status: 'kept'; readonly untilMs: number } | { readonly status: 'not-kept'; readonly reason: string }
 
 export const notKept = (reason: string): Keeping => ({ status: 'not-kept', reason })
 

@@ -115,7 +115,7 @@ export class LiveList extends FollowedList implements QueryListener {
     const count = Math.min(most, listedDocumentsMax + 1)
     const found = new Map<string, ListedFields>()
     const { items } = this.#shared
-    for (let at = from, rested = from; at < items.length && found.size < count; ) {
+    for (let at = from, rested = from; at < items.length && found.size < count;) {
       if (at - rested >= AT_ONCE) {
         await new Promise<void>((resolve) => void scheduler.after(0, resolve))
         rested = at

@@ -47,7 +47,7 @@ async function firstReadable(index: SearchIndex, asked: Asked, wanted: number): 
   for (let count = wanted; ; count *= GROWTH) {
     const { ids, total } = refusing(() => index.text.find(query, count))
     const fresh = ids.filter((id) => !checked.has(id))
-    for (let at = 0; at < fresh.length && found.length < wanted; ) {
+    for (let at = 0; at < fresh.length && found.length < wanted;) {
       if (checked.size > 0) await new Promise<void>((resolve) => scheduler.soon(resolve))
       const next = fresh.slice(at, at + (gate.isOpen ? AT_ONCE : wanted - found.length))
       for (const { id, role } of await readable(principal, next, options)) if (role !== 'none') found.push(id)

@@ -18,7 +18,7 @@ export async function tracesOf(store: Store, head: DocumentHead, who: string): P
   let isInLog = false
   let firstChange: string | undefined
   let lastChange: string | undefined
-  for (let after = Math.max(head.compactedVersion, base); after < head.version; ) {
+  for (let after = Math.max(head.compactedVersion, base); after < head.version;) {
     const entries = await store.log(head.key, { after, limit: PAGE })
     for (const entry of entries.filter(({ attributes }) => attributes.includes(quoted))) {
       isInLog = true

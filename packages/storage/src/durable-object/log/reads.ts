@@ -45,7 +45,7 @@ export class LogReads {
   *ofDocument(tenant: Uint8Array, id: Uint8Array, after: number): Generator<Entry> {
     const query = `SELECT document FROM joinery_documents WHERE tenant = ${TENANT} AND id = ?`
     const found = firstRow<Pick<Row, 'document'>>(this.#sql, query, tenant, id)
-    for (let last = after; found !== undefined; ) {
+    for (let last = after; found !== undefined;) {
       const rows = this.#rows(PAGE, found.document, last + 1)
       for (const row of rows) {
         for (const entry of unpack(this.#sql, row)) {
@@ -60,7 +60,7 @@ export class LogReads {
 
   /** Yields a tenant's entries after a position, with the `id` and `incarnation` of their documents. */
   *ofTenant(tenant: Uint8Array, after: number): Generator<Entry> {
-    for (let from: number | undefined = after + 1; from !== undefined; ) {
+    for (let from: number | undefined = after + 1; from !== undefined;) {
       yield* this.#blockAt(tenant, from).filter(({ position }) => position > after)
       from = firstRow<Row>(this.#sql, FIRST_POSITION, tenant, blockOf(from) + BLOCK_POSITIONS)?.position
     }

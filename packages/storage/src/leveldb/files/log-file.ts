@@ -49,7 +49,7 @@ export function* logRecords(file: Uint8Array, from = 0): Iterable<LogRecord> {
 
 function* fragments(file: Uint8Array, from: number): Iterable<Fragment> {
   let isNext = true
-  for (let at = from; at + HEADER_BYTES <= file.length; ) {
+  for (let at = from; at + HEADER_BYTES <= file.length;) {
     const blockEnd = at - (at % BLOCK_BYTES) + BLOCK_BYTES
     if (at + HEADER_BYTES > blockEnd) {
       at = blockEnd

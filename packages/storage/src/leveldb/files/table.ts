@@ -132,7 +132,7 @@ function entriesIn(block: Uint8Array | undefined): { key: Uint8Array; value: Uin
   const restarts = viewOf(bytes).getUint32(bytes.length - 4, true)
   const reader = new Reader(bytes.subarray(0, bytes.length - 4 * (restarts + 1)))
   const entries = []
-  for (let key = new Uint8Array(0); reader.remaining > 0; ) {
+  for (let key = new Uint8Array(0); reader.remaining > 0;) {
     const [shared, keyBytes, valueBytes] = [reader.varint(), reader.varint(), reader.varint()]
     key = Buffer.concat([key.subarray(0, shared), reader.view(keyBytes)])
     entries.push({ key, value: reader.view(valueBytes) })

@@ -133,11 +133,11 @@ export function decodeRecords(bytes: Uint8Array): JournalRecord[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const blockAt = (at: number) => bytes.subarray(at + 4, at + 4 + view.getUint32(at, true))
   const records: JournalRecord[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + view.getUint32(at + 4, true)
     const rows: EntryRow[] = []
     records.push({ transaction: view.getFloat64(at + 8, true), rows })
-    for (at += RECORD_BYTES; at < end; ) {
+    for (at += RECORD_BYTES; at < end;) {
       const change = blockAt(at + 36)
       const attributes = blockAt(at + 40 + change.length)
       rows.push({

@@ -153,7 +153,7 @@ export class SketchDecoder {
 
   #peel(): void {
     let foundMax = 4 * this.#cells.length
-    for (let progress = true; progress && foundMax > 0; ) {
+    for (let progress = true; progress && foundMax > 0;) {
       progress = false
       for (let i = 0; i < this.#cells.length && foundMax > 0; i += 1) {
         const sign = this.#cells.counts[i] as number

@@ -303,7 +303,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
   }
 
   async #checkRenewals(): Promise<void> {
-    for (let hello = this.#renewal; hello !== undefined && !this.#hasEnded; ) {
+    for (let hello = this.#renewal; hello !== undefined && !this.#hasEnded;) {
       try {
         const renewed = await this.host.renew?.(hello, this.principal as Principal)
         if (renewed !== undefined) {

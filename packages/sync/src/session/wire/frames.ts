@@ -392,17 +392,7 @@ export interface Goodbye {
 export type ClientFrame = Hello | Auth | Subscribe | Changes | Upload | Presence | Unsubscribe | Credit | Ping | List
 /** The basic frames that a server sends. `Frame` also includes those of later protocol versions. */
 export type ServerFrame =
-  | Welcome
-  | Subscribed
-  | Update
-  | Chunk
-  | Synced
-  | Ack
-  | Refused
-  | Peers
-  | Closed
-  | Goodbye
-  | Ping
+  Welcome | Subscribed | Update | Chunk | Synced | Ack | Refused | Peers | Closed | Goodbye | Ping
 /** Attributes an actor's changes, starting at counter `first`, to an author. */
 export interface AuthorName {
   /** The actor id that the changes carry. */
@@ -427,10 +417,4 @@ export interface Authors {
 export type LaterServerFrame = Access | Listed | Authors
 /** Any decoded message of the sync protocol, in either direction. */
 export type Frame =
-  | ClientFrame
-  | ServerFrame
-  | LaterServerFrame
-  | Broadcast
-  | EventFrame
-  | ExtensionRequest
-  | ExtensionFrame
+  ClientFrame | ServerFrame | LaterServerFrame | Broadcast | EventFrame | ExtensionRequest | ExtensionFrame
