@@ -2,7 +2,7 @@
 import { type ReactElement, useState } from 'react'
 
 export interface ConfirmButtonProps {
-  /** For screen readers. */
+  /** For screen readers. It must contain `text`, so that speech input finds the button. */
   readonly label: string
   readonly text: string
   readonly question: string

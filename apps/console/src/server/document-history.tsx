@@ -68,7 +68,7 @@ function Entry({ entry, isChosen, onChoose }: EntryProps): ReactElement {
   return (
     <li aria-current={isChosen}>
       <p>
-        <button type="button" className="link" aria-label={`Show version ${version}`} onClick={onChoose}>
+        <button type="button" className="link" title={`Show version ${version}`} onClick={onChoose}>
           <Ago time={time} />
         </button>
         <small className="clamped">{whoText(entry)}</small>

@@ -154,7 +154,7 @@ function Block({ tenant, isBlocked, onChange }: BlockProps): ReactElement {
   }
   return (
     <ConfirmButton
-      label={`Block ${tenant}`}
+      label={`Block tenant ${tenant}`}
       text="Block tenant"
       question="Really block it"
       onConfirm={() => onChange({ isBlocked: true })}

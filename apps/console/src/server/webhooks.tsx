@@ -53,7 +53,7 @@ function Item({ webhook, onReplay }: ItemProps): ReactElement {
           {url} <State webhook={webhook} />
         </h3>
         {refused.length > 0 && (
-          <button type="button" aria-label={`Send refused events to ${url} again`} onClick={onReplay}>
+          <button type="button" aria-label={`Send again to ${url}`} onClick={onReplay}>
             Send again
           </button>
         )}
