@@ -21,12 +21,19 @@ export type MapValue<H> = H extends LwwRegister<infer T> ? T : LwwRegister exten
 /** The type that a map accepts for a key: a plain value, or a container's plain data. */
 export type MapInput<H, V> = object extends H ? V : MemberJson<H>
 
+/**
+ * `Accepts<E> extends Accepts<object>` means `object extends E`. With the short form, TypeScript 7.1 does not accept a
+ * list of strings as a list of any values.
+ */
+type Accepts<in E> = (element: E) => void
+
 /** An element of a list in `toJSON({ ids: true })`. */
-export type ElementWithId<E> = object extends E
-  ? { id: unknown }
-  : [E] extends [RecordHandle]
-    ? RecordWithId<E>
-    : { id: string; value: [E] extends [Container] ? NestedIds<E, ElementJson<E>> : ElementJson<E> }
+export type ElementWithId<E> =
+  Accepts<E> extends Accepts<object>
+    ? { id: unknown }
+    : [E] extends [RecordHandle]
+      ? RecordWithId<E>
+      : { id: string; value: [E] extends [Container] ? NestedIds<E, ElementJson<E>> : ElementJson<E> }
 
 /** The members by which the handle of a record is recognized. */
 type RecordHandle = {
