@@ -65,7 +65,8 @@ export default defineConfig({
         setupFiles: './packages/server/test/cloudflare/suite/setup.ts',
       }),
     ],
-    reporters: ['minimal', lineCoverage, new Summary()],
+    // scripts/mutants.mjs reads the report from standard output.
+    reporters: process.env.JOINERY_MUTANT ? [['json', { stdout: true }]] : ['minimal', lineCoverage, new Summary()],
     coverage: { include: ['{packages,apps}/*/src/**/*.{ts,tsx}'], reporter: ['html'], reportOnFailure: true },
     // More than the cores of a small machine: tests also wait for processes, timers and disks.
     maxWorkers: 3,

@@ -38,7 +38,7 @@ async function work() {
 /** Runs the tests of a mutant and answers what became of it. */
 async function judge(mutant) {
   const only = mutant.only === undefined ? [] : ['-t', mutant.only]
-  const output = await vitest(mutant.name, ['run', ...mutant.tests, ...only, '--bail=1', '--reporter=json', '--silent'])
+  const output = await vitest(mutant.name, ['run', ...mutant.tests, ...only, '--bail=1', '--silent'])
   const report = parse(output)
   if (report === undefined) return { killed: false, text: `no report: ${output.trim().split('\n').at(-1)}` }
   const failed = report.testResults
