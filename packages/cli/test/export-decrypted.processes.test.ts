@@ -8,7 +8,7 @@ import { sqliteStore } from '@joinery/storage/sqlite'
 import { joineryCommand } from '@joinery/test-servers'
 import { expect, onTestFinished, test } from 'vitest'
 import { replicaOfDocument } from '../../client/src/encrypted/client-encryption.ts'
-import { carrierSchema, ENVELOPES, KEYS, keyRecords } from '../../client/src/encrypted/content/carrier.ts'
+import { carrierSchema, ENVELOPES, KEYS } from '../../client/src/encrypted/content/carrier.ts'
 import { documentEncryption } from '../../client/src/encrypted.ts'
 import { openFiles } from '../../client/src/files.ts'
 import { expectBody, ID, startDevice, startPeople, startShared, write } from '../../client/test/encrypted/support.ts'
@@ -114,7 +114,9 @@ test('reports a forked key log, and shows neither branch', async () => {
   await documentEncryption(doc).share('user:ben')
   const links = carrierOf(doc)[KEYS].keys()
   const previous = links.map((key) => key.split('.')[1]).find((hash) => !links.some((key) => key.startsWith(hash!)))
-  const [entry] = keyRecords(carrierOf((await startShared()).anns))
+  // The first entry of another log, which has no predecessor.
+  const foreign = carrierOf((await startShared()).anns)[KEYS]
+  const entry = foreign.getLww(foreign.keys().find((key) => key.startsWith('.'))!)
   const rival = { previous, hash: 'A'.repeat(previous!.length), entry }
   expect((await at.call('ann', 'POST', `docs/${encodeURIComponent(ID)}/keys`, rival)).status).toBe(200)
   await stop()

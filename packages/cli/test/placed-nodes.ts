@@ -1,7 +1,7 @@
 /** Runs `joinery node` processes, each with a folder of its own. */
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { nodeControlClient } from '@joinery/node/control'
+import { nodeControlClient, rosterControlClient } from '@joinery/node/control'
 import { joineryCommand } from '@joinery/test-servers'
 import { joineryHere, spawnCommand, temporaryDirectory } from './joinery.ts'
 
@@ -34,6 +34,7 @@ export async function nodeStarter() {
     return {
       ...client,
       says,
+      hasSynced: async () => (await rosterControlClient(control).status())?.state === 'synced',
       exited,
       url: /console +(\S+)/.exec(banner)?.[1] ?? '',
       run: (...args: string[]) => joineryHere(['node', ...args, '--control', control]),

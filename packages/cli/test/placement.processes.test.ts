@@ -31,6 +31,7 @@ test.each(['sqlite', 'leveldb'])(
     for (const name of deleted) await tokyo.set(name, writing(name))
     await expect.poll(rome.documents).toEqual(deleted)
     await until(async () => (await tokyo.status()).members.length === 4)
+    for (const node of [paris, berlin, rome, tokyo]) await until(node.hasSynced)
     // The first rule declares the running nodes.
     await tokyo.run('place', 'other/*')
     // Rome misses the deletions, and the handover of its shards cannot finish without it.
