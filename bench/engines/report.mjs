@@ -34,16 +34,28 @@ function headline({ cases }) {
   return `## Beside Yjs\n\n${markdown(beside('yjs', groups))}`
 }
 
-function subjectsSection({ subjects }) {
+function subjectsSection({ subjects, cases }) {
+  const datesOf = (name) => {
+    const measured = Object.values(cases).filter(({ rows }) => rows.some(({ subject }) => subject === name))
+    return [...new Set(measured.map(({ run }) => run.date))].sort().join(', ')
+  }
   const yes = (value) => (value ? 'yes' : 'no')
   const lines = Object.entries(subjects).map(([name, { version, runs, history, compresses }]) => [
     name.split(' ')[0],
     version ?? '',
+    datesOf(name),
     { js: 'JavaScript', wasm: 'WebAssembly' }[runs],
     history,
     yes(compresses),
   ])
-  const head = ['subject', 'version', 'runs as', 'deleted text in its stored form', 'stored form compressed']
+  const head = [
+    'subject',
+    'version',
+    'measured on',
+    'runs as',
+    'deleted text in its stored form',
+    'stored form compressed',
+  ]
   return `## Subjects\n\n${markdown({ head, lines })}`
 }
 

@@ -58,15 +58,15 @@ export function beside(peer, groups) {
 
 /** One line per metric of cases, one column per subject. */
 export function matrix(groups) {
-  const subjects = [...new Set(groups.flatMap(({ rows }) => rows.map(({ subject }) => subject)))]
+  const engines = [...new Set(groups.flatMap(({ rows }) => rows.map(({ subject }) => nameOf(subject))))]
   const lines = groups.flatMap(({ name, metrics, rows }) =>
-    metrics.map((metric) => [name, metric, ...subjects.map((subject) => cell(rows, subject, metric))]),
+    metrics.map((metric) => [name, metric, ...engines.map((engine) => cell(rows, engine, metric))]),
   )
-  return { head: ['case', 'metric', ...subjects.map(nameOf)], lines }
+  return { head: ['case', 'metric', ...engines], lines }
 }
 
-function cell(rows, subject, metric) {
-  const row = rows.find((each) => each.subject === subject && each.metric === metric)
+function cell(rows, engine, metric) {
+  const row = rows.find((each) => nameOf(each.subject) === engine && each.metric === metric)
   if (row === undefined) return '-'
   if (row.value !== null) return figure(row.value)
   if (row.failure.startsWith('not reached')) return 'not reached'

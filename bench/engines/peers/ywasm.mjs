@@ -40,7 +40,7 @@ class Replica {
 
   #listen() {
     this.#listens = true
-    this.#doc.onUpdate((update) => {
+    this.#doc.on('update', (update) => {
       this.#update = update
     })
   }
