@@ -33,13 +33,14 @@ test('everything that came with it runs on the oldest Node that is promised', ()
     /^((.*\/)?node_modules\/)?(@[^/]+\/)?[^/]+\/package\.json$/.test(path),
   )
   expect(manifests.length).toBeGreaterThan(20)
-  const newer = manifests.filter((path) => {
+  const oldestNodeOf = (path: string) => {
     const { engines } = JSON.parse(readFileSync(join(app, 'node_modules', path), 'utf8')) as {
       engines?: { node?: string }
     }
-    return Number(/^>=\s*(\d+)/.exec(engines?.node ?? '')?.[1] ?? 0) > 20
-  })
-  expect(newer).toEqual([])
+    return Number(/^>=\s*(\d+)/.exec(engines?.node ?? '')?.[1] ?? 0)
+  }
+  const promised = oldestNodeOf('joinery/package.json')
+  expect(manifests.filter((path) => oldestNodeOf(path) > promised)).toEqual([])
 })
 
 test('it brings what the first release installed, and leaves out what only some need', () => {
