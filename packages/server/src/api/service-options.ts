@@ -40,7 +40,7 @@ export interface BaseServiceOptions {
   readonly lostDocuments?: 'closed' | 'open' | undefined
   /**
    * Who can open a new document in a tenant without rules: everybody until its first grant, or only the person who
-   * created it, as its owner. Default: `open`.
+   * created it, as its owner. A private document that a back end creates has no owner. Default: `open`.
    */
   readonly newDocuments?: 'open' | 'private' | undefined
   /** Revoked tokens. */

@@ -105,10 +105,11 @@ export class Permissions {
     return grants === undefined ? permission : this.of(principal, document, grants)
   }
 
-  /** Returns a new document's owner grant; undefined if it stays open or the author acts for the whole tenant. */
+  /** Returns the grants of a new document. If its creator has no name, a private document is closed without an owner. */
   grantsOfCreator(principal: Principal): Grants | undefined {
     const owner = ownNameOf(principal)
-    return owner !== undefined && this.creatorsOwn(principal.tenant) ? { [owner]: 'owner' } : undefined
+    if (owner === undefined) return this.#options.newDocuments === 'private' ? {} : undefined
+    return this.creatorsOwn(principal.tenant) ? { [owner]: 'owner' } : undefined
   }
 }
 

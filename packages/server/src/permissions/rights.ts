@@ -96,7 +96,7 @@ export class Rights {
     return this.#closed
   }
 
-  /** The document's initial grants, if this commit creates it and gives it an owner. */
+  /** The document's initial grants, if this commit creates it and does not leave it open. */
   get created(): Grants | undefined {
     return this.#created
   }

@@ -26,19 +26,36 @@ test.each([createLive, createOverHttp])('a private document belongs to its creat
   expect(await statusFor(at, 'cy')).toBe(200)
 })
 
-test('somebody who had opened the id before does not receive the content', async () => {
+test.each(['ann', 'backend'])('somebody who had opened the id does not receive what %s creates', async (who) => {
   const at = await startPeople({ newDocuments: 'private' })
   const waiting = at.client('cy').open('plan', schema)
   await waiting.loaded
-  await createLive(at, 'ann')
+  await createLive(at, who)
   await expect.poll(() => waiting.access.role).toBe('none')
   expect(`${waiting.root.title}`).toBe('')
+})
+
+test.each([createLive, createOverHttp])('what a back end creates is closed until it is shared: %o', async (create) => {
+  const at = await startPeople({ newDocuments: 'private' })
+  await create(at, 'backend')
+  expect([await statusFor(at, 'backend'), await statusFor(at, 'ann')]).toEqual([200, 403])
+  expect((await at.call('cy', 'PUT', 'docs/plan/access/user:cy', { role: 'owner' })).status).toBe(403)
+  await at.call('backend', 'PUT', 'docs/plan/access/user:ann', { role: 'owner' })
+  expect((await at.call('ann', 'GET', 'docs/plan/access')).json.grants).toEqual(ANN_OWNS)
+  expect(await statusFor(at, 'cy')).toBe(403)
+})
+
+test('rules apply to what a back end creates', async () => {
+  const at = await startPeople({ newDocuments: 'private' })
+  await createLive(at, 'backend')
+  await at.call('backend', 'PUT', 'access/rules', { documents: 'plan', who: 'user:ann', role: 'reader' })
+  expect([await statusFor(at, 'ann'), await statusFor(at, 'cy')]).toEqual([200, 403])
 })
 
 test.each([
   [undefined, 'ann'],
   ['open', 'ann'],
-  ['private', 'backend'],
+  ['open', 'backend'],
 ] as const)('with newDocuments %s, a document that %s creates is open', async (newDocuments, who) => {
   const at = await startPeople({ newDocuments })
   await createLive(at, who)
