@@ -3,6 +3,7 @@
  *
  * Strings are always bound and read as bytes, because some drivers truncate text at a NUL character.
  */
+import { StoreError } from '@joinery/sync/internal/store'
 
 export type SqlValue = number | Uint8Array | null
 
@@ -31,8 +32,14 @@ export interface SqliteDriver {
 }
 
 export async function loadDriver(): Promise<SqliteDriver> {
-  const { DatabaseSync } = await import('node:sqlite')
-  return { open: (path) => new DatabaseSync(path) }
+  try {
+    const { DatabaseSync } = await import('node:sqlite')
+    return { open: (path) => new DatabaseSync(path) }
+  } catch (cause) {
+    if ((cause as { readonly code?: unknown }).code !== 'ERR_UNKNOWN_BUILTIN_MODULE') throw cause
+    const message = `SQLite stores need node:sqlite, which this Node (${process.version}) lacks: use Node 26 or later`
+    throw new StoreError('STORE_ARGUMENT', message, { cause })
+  }
 }
 
 /**
