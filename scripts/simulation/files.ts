@@ -44,7 +44,8 @@ export async function checkFiles(world: World, witness: Page): Promise<void> {
     if (author === undefined || ![...witness.doc.root.files].some((each) => each.name === name)) continue
     const content = await read(isIntact ? witness : author, file)
     if (content === `${name} ` || (content instanceof Error && !isIntact)) continue
-    throw new Violation('file', `reading ${name} gives "${content}"`)
+    const uploads = author.files().uploads.list.map(({ file, state, error }) => `${file.name} ${state} ${error ?? ''}`)
+    throw new Violation('file', `reading ${name} gives "${content}"; the author's uploads: [${uploads.join(', ')}]`)
   }
 }
 

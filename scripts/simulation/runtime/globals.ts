@@ -69,6 +69,13 @@ for (const name of Object.keys(SubtleCrypto.prototype)) {
   Reflect.set(crypto.subtle, name, (...args: unknown[]) => scheduler.adopt(real.apply(crypto.subtle, args)))
 }
 
+for (const name of ['arrayBuffer', 'bytes', 'text']) {
+  const real = Reflect.get(Blob.prototype, name)
+  Reflect.set(Blob.prototype, name, function (this: Blob) {
+    return scheduler.include(real.call(this))
+  })
+}
+
 const PAGE_GLOBALS = [
   ...['navigator', 'BroadcastChannel', 'RTCPeerConnection', 'addEventListener', 'removeEventListener'],
   ...['indexedDB', 'localStorage', 'sessionStorage'],

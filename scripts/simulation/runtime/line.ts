@@ -115,7 +115,7 @@ export class Line {
 
   async #read(message: Body): Promise<ArrayBuffer | null> {
     if (message.body === null) return null
-    const bytes = await message.arrayBuffer()
+    const bytes = await scheduler.include(message.arrayBuffer())
     this.#server.overhear(new Uint8Array(bytes))
     return bytes
   }

@@ -10,6 +10,8 @@ const PATIENCE_MS = 180_000
 const TASKS_PER_INSTANT_MAX = 100_000
 
 const { setImmediate: realImmediate } = globalThis
+/** Resolves when all promise callbacks that are due have run. */
+const realTurn = () => new Promise((resolve) => realImmediate(resolve))
 
 export class Process {
   isAlive = true
@@ -76,9 +78,15 @@ class Scheduler {
     return new Promise((resolve) => this.after(ms, resolve))
   }
 
+  /** Prolongs the current task until real work, such as reading a blob, has finished. */
+  include<T>(work: Promise<T>): Promise<T> {
+    this.#realWork.push(Promise.allSettled([work]))
+    return work
+  }
+
   /** Makes work on another thread take one simulated millisecond, however long it really takes. */
   adopt<T>(work: Promise<T>): Promise<T> {
-    this.#realWork.push(Promise.allSettled([work]))
+    void this.include(work)
     return this.delay(1).then(() => work)
   }
 
@@ -120,8 +128,8 @@ class Scheduler {
     try {
       task.run()
     } finally {
-      await new Promise((resolve) => realImmediate(resolve))
-      if (this.#realWork.length > 0) await Promise.all(this.#realWork.splice(0))
+      await realTurn()
+      while (this.#realWork.length > 0) await Promise.all(this.#realWork.splice(0)).then(realTurn)
       this.current = environment
     }
     return true

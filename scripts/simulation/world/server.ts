@@ -64,7 +64,9 @@ export class Server implements Destination {
   }
 
   async respond(request: Request): Promise<Response> {
-    const { sync, sockets } = this.#running!
+    // Real work that outlasts its task would continue in a later task, which may belong to another process.
+    if (scheduler.current !== this.#running?.process) throw new Error("a request has left the server's process")
+    const { sync, sockets } = this.#running
     this.#requests += 1
     const grantee = request.method === 'PUT' ? GRANT.exec(decodeURIComponent(request.url))?.[1] : undefined
     const response = await sync.fetch(request)
