@@ -68,8 +68,9 @@ function Entry({ entry, isChosen, onChoose }: EntryProps): ReactElement {
   return (
     <li aria-current={isChosen}>
       <p>
-        <button type="button" className="link" title={`Show version ${version}`} onClick={onChoose}>
+        <button type="button" className="link" onClick={onChoose}>
           <Ago time={time} />
+          <span className="hidden">, version {version}</span>
         </button>
         <small className="clamped">{whoText(entry)}</small>
       </p>

@@ -78,7 +78,7 @@ function toolsFor({ marks, nodes }: Schema, askAddress: AskAddress): Tool[] {
   }
   for (const [label, text, type] of [
     ['List', '• List', bullets],
-    ['Numbers', '1. List', numbers],
+    ['Numbers', '1. Numbers', numbers],
   ] as const) {
     if (type && item) tools.push({ label, text, command: toggleList(type, item), isOn: isInList(type) })
   }
