@@ -21,10 +21,9 @@ export type MapValue<H> = H extends LwwRegister<infer T> ? T : LwwRegister exten
 /** The type that a map accepts for a key: a plain value, or a container's plain data. */
 export type MapInput<H, V> = object extends H ? V : MemberJson<H>
 
-/**
- * `Accepts<E> extends Accepts<object>` means `object extends E`. With the short form, TypeScript 7.1 does not accept a
- * list of strings as a list of any values.
- */
+// `Accepts<E> extends Accepts<object>` means `object extends E`. With the short form, TypeScript 7.1 does not accept a
+// list of strings as a list of any values.
+/** A function that takes an element. */
 type Accepts<in E> = (element: E) => void
 
 /** An element of a list in `toJSON({ ids: true })`. */
