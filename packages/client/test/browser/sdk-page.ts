@@ -46,7 +46,7 @@ export interface SdkPage {
   edit(labels: readonly string[]): void
   /** Random edits of every type. */
   scribble(seed: number, count: number): void
-  /** Edits at random until `stop`; `globalThis.report` is told what is saved. Labels begin with the name. */
+  /** Edits at random until `stop` or `EDITS_MAX`; `globalThis.report` is told what is saved. Labels begin with the name. */
   run(seed: number, name: string): void
   stop(): void
   /** Answers the code of what went wrong. */
@@ -66,6 +66,12 @@ export interface SdkPage {
   state(): Promise<PageState>
   close(): Promise<void>
 }
+
+/**
+ * About ten seconds of editing. Without a limit, a slow machine would fall ever further behind, because the longer a
+ * test takes, the more its pages write.
+ */
+const EDITS_MAX = 200
 
 let running = false
 let holding = false
@@ -145,9 +151,11 @@ const sdk: SdkPage = {
     const { report } = globalThis as unknown as { report: (what: string, label: string) => void }
     const of = doc
     let number = 0
+    let edits = 0
     running = true
     const step = (): void => {
-      if (!running || of !== doc) return
+      if (!running || of !== doc || edits === EDITS_MAX) return
+      edits += 1
       if (random.below(3) === 0) {
         number += 1
         const label = `${name} ${number}`
