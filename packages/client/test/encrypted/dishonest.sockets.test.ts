@@ -296,6 +296,33 @@ it('does not follow a branch by which a removed owner returns', async () => {
   ])
 })
 
+it('tells a writer why it cannot follow a former owner, and forgets its branch in a sign-out', async () => {
+  const { at, anns, bens, put } = await startScene()
+  const [sharing, cy] = [documentEncryption(anns), await startDevice(at, 'cy', options)]
+  await cy.keys.loaded
+  await sharing.share('user:cy', { role: 'writer' })
+  await sharing.share('user:ben', { role: 'owner' })
+  await until(() => bridgeOf(bens).membership!.self!.role === 'owner')
+  const former = bridgeOf(bens).membership!
+  await sharing.remove('user:ben')
+  const cys = await cy.open()
+  await expectState(cys, 'invited')
+  await documentEncryption(cys).accept()
+  const overrides = [bridgeOf(anns).membership!.head!.hash]
+  const entry = await nextKeyEntry(former, { overrides }, { id: former.self!.id, pair: former.sealer!.pair })
+  await put(KEYS, [[`${former.head!.hash}.${hashOfRecord(entry)}`, entry]])
+  await expectState(cys, 'forked')
+  await expect(documentEncryption(cys).resolveFork()).rejects.toMatchObject({
+    code: 'ENCRYPTION_NOT_OWNER',
+    message: expect.stringContaining('the other branch'),
+  })
+  const code = await cy.keys.createRecoveryCode()
+  await cy.keys.signOut()
+  await cy.restart()
+  await cy.keys.recover(code)
+  await expectState(await cy.open(), 'ready')
+})
+
 describe.each(['a contact', 'a stranger', 'nobody'])('a log by %s on a private document', (author) => {
   it.each([
     ['nothing', 'conflict'],

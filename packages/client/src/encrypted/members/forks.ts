@@ -40,6 +40,11 @@ export async function resolveFork<S extends FieldSpecs>(
     if (tip === undefined) fail('ENCRYPTION_STATE', 'resolve the fork on a device that had the document before')
     if (unconfirmedTakeover(own, head?.hash))
       fail('ENCRYPTION_STATE', 'a member has taken over the document: resolve the fork on a device that accepted that')
+    if (heads.length === 1 && own.self?.role !== 'owner')
+      fail(
+        'ENCRYPTION_NOT_OWNER',
+        'the other branch of the key log is signed by somebody who is not an owner: ask an owner',
+      )
     const change = await abandon(others, own, [...inbox.envelopes.values()])
     const { trusted } = await readIdentitiesOf(bridge, own)
     const set = tip.members.flatMap((member) => {
