@@ -71,7 +71,7 @@ ${markdown(structures)}
 
 ## Known limits
 
-Cases that were chosen because Joinery fails them. The [guide](../../docs/guides/rich-text/limits.md) lists further limits.
+Cases that were chosen because Joinery fails them. The [reference](../../docs/reference/merging.md#rich-text) lists further limits.
 
 ${markdown(limits)}
 

@@ -19,7 +19,7 @@ export interface Principal {
   readonly subject?: string
   /** The groups listed in the user's token. */
   readonly groups?: readonly string[]
-  /** The role in the key or token: an upper bound, or the default for documents without grants. */
+  /** The role that the key or token gives in every document. A grant or rule can give a stronger one. */
   readonly role?: Role
   /** Patterns of the document ids that the key may access; absent for all documents. */
   readonly documents?: readonly string[]
