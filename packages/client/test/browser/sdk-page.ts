@@ -46,7 +46,7 @@ export interface SdkPage {
   edit(labels: readonly string[]): void
   /** Random edits of every type. */
   scribble(seed: number, count: number): void
-  /** Edits at random until `stop` or `EDITS_MAX`; `globalThis.report` is told what is saved. Labels begin with the name. */
+  /** Edits at random until `stop` or `EDITS_MAX`, and tells `globalThis.report` what is saved under the name. */
   run(seed: number, name: string): void
   stop(): void
   /** Answers the code of what went wrong. */

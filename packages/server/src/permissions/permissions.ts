@@ -105,7 +105,7 @@ export class Permissions {
     return grants === undefined ? permission : this.of(principal, document, grants)
   }
 
-  /** Returns the grants of a new document. If its creator has no name, a private document is closed without an owner. */
+  /** Returns a new document's grants. If its creator has no name, a private document is closed without an owner. */
   grantsOfCreator(principal: Principal): Grants | undefined {
     const owner = ownNameOf(principal)
     if (owner === undefined) return this.#options.newDocuments === 'private' ? {} : undefined
