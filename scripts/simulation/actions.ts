@@ -67,11 +67,6 @@ export const actions: Readonly<Record<string, Action>> = {
     await scheduler.pass(CLOSE_MS)
     await world.reload(page)
   }),
-  /** The application is upgraded or rolled back. The device's other tabs keep their version. */
-  switchRelease: action(3, ['released'], (world, page) => {
-    page.device.isReleased = !page.device.isReleased
-    return world.reload(page)
-  }),
   signIn: action(6, ['signIns'], async (world, _, { choices }) => {
     const { shared } = world
     await shared.signIn(shared.users.find((user) => user !== shared.user)!)

@@ -1,11 +1,10 @@
 /**
  * Bundles the simulation with the product's sources. In a bundle, `import()` reads no file, and so takes no real time.
  */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { build } from 'esbuild'
 import { root } from '../package/packages.mjs'
-import { extractRelease, RELEASES } from '../releases/history.mjs'
 
 /** @typedef {{ file: string, find: string, replace: string }} Replacement */
 
@@ -15,36 +14,16 @@ const cache = join(root, 'node_modules/.cache/simulation')
 
 /** The imports that the files in `substitutes/` replace. */
 const SUBSTITUTES = {
-  indexeddb: /^@joinery\/storage\/internal\/(basic-indexeddb|indexeddb-(anchor|existing|reader)|page-store)$/,
+  indexeddb: /^@joinery\/storage\/internal\/(indexeddb-(anchor|existing|reader)|page-store)$/,
   'load-later': /client\/src\/(client|full)\/load-later\.ts$/,
   sessions: /server\/src\/http\/sessions\.ts$/,
   'worker-sockets': /server\/src\/cloudflare\/sockets\/platform\.ts$/,
 }
 
-/** Returns a folder in which `@joinery/*` resolves to the sources of the latest release. */
-function releasedSources() {
-  const folder = join(cache, RELEASES.at(-1))
-  if (existsSync(folder)) return folder
-  const draft = mkdtempSync(join(cache, 'release-'))
-  extractRelease(RELEASES.at(-1), draft, ['packages', ':!packages/*/test/*'])
-  mkdirSync(join(draft, 'node_modules/@joinery'), { recursive: true })
-  for (const name of readdirSync(join(draft, 'packages'))) {
-    symlinkSync(join('../../packages', name), join(draft, 'node_modules/@joinery', name))
-  }
-  // Another run may have finished first.
-  if (existsSync(folder)) rmSync(draft, { recursive: true })
-  else renameSync(draft, folder)
-  return folder
-}
-
 /** @type {import('esbuild').Plugin} */
 const substitutes = {
   name: 'substitutes',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^released:sdk$/ }, () => ({ path: 'sdk', namespace: 'released' }))
-    onLoad({ filter: /./, namespace: 'released' }, () => {
-      return { contents: readFileSync(join(here, 'world/sdk.ts')), loader: 'ts', resolveDir: releasedSources() }
-    })
+  setup({ onResolve }) {
     onResolve({ filter: /indexeddb|page-store|load-later|sessions|platform/ }, ({ path, importer }) => {
       const target = path.startsWith('.') ? join(dirname(importer), path) : path
       const name = Object.keys(SUBSTITUTES).find((each) => SUBSTITUTES[each].test(target))

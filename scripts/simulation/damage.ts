@@ -41,9 +41,9 @@ export async function damageSyncedServer(world: World, _: Page, { choices }: Ste
   return part
 }
 
-/** The application forgets a copy that does not load. The released client does not report that as damage. */
+/** The application forgets a copy that does not load. */
 export async function damageDevice(world: World, { device }: Page, { choices }: Step) {
-  if (device.users.length > 1 || device.isReleased) return undefined
+  if (device.users.length > 1) return undefined
   const [pages, part, { contents }] = [world.pagesOf(device), choose(PARTS, choices[0])!, device.disk]
   for (const page of pages) page.crash()
   device.repairStorage()

@@ -15,8 +15,6 @@ const incompatible: readonly (readonly Feature[])[] = [
   // It has no separators for replaced words, and its `text.set` rewrites everything between two differences.
   ['format1', 'replacements'],
   ['format1', 'wholeValues'],
-  // The released client adds its seed to the stored one if it starts without a copy, as it does after a rollback.
-  ['released', 'changedSeed', 'seed'],
 ]
 
 interface Exclusion {
@@ -52,7 +50,6 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
     features: ['webrtc', 'revocation'],
     tolerates: ['reordered-by-repetition'],
   },
-  'old-and-new-tab-repeat-one-edit': { features: ['webrtc', 'released'], tolerates: ['doubled-by-repetition'] },
   'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: ['revived-by-repetition'] },
   'repeated-value-meets-the-one-it-replaced': {
     features: ['relay', 'serverCrashes', 'register'],

@@ -4,14 +4,13 @@ import { Violation } from './oracle/judge.ts'
 import { scheduler } from './runtime/scheduler.ts'
 import { ROUND_MS } from './settle.ts'
 import type { Page } from './world/page.ts'
-import { sdk } from './world/sdk.ts'
 import type { World } from './world/world.ts'
 
 /** One owner changes a role, the server loses that, and a second owner changes it again. */
 export async function forkKeyLog(world: World, { device: { user } }: Page, { choices }: Step) {
   const { operator, team } = world
   await catchUp(world)
-  const owners = world.currentPages.filter((page) => page.device.user !== user && isCurrentOwner(page))
+  const owners = world.currentPages.filter((page) => page.device.user !== user && isOwner(page))
   const first = choose(owners, choices[0])
   const second = owners.find(({ device }) => device !== first?.device)
   if (!first || !second) return undefined
@@ -36,7 +35,7 @@ export async function forkKeyLog(world: World, { device: { user } }: Page, { cho
   return resolveTogether(world, [first, second])
 }
 
-const isCurrentOwner = ({ doc, options }: Page) => doc.access.role === 'owner' && options.sdk === sdk
+const isOwner = ({ doc }: Page) => doc.access.role === 'owner'
 
 async function catchUp(world: World): Promise<void> {
   await world.heal()

@@ -7,7 +7,6 @@ import { scheduler } from './runtime/scheduler.ts'
 import { ROUND_MS } from './settle.ts'
 import { Device } from './world/device.ts'
 import type { Page } from './world/page.ts'
-import { sdk } from './world/sdk.ts'
 import type { World } from './world/world.ts'
 
 export const PAGES_MAX = 6
@@ -77,7 +76,7 @@ export async function removeDevice(world: World, { device }: Page, { choices }: 
 /** The application keeps the device key, although it should delete it. */
 export async function signOut(world: World, page: Page, { choices }: Step) {
   const { device } = page
-  if (world.devices.length < 3 || !isPersonal(device) || page.options.sdk !== sdk) return undefined
+  if (world.devices.length < 3 || !isPersonal(device)) return undefined
   const outcome = await page.attempt(() => page.keys.signOut())
   if (outcome.state === 'failed' && /UNSENT|LAST_DEVICE/.test(outcome.code)) return world.reload(page)
   // Success promises that nothing is unsent, but a device cannot know what the server has lost.
@@ -134,7 +133,7 @@ export async function repeatRemovals(world: World) {
 
 /** Gives everybody else the time to learn of all removals. If they could, these hold for every later edit. */
 async function spreadNews(world: World, removed: readonly Device[]) {
-  const { features, ledger, operator, shared, team } = world
+  const { ledger, shared, team } = world
   for (const device of removed) team!.removed.add(device)
   if (!(await learn(world))) return undefined
   // A user who is signed out learns nothing. The device returns to the present one.
@@ -143,9 +142,7 @@ async function spreadNews(world: World, removed: readonly Device[]) {
     await world.switchUser(user)
     if (!(await learn(world))) return undefined
   }
-  // The released client accepts what a removed device signs, unless its person was removed too.
-  for (const { name, user } of team!.removed)
-    ledger.shutOut(name, !features.has('released') || operator.expelled.has(user))
+  for (const { name } of team!.removed) ledger.shutOut(name)
   return 'which everybody learns'
 }
 
@@ -158,7 +155,7 @@ async function learn(world: World): Promise<boolean> {
   await scheduler.pass(NEWS_MS)
   const pages = world.currentPages
   for (const page of pages) if (page.doc.status.connection !== 'live' || (await team.attend(page))) return false
-  return pages.some(({ doc, options }) => doc.access.role === 'owner' && options.sdk === sdk)
+  return pages.some(({ doc }) => doc.access.role === 'owner')
 }
 
 /** A removed device reads no later edit, even if the server gives it the document. */

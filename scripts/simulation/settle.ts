@@ -3,7 +3,6 @@ import { Violation } from './oracle/judge.ts'
 import { format } from './oracle/place.ts'
 import { scheduler } from './runtime/scheduler.ts'
 import type { Page } from './world/page.ts'
-import { sdk } from './world/sdk.ts'
 import type { World } from './world/world.ts'
 
 export const ROUND_MS = 2_000
@@ -29,11 +28,6 @@ export async function settle(world: World): Promise<Page> {
   if (features.has('revocation')) for (const user of world.users) await operator.admit(user)
   const witness = await world.open(world.owner)
   world.pages.push(witness)
-  // After a rollback, unsent edits wait for the next upgrade.
-  for (const device of world.devices.filter(({ wasUpgraded }) => wasUpgraded)) {
-    device.isReleased = false
-    if (world.pagesOf(device).every(({ options }) => options.sdk !== sdk)) world.pages.push(await world.open(device))
-  }
   // Unsent edits wait for their user to return.
   for (const user of world.takesTurns ? shared.users : []) {
     await world.switchUser(user)

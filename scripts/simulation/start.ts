@@ -7,9 +7,7 @@ import { OUTSIDER, type World } from './world/world.ts'
 
 export async function start(world: World): Promise<void> {
   const { features, operator, owner, backEnd } = world
-  const cleo = world.createDevice('cleo')
-  cleo.isReleased = features.has('released')
-  const devices = [world.shared, world.createDevice('ben'), cleo]
+  const devices = [world.shared, world.createDevice('ben'), world.createDevice('cleo')]
   await world.server.resume()
   await backEnd.restart()
   if (features.has('rules'))

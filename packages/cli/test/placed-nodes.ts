@@ -11,7 +11,7 @@ export async function nodeStarter() {
   const secret = join(root, 'secret')
   await joineryHere(['node', 'keygen', '--secret', secret])
   let seed: string | undefined
-  return async (name: string, region: string, { kind = 'sqlite', program = joineryCommand() } = {}) => {
+  return async (name: string, region: string, { kind = 'sqlite' } = {}) => {
     const folder = join(root, name)
     mkdirSync(folder, { recursive: true })
     const control = join(root, `${name}.control`)
@@ -23,7 +23,11 @@ export async function nodeStarter() {
       JOIN: seed ?? '',
       NODE_HTTP: '127.0.0.1:0',
     }
-    const { child, exited, says } = spawnCommand(process.execPath, [program, 'node', 'start', ...flags], variables)
+    const { child, exited, says } = spawnCommand(
+      process.execPath,
+      [joineryCommand(), 'node', 'start', ...flags],
+      variables,
+    )
     let banner = ''
     child.stdout?.on('data', (data) => {
       banner += data

@@ -1,8 +1,6 @@
 // Release test: starts many processes.
 import { createHash } from 'node:crypto'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { releasedCheckout } from '../../../scripts/test/released-checkout.ts'
 import { until } from '../../../scripts/vitest/until.ts'
 import { nodeStarter } from './placed-nodes.ts'
 import { playPage } from './tour.ts'
@@ -82,43 +80,3 @@ test('commands fail clearly when a rule forbids access or no owner responds', as
   expect(await reported()).toBeUndefined()
   expect(await (await fetch(`${hq.url}/metrics`)).text()).toContain('shards_unavailable{rule="till/*"} 1\n')
 }, 240_000)
-
-const released = await releasedCheckout('ab281bc')
-
-test('a released node takes part until there are rules', async () => {
-  const program = join(released, 'packages/cli/bin/joinery.js')
-  const start = await nodeStarter()
-  const paris = await start('paris', 'eu')
-  const old = await start('old', 'asia', { program })
-  await old.set('page', writing('page'), { replicated: true })
-  expect((await old.run('ls')).stdout).toBe('page\n')
-  const rule = ['place', 'eu/*', '--nodes', 'paris']
-  expect((await paris.run(...rule)).stderr).toMatch(/older version.*: old \(PLACEMENT_INVALID\)/)
-  await old.kill()
-  await until(async () => (await paris.run(...rule)).code === 0)
-  const again = await start('old', 'asia', { program })
-  await Promise.all([again.says(/TRANSPORT_VERSION/), paris.says(/TRANSPORT_VERSION.*placement rules/)])
-  expect((await paris.status()).peers).toEqual([])
-}, 600_000)
-
-test('shards move to and from a node with version 1 of placement', async () => {
-  const program = join(await releasedCheckout('e16ee86a'), 'packages/cli/bin/joinery.js')
-  const start = await nodeStarter()
-  const old = await start('old', 'eu', { program })
-  for (const name of names) await old.set(name, writing(name))
-  const paris = await start('paris', 'eu')
-  await paris.says(/a node has synced/)
-  for (const [owner, name] of [
-    [old, 'old'],
-    [paris, 'paris'],
-    [old, 'old'],
-  ] as const) {
-    await paris.run('place', 'eu/*', '--nodes', name)
-    await expect.poll((owner === old ? paris : old).documents).toEqual([])
-    await expect.poll(async () => (await owner.status()).placement?.receiving).toBe(0)
-    expect(await owner.documents()).toEqual(names)
-  }
-  expect(await old.metrics()).not.toContain('joinery_node_peer_refusals_total{')
-  expect((await old.run('unplace', 'eu/*', '--dry-run')).code).toBe(1)
-  expect((await old.run('unplace', 'eu/*')).stderr).toContain('too old to show')
-}, 600_000)

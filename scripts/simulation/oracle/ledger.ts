@@ -13,8 +13,6 @@ export class Edit {
   isExcused = false
   /** Its device replaced the document while the edit was unsaved, and may have repeated it with other ids. */
   mayBeRepeated = false
-  /** It was made with the released client. */
-  isOfRelease = false
   /** The server refused its author while the edit was unsaved, so devices that had it from a peer have given it up. */
   wasRefused = false
   /** Its device had been removed, and all others knew that. It must have no effect. */
@@ -61,30 +59,30 @@ export class Ledger {
   readonly undos: Edit[] = []
   /** The codes with which pages have reported refused edits. */
   readonly refusals = new Set<string>()
-  /** The removed devices of which all others know, and whether all of them reject their edits. */
-  readonly #shutOut = new Map<string, boolean>()
+  /** The removed devices of which all others know. */
+  readonly #shutOut = new Set<string>()
   #backedUp: readonly string[] = []
 
   begin(author: string, local: Edit['local']): Edit {
     const edit = new Edit(author, local)
-    edit.isForbidden = this.#shutOut.get(author) === true
-    if (!this.#shutOut.has(author)) edit.hiddenFrom = [...this.#shutOut.keys()]
+    edit.isForbidden = this.#shutOut.has(author)
+    if (!this.#shutOut.has(author)) edit.hiddenFrom = [...this.#shutOut]
     this.edits.push(edit)
     return edit
   }
 
-  shutOut(device: string, isRejected: boolean): void {
-    this.#shutOut.set(device, isRejected)
+  shutOut(device: string): void {
+    this.#shutOut.add(device)
   }
 
   /** A backup has the removals that hold now, so they outlast restores and forks. */
   removalsAreBackedUp(): void {
-    this.#backedUp = [...this.#shutOut.keys()]
+    this.#backedUp = [...this.#shutOut]
   }
 
   /** The server has lost changes, so a device that has been away may not learn of the later removals in time. */
   removalsMayBeLost(): void {
-    for (const device of this.#shutOut.keys()) if (!this.#backedUp.includes(device)) this.#shutOut.delete(device)
+    for (const device of this.#shutOut) if (!this.#backedUp.includes(device)) this.#shutOut.delete(device)
     for (const edit of this.edits) edit.isForbidden &&= this.#shutOut.has(edit.author)
   }
 

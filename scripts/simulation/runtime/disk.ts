@@ -12,8 +12,6 @@ export class Disk {
   condition: 'healthy' | 'flaky' | 'full' = 'healthy'
   readonly writes = new Gate()
   readonly contents: DamageableStore
-  /** A browser's second database, which released pages use. */
-  earlier: Store | undefined
   #isContinuous = true
 
   constructor(storeId?: string) {
@@ -27,7 +25,7 @@ export class Disk {
     return disk
   }
 
-  open(onCommit?: (commit: Commit) => void, contents = this.contents.store): Store {
+  open(onCommit?: (commit: Commit) => void): Store {
     const continuous = this.#isContinuous
     this.#isContinuous = true
     const [reads, writes] = [new Lane(DELAY_MS_MAX), new Lane(DELAY_MS_MAX, this.writes)]
@@ -41,7 +39,7 @@ export class Disk {
       if (isWrite) this.#failAtRandom('STORE_UNKNOWN')
       return result
     }
-    return new Proxy(contents, {
+    return new Proxy(this.contents.store, {
       get(store, name) {
         if (name === 'identity') return { ...store.identity, continuous }
         if (name === 'close') return () => writes.turn()

@@ -16,10 +16,6 @@ export class Device {
   readonly users: readonly string[]
   /** Each sign-in makes a new object. */
   session: { readonly user: string }
-  /** Whether new pages load the released SDK. */
-  isReleased = false
-  /** Whether a page has loaded today's SDK. */
-  wasUpgraded = false
   /** Whether it was lost, or it or its person was removed. Its edits need not arrive. */
   isFormer = false
   /** Whether encrypted documents open without the person's consent. */

@@ -1,6 +1,7 @@
 /** Small documents that the operator writes and shares, and that every page lists. */
 import type { Client } from '@joinery/client'
-import type { Sdk } from './sdk.ts'
+import { collection } from '@joinery/client'
+import { defineSchema, lww } from '@joinery/core'
 import type { Server } from './server.ts'
 
 const PREFIX = 'ticket-'
@@ -13,9 +14,9 @@ interface Row {
   readonly fields: { readonly size: number }
 }
 
-export function openLists(sdk: Sdk, client: Client) {
-  const schema = sdk.core.defineSchema({ size: sdk.core.lww<number>() })
-  const tickets = sdk.client.collection(client, PREFIX, { schema, fields: ['size'] })
+export function openLists(client: Client) {
+  const schema = defineSchema({ size: lww<number>() })
+  const tickets = collection(client, PREFIX, { schema, fields: ['size'] })
   return [tickets.find(), tickets.find({ where: { size: { from: 2 } }, sort: 'size', limit: 2 })]
 }
 

@@ -1,7 +1,10 @@
 /** A tab with the real SDK. It tells the ledger what the SDK tells its user. */
-import type { Client, OpenOptions } from '@joinery/client'
-import type { DocumentEncryption, Encryption } from '@joinery/client/encrypted'
-import type { Files } from '@joinery/client/files'
+import { type Client, createClient, type OpenOptions } from '@joinery/client'
+import { browserStorage } from '@joinery/client/browser'
+import { receiveEarly } from '@joinery/client/early'
+import { type DocumentEncryption, documentEncryption, type Encryption, openEncryption } from '@joinery/client/encrypted'
+import { type Files, openFiles } from '@joinery/client/files'
+import { connectPages } from '@joinery/client/webrtc'
 import { tabsOf } from '../../../packages/client/src/browser/file-tabs.ts'
 import { pageStorage } from '../../../packages/client/src/browser/page-storage.ts'
 import type { FakeNetwork } from '../../../packages/client/test/webrtc/fake-rtc.ts'
@@ -13,10 +16,8 @@ import type { WebStorage } from '../runtime/web-storage.ts'
 import type { Device } from './device.ts'
 import { type Lists, openLists } from './lists.ts'
 import { type Board, DOCUMENT, ORIGIN, type Schema, TENANT } from './schema.ts'
-import { sdk as currentSdk, type Sdk } from './sdk.ts'
 
 export interface PageOptions {
-  readonly sdk: Sdk
   readonly schema: Schema
   readonly device: Device
   readonly sessionStorage: WebStorage
@@ -68,18 +69,15 @@ export class Page {
       addEventListener: this.#window.addEventListener.bind(this.#window),
       removeEventListener: this.#window.removeEventListener.bind(this.#window),
     }
-    this.client = createClient(options)
+    this.client = clientOf(options)
     if (features.has('files')) this.files()
     if (features.has('namedUsers')) this.#session = device.session
-    this.lists = features.has('lists') ? openLists(options.sdk, this.client) : []
+    this.lists = features.has('lists') ? openLists(this.client) : []
     this.doc = this.client.open(options.id, schema, options.opening)
     this.doc.onStatus(() => this.#noteStatus())
     this.doc.subscribe(({ origin }) => {
       if (origin !== 'reset') return
-      // A tab that has imported an edit from a tab of the released client may not know that it is saved.
-      const mayBeImported = (edit: Edit) => edit.isOfRelease && options.sdk === currentSdk
-      for (const edit of options.ledger.editsOf(device.name))
-        edit.mayBeRepeated ||= !edit.isSaved || mayBeImported(edit)
+      for (const edit of options.ledger.editsOf(device.name)) edit.mayBeRepeated ||= !edit.isSaved
     })
   }
 
@@ -96,11 +94,11 @@ export class Page {
   }
 
   get keys(): Encryption {
-    return this.options.sdk.encrypted.openEncryption(this.client)
+    return openEncryption(this.client)
   }
 
   get sharing(): DocumentEncryption {
-    return this.options.sdk.encrypted.documentEncryption(this.doc)
+    return documentEncryption(this.doc)
   }
 
   get isBusy(): boolean {
@@ -111,7 +109,7 @@ export class Page {
     if (this.#files === undefined) {
       const tabs = tabsOf('files')!
       const storage = { ...this.device.files, tabs, close: tabs.close }
-      this.#files = this.options.sdk.files.openFiles(this.client, { storage })
+      this.#files = openFiles(this.client, { storage })
     }
     return this.#files
   }
@@ -139,9 +137,7 @@ export class Page {
   async beginAttempt<Value>(...calls: (() => Promise<Value>)[]): Promise<() => Promise<Attempt<Value>>> {
     let outcome: Attempt<Value> = { state: 'running' }
     const failed = (error: Error & { code?: string }): Attempt<Value> => {
-      // The released client passes the errors of its storage on.
-      const expected = this.options.sdk === currentSdk ? /^(CLIENT|ENCRYPTION)_/ : /^(CLIENT|ENCRYPTION|STORE)_/
-      if (!expected.test(error.code ?? '')) throw error
+      if (!/^(CLIENT|ENCRYPTION)_/.test(error.code ?? '')) throw error
       this.lastFailure = `${error.code}: ${error.message}`
       return { state: 'failed', code: `${error.code}` }
     }
@@ -163,7 +159,6 @@ export class Page {
   edited(): Edit {
     const edit = this.options.ledger.begin(this.device.name, this.device.localStorage.isFull ? 'memory' : 'unflushed')
     edit.user = this.#user
-    edit.isOfRelease = this.options.sdk !== currentSdk
     if (this.device.isFormer) edit.loseLocalCopy()
     this.edits.push(edit)
     return edit
@@ -229,7 +224,7 @@ export class Page {
   }
 }
 
-function createClient({ sdk, device, features }: PageOptions): Client {
+function clientOf({ device, features }: PageOptions): Client {
   const { name, line } = device
   const isCompacting = features.has('compaction')
   const options = {
@@ -242,18 +237,15 @@ function createClient({ sdk, device, features }: PageOptions): Client {
     fetch: line.fetch,
     limits: { connectRetryMsMax: 2_000, storageRetryMsMax: 2_000, ...(isCompacting && { journalEntriesMax: 8 }) },
   }
-  // Today's lazy client is an alias, so the feature selects the light storage instead.
-  const openStorage = features.has('lazy') ? pageStorage : sdk.browser.browserStorage
-  const client =
-    features.has('lazy') && features.has('released')
-      ? sdk.lazy.createClient({ ...options, storage: sdk.lazy.browserStorage({ name }) })
-      : sdk.client.createClient({ ...options, storage: openStorage({ name }) })
-  if (features.has('webrtc')) sdk.webrtc.connectPages(client)
-  if (features.has('relay')) sdk.early.receiveEarly(client, { waitMsMax: 1_000 })
+  // The feature selects the storage of the light client.
+  const openStorage = features.has('lazy') ? pageStorage : browserStorage
+  const client = createClient({ ...options, storage: openStorage({ name }) })
+  if (features.has('webrtc')) connectPages(client)
+  if (features.has('relay')) receiveEarly(client, { waitMsMax: 1_000 })
   if (features.has('encryption')) {
     const limits = isCompacting ? { looseEnvelopesMax: 3, changeBytesMax: 150, compactionDelayMsMax: 60 } : {}
     const acceptFrom = () => device.acceptsStrangers
-    sdk.encrypted.openEncryption(client, {
+    openEncryption(client, {
       documents: DOCUMENT,
       deviceKey: device.key,
       deviceName: name,

@@ -1,15 +1,15 @@
 /** The simulated application's document. */
 import type { DocOf } from '@joinery/client'
 import type { FileValue } from '@joinery/client/files'
+import * as core from '@joinery/core'
 import { defineSeed } from '@joinery/core/seeds'
 import { type Features, FIELDS, type Field } from '../history.ts'
-import { type Sdk, sdk } from './sdk.ts'
 
 export const [ORIGIN, TENANT, DOCUMENT] = ['http://localhost', 'acme', 'board']
 export const KEY = { tenant: TENANT, id: DOCUMENT }
 export const MIGRATED = 'migrated once'
 
-export function schemaOf({ core }: Sdk, format: 1 | 2) {
+export function schemaOf(format: 1 | 2) {
   const card = core.struct({
     name: core.lww<string>(),
     notes: core.text(),
@@ -66,14 +66,13 @@ export function fill(root: Root, features: Features): void {
 }
 
 /** The seed of a `later` version of the application writes one more value. */
-export function seedOf({ core }: Sdk, schema: Schema, features: Features, version: 'first' | 'later') {
-  // The released SDK has no `joinery/seeds`.
-  return (core === sdk.core ? defineSeed : core.defineSeed)(schema, (root) => {
+export function seedOf(schema: Schema, features: Features, version: 'first' | 'later') {
+  return defineSeed(schema, (root) => {
     fill(root, features)
     if (version === 'later') root.json.set(['theme'], 'dark')
   })
 }
 
-export function migrationOf({ core }: Sdk, schema: Schema) {
+export function migrationOf(schema: Schema) {
   return core.defineMigration({ name: 'note', from: schema, to: schema }, (root) => root.migration.append(MIGRATED))
 }

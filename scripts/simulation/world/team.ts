@@ -5,7 +5,6 @@ import type { Ledger } from '../oracle/ledger.ts'
 import type { Device } from './device.ts'
 import type { Operator } from './operator.ts'
 import type { Page } from './page.ts'
-import { sdk } from './sdk.ts'
 
 type Task = () => Promise<unknown>
 
@@ -95,13 +94,13 @@ export class Team {
   }
 
   #documentTasks(page: Page): Task[] {
-    const { sharing, doc, options } = page
+    const { sharing, doc } = page
     const { status } = sharing
     page.lastSeen = JSON.stringify({ keys: page.keys.status.state, ...status, error: status.error?.message })
     if (status.state === 'invited') return [() => sharing.accept()]
     if (status.state === 'conflict') return [() => sharing.accept({ privateEdits: 'share' })]
     if (status.state === 'forked') return [() => this.#resolveFork(page)]
-    const mayManage = status.state === 'ready' && doc.status.known && doc.access.role === 'owner' && options.sdk === sdk
+    const mayManage = status.state === 'ready' && doc.status.known && doc.access.role === 'owner'
     return mayManage ? this.#memberTasks(page, status) : []
   }
 

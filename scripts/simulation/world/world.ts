@@ -1,5 +1,4 @@
 /** The server, the devices with their pages, and the back end of one history. */
-import { sdk as releasedSdk } from 'released:sdk'
 import type { FileValue } from '@joinery/client/files'
 import { FakeNetwork } from '../../../packages/client/test/webrtc/fake-rtc.ts'
 import type { Features } from '../history.ts'
@@ -14,7 +13,6 @@ import { Operator } from './operator.ts'
 import { Page } from './page.ts'
 import { placesOf } from './page-places.ts'
 import { DOCUMENT, migrationOf, type Root, schemaOf, seedOf } from './schema.ts'
-import { sdk as currentSdk } from './sdk.ts'
 import { Server } from './server.ts'
 import { Team } from './team.ts'
 
@@ -96,22 +94,20 @@ export class World {
 
   open(device: Device, sessionStorage = new WebStorage()): Promise<Page> {
     const { features, network, ledger } = this
-    const sdk = device.isReleased ? releasedSdk : currentSdk
-    device.wasUpgraded ||= !device.isReleased
-    const schema = schemaOf(sdk, features.has('format1') ? 1 : 2)
+    const schema = schemaOf(features.has('format1') ? 1 : 2)
     const version = features.has('changedSeed') && device !== this.owner && device.name !== 'ben' ? 'later' : 'first'
     const opening = {
-      ...(features.has('seed') && { seed: seedOf(sdk, schema, features, version) }),
-      ...(this.hasMigration && { migrations: [migrationOf(sdk, schema)] }),
+      ...(features.has('seed') && { seed: seedOf(schema, features, version) }),
+      ...(this.hasMigration && { migrations: [migrationOf(schema)] }),
     }
-    return Page.open({ sdk, schema, device, sessionStorage, features, network, ledger, id: DOCUMENT, opening })
+    return Page.open({ schema, device, sessionStorage, features, network, ledger, id: DOCUMENT, opening })
   }
 
   /** Opens a page of the application that shows another document. */
   openLobby(device: Device): Promise<Page> {
     const { features, network, ledger } = this
-    const [sdk, sessionStorage, schema] = [currentSdk, new WebStorage(), schemaOf(currentSdk, 2)]
-    return Page.open({ sdk, schema, device, sessionStorage, features, network, ledger, id: 'lobby', opening: {} })
+    const [sessionStorage, schema] = [new WebStorage(), schemaOf(2)]
+    return Page.open({ schema, device, sessionStorage, features, network, ledger, id: 'lobby', opening: {} })
   }
 
   /** Opens a page in the tab of one that has ended. */
