@@ -39,6 +39,7 @@ async function faultyGroup(place: string) {
   }
   return {
     group: groupOver({
+      full: () => undefined,
       database: faulty,
       tables: new TableGuard(join(directory, place), defaultLevelLimits),
       established,

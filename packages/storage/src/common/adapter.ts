@@ -101,6 +101,8 @@ export interface Write<T extends Transaction = Transaction> {
   readonly isUpkeep?: boolean
   /** Allows the write even if the disk is full, because a host must write a little data at startup. */
   readonly isSmall?: boolean
+  /** Whether the write removes data. It is then allowed on a full disk, where it uses the reserve. */
+  makesRoom?(transaction: T): boolean
   /** Applies the write and returns its result. May throw a `StoreError`, but only before changing anything. */
   run(transaction: T): unknown
 }

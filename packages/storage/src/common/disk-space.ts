@@ -20,14 +20,29 @@ const FREE_PART = 1 / 8
 /** Returns a `STORE_FULL` error if the disk is nearly full, otherwise undefined. */
 export type FullDisk = () => StoreError | undefined
 
-export function fullDisk(
-  directory: string,
-  freeBytesMin: number,
-  space: (of: string) => DiskSpace = diskSpace,
-): FullDisk {
+/** Space inside a database's own files that later writes reuse. The file system counts it as used. */
+export interface SpareSpace {
+  /** The size of the pages that deletions have freed. */
+  readonly pageBytes: number
+  /** The size of the write-ahead log, which is overwritten in place. */
+  readonly logBytes: number
+}
+
+export interface DiskOptions {
+  readonly freeBytesMin: number
+  readonly space?: ((directory: string) => DiskSpace) | undefined
+  /** Called only when the file system is short of space. */
+  readonly spare?: () => SpareSpace
+}
+
+export function fullDisk(directory: string, { freeBytesMin, space = diskSpace, spare }: DiskOptions): FullDisk {
   return () => {
     const { freeBytes, sizeBytes } = space(directory)
-    if (freeBytes >= Math.min(freeBytesMin, sizeBytes * FREE_PART)) return undefined
+    const reserve = Math.min(freeBytesMin, sizeBytes * FREE_PART)
+    if (freeBytes >= reserve) return undefined
+    const { pageBytes = 0, logBytes = 0 } = spare?.() ?? {}
+    // A write reaches a free page through the log, which needs room until its next checkpoint.
+    if (freeBytes + pageBytes >= reserve && freeBytes + logBytes >= reserve / 2) return undefined
     return new StoreError('STORE_FULL', `the disk holding ${directory} is full: ${freeBytes} bytes free`)
   }
 }
@@ -43,12 +58,17 @@ export function diskSpace(directory: string): DiskSpace {
   }
 }
 
-/** If space is low, replaces the writes that are not marked `isSmall` with ones that fail. */
-export function withinSpace<T extends Transaction>(full: FullDisk, writes: readonly Write<T>[]): readonly Write<T>[] {
-  const refusal = full()
+/** If the disk is full, makes the writes fail that neither are small nor make room. */
+export function withinSpace<T extends Transaction>(
+  refusal: StoreError | undefined,
+  writes: readonly Write<T>[],
+): readonly Write<T>[] {
   if (refusal === undefined) return writes
-  const run = () => {
-    throw refusal
-  }
-  return writes.map((write) => (write.isSmall ? write : { run }))
+  return writes.map((write) => ({
+    ...write,
+    run(transaction) {
+      if (write.isSmall || write.makesRoom?.(transaction)) return write.run(transaction)
+      throw refusal
+    },
+  }))
 }

@@ -33,8 +33,8 @@ export type QueueLimits = { readonly [Name in keyof typeof defaultQueueLimits]: 
 /** Limits for stores that manage their own files. */
 export const ownFileLimits = {
   /**
-   * Disk space to keep free, capped at an eighth of the disk. Below it, writes fail with `STORE_FULL`, before a flush
-   * can run out of space and leave the stored state unknown. Default 32 MiB, twice what LevelDB writes at a time.
+   * Disk space to keep free, capped at an eighth of the disk. Below it, only deletions and compactions are accepted, so
+   * that no flush runs out of space and leaves the stored state unknown. Default 32 MiB, twice what LevelDB writes at a time.
    */
   freeBytesMin: 33_554_432,
   /**

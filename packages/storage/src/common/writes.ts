@@ -32,6 +32,7 @@ export function commitWrite(commit: Commit): Write {
   const isEnd = kind === 'end'
   return {
     document: key,
+    makesRoom: (transaction) => isEnd || shortensAttributes(commit, transaction.head(key)),
     run(transaction) {
       if (kind !== 'append' || replaced !== undefined || !transaction.append?.(commit)) {
         const head = intactHead(transaction, key)
@@ -51,11 +52,21 @@ export function commitWrite(commit: Commit): Write {
   }
 }
 
+/** The size of a change that has no content to speak of. */
+const EMPTY_CHANGE_BYTES_MAX = 256
+
+/** Attributes outlive a document, so a host clears them before it deletes one. */
+function shortensAttributes({ attributes, entries }: Commit, head: DocumentHead | undefined): boolean {
+  if (attributes === undefined || head === undefined || attributes.length >= head.attributes.length) return false
+  return entries.reduce((sum, { change }) => sum + change.length, 0) <= EMPTY_CHANGE_BYTES_MAX
+}
+
 /** Creates a write that stores the snapshot and truncates the log. */
 export function compactionWrite(key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number): Write {
   return {
     document: key,
     isUpkeep: true,
+    makesRoom: () => true,
     run(transaction) {
       const head = intactHead(transaction, key)
       checkCompaction(head, snapshot)

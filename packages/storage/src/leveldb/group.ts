@@ -1,5 +1,6 @@
 import { StoreError } from '@joinery/sync'
 import type { Write } from '../common/adapter.ts'
+import { type FullDisk, withinSpace } from '../common/disk-space.ts'
 import type { DriveCache } from '../common/drive-cache.ts'
 import type { FileWatch } from '../common/file-watch.ts'
 import { type Outcome, refused } from '../common/outcome.ts'
@@ -7,11 +8,13 @@ import { Batch } from './batch.ts'
 import { storeFailure } from './failure.ts'
 import { markKey } from './keys.ts'
 import type { OpenedStore } from './open.ts'
+import { Reclaimable } from './reclaim.ts'
 import { encodeStore } from './records.ts'
 import { LevelTransaction } from './transaction.ts'
 
 export interface GroupOptions extends Pick<OpenedStore, 'database' | 'tables' | 'established' | 'counters'> {
   readonly fileWatch: FileWatch
+  readonly full: FullDisk
   /** Set on macOS, where LevelDB's own flush does not empty the drive's cache. */
   readonly driveCache?: DriveCache | undefined
   /** Reports that the store accepts no more writes until it is reopened. */
@@ -27,10 +30,12 @@ export function groupOver({
   established,
   counters,
   fileWatch,
+  full,
   driveCache,
   lose,
 }: GroupOptions): Group {
   const { mark, fence } = established
+  const reclaimable = new Reclaimable(database)
   let transactions = mark.transactions
   let broken: StoreError | undefined
 
@@ -40,7 +45,8 @@ export function groupOver({
     if (broken) return writes.map(() => refused(broken!))
     const batch = new Batch(database, tables.begin())
     const transaction = new LevelTransaction(batch, counters.lastPosition)
-    const outcomes = writes.map((write) => runOne(write, transaction))
+    const outcomes = withinSpace(full(), writes).map((write) => runOne(write, transaction))
+    for (const key of transaction.shrunk) reclaimable.add(key)
     if (tables.damage) return writes.map(() => refused(tables.damage!))
     counters.lastPosition = transaction.lastPosition
     if (batch.isEmpty) return outcomes
@@ -50,6 +56,8 @@ export function groupOver({
     try {
       await batch.store()
       await driveCache?.empty()
+      // Checked after the write, so that a store never becomes full while it has space to reclaim.
+      if (reclaimable.isWorthwhile && full()) await reclaimable.reclaim()
     } catch (error) {
       // The failed batch may or may not be in LevelDB's log, and anything written after it could be lost on recovery.
       // Reject all writes until the store is reopened.

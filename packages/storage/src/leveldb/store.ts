@@ -1,7 +1,7 @@
 /** Assembles a store around an open database, either the original or a salvaged copy. */
 import type { Store } from '@joinery/sync'
 import { currentReads } from '../common/current-records.ts'
-import { type DiskSpace, fullDisk, withinSpace } from '../common/disk-space.ts'
+import { type DiskSpace, fullDisk } from '../common/disk-space.ts'
 import { type FileWatch, startFileWatch } from '../common/file-watch.ts'
 import { type ForgettingAdapter, forgettingStore } from '../common/forgetting-store.ts'
 import { possibleLoss } from '../common/loss.ts'
@@ -42,14 +42,14 @@ export async function storeOver(
   try {
     const opened = await open({ path, random, limits })
     const source = { database: opened.database, tables: opened.tables, limits }
-    const full = fullDisk(path, limits.freeBytesMin, space)
+    const full = fullDisk(path, { ...limits, space })
     const { lost, lose } = possibleLoss()
     const fileWatch = startFileWatch(opened.findGone, lose)
     const guard = <T>(read: () => T): T => {
       if (fileWatch.gone !== undefined) throw fileWatch.gone
       return read()
     }
-    const flush = groupOver({ ...opened, fileWatch, lose })
+    const flush = groupOver({ ...opened, fileWatch, full, lose })
     const adapter: ForgettingAdapter<ReadContext, LevelTransaction> = {
       identity: opened.established.identity,
       lost: Promise.race([lost, opened.tables.damaged]),
@@ -58,7 +58,7 @@ export async function storeOver(
       reads: currentReads(levelReads),
       source,
       guard,
-      flush: (writes) => flush(withinSpace(full, writes)),
+      flush,
       async purge(nowMs, limit, submit) {
         const expiries = await readDueExpiries(source, nowMs, limit)
         return submit({ isSmall: true, run: (transaction) => transaction.purgeReceipts(expiries) })

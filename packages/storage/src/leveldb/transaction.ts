@@ -12,6 +12,8 @@ export const isIntactEntry = (entry: Unchecked<LogEntry>): boolean =>
 /** Implements `Transaction` by adding operations to a LevelDB batch. */
 export class LevelTransaction implements Transaction {
   readonly batch: Batch
+  /** The documents of which content was deleted. */
+  readonly shrunk: DocumentKey[] = []
   lastPosition: number
 
   constructor(batch: Batch, lastPosition: number) {
@@ -51,6 +53,7 @@ export class LevelTransaction implements Transaction {
 
   /** Log versions after `compactedVersion` are contiguous, so their keys are known without a scan. */
   cutLog({ key, compactedVersion }: DocumentHead, upTo: number): void {
+    this.shrunk.push(key)
     for (let version = compactedVersion + 1; version <= upTo; version += 1)
       this.#dropEntry(key, keys.logKey(key, version))
   }

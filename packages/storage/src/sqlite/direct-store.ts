@@ -22,6 +22,7 @@ import type { SqliteStoreOptions } from './options.ts'
 import { releaseDatabase, releaseMovedDatabase } from './release.ts'
 import { scrub } from './scrub.ts'
 import { selectFrom } from './select.ts'
+import { readSpareSpace } from './spare-space.ts'
 import { sqliteStructure } from './structure.ts'
 import type { SqliteTransaction } from './transaction.ts'
 import { readUsage } from './usage.ts'
@@ -39,7 +40,7 @@ export async function openDirectStore(options: SqliteStoreOptions): Promise<Dire
   const driver = options.driver ?? (await loadDriver())
   const opened = openStore({ path, driver, random, limits, openLog, wantsJournal: options.journal === true })
   const { journal } = opened
-  const full = fullDisk(dirname(opened.file), limits.freeBytesMin, space)
+  const full = fullDisk(dirname(opened.file), { ...limits, space, spare: () => readSpareSpace(opened) })
   const { lost, lose } = possibleLoss()
   const fileWatch = startFileWatch(() => opened.findFileGone() ?? opened.findLogGone() ?? journal?.findGone(), lose)
   const group = new Group({ ...opened, fileWatch, full, lose })

@@ -52,7 +52,7 @@ export class Group {
     if (this.#broken !== undefined) return writes.map(() => refused(this.#broken!))
     const { counters, full } = this.#context
     const before = counters.transactions
-    const outcomes = isolateFaults(withinSpace(full, writes), (some) => attempt(this.#context, some), storeFailure)
+    const outcomes = isolateFaults(withinSpace(full(), writes), (some) => attempt(this.#context, some), storeFailure)
     return outcomes.some(({ ok }) => ok) ? this.#flush(outcomes, counters.transactions > before) : outcomes
   }
 

@@ -1,11 +1,13 @@
 /** What a journaled store asks of its database. Arguments and results can be passed between threads. */
 import type { DamagedRecord, OnDamaged, Store, StoreError, StoreIdentity } from '@joinery/sync'
+import type { SpareSpace } from '../../common/disk-space.ts'
 import { type Outcome, refused } from '../../common/outcome.ts'
 import { type Structure, saveCounters } from '../../common/structure.ts'
 import type { Counters } from '../deferred-index.ts'
 import { type DirectStore, openDirectStore } from '../direct-store.ts'
 import { storeFailure } from '../failure.ts'
 import type { SqliteStoreOptions } from '../options.ts'
+import { readSpareSpace } from '../spare-space.ts'
 import { type Expectation, findAppendable, type RowIds } from '../transaction.ts'
 import { type AttachedJournal, abandonJournal } from './lifecycle.ts'
 import { decodeRecords } from './records.ts'
@@ -18,6 +20,7 @@ export interface Description {
   readonly file: string
   readonly identity: StoreIdentity
   readonly progress: Progress
+  readonly spare: SpareSpace
   /** Undefined if the store has to work without a journal. */
   readonly journal: Pick<AttachedJournal, 'token' | 'bytes' | 'isRecovered'> | undefined
 }
@@ -31,6 +34,7 @@ export interface Listed<T> {
 export interface Written {
   readonly outcomes: readonly Outcome[]
   readonly progress: Progress
+  readonly spare: SpareSpace
   /** Whether SQLite has flushed every record. */
   readonly isFlushed: boolean
 }
@@ -55,10 +59,11 @@ type Reads = Pick<DirectStore['store'], 'head' | 'snapshot' | 'tombstone' | 'rec
 
 export interface DatabaseCalls
   extends Reads,
-    Pick<DirectStore['store'], 'compact' | 'purgeReceipts' | 'scrub' | 'close'>,
+    Pick<DirectStore['store'], 'purgeReceipts' | 'scrub' | 'close'>,
     Pick<Structure, 'headless' | 'hasLowCounters' | 'countUnchecked'> {
   describe(): Promise<Description>
   lost(): Promise<StoreError>
+  compact(...args: Parameters<Store['compact']>): Promise<SpareSpace>
   /** Takes records, which reads see from now on. `commit` also commits them, without a flush. */
   catchUp(records: Uint8Array, step: 'apply' | 'commit'): Promise<void>
   /** Returns the row ids of each document that is in the expected state. */
@@ -79,6 +84,7 @@ function callsOf(direct: DirectStore): DatabaseCalls {
   const { file, identity, journal, counters, statements } = opened
   const writes = writesOf(direct)
   const progress = (): Progress => ({ transactions: counters.transactions, lastPosition: counters.lastPosition })
+  const spare = (): SpareSpace => readSpareSpace(opened)
   const outcomeOf = async ([name, ...args]: WriteCall): Promise<Outcome> => {
     try {
       return { ok: true, value: await Reflect.apply(writes[name], undefined, args) }
@@ -90,7 +96,7 @@ function callsOf(direct: DirectStore): DatabaseCalls {
     ...readsOf(store),
     async describe() {
       const shown = journal && { token: journal.token, bytes: journal.bytes, isRecovered: journal.isRecovered }
-      return { file, identity, progress: progress(), journal: shown }
+      return { file, identity, progress: progress(), spare: spare(), journal: shown }
     },
     lost: () => store.lost,
     async catchUp(records, step) {
@@ -106,9 +112,9 @@ function callsOf(direct: DirectStore): DatabaseCalls {
     },
     async write(calls) {
       const outcomes = await Promise.all(calls.map(outcomeOf))
-      return { outcomes, progress: progress(), isFlushed: group.flushed === counters.transactions }
+      return { outcomes, progress: progress(), spare: spare(), isFlushed: group.flushed === counters.transactions }
     },
-    compact: (key, snapshot, keepAfter) => store.compact(key, snapshot, keepAfter),
+    compact: (key, snapshot, keepAfter) => store.compact(key, snapshot, keepAfter).then(spare),
     purgeReceipts: (nowMs) => store.purgeReceipts(nowMs),
     scrub: () => store.scrub(),
     headless: structure.headless,

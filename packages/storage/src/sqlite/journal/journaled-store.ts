@@ -65,7 +65,7 @@ function storeOver(writer: Writer, { identity }: Description, options: SqliteSto
     importReceipts: (receipts) => submit(() => admitReceipts(receipts), 'importReceipts', receipts),
     setValue: (name, value) => submit(() => admitValue(name, value), 'setValue', name, value),
     forget: (keys) => submit(() => 0, 'forget', keys),
-    compact: (key, snapshot, keepAfter) => call('compact', key, snapshot, keepAfter),
+    compact: (key, snapshot, keepAfter) => open.run(() => writer.compact(key, snapshot, keepAfter)),
     purgeReceipts: (nowMs) => call('purgeReceipts', nowMs),
     scrub: () => open.run(scrub),
     close: () => open.close(),

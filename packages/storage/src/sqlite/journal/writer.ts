@@ -2,7 +2,7 @@
 import { dirname } from 'node:path'
 import type { Commit, DocumentKey, StoreError } from '@joinery/sync'
 import type { Answer } from '../../common/adapter.ts'
-import { type FullDisk, fullDisk } from '../../common/disk-space.ts'
+import { type FullDisk, fullDisk, type SpareSpace } from '../../common/disk-space.ts'
 import { continueFence, type Fence } from '../../common/fence.ts'
 import { type FileWatch, startFileWatch, watchFile } from '../../common/file-watch.ts'
 import { possibleLoss } from '../../common/loss.ts'
@@ -24,12 +24,18 @@ export class Writer {
   readonly #database: Database
   readonly #journal: Journal | undefined
   readonly #fence: Fence | undefined
+  /** Ignores the spare space, which only the database knows exactly. */
+  readonly #isDiskLow: FullDisk
+  #spare: SpareSpace
   #failure: StoreError | undefined
 
-  constructor(database: Database, { file, journal, progress }: Description, options: SqliteStoreOptions) {
+  constructor(database: Database, { file, journal, progress, spare }: Description, options: SqliteStoreOptions) {
     const { openLog = openLogFile, limits, space } = options
     this.#database = database
-    this.full = fullDisk(dirname(file), limits?.freeBytesMin ?? defaultSqliteLimits.freeBytesMin, space)
+    const disk = { ...defaultSqliteLimits, ...limits, space }
+    this.#spare = spare
+    this.#isDiskLow = fullDisk(dirname(file), disk)
+    this.full = fullDisk(dirname(file), { ...disk, spare: () => this.#spare })
     const watched = [file, `${file}-wal`, ...(journal ? [journalPath(file)] : [])].map(watchFile)
     if (journal) {
       this.#journal = new Journal({ ...journal, database, progress, file: openJournalFile(journalPath(file), openLog) })
@@ -63,6 +69,10 @@ export class Writer {
     return journal.findTips(commits)?.then(append) ?? append()
   }
 
+  async compact(...args: Arguments<'compact'>): Promise<void> {
+    this.#spare = await this.call('compact', ...args)
+  }
+
   async close(): Promise<void> {
     this.fileWatch.close()
     this.#journal?.pass()
@@ -73,7 +83,7 @@ export class Writer {
 
   #append(journal: Journal, commits: readonly Commit[]): Promise<readonly Outcome[]> | undefined {
     const isChecked = journal.isCheckDue
-    const appended = isChecked && this.full() ? undefined : journal.append(commits)
+    const appended = isChecked && this.#isDiskLow() ? undefined : journal.append(commits)
     if (appended === undefined) return undefined
     return new Promise((resolve) => {
       appended.flush((cause) => {
@@ -92,6 +102,7 @@ export class Writer {
     try {
       const written = await this.call('write', calls)
       this.#journal?.resume(written)
+      this.#spare = written.spare
       return written.outcomes
     } catch (error) {
       return calls.map(() => refused(error as StoreError))
