@@ -37,7 +37,12 @@ export function hasKey(): boolean {
 
 async function request(path: string, init: RequestInit = {}): Promise<Response> {
   const headers = { ...(init.body !== undefined && { 'content-type': 'application/json' }) }
-  const response = await fetch(path, { ...init, headers: key === '' ? headers : { ...headers, 'x-api-key': key } })
+  // A redirect could take the key to another origin, or turn a write into a GET.
+  const response = await fetch(path, {
+    ...init,
+    redirect: 'manual',
+    headers: key === '' ? headers : { ...headers, 'x-api-key': key },
+  })
   if (!response.ok) throw await refusalIn(response)
   return response
 }
@@ -61,10 +66,7 @@ export async function get<T>(path: string, signal?: AbortSignal): Promise<T> {
 }
 
 export async function send<T>(method: 'POST' | 'PUT' | 'DELETE', path: string, body?: object): Promise<T> {
-  // A redirected write may become a GET, whose response says nothing about the write.
-  return (await (
-    await request(path, { method, redirect: 'manual', ...(body && { body: JSON.stringify(body) }) })
-  ).json()) as T
+  return (await (await request(path, { method, ...(body && { body: JSON.stringify(body) }) })).json()) as T
 }
 
 /** Adds the parameters that are not empty. */

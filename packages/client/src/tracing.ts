@@ -2,6 +2,7 @@
 
 import { type ChangeHeader, isSnapshot, openChange, readBundle, replicaOf } from '@joinery/core'
 import { checkRatio, isRecorded, spanIdOf, traceOf } from '@joinery/transport/edit-trace'
+import { fetchWithinOrigin } from '@joinery/transport/redirects'
 import { type SendSpans, type Span, SpanExporter } from '@joinery/transport/span-exporter'
 import type { ClientFeature } from './client/parts.ts'
 import { partsOf } from './client/parts.ts'
@@ -37,7 +38,7 @@ const warn = (reason: unknown): void => console.warn('Joinery: traces were not d
 export function traceEdits(client: Client, options: TraceEditsOptions): EditTraces {
   const { context, attach } = partsOf(client)
   const { tenant, nodeId, host, clock } = context
-  const { ratio = 1, send = (url, init) => fetch(url, init), onFailure = warn } = options
+  const { ratio = 1, send = (url, init) => fetchWithinOrigin(fetch, url, init), onFailure = warn } = options
   checkRatio(ratio, console.warn)
   const exporter = new SpanExporter({
     ...options,

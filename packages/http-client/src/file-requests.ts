@@ -1,5 +1,5 @@
 /** Transfers files in parts, so that only one part is resent after a dropped connection. Loaded on demand. */
-import { fetchWrite } from '@joinery/transport/redirects'
+import { fetchWithinOrigin } from '@joinery/transport/redirects'
 import type { DocumentRequestOptions } from './document-requests.ts'
 import { ClientError } from './errors.ts'
 import { accept, callerHeaders, unreachable, withDeadline } from './http/exchange.ts'
@@ -62,7 +62,7 @@ export async function sendPart(
   const query = given.length === 0 ? '' : `?${given.join('&')}`
   const range = part === undefined ? '*' : `${part.from}-${part.from + part.content.size - 1}`
   return await withDeadline(options, async (signal) => {
-    const answer = await fetchWrite(options.fetch as unknown as FetchBytes, urlOf(file, options) + query, {
+    const answer = await fetchWithinOrigin(options.fetch as unknown as FetchBytes, urlOf(file, options) + query, {
       method: 'PUT',
       headers: {
         ...callerHeaders(options),
@@ -70,7 +70,6 @@ export async function sendPart(
         'Content-Range': `bytes ${range}/${size}`,
       },
       signal,
-      redirect: 'manual',
       ...(part && { body: part.content }),
     })
     return accept(answer, await answer.text(), answerBytesMax) as unknown as Received
@@ -87,7 +86,7 @@ export async function readPart(
   options: DocumentRequestOptions,
 ): Promise<Blob> {
   return await withDeadline(options, async (signal) => {
-    const answer = await (options.fetch as unknown as FetchBytes)(urlOf(file, options), {
+    const answer = await fetchWithinOrigin(options.fetch as unknown as FetchBytes, urlOf(file, options), {
       method: 'GET',
       headers: { ...callerHeaders(options), ...(to > from && { Range: `bytes=${from}-${to - 1}` }) },
       signal,

@@ -8,7 +8,7 @@ export type Fetch = (
     readonly headers: Record<string, string>
     readonly body?: string
     readonly signal: AbortSignal
-    /** Disables redirects for writes: `fetch` may follow one with a GET, whose success would not confirm the write. */
+    /** Always set, and must be obeyed: `fetch` would follow a redirect to any origin, with the API key. */
     readonly redirect?: 'manual'
   },
 ) => Promise<FetchAnswer>

@@ -7,7 +7,7 @@ import { encodeFrame, type Scheduler } from '@joinery/sync'
 import { parseRetryAfter } from '@joinery/sync/internal'
 import { framedBytes, joinFrames, splitFrames } from './framing.ts'
 import { bodyBytesMax, connectMsMax, receivedFrameBytesMax } from './limits.ts'
-import { fetchWrite } from './redirects.ts'
+import { fetchWithinOrigin } from './redirects.ts'
 import { type OpenWebSocket, openPlatformSocket, type WebSocketLike } from './websocket.ts'
 
 /** The subset of the Fetch API that this module requires. */
@@ -19,7 +19,7 @@ export type FetchFrames = (
     readonly body?: Uint8Array<ArrayBuffer>
     readonly signal?: AbortSignal
     readonly keepalive?: boolean
-    /** Set for POST and DELETE, because `fetch` follows some redirects with a GET and would lose the body. */
+    /** Always set, because `fetch` would follow a redirect to any origin. */
     readonly redirect?: 'manual'
   },
 ) => Promise<{
@@ -100,7 +100,7 @@ class HttpLink implements WebSocketLike {
     this.#queue = []
     if (this.#name !== undefined) {
       const headers = { [LINK_HEADER]: this.#name }
-      this.#fetch(this.#url, { method: 'DELETE', headers, keepalive: true, redirect: 'manual' }).catch(() => {
+      fetchWithinOrigin(this.#fetch, this.#url, { method: 'DELETE', headers, keepalive: true }).catch(() => {
         // Best effort: the server also closes idle connections.
       })
     }
@@ -130,11 +130,10 @@ class HttpLink implements WebSocketLike {
     const frames = takeSome(this.#queue)
     const first = this.#name === undefined
     this.#brought += first ? 0 : 1
-    const answer = await fetchWrite(this.#fetch, this.#url, {
+    const answer = await fetchWithinOrigin(this.#fetch, this.#url, {
       method: 'POST',
       headers: { 'Content-Type': 'application/octet-stream', ...this.#named(this.#brought) },
       body: joinFrames(frames),
-      redirect: 'manual',
       signal: this.#leave.signal,
     })
     if (!answer.ok) return this.#refused(await answer.text(), answer)
@@ -166,7 +165,11 @@ class HttpLink implements WebSocketLike {
   async #receiveSome(): Promise<void> {
     this.#asked += 1
     const headers = this.#named(this.#asked)
-    const answer = await this.#fetch(this.#url, { method: 'GET', headers, signal: this.#leave.signal })
+    const answer = await fetchWithinOrigin(this.#fetch, this.#url, {
+      method: 'GET',
+      headers,
+      signal: this.#leave.signal,
+    })
     // Check the content type: accepting a gateway's empty responses would cause a tight polling loop.
     const isOurs = answer.headers?.get('Content-Type')?.startsWith('application/octet-stream') ?? !answer.headers
     if (!answer.ok || !isOurs) throw unexpected(answer.status)

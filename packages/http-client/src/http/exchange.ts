@@ -1,7 +1,7 @@
 /** Sends a single HTTP request and parses its response. */
 
 import type { JsonValue } from '@joinery/core'
-import { fetchWrite } from '@joinery/transport/redirects'
+import { fetchWithinOrigin } from '@joinery/transport/redirects'
 import { ClientError, type Problem } from '../errors.ts'
 import type { Fetch, FetchAnswer, Host } from '../host.ts'
 import type { ClientLimits } from '../limits.ts'
@@ -41,12 +41,11 @@ export async function exchange(
   headers.Accept = `application/json;ids=runs${changes}`
   if (body !== undefined) headers['Content-Type'] = 'application/json'
   if (idempotencyKey !== undefined) headers['Idempotency-Key'] = headerOf(idempotencyKey)
-  const answer = await fetchWrite(fetch, `${url.replace(/\/+$/, '')}/v1${path}`, {
+  const answer = await fetchWithinOrigin(fetch, `${url.replace(/\/+$/, '')}/v1${path}`, {
     method,
     headers,
     signal,
     ...(body !== undefined && { body }),
-    ...(method !== 'GET' && { redirect: 'manual' }),
   })
   return { answer, text: await answer.text() }
 }
@@ -82,7 +81,7 @@ export function accept({ status }: Pick<FetchAnswer, 'status'>, text: string, by
   // The response came from a proxy, captive portal or unrelated server. Browsers report redirects as status 0.
   const what =
     status < 400 && (status === 0 || status >= 300)
-      ? 'writes do not follow redirects: use the target URL'
+      ? 'the request was redirected: use the target URL'
       : `expected a Joinery response, got status ${status}`
   throw new ClientError('CLIENT_BAD_ANSWER', what)
 }
