@@ -40,6 +40,7 @@ test('accepts tokens, and nobody without', async () => {
 
 test.each([
   [named, 'need keys'],
+  [['--jwt-tenant', 'acme'], 'need keys to verify JWTs'],
   [['--jwks', 'keys.json'], 'JWTs require --jwt-issuer'],
   [['--jwks', 'keys.json', '--jwt-secret-file', 'secret', ...named], 'cannot be used together'],
   [['--jwks', '/nowhere/keys.json', ...named], 'cannot use the key set /nowhere/keys.json'],

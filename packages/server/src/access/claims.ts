@@ -2,7 +2,6 @@
 import { isUsableText } from '@joinery/http'
 import { type Role, roles } from '@joinery/sync'
 import type { JWTHeaderParameters, JWTPayload } from 'jose'
-import type { DefaultRole } from '../permissions/permissions.ts'
 import type { Admitted } from './access.ts'
 import { isEntra, isIssuer } from './issuer.ts'
 import { backdatedSecondsMax, clockToleranceSeconds, tokenLifeSecondsMax } from './token-life.ts'
@@ -17,7 +16,7 @@ export const nameBytesMax = 128
 /** The event that identifies an OpenID Connect logout token. Such tokens may omit the `typ` header. */
 const LOGOUT_EVENT = 'http://schemas.openid.net/event/backchannel-logout'
 
-export type Person = Admitted & DefaultRole & { readonly expiresAtMs: number }
+export type Person = Admitted & { readonly expiresAtMs: number }
 
 /** Rejects logout, event and pending-session tokens, which issuers sign with the same keys as session tokens. */
 export function requireSession(claims: JWTPayload, { typ }: JWTHeaderParameters): void {
@@ -43,7 +42,6 @@ export function personOf(claims: JWTPayload, options: TokenOptions, nowMs: numbe
   }
   const groups = claimAt(claims, groupsClaim)
   const role = roleOf(claims, options)
-  const defaultRole = defaultRoleOf(claims, options)
   return {
     subject: `user:${requireName(userClaim, claimAt(claims, userClaim), ID_BYTES_MAX)}`,
     tenant: tenantOf(claims, options),
@@ -52,7 +50,6 @@ export function personOf(claims: JWTPayload, options: TokenOptions, nowMs: numbe
     ...((typeof jti === 'string' || typeof jti === 'number') && { token: `${jti}` }),
     ...(groups !== undefined && { groups: [groups].flat().filter((group) => isName(group, ID_BYTES_MAX)) }),
     ...(role !== undefined && { role }),
-    ...(defaultRole !== undefined && { defaultRole }),
   }
 }
 
@@ -108,27 +105,11 @@ function namesIn(claim: string, entry: unknown): unknown[] {
   return isMap && Object.values(entry).every((value) => typeof value === 'object') ? Object.keys(entry) : [entry]
 }
 
-/** Returns the Joinery role in the role claim, ignoring any other roles that the sign-in service puts there. */
+/** Returns the strongest Joinery role in the role claim. There is no default claim: services use `role` for their own. */
 function roleOf(claims: JWTPayload, { roleClaim }: TokenOptions): Role | undefined {
-  if (roleClaim === false) return undefined
-  if (roleClaim === undefined) return roles.find((role) => role === claims.role)
+  if (roleClaim === undefined) return undefined
   const found = [claimAt(claims, roleClaim)].flat()
   return roles.findLast((role) => found.includes(role)) ?? 'none'
-}
-
-/**
- * A list in the default `role` claim may be meant for another application, so it never grants access. If it contains
- * only Joinery roles, the strongest one limits what the user may do in open documents.
- */
-function defaultRoleOf({ role: list }: JWTPayload, { roleClaim }: TokenOptions): Role | undefined {
-  if (roleClaim !== undefined || !Array.isArray(list) || !list.every((name) => roles.includes(name))) return undefined
-  return list.includes('owner') ? undefined : roles.findLast((role) => list.includes(role))
-}
-
-/** Whether the default `role` claim is a list that mixes Joinery roles with other names, and is thus ignored. */
-export function hasMixedRoles({ role: list }: JWTPayload, { roleClaim }: TokenOptions): boolean {
-  if (roleClaim !== undefined || !Array.isArray(list)) return false
-  return list.some((name) => roles.includes(name)) && !list.every((name) => roles.includes(name))
 }
 
 function requireName(claim: string, value: unknown, bytesMax: number): string {

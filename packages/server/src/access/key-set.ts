@@ -9,10 +9,10 @@ import { KeySetUnavailable, NoSigningKeys } from './key-source.ts'
 const FRESH_MS = 600_000
 /** How long cached keys stay valid if they cannot be refreshed. */
 const KEPT_MS = 86_400_000
-/** The minimum time between fetches, because anybody can trigger one by sending a token with an unknown key. */
-const ASK_MS_MIN = 30_000
-/** The minimum time between fetches while no keys are cached, as when the issuer starts after this server. */
-const FIRST_ASK_MS_MIN = 1_000
+/** The time between attempts to refresh keys that are still valid. */
+const REFRESH_MS_MIN = 30_000
+/** The minimum time between any two fetches, because anybody can trigger one by sending a token with an unknown key. */
+const ASK_MS_MIN = 1_000
 /** The longest `Retry-After` that is honored, because all sign-ins may fail during the pause. */
 const PAUSE_MS_MAX = 60_000
 
@@ -39,7 +39,9 @@ export class KeySet {
   #loaded: Loaded | undefined
   #askedMs = Number.NEGATIVE_INFINITY
   #pauseMs = 0
+  #hasFailed = false
   #asking: Promise<void> | undefined
+  #nextAsking: Promise<void> | undefined
 
   constructor(options: KeySetOptions) {
     this.#options = options
@@ -54,8 +56,10 @@ export class KeySet {
     this.#asking = load()
       .then(({ keys }) => {
         this.#loaded = { keys, find: createLocalJWKSet({ keys }), atMs: nowMs() }
+        this.#hasFailed = false
       })
       .catch((error: unknown) => {
+        this.#hasFailed = true
         if (error instanceof KeySetUnavailable) this.#pauseMs = Math.min(error.retryAfterMs, PAUSE_MS_MAX)
         if (error instanceof NoSigningKeys) this.#loaded = undefined
         onFailure(error, this.#ageMs < KEPT_MS)
@@ -66,17 +70,23 @@ export class KeySet {
     return this.#asking
   }
 
-  /** Finds the key that a token names. Throws `NoKeySet` or a `jose` error. */
+  /**
+   * Finds the key that a token names. Throws `NoKeySet` or a `jose` error. Some services create a key when they first
+   * sign with it, so a key counts as unknown only after a fetch that began later than this call.
+   */
   readonly find: JWTVerifyGetKey = async (header, token) => {
-    if (this.#ageMs >= KEPT_MS) await this.#askAgain(FIRST_ASK_MS_MIN)
-    else if (this.#ageMs >= FRESH_MS) void this.#askAgain(ASK_MS_MIN)
-    try {
-      return await this.#usable.find(header, token)
-    } catch (error) {
-      if (!(error instanceof errors.JWKSNoMatchingKey)) throw error
-      await this.#askAgain(ASK_MS_MIN)
-      return await this.#usable.find(header, token)
+    if (this.#ageMs >= KEPT_MS) await this.#askAgain(ASK_MS_MIN)
+    else if (this.#ageMs >= FRESH_MS) void this.#askAgain(REFRESH_MS_MIN)
+    for (const refresh of [() => this.#asking, () => this.#askNext()]) {
+      try {
+        return await this.#usable.find(header, token)
+      } catch (error) {
+        if (!(error instanceof errors.JWKSNoMatchingKey)) throw error
+        await refresh()
+      }
     }
+    if (this.#hasFailed) throw new NoKeySet('the key set cannot be fetched to look for a new signing key')
+    return await this.#usable.find(header, token)
   }
 
   /** Returns the issuer to which a key is restricted, if any. Entra ID's key set has such restrictions. */
@@ -93,6 +103,20 @@ export class KeySet {
     if (this.#loaded === undefined || this.#ageMs >= KEPT_MS)
       throw new NoKeySet('no signing keys are available to verify tokens')
     return this.#loaded
+  }
+
+  /** Waits for the next fetch that the rate limit allows, unless the service has asked for a longer pause. */
+  async #askNext(): Promise<void> {
+    const sinceMs = this.#options.nowMs() - this.#askedMs
+    if (this.#pauseMs > 0 && sinceMs < this.#pauseMs) return
+    const waitMs = Math.min(Math.max(ASK_MS_MIN - sinceMs, 0), ASK_MS_MIN)
+    this.#nextAsking ??= new Promise((resolve) => setTimeout(resolve, waitMs))
+      .then(() => this.#asking)
+      .then(() => {
+        this.#nextAsking = undefined
+        return this.ask()
+      })
+    await this.#nextAsking
   }
 
   async #askAgain(msMin: number): Promise<void> {

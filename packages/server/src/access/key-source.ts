@@ -1,5 +1,6 @@
 /** Reads the public keys of an issuer from a URL or a file, in the formats in which sign-in services publish them. */
 import { createPublicKey } from 'node:crypto'
+import { isLoopbackHost } from '@joinery/http'
 import { parseRetryAfter } from '@joinery/sync/internal'
 import type { JWK } from 'jose'
 
@@ -56,6 +57,13 @@ export function isUrl(place: string): boolean {
   return /^https?:\/\//i.test(place)
 }
 
+/** Whether a place is reached over the network without TLS. */
+export function isExposed(place: string): boolean {
+  if (!URL.canParse(place)) return false
+  const { protocol, hostname } = new URL(place)
+  return protocol === 'http:' && !isLoopbackHost(hostname)
+}
+
 /** Reads keys from a URL or file. Throws `WrongKeySet` or `KeySetUnavailable`, whose messages are safe to log. */
 export async function readKeys(place: string, closed?: AbortSignal): Promise<PublishedKeys> {
   const { text, dateMs } = isUrl(place) ? await fetchText(place, closed) : await fileText(place)
@@ -64,7 +72,7 @@ export async function readKeys(place: string, closed?: AbortSignal): Promise<Pub
   if (typeof keysUrl !== 'string' || 'keys' in document) return { ...keysOf(document, place), dateMs }
   // A discovery document must not be able to name a file, or to switch TLS off.
   const scheme = /^https:/i.test(place) ? /^https:\/\//i : /^https?:\/\//i
-  if (!scheme.test(keysUrl)) throw wrong(place, 'has a "jwks_uri" that is not an https URL')
+  if (!scheme.test(keysUrl) || isExposed(keysUrl)) throw wrong(place, 'has a "jwks_uri" that is not an https URL')
   const found = await fetchText(keysUrl, closed)
   const keys = keysOf(parseObject(found.text, keysUrl), keysUrl)
   return { ...keys, dateMs: found.dateMs, issuer: typeof issuer === 'string' ? issuer : undefined }

@@ -5,7 +5,7 @@
 export interface TokenOptions {
   /**
    * The issuer's public keys: the URL or file of its OpenID discovery document, of its JSON Web Key Set, or of its
-   * X.509 certificates by key id.
+   * X.509 certificates by key id. A URL must use `https`, except on loopback.
    */
   readonly jwks?: string | URL | undefined
   /** The secret that tokens are signed with (HS256), instead of `jwks`: at least 32 bytes. */
@@ -26,10 +26,9 @@ export interface TokenOptions {
   readonly groupsClaim?: string | undefined
   /**
    * The claim that holds the user's role in all documents. In a list, the strongest role applies. If this is
-   * set, a token without a role has `none`. By default the claim is `role`, and optional. With `false`, no claim
-   * gives a role: use it if your tokens have a `role` that means something else.
+   * set, a token without a role has `none`. By default, tokens give no role.
    */
-  readonly roleClaim?: string | false | undefined
+  readonly roleClaim?: string | undefined
   /** How far the issuer backdates `iat`, from 0 to 300 seconds. Default: 300 for Entra ID, otherwise 0. */
   readonly backdatedSeconds?: number | undefined
   /**

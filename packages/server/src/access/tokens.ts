@@ -1,18 +1,18 @@
 /** Verifies user tokens: JSON Web Tokens signed by the application's sign-in service. */
 import { type JWTVerifyGetKey, type JWTVerifyResult, jwtVerify } from 'jose'
 import { ServerStartError } from '../start-error.ts'
-import {
-  hasGroupOverage,
-  hasMixedRoles,
-  isName,
-  nameBytesMax,
-  type Person,
-  personOf,
-  requireSession,
-} from './claims.ts'
+import { hasGroupOverage, isName, nameBytesMax, type Person, personOf, requireSession } from './claims.ts'
 import { isIssuer, isMultiTenant } from './issuer.ts'
 import { KeySet } from './key-set.ts'
-import { EmptyKeySet, isUrl, NoSigningKeys, type PublishedKeys, readKeys, WrongKeySet } from './key-source.ts'
+import {
+  EmptyKeySet,
+  isExposed,
+  isUrl,
+  NoSigningKeys,
+  type PublishedKeys,
+  readKeys,
+  WrongKeySet,
+} from './key-source.ts'
 import { backdatedSecondsMax, clockToleranceSeconds } from './token-life.ts'
 import type { TokenLog } from './token-log.ts'
 import type { TokenOptions } from './token-options.ts'
@@ -84,10 +84,6 @@ class VerifiedTokens implements Tokens {
     if (hasGroupOverage(payload, this.#options)) {
       const advice = 'Configure the sign-in service to include only the groups assigned to the application.'
       onWarning?.('a user has too many groups to fit in a token, so group roles do not apply to them', { advice })
-    }
-    if (hasMixedRoles(payload, this.#options)) {
-      const advice = 'Set --jwt-role-claim to "role" to use the list, or to "off" to ignore it without this warning.'
-      onWarning?.('the "role" claim is ignored because it mixes Joinery roles with other names', { advice })
     }
     if (payload.iat !== undefined) this.#checkClock(payload.iat * 1000 - nowMs())
     return person
@@ -162,6 +158,10 @@ function requireUsable(options: TokenOptions): void {
   if (!issuer || !audience) refuseStart('token verification requires an issuer and an audience')
   if ((jwks === undefined) === (secret === undefined))
     refuseStart('token options require exactly one of "jwks" or "secret"')
+  if (isExposed(`${jwks}`)) {
+    const advice = 'Use an https URL, or save the key set in a file.'
+    refuseStart('the key set must be fetched with TLS: whoever alters it in transit can sign in as any user', advice)
+  }
   if (tenant !== undefined && !isName(tenant, nameBytesMax)) {
     refuseStart('the token tenant name is invalid', `Use 1 to ${nameBytesMax} bytes without control characters.`)
   }

@@ -103,14 +103,12 @@ describe('the role', () => {
     expect((await admit(options, { role: 'owner' })).role).toBe('none')
   })
 
-  test('is taken from "role" unless that is turned off', async () => {
-    expect((await admit({}, { role: 'owner' })).role).toBe('owner')
-    expect((await admit({ roleClaim: false }, { role: 'owner' })).role).toBeUndefined()
-  })
-
-  test('is not taken from a list by default', async () => {
-    expect((await admit({}, { role: ['owner'] })).role).toBeUndefined()
-  })
+  test.each([['owner'], ['reader'], [['owner']], [['reader']]])(
+    'is not taken from "role": %j by default',
+    async (role) => {
+      expect(await admit({}, { role })).toEqual(await admit({}, {}))
+    },
+  )
 })
 
 describe('groups', () => {

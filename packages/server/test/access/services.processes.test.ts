@@ -52,9 +52,9 @@ test.each(services)('people of $name share a document', async (service) => {
   await server.stop()
 })
 
-test('roles in tokens can be turned off', async () => {
+test('a service\'s own claim "role" gives no role', async () => {
   const { flags, sign } = await startService(services.find(({ name }) => name === 'Firebase') as Service)
-  const server = await serve(['--store', 'memory:', ...flags, '--jwt-role-claim', 'off'])
+  const server = await serve(['--store', 'memory:', ...flags])
   const token = await sign('eve', [], { role: 'owner' })
   expect(await statusOf(`${server.url}/v1/people/user:anna/tokens`, token, 'DELETE')).toBe(403)
   expect(await statusOf(`${server.url}/v1/docs/plan`, token, 'PUT', { type: 'lww', value: 1 })).toBe(201)

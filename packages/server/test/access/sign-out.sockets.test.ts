@@ -18,7 +18,16 @@ const names = { issuer: 'https://login.example', audience: 'joinery' }
 /** A token that was issued some seconds ago. */
 function sign(sub: string, { agoS = 5, ...claims }: Readonly<Record<string, unknown>> & { agoS?: number } = {}) {
   const iat = Math.floor(Date.now() / 1000) - agoS
-  return new SignJWT({ iss: names.issuer, aud: names.audience, tenant: 'acme', sub, iat, exp: iat + 600, ...claims })
+  return new SignJWT({
+    iss: names.issuer,
+    aud: names.audience,
+    tenant: 'acme',
+    sub,
+    iat,
+    exp: iat + 600,
+    role: 'writer',
+    ...claims,
+  })
     .setProtectedHeader({ alg: 'HS256' })
     .sign(new TextEncoder().encode(secret))
 }
@@ -32,7 +41,11 @@ async function start(on = memoryMedium()) {
     },
   }
   const store = memoryStore({ medium: on })
-  const options = { authenticate: undefined, tokens: { secret, ...names }, ...inProcess(() => ({ store, audit })) }
+  const options = {
+    authenticate: undefined,
+    tokens: { secret, ...names, roleClaim: 'role' },
+    ...inProcess(() => ({ store, audit })),
+  }
   const at = await startPeople(options as unknown as Parameters<typeof startPeople>[0])
   const ask = async (token: string, method: string, path: string) => {
     const headers = { Authorization: `Bearer ${token}`, 'X-Node-ID': 'curl' }

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type JWTPayload, SignJWT, UnsecuredJWT } from 'jose'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import type { TokenOptions } from '../../src/access/token-options.ts'
 import { openTokens } from '../../src/access/tokens.ts'
@@ -28,12 +28,15 @@ const opened = (options: Partial<TokenOptions>, clock: Clock = { aheadMs: 0 }, f
 describe('a token', () => {
   test('names the person, their groups and role', async () => {
     const login = await startIssuer()
-    const tokens = await opened({ jwks: login.url })
+    const tokens = await opened({ jwks: login.url, roleClaim: 'role' })
     const exp = nowS() + 600
     const token = await login.sign('anna', { exp, groups: ['design', '', 7], role: 'writer' })
     const person = { tenant: 'acme', subject: 'user:anna', expiresAtMs: exp * 1000 }
     expect(await tokens.admit(token)).toEqual({ ...person, groups: ['design'], role: 'writer' })
-    expect(await tokens.admit(await login.sign('anna', { exp, role: 'authenticated' }))).toEqual(person)
+    expect(await tokens.admit(await login.sign('anna', { exp, role: 'authenticated' }))).toEqual({
+      ...person,
+      role: 'none',
+    })
   })
 
   test.each<[string, JWTPayload, string]>([
@@ -91,17 +94,42 @@ describe('a token', () => {
 })
 
 describe('the key set', () => {
-  test('is asked for again when a token names an unknown key, every 30 s at most', async () => {
+  test('yields a key that was created just after a fetch, with one further fetch for all tokens', async () => {
     const login = await startIssuer()
-    const clock = { aheadMs: 0 }
-    const tokens = await opened({ jwks: login.url }, clock)
+    const tokens = await opened({ jwks: login.url })
     await login.rotate()
     const token = await login.sign('anna')
-    await expect(tokens.admit(token)).rejects.toMatchObject({ message: expect.stringContaining('unknown key') })
-    expect(login.asked()).toBe(1)
-    clock.aheadMs = 30_000
-    const people = await Promise.all([tokens.admit(token), tokens.admit(token)])
-    expect([people.length, login.asked()]).toEqual([2, 2])
+    const people = await Promise.all(Array.from({ length: 20 }, () => tokens.admit(token)))
+    expect([people.length, login.asked()]).toEqual([20, 2])
+  })
+
+  test('refuses an unknown key after one fetch, and retryably if that fails', async () => {
+    const [login, other] = [await startIssuer(), await startIssuer()]
+    const clock = { aheadMs: 0 }
+    const tokens = await opened({ jwks: login.url }, clock)
+    await other.rotate()
+    const token = await other.sign('anna')
+    const codes = async () => {
+      clock.aheadMs += 1_000
+      return new Set(await Promise.all(Array.from({ length: 20 }, () => tokens.admit(token).catch(({ code }) => code))))
+    }
+    expect([await codes(), login.asked()]).toEqual([new Set(['UNAUTHENTICATED']), 2])
+    login.fail(true)
+    expect([await codes(), login.asked()]).toEqual([new Set(['POLICY_UNAVAILABLE']), 3])
+    expect(await tokens.admit(await login.sign('anna'))).toMatchObject({ subject: 'user:anna' })
+  })
+
+  test('must not come from another machine without TLS', async () => {
+    const fetched = vi.spyOn(globalThis, 'fetch').mockRejectedValue(new Error('unexpected request'))
+    onTestFinished(() => fetched.mockRestore())
+    for (const jwks of ['http://login.example/keys', new URL('HTTP://login.example/keys')]) {
+      await expect(opened({ jwks })).rejects.toMatchObject({ code: 'START_TOKENS_INVALID' })
+    }
+    expect(fetched).not.toHaveBeenCalled()
+    const failures: unknown[] = []
+    fetched.mockResolvedValueOnce(Response.json({ jwks_uri: 'http://login.example/keys' }))
+    await opened({ jwks: 'http://127.0.0.1/discovery' }, { aheadMs: 0 }, failures)
+    expect([String(failures), fetched.mock.calls.length]).toEqual([expect.stringContaining('not an https URL'), 1])
   })
 
   test('stays valid for a day while it cannot be fetched', async () => {
@@ -167,7 +195,7 @@ describe('the key set', () => {
       { nowMs: Date.now, onFailure: () => expect.unreachable(), onWarning: (_, details) => warnings.push(details) },
     )
     await expect(tokens.admit(token)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
-    expect(warnings).toEqual([{ unusable: [{ kid: 'key-0', reason: expect.stringContaining(reason) }] }])
+    expect(warnings[0]).toEqual({ unusable: [{ kid: 'key-0', reason: expect.stringContaining(reason) }] })
     expect(await tokens.admit(await login.sign('ben'))).toMatchObject({ subject: 'user:ben' })
   })
 

@@ -36,7 +36,7 @@ export function tokenFlags(command: Command): Command {
     .option('--jwt-groups-claim <claim>', "the claim listing the user's groups (env JWT_GROUPS_CLAIM, default groups)")
     .option(
       '--jwt-role-claim <claim>',
-      'the claim containing the role for all documents, or "off" to ignore roles in tokens (env JWT_ROLE_CLAIM)',
+      'the claim containing the role for all documents; without it, tokens give no role (env JWT_ROLE_CLAIM)',
     )
     .option(
       '--jwt-backdated <seconds>',
@@ -53,8 +53,9 @@ export function tokenFlags(command: Command): Command {
 export async function readTokenOptions(flags: TokenFlags): Promise<TokenOptions | undefined> {
   const { jwks, jwtSecretFile: file, jwtIssuer: issuer, jwtAudience: audience } = flags
   if (jwks === undefined && file === undefined) {
-    if (issuer === undefined && audience === undefined) return undefined
-    throw new UsageError('--jwt-issuer and --jwt-audience need keys to verify JWTs', 'Add --jwks or --jwt-secret-file.')
+    const isAnySet = Object.entries(flags).some(([name, value]) => name.startsWith('jwt') && value !== undefined)
+    if (!isAnySet) return undefined
+    throw new UsageError('the --jwt-* options need keys to verify JWTs', 'Add --jwks or --jwt-secret-file.')
   }
   if (jwks !== undefined && file !== undefined) {
     throw new UsageError(
@@ -76,7 +77,7 @@ export async function readTokenOptions(flags: TokenFlags): Promise<TokenOptions 
     tenantClaim: flags.jwtTenantClaim,
     userClaim: flags.jwtUserClaim,
     groupsClaim: flags.jwtGroupsClaim,
-    roleClaim: flags.jwtRoleClaim === 'off' || flags.jwtRoleClaim === 'false' ? false : flags.jwtRoleClaim,
+    roleClaim: flags.jwtRoleClaim,
     backdatedSeconds: flags.jwtBackdated,
   }
 }

@@ -13,7 +13,6 @@ const TIMING = 'relies on sharing an event loop with the server'
 
 /** Maps each file to its exclusions: a part of the full test name, and the reason. */
 export const selection: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'access/role-lists': {},
   'access/sign-out': {
     'survives a restart': STORE,
     'makes clients connect again': INSIDE,
