@@ -15,7 +15,7 @@ COPY --from=build /opt/joinery /opt/joinery
 RUN install --directory --owner=node --group=node /data
 ENV NODE_ENV=production
 ENV PATH=/opt/joinery/node_modules/.bin:$PATH
-# Every option of joinery serve has a variable. Without API keys, the server is only reachable inside its container.
+# Every option of joinery serve has a variable. On all interfaces, the server starts only with an API key or sign-in.
 ENV ADDR=:8080
 ENV STORE=sqlite:/data/joinery.sqlite
 USER node

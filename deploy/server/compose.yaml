@@ -1,4 +1,5 @@
 # A sync server with PostgreSQL: docker compose -f deploy/server/compose.yaml up --detach
+# First create a key: docker compose -f deploy/server/compose.yaml run --rm server joinery keys create --tenant acme
 # Set the database password in the variable POSTGRES_PASSWORD or in the file .env next to this one.
 
 name: joinery

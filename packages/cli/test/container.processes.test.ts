@@ -92,14 +92,17 @@ async function stop({ child, exited }: Running): Promise<void> {
   expect(await exited).toEqual({ code: 0, signal: null })
 }
 
-test('the image runs a server, which other machines can reach once it has a key', async () => {
-  const closed = await start(environment, /this machine only/)
-  expect(await isHealthy()).toBe(true)
-  const { stdout } = await command('joinery', ['keys', 'create', '--tenant', 'acme'], environment)
-  const [key = ''] = /jk_\S+/.exec(stdout) ?? []
-  await stop(closed)
+async function createKey(variables: Variables): Promise<string> {
+  const { stdout } = await command('joinery', ['keys', 'create', '--tenant', 'acme'], variables)
+  return /jk_\S+/.exec(stdout)?.[0] ?? ''
+}
+
+test('the image runs a server for other machines, but only with a key', async () => {
+  const refused = await command(...commandOf('CMD'), environment)
+  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('START_ADDRESS_EXPOSED') })
   expect(await isHealthy()).toBe(false)
 
+  const key = await createKey(environment)
   const open = await start(environment, /any machine that can reach/)
   const asked = (more: Variables) => fetch(`http://127.0.0.1:${port}/v1/docs`, { headers: { ...headers, ...more } })
   expect([(await asked({})).status, (await asked({ 'X-API-Key': key })).status]).toEqual([401, 200])
@@ -125,12 +128,13 @@ test('the services run a server on PostgreSQL, which keeps its documents', async
   const store = server.environment.STORE?.replace('@db/', '@127.0.0.1/') ?? ''
   const variables = { ...environment, ...server.environment, ...database, STORE: store }
   const url = `http://127.0.0.1:${port}/v1/docs/plan`
+  const keyed = { ...headers, 'X-API-Key': await createKey(variables) }
   const first = await start(variables)
   expect(await isHealthy()).toBe(true)
   const body = JSON.stringify({ type: 'lww', value: 'kept' })
-  expect((await fetch(url, { method: 'PUT', headers, body })).status).toBe(201)
+  expect((await fetch(url, { method: 'PUT', headers: keyed, body })).status).toBe(201)
   await stop(first)
   const second = await start(variables)
-  expect(await (await fetch(url, { headers })).json()).toMatchObject({ value: 'kept' })
+  expect(await (await fetch(url, { headers: keyed })).json()).toMatchObject({ value: 'kept' })
   await stop(second)
 })

@@ -108,7 +108,14 @@ describe('its output', () => {
     )
   })
 
-  test('shows that it listens on all interfaces once there is a key', async () => {
+  test.each([['serve'], ['catalog', 'serve'], ['cluster', 'start']])(
+    '%s listens on loopback by default',
+    async (...words) => {
+      expect((await joineryHere([...words, '--help'])).stdout).toMatch(/env\s+ADDR,\s+default\s+127\.0\.0\.1:80[89]0/)
+    },
+  )
+
+  test('shows that it listens on all interfaces if asked to', async () => {
     const store = sqlite()
     await begin(store)
     await joineryHere(['keys', 'create', '--store', store, '--tenant', 'acme'])

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net'
 
 export interface ListenAddress {
-  /** Defaults to all interfaces if API keys are required or `insecure` is set, and otherwise to loopback. */
+  /** Absent for all interfaces. */
   readonly host?: string
   readonly port: number
 }

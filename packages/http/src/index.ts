@@ -69,7 +69,6 @@ export {
   checkOrigin,
   chooseAddress,
   tryAddress,
-  warnOfNullOrigin,
 } from './start.ts'
 export { StartError, type StartErrorCode } from './start-error.ts'
 export { type Instrument, instrument, metricsText } from './status-metrics.ts'

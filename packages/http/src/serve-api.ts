@@ -14,11 +14,11 @@ import { boundedLog } from './log/bounded-log.ts'
 import { type ApiInfo, addDescription, addHealthRoutes, addMetricsRoute } from './meta.ts'
 import { addRoster, gapOf, type ServedRoster, SYNC_HEADER, syncRefusal } from './roster/routes.ts'
 import { readSite, type SiteOptions } from './site.ts'
-import { checkOrigin, chooseAddress, warnOfNullOrigin } from './start.ts'
+import { checkOrigin, chooseAddress } from './start.ts'
 
 /** Options set by the operator. */
 export interface ServeApiOptions {
-  /** `HOST:PORT` or `:PORT`. Port 0 selects a free port. */
+  /** `HOST:PORT`, or `:PORT` for all interfaces. Port 0 selects a free port. */
   readonly address: string
   /** Validates the API keys of requests. */
   readonly keys: KeyCheck
@@ -71,7 +71,6 @@ export async function serveApi<Code extends string>(options: ServeApiOptions, ap
   const limits = { ...defaultHttpLimits, ...api.limits, ...options.limits }
   const address = chooseAddress({ address: options.address, keysRequired: keys.required(), insecure })
   const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
-  warnOfNullOrigin(allowOrigins, logger)
   const log = boundedLog({ logger, now, limits })
   const { app, load, seal } = hostApp({
     ...options,

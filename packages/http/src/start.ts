@@ -2,7 +2,6 @@
 
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server } from 'node:net'
-import type { Logger } from 'pino'
 import { formatOrigin, isLoopbackHost, type ListenAddress, parseAddress } from './address.ts'
 import type { Listener } from './listener.ts'
 import { StartError } from './start-error.ts'
@@ -13,22 +12,17 @@ export interface ChosenAddress extends ListenAddress {
 }
 
 export interface AddressChoice {
-  /** `HOST:PORT` or `:PORT`. Port 0 selects a free port. */
+  /** `HOST:PORT`, or `:PORT` for all interfaces. Port 0 selects a free port. */
   readonly address: string
   readonly keysRequired: boolean
   /** Allows listening on a non-loopback address without API keys. */
   readonly insecure: boolean
 }
 
-/** Parses the listen address and picks a default host. Throws `START_ADDRESS_INVALID` or `START_ADDRESS_EXPOSED`. */
+/** Parses and checks the listen address. Throws `START_ADDRESS_INVALID` or `START_ADDRESS_EXPOSED`. */
 export function chooseAddress({ address: text, keysRequired, insecure }: AddressChoice): ChosenAddress {
   const address = readAddress(text)
-  if (address.host === undefined) {
-    return keysRequired || insecure
-      ? { ...address, loopbackOnly: false }
-      : { host: '127.0.0.1', port: address.port, loopbackOnly: true }
-  }
-  const loopbackOnly = isLoopbackHost(address.host)
+  const loopbackOnly = address.host !== undefined && isLoopbackHost(address.host)
   if (!loopbackOnly && !keysRequired && !insecure) {
     throw new StartError(
       'START_ADDRESS_EXPOSED',
@@ -62,7 +56,7 @@ export async function tryAddress(text: string): Promise<void> {
 
 /** Throws `START_ORIGIN_INVALID` unless a string is an origin in the exact form that browsers send. */
 export function checkOrigin(text: string): string {
-  const origin = URL.canParse(text) ? new URL(text).origin : 'null'
+  const origin = URL.canParse(text) ? new URL(text).origin : undefined
   if (origin !== text) {
     throw new StartError(
       'START_ORIGIN_INVALID',
@@ -70,13 +64,7 @@ export function checkOrigin(text: string): string {
       'List the origins one by one, such as https://app.example: scheme, host and any non-default port, without a path.',
     )
   }
-  return origin
-}
-
-/** Warns if `null` is among the allowed origins. */
-export function warnOfNullOrigin(allowOrigins: readonly string[], logger: Logger): void {
-  if (!allowOrigins.includes('null')) return
-  logger.warn('the origin "null" is allowed, so any website can call this server from a sandboxed frame')
+  return text
 }
 
 export interface Bound {

@@ -30,6 +30,8 @@ const ownServerLimits = {
   reconnectWindowMs: 5_000,
   /** How often servers that share a store check for keys that another server has created or revoked. */
   keysRefreshMs: 2_000,
+  /** How often `authenticate` is repeated for an open session or event stream, which so ends with its cookie. */
+  reauthenticateMs: 300_000,
 } as const
 
 /** Limits that are optional in `ServerLimits`, so that code written before they existed still compiles. */

@@ -1,15 +1,8 @@
 /**
- * The standalone server, which serves the HTTP application on a socket. By default it listens only on loopback until
- * API keys exist, and rejects cross-origin requests.
+ * The standalone server, which serves the HTTP application on a socket. It listens beyond loopback only if
+ * clients need credentials, and rejects cross-origin requests.
  */
-import {
-  boundedLog,
-  checkOrigin,
-  chooseAddress,
-  type ServeApiOptions,
-  startHost,
-  warnOfNullOrigin,
-} from '@joinery/http'
+import { boundedLog, checkOrigin, chooseAddress, type ServeApiOptions, startHost } from '@joinery/http'
 import type { Access } from './access/access.ts'
 import { accessByKey } from './access/by-key.ts'
 import { accessByToken } from './access/by-token.ts'
@@ -80,7 +73,6 @@ export async function createServer(options: ServerOptions): Promise<JoineryServe
   const address = chooseAddress({ address: options.address, keysRequired: keysRequired(), insecure })
   const { loopbackOnly } = address
   const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
-  warnOfNullOrigin(allowOrigins, logger)
   const log = boundedLog({ logger, now, limits, onLeftOut: () => metrics?.logLineLeftOut() })
   const app = createSyncApp({
     ...options,

@@ -14,7 +14,10 @@ export interface HttpOptions extends TlsOptions {
 
 export function httpFlags(command: Command, defaultAddress: string): Command {
   const withFlags = tlsFlags(
-    command.option('--addr <address>', `HOST:PORT or :PORT of the HTTP API (env ADDR, default ${defaultAddress})`),
+    command.option(
+      '--addr <address>',
+      `HOST:PORT of the HTTP API, or :PORT for all interfaces (env ADDR, default ${defaultAddress})`,
+    ),
   )
     .option(
       '--allow-origin <origin>',

@@ -29,7 +29,10 @@ export type Admitted = Omit<Caller, 'node'> & Partial<Pick<Caller, 'node'>>
 export interface Access {
   /** Whether the server accepts unauthenticated clients. */
   isOpen(): boolean
-  /** Whether cookies can authenticate a client. If so, origins must be checked to block cross-site requests. */
+  /**
+   * Whether cookies can authenticate a client. If so, origins must be checked to block cross-site requests, and open
+   * connections must be authenticated again from time to time.
+   */
   readonly cookies: boolean
   /** Authenticates a client. Throws `HEADER_MISSING`, `UNAUTHENTICATED`, `FORBIDDEN` or `POLICY_UNAVAILABLE`. */
   admit(claim: Claim, sender: Sender): Admitted | Promise<Admitted>

@@ -13,8 +13,8 @@ export interface Identity {
   /** The only `nodeId` that the client may use. Without it, the client chooses one. */
   readonly node?: string | undefined
   /**
-   * The user's id, the same on all of their devices. Grants refer to it as `user:ID`. If both `user` and `role` are
-   * absent, the client acts for the whole tenant.
+   * The user's id, the same on all of their devices. Grants refer to it as `user:ID`. If the property is present but
+   * empty, the client is refused. For a back end that acts for the whole tenant, return only `tenant` and `node`.
    */
   readonly user?: string | undefined
   /** The groups that the user belongs to. Grants refer to them as `group:NAME`. */
@@ -27,9 +27,9 @@ export interface Identity {
 export type Stranger = null | undefined | false
 
 /**
- * Identifies the client; may be async. Called for every HTTP request, and once per WebSocket with the upgrade request,
- * which carries the page's cookies. Pages cannot set headers on a WebSocket, so tokens arrive in `claim.key`. If the
- * callback throws, rejects or takes longer than `policyMsMax`, the client gets a retryable error.
+ * Identifies the client; may be async. Called for every HTTP request, and every 5 minutes for an open WebSocket or
+ * event stream, with the request that opened it. Pages cannot set headers on a WebSocket, so tokens arrive in
+ * `claim.key`. If the callback throws, rejects or takes longer than `policyMsMax`, the client gets a retryable error.
  */
 export type Authenticate = (request: Request, claim: Claim) => Identity | Stranger | Promise<Identity | Stranger>
 
@@ -37,14 +37,9 @@ export interface AuthenticatedAccessOptions extends Deadline {
   readonly authenticate: Authenticate
   readonly limits: Pick<ServerLimits, 'tenantIdBytesMax' | 'nodeIdBytesMax'>
   readonly log: BoundedLog
-  readonly onWarning: (message: string) => void
 }
 
-const USER_UNDEFINED =
-  'authenticate returned `user: undefined` or other fields without `user`, so the client acts for the whole tenant: return false to refuse it, or return only `tenant` and `node`'
-
 export function accessByCallback(options: AuthenticatedAccessOptions): Access {
-  let hasWarned = false
   return {
     isOpen: () => false,
     cookies: true,
@@ -56,24 +51,12 @@ export function accessByCallback(options: AuthenticatedAccessOptions): Access {
       const { tenant, node } = identity
       requireSame('tenant', claim.tenant, tenant)
       if (node !== undefined) requireSame('node', claim.node, node)
-      if (!hasWarned && lacksItsUser(identity)) {
-        hasWarned = true
-        options.onWarning(USER_UNDEFINED)
-      }
       return admittedAs(identity)
     },
     admits: () => true,
     watch: () => () => {},
   }
 }
-
-/**
- * Detects an identity whose `user` is probably missing by mistake, through an absent token claim or a typo. Such
- * identities are still accepted for backward compatibility.
- */
-const lacksItsUser = (identity: Identity): boolean =>
-  (identity.user ?? identity.role) === undefined &&
-  Object.keys(identity).some((key) => !['tenant', 'node', 'groups'].includes(key))
 
 function admittedAs({ tenant, node, user, groups, role }: Identity): Admitted {
   return {
@@ -101,12 +84,22 @@ async function ask(options: AuthenticatedAccessOptions, claim: Claim, sender: Se
   const { authenticate, limits, log } = options
   try {
     const answer = await inTime(Promise.resolve(authenticate(sender.request(), claim)), 'authenticate', options)
-    if (answer) requireUsable(answer, limits)
+    if (!answer || ('user' in answer && (answer.user ?? '') === '')) return false
+    requireUsable(answer, limits)
+    requireDeliberate(answer)
     return answer
   } catch (error) {
     log.failed(error, { tenant: claim.tenant && loggable(claim.tenant) }, 'authenticate failed')
     throw new ServerError('POLICY_UNAVAILABLE', 'your sign-in cannot be checked right now')
   }
+}
+
+/** An identity without a user, groups or a role may do everything, which must not result from a misspelt property. */
+function requireDeliberate(identity: Identity): void {
+  if ((identity.user ?? identity.groups ?? identity.role) !== undefined) return
+  const other = Object.keys(identity).find((name) => name !== 'tenant' && name !== 'node')
+  if (other === undefined) return
+  throw new ServerError('ID_INVALID', `authenticate must return "user" with "${other}", or only "tenant" and "node"`)
 }
 
 const GROUPS_MAX = 1000

@@ -1,7 +1,7 @@
 /** Assembles the server of one tenant. It runs only while the object is awake. */
 
 import { randomBytes as random } from 'node:crypto'
-import { boundedLog, warnOfNullOrigin, within } from '@joinery/http'
+import { boundedLog, within } from '@joinery/http'
 import type { FileStore, Scheduler, Store } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { Access } from '../access/access.ts'
@@ -102,15 +102,14 @@ async function backendOf({ options, store, files, logger }: TenantParts, schedul
 }
 
 function accessOf(
-  { options: { authenticate, serviceLimits: given }, tokens, logger }: TenantParts,
+  { options: { authenticate, serviceLimits: given }, tokens }: TenantParts,
   { service, keys }: StartedBackend,
   context: Pick<AuthenticatedAccessOptions, 'limits' | 'log'>,
 ): Access {
   if (tokens !== undefined) return accessByToken(keysRequired(keys), tokens, { signOuts: service.signOuts })
   if (authenticate === undefined) return keysRequired(keys)
   const { policyMsMax } = { ...serviceLimits, ...given }
-  const onWarning = (message: string): void => logger.warn(message)
-  return accessByCallback({ ...context, authenticate, policyMsMax, scheduler: service.live.scheduler, onWarning })
+  return accessByCallback({ ...context, authenticate, policyMsMax, scheduler: service.live.scheduler })
 }
 
 function appOf(parts: TenantParts, backend: StartedBackend): App {
@@ -119,7 +118,6 @@ function appOf(parts: TenantParts, backend: StartedBackend): App {
   const { adminKey, allowOrigins = [] } = options
   const limits = { ...defaultServerLimits, ...objectLimits.limits, ...options.limits }
   const now = Date.now
-  warnOfNullOrigin(allowOrigins, logger)
   const log = boundedLog({ logger, now, limits })
   const access = tenantAccess(accessOf(parts, backend, { limits, log }), { tenant, adminKey, onAdmitted })
   const network = { allowOrigins, loopbackOnly: false, tls: false, mountPath: mountPathOf(tenant) }

@@ -1,20 +1,56 @@
-/** Translates the options of `createSyncServer` into those of `openServer`. */
+/** Checks the options of `createSyncServer`, and translates them into those of `openServer`. */
 import { randomBytes } from 'node:crypto'
 import { describeSchemas } from '@joinery/core/json-schema'
 import { parseFilesUrl } from '@joinery/storage/files'
 import { defaultStoreUrl, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import { nodeScheduler } from '@joinery/transport/scheduler'
-import { type WebRtcOptions, webRtcProblem } from '../features/signalling/ice.ts'
 import type { OpenServerOptions } from '../open-server.ts'
+import {
+  type Checks,
+  checkEach,
+  commonChecks,
+  flag,
+  group,
+  isObject,
+  must,
+  object,
+  requireOneSignIn,
+  text,
+  tokenChecks,
+} from '../option-checks.ts'
 import { PeerNetwork } from '../peers/network.ts'
 import type { SyncServerOptions } from './options.ts'
+
+const place = must('a string or an object', (value) => typeof value === 'string' || isObject(value))
+
+const checks: Checks<SyncServerOptions> = {
+  ...commonChecks,
+  store: place,
+  files: place,
+  path: text,
+  console: flag,
+  insecure: flag,
+  earlyRelay: flag,
+  tokens: group({ ...tokenChecks, optional: flag }),
+  peers: group({ listen: text, secret: text }),
+  schemas: object,
+  audit: must('an audit log', (value) => isObject(value) && typeof value.record === 'function'),
+  logger: object,
+  traces: object,
+  tracer: object,
+}
+
+export function checkOptions(options: SyncServerOptions): void {
+  if (!isObject(options as unknown) || options instanceof Promise) throw new TypeError('the options must be an object')
+  checkEach(options, checks)
+  requireOneSignIn(options)
+}
 
 export async function serverOptionsOf(
   options: SyncServerOptions,
 ): Promise<Omit<OpenServerOptions, 'logger' | 'metrics'>> {
   // Read each option explicitly: a spread would miss inherited ones, such as a `policy` getter on a class.
-  const { policy, audit, sessionLimits, fileLimits, historyLimits, webhookLimits, traces } = options
-  const privateWebhooks = isEnabled(options.privateWebhooks)
+  const { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces } = options
   const same = { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces }
   const { files, peers, tracer, serviceLimits: limits } = options
   if (tracer && !tracer.startSpan) throw new TypeError("tracer must be a Tracer, such as trace.getTracer('joinery')")
@@ -29,32 +65,15 @@ export async function serverOptionsOf(
     network: peers && networkOf(peers, store),
     tracer,
     schemas: options.schemas && describeSchemas(options.schemas),
-    earlyRelay: options.earlyRelay === undefined ? undefined : isEnabled(options.earlyRelay),
-    webrtc: webRtcOf(options),
-    lostDocuments: choiceOf('lostDocuments', options.lostDocuments, ['closed', 'open']),
-    newDocuments: choiceOf('newDocuments', options.newDocuments, ['open', 'private']),
-    webhookGone: choiceOf('webhookGone', options.webhookGone, ['disable', 'retry']),
+    earlyRelay: options.earlyRelay,
+    webrtc: options.webrtc ?? {},
+    lostDocuments: options.lostDocuments,
+    newDocuments: options.newDocuments,
+    webhookGone: options.webhookGone,
     limits,
     random: randomBytes,
     nowMs: Date.now,
   }
-}
-
-/** Parses a flag that lifts a restriction. Strings such as "false", as from environment variables, count as off. */
-export function isEnabled(option: unknown): boolean {
-  return Boolean(option) && !/^\s*(false|0|no|off)?\s*$/i.test(String(option))
-}
-
-function choiceOf<C extends string>(name: string, value: C | undefined, choices: readonly C[]): C | undefined {
-  if (value === undefined || choices.includes(value)) return value
-  throw new TypeError(`option "${name}" must be ${choices.join(' or ')}, got ${JSON.stringify(value)}`)
-}
-
-function webRtcOf({ webrtc = {} }: SyncServerOptions): WebRtcOptions | false {
-  if (webrtc === false) return false
-  const problem = typeof webrtc === 'object' && webrtc !== null ? webRtcProblem(webrtc) : 'expected an object or false'
-  if (problem !== undefined) throw new TypeError(`option "webrtc": ${problem}`)
-  return webrtc
 }
 
 function storeUrlOf(given: string): StoreUrl {

@@ -17,7 +17,6 @@ import {
   Pending,
   shownFailure,
   shutDown,
-  warnOfNullOrigin,
   watchConnections,
 } from '@joinery/http'
 import type { Store, StoreError } from '@joinery/sync'
@@ -40,25 +39,21 @@ import { createSyncApp } from '../sync-app.ts'
 import { fastifyPlugin } from './fastify.ts'
 import { fetchHandler, type HandlerOptions, nodeHandler, upgradeHandler } from './handlers.ts'
 import { localSockets, withHost } from './host-client.ts'
-import { optionWarnings } from './option-warnings.ts'
 import type { SyncServer, SyncServerOptions } from './options.ts'
-import { isEnabled, serverOptionsOf } from './server-options.ts'
+import { checkOptions, serverOptionsOf } from './server-options.ts'
 
 /** Shown in `/openapi.json`. */
 const API_VERSION = '1'
 
 /**
- * Creates an embedded sync server. Throws `TypeError` for invalid or conflicting options, `StartError` for an invalid
- * origin, `ServerStartError` for invalid `tokens`, and `StoreUrlError` or `StoreError` for the store.
+ * Creates an embedded sync server. Throws `TypeError` for unknown, invalid or conflicting options, `StartError` for an
+ * invalid origin, `ServerStartError` for invalid `tokens`, and `StoreUrlError` or `StoreError` for the store.
  */
 export async function createSyncServer(options: SyncServerOptions = {}): Promise<SyncServer> {
-  for (const warning of optionWarnings(options)) process.emitWarning(`createSyncServer: ${warning}`)
+  checkOptions(options)
   const mountPath = checkMountPath(options.path ?? '')
-  const allowOrigins = [options.allowOrigins ?? []].flat().map(checkOrigin)
+  const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
   const logger = options.logger ?? pino({ level: 'warn', base: null }, destination(2))
-  if (options.tokens !== undefined && options.authenticate !== undefined) {
-    throw new TypeError('pass either `tokens` or `authenticate`, not both')
-  }
   const tokens = options.tokens && (await loadTokens(options.tokens, { logger, nowMs: Date.now }))
   const load = options.console === true ? new LoadRecorder({ metrics: serverMetrics(), nowMs: Date.now }) : undefined
   const metrics = load?.metrics ?? serverMetrics()
@@ -107,7 +102,6 @@ function served(opened: Opened): SyncServer {
   const { options, mountPath, allowOrigins, logger, metrics, backend, end } = opened
   const limits = { ...defaultServerLimits, ...options.limits }
   const now = Date.now
-  warnOfNullOrigin(allowOrigins, logger)
   const log = boundedLog({ logger, now, limits, onLeftOut: metrics.logLineLeftOut })
   const app = createSyncApp({
     service: backend.service,
@@ -120,7 +114,7 @@ function served(opened: Opened): SyncServer {
     now,
     version: API_VERSION,
     allowOrigins,
-    loopbackOnly: options.authenticate === undefined && !isEnabled(options.insecure),
+    loopbackOnly: options.authenticate === undefined && !options.insecure,
     tls: false,
     metrics,
     mountPath,
@@ -159,8 +153,7 @@ function accessOf(
   { options, tokens, backend, logger }: Opened,
   { limits, log }: { readonly limits: ServerLimits; readonly log: BoundedLog },
 ): Access {
-  const { authenticate } = options
-  const insecure = isEnabled(options.insecure)
+  const { authenticate, insecure = false } = options
   const { keys, service } = backend
   if (authenticate === undefined) {
     const byKey = accessByKey(keys, { onlyLocal: !insecure })
@@ -170,8 +163,7 @@ function accessOf(
   }
   const { policyMsMax } = { ...serviceLimits, ...options.serviceLimits }
   const { scheduler } = service.live
-  const onWarning = (message: string): void => logger.warn(message)
-  return accessByCallback({ authenticate, limits, log, policyMsMax, scheduler, onWarning })
+  return accessByCallback({ authenticate, limits, log, policyMsMax, scheduler })
 }
 
 /** Shuts down gracefully. Resolves to `true` if nothing had to be aborted. */

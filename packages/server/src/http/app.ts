@@ -51,7 +51,12 @@ export function createAppWith(given: HttpOptions, { hooks, loadApi }: Compositio
   const gate = loadGate(limits)
   const { load } = gate
   const { live, signOuts } = service
-  const grants = new CredentialWatch({ access, signOuts, nowMs: () => live.scheduler.nowMs() })
+  const grants = new CredentialWatch({
+    access,
+    signOuts,
+    scheduler: live.scheduler,
+    reauthenticateMs: limits.reauthenticateMs,
+  })
   const streams = new Streams()
   const sessions = liveSessions({ ...options, load, grants, hooks })
   const links = httpLinks(options, sessions)

@@ -1,24 +1,28 @@
 /** Watches the credentials of open streams and sessions, and notifies them when they no longer grant access. */
-import { type Principal, SessionRefusal } from '@joinery/sync'
+import { type Principal, type Scheduler, SessionRefusal } from '@joinery/sync'
 import type { Access } from '../access/access.ts'
 import type { SignOuts } from '../access/sign-outs.ts'
 
 export interface CredentialWatchOptions {
-  readonly access: Pick<Access, 'admits' | 'watch'>
+  readonly access: Pick<Access, 'admits' | 'watch' | 'cookies'>
   readonly signOuts: Pick<SignOuts, 'concerns' | 'watch'> | undefined
-  readonly nowMs: () => number
+  readonly scheduler: Pick<Scheduler, 'nowMs' | 'after'>
+  readonly reauthenticateMs: number
 }
 
 interface Holder {
   readonly principal: Omit<Principal, 'node'>
   readonly sinceMs: number
   readonly onRevoked: (refusal: SessionRefusal) => void
+  cancelRepeat?: () => void
 }
 
 export class CredentialWatch {
   readonly #options: CredentialWatchOptions
   readonly #holders = new Set<Holder>()
   readonly #identifiedMs = new WeakMap<Holder['principal'], number>()
+  /** Repeats the authentication of a client whose credential only the application can judge. */
+  readonly #repeats = new WeakMap<Holder['principal'], () => Principal | Promise<Principal>>()
   readonly #unwatch: readonly (() => void)[]
 
   constructor(options: CredentialWatchOptions) {
@@ -29,14 +33,16 @@ export class CredentialWatch {
 
   /** Runs an authentication and records its start time, so that a sign-out while it is running still applies. */
   async identify<P extends Principal>(authenticate: () => P | Promise<P>): Promise<P> {
-    const startMs = this.#options.nowMs()
+    const startMs = this.#options.scheduler.nowMs()
     const principal = await authenticate()
     this.#identifiedMs.set(principal, startMs)
+    if (this.#options.access.cookies) this.#repeats.set(principal, authenticate)
     return principal
   }
 
   /**
-   * Calls back once if the key is revoked, the user is signed out or keys become required. Returns a cancel function.
+   * Calls back once if the key is revoked, the user is signed out, keys become required, or `authenticate` changes its
+   * answer. Returns a cancel function.
    * @param client the principal or, for backward compatibility, only its key id.
    */
   hold(client: Principal | string | undefined, onRevoked: (refusal: SessionRefusal) => void): () => void {
@@ -46,7 +52,27 @@ export class CredentialWatch {
     const refusal = this.#refusalFor(holder)
     if (refusal !== undefined) queueMicrotask(() => onRevoked(refusal))
     this.#holders.add(holder)
-    return () => this.#holders.delete(holder)
+    this.#scheduleRepeat(holder)
+    return () => this.#release(holder)
+  }
+
+  #release(holder: Holder): void {
+    this.#holders.delete(holder)
+    holder.cancelRepeat?.()
+  }
+
+  #scheduleRepeat(holder: Holder): void {
+    const authenticate = this.#repeats.get(holder.principal)
+    if (authenticate === undefined) return
+    const { scheduler, reauthenticateMs } = this.#options
+    holder.cancelRepeat = scheduler.after(reauthenticateMs, async () => {
+      const isSame = await isStill(holder.principal, authenticate)
+      if (!this.#holders.has(holder)) return
+      if (isSame) return this.#scheduleRepeat(holder)
+      this.#release(holder)
+      // The code is retryable, because the client may have a newer cookie than the one that it connected with.
+      holder.onRevoked(new SessionRefusal('unavailable', 'your sign-in has changed or ended: connect again'))
+    })
   }
 
   /** Returns the reason if the caller has lost access since `identify` began; otherwise undefined. */
@@ -56,7 +82,7 @@ export class CredentialWatch {
   }
 
   #sinceMs(principal: Holder['principal']): number {
-    return this.#identifiedMs.get(principal) ?? this.#options.nowMs()
+    return this.#identifiedMs.get(principal) ?? this.#options.scheduler.nowMs()
   }
 
   /** Returns a refusal if a client's credential is no longer valid. */
@@ -75,12 +101,26 @@ export class CredentialWatch {
     for (const holder of [...this.#holders]) {
       const refusal = this.#refusalFor(holder)
       if (refusal === undefined) continue
-      this.#holders.delete(holder)
+      this.#release(holder)
       holder.onRevoked(refusal)
     }
   }
 
   close(): void {
     for (const unwatch of this.#unwatch) unwatch()
+  }
+}
+
+async function isStill(
+  before: Holder['principal'],
+  authenticate: () => Principal | Promise<Principal>,
+): Promise<boolean> {
+  const rightsOf = ({ tenant, subject, role, groups }: Holder['principal']): string =>
+    JSON.stringify([tenant, subject, role, groups?.toSorted()])
+  try {
+    return rightsOf(await authenticate()) === rightsOf(before)
+  } catch {
+    // The connection ends, and the client gets the reason when it connects again.
+    return false
   }
 }

@@ -3,18 +3,13 @@ import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
+import { checkOptions } from '../../src/cloudflare/options.ts'
 import { createSyncServer, type SyncServer, type SyncServerOptions } from '../../src/index.ts'
 
 async function start(options: SyncServerOptions) {
   const sync = await createSyncServer({ store: 'memory:', logger: pino({ level: 'silent' }), ...options })
   onTestFinished(async () => void (await sync.close()))
   return sync
-}
-
-function watchWarnings() {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  onTestFinished(() => warn.mockRestore())
-  return () => warn.mock.calls.flat()
 }
 
 function recordedLog() {
@@ -31,45 +26,37 @@ test('authenticate sees the method of a request', async () => {
   expect([await statusOf('GET'), await statusOf('DELETE')]).toEqual([404, 401])
 })
 
-test('misspelt options and values of the wrong type are reported, and the server starts', async () => {
-  const warnings = watchWarnings()
-  await start({ authenticat: () => false, privateWebhooks: 'false', policy: undefined, allowOrigins: [] } as never)
-  expect(warnings()).toEqual([
-    'createSyncServer: unknown option "authenticat" is ignored',
-    'createSyncServer: option "privateWebhooks" must be of type boolean, got string',
-  ])
+const tokens = { issuer: 'app', audience: 'app', secret: 'a secret of thirty-two bytes, ok' }
+
+test.each<[object, string]>([
+  [{ policies: () => false }, 'unknown option "policies"'],
+  [Object.create({ authenticat: () => false }), 'unknown option "authenticat"'],
+  [{ constructor: 1 }, 'unknown option "constructor"'],
+  [{ policy: null }, 'option "policy" must be a function'],
+  [{ authenticate: null }, 'option "authenticate" must be a function'],
+  [{ privateWebhooks: 'false' }, 'option "privateWebhooks" must be true or false'],
+  [{ allowOrigins: 'https://app.example' }, 'option "allowOrigins" must be an array'],
+  [{ allowOrigins: ['null'] }, '"null" is not a valid origin'],
+  [{ tokens: null }, 'option "tokens" must be an object'],
+  [{ tokens: { ...tokens, tenantclaim: 'hd' } }, 'unknown option "tokens.tenantclaim"'],
+  [{ tokens: { ...tokens, optional: 'false' } }, '"tokens.optional"'],
+  [{ tokens: { ...tokens, roleClaim: false } }, 'option "tokens.roleClaim" must be a string'],
+  [{ webrtc: { turnsecret: 'x' } }, 'unknown option "webrtc.turnsecret"'],
+  [{ limits: { pageSize: 1 } }, 'unknown option "limits.pageSize"'],
+  [{ limits: { bodyBytesMax: undefined } }, 'option "limits.bodyBytesMax" must be a number'],
+  [{ fileLimits: { fileBytesMax: Number('1 MB') } }, 'option "fileLimits.fileBytesMax" must be a number'],
+  [{ fileLimits: { fileBytesMax: -1 } }, 'option "fileLimits.fileBytesMax" must be a number'],
+])('%o stops the start, on Node.js and on Cloudflare', async (options, message) => {
+  await expect(createSyncServer(Object.assign(Object.create(options), { store: 'memory:' }))).rejects.toThrow(message)
+  const plain = { ...Object.getPrototypeOf(options), ...options }
+  expect(() => checkOptions(plain)).toThrow(message)
 })
 
-test('misspelt limits and limits that are not numbers are reported', async () => {
-  const warnings = watchWarnings()
-  await start({ limits: { pageSize: 1, pageSizeMax: 5 }, fileLimits: { fileBytesMax: Number('1 MB') } } as never)
-  expect(warnings()).toEqual([
-    'createSyncServer: unknown option "limits.pageSize" is ignored',
-    'createSyncServer: option "fileLimits.fileBytesMax" must be of type number, got NaN',
-  ])
-})
-
-test('a negative limit is reported', async () => {
-  const warnings = watchWarnings()
-  await start({ fileLimits: { fileBytesMax: -1 }, serviceLimits: { historyVersionsMin: 0 } })
-  expect(warnings()).toEqual(['createSyncServer: option "fileLimits.fileBytesMax" must not be negative, got -1'])
-})
-
-test('a misspelt tenant limit is reported and not stored', async () => {
-  const [warnings, { tenantLimits }] = [watchWarnings(), await start({})]
-  await tenantLimits.set({ tenant: 'acme', settings: { docs: 1, bytes: 2 } as never })
-  expect(await tenantLimits.list()).toEqual([{ tenant: 'acme', settings: { bytes: 2 } }])
-  expect(warnings()).toEqual([expect.stringContaining('unknown tenant limit "docs"')])
-})
-
-test('the origin null is allowed with a warning', async () => {
-  const { lines, logger } = recordedLog()
-  await start({ logger, allowOrigins: ['https://app.example'] })
-  expect(lines.join()).not.toContain('any website')
-  const sync = await start({ logger, allowOrigins: ['null'] })
-  expect(lines.join()).toContain('any website')
-  const { headers } = await sync.fetch(new Request('http://localhost/healthz', { headers: { Origin: 'null' } }))
-  expect(headers.get('access-control-allow-origin')).toBe('null')
+test('a misspelt tenant limit is refused, and changes nothing', async () => {
+  const { tenantLimits } = await start({})
+  const set = tenantLimits.set({ tenant: 'acme', settings: { docs: 1, bytes: 2 } as never })
+  await expect(set).rejects.toThrow(/"docs".*documents, bytes/)
+  expect(await tenantLimits.list()).toEqual([])
 })
 
 test('a server warns if another one still uses its store', async () => {
@@ -92,26 +79,12 @@ test('a server is not ready once the application has closed its store', async ()
   expect(await (await get(sync, '/readyz')).json()).toMatchObject({ status: 503, code: 'STORE_UNAVAILABLE' })
 })
 
-test('an unknown limit is reported, and the others apply', async () => {
-  const [warnings, { tenantLimits }] = [watchWarnings(), await start({})]
-  await tenantLimits.set({ tenant: 'acme', settings: { document: 1, bytes: 9 } as never })
-  expect(warnings()).toEqual([expect.stringMatching(/"document".*documents, bytes/)])
-  expect((await tenantLimits.show('acme')).limits.bytes).toBe(9)
-})
-
 test.each([
   [{ store: {} }, 'store must be'],
   [{ traces: {} }, 'traces.endpoint must be'],
   [{ traces: { endpoint: 'not a URL' } }, 'traces.endpoint must be'],
 ])('the error for %j names the option', async (options, message) => {
   await expect(start(options as never)).rejects.toThrow(message)
-})
-
-test('authenticate: null is reported, and admits nobody', async () => {
-  const warnings = watchWarnings()
-  const sync = await start({ authenticate: null, policy: null } as never)
-  expect(warnings()).toEqual(['createSyncServer: option "authenticate" must be of type function, got null'])
-  expect((await get(sync, '/v1/docs')).status).toBe(503)
 })
 
 test('the log says that authenticate timed out', async () => {

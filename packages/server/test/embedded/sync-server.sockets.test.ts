@@ -17,7 +17,7 @@ import { type FastifyInstance, fastify } from 'fastify'
 import { Hono } from 'hono'
 import { mount } from 'hono/mount'
 import { pino } from 'pino'
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, describe, expect, it } from 'vitest'
 import { WebSocket, WebSocketServer } from 'ws'
 import {
   connectControl,
@@ -88,13 +88,8 @@ describe('without authenticate', () => {
     expect((await sync.fetch(named, from('127.0.0.1'))).status).toBe(421)
   })
 
-  it.each(['false', 'FALSE', '0', 'off'])('keeps its restrictions if an option is the string %j', async (value) => {
-    const warnings = vi.spyOn(process, 'emitWarning').mockReturnValue()
-    onTestFinished(() => warnings.mockRestore())
-    const { sync, url } = await started({ insecure: value, privateWebhooks: value } as unknown as SyncServerOptions)
-    expect((await sync.fetch(request(), from('192.0.2.7'))).status).toBe(401)
-    const added = fetch(`${url}/v1/webhooks`, { method: 'POST', headers: json, body: JSON.stringify({ url }) })
-    expect((await problem(added)).status).toBe(400)
+  it('does not take the string "false" for `insecure`', async () => {
+    await expect(started({ insecure: 'false' } as never)).rejects.toThrow('"insecure" must be true or false')
   })
 
   it('admits remote clients with `insecure`, and logs a warning', async () => {
@@ -162,7 +157,7 @@ describe('authenticate', () => {
     ['rejects', () => Promise.reject(Object.assign(new Error('secret words'), { code: 'ECONNREFUSED' }))],
     ['does not answer', () => new Promise<undefined>(() => {})],
     ['answers something else', () => ({ tenant: 7 }) as never],
-    ['names no person', () => ({ tenant: 'home', user: '' })],
+    ['names a person by a number', () => ({ tenant: 'home', user: 7 }) as never],
     ['names a role that does not exist', () => ({ tenant: 'home', role: 'boss' }) as never],
     ['names groups that are none', () => ({ tenant: 'home', groups: 'design' }) as never],
   ])('that %s makes clients try again, and only the log says why', async (_, authenticate) => {

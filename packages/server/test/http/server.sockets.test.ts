@@ -94,8 +94,8 @@ describe('where it listens', () => {
       socket.once('error', () => resolve(false))
     })
 
-  test('":PORT" is loopback without keys, every interface with them', async () => {
-    const closed = await start({ address: ':0' })
+  test('":PORT" is every interface, and a key does not move a server from loopback', async () => {
+    const closed = await start({ address: '127.0.0.1:0', withKey: true })
     expect(closed).toMatchObject({ host: '127.0.0.1', loopbackOnly: true })
     const wide = await start({ address: ':0', withKey: true })
     expect(wide.loopbackOnly).toBe(false)
@@ -108,12 +108,15 @@ describe('where it listens', () => {
     }
   })
 
-  test.each(['0.0.0.0:0', '[::]:0', '10.1.2.3:0', 'example.com:80'])('%s without keys is refused', async (address) => {
-    await expect(start({ address })).rejects.toMatchObject({
-      code: 'START_ADDRESS_EXPOSED',
-      advice: expect.stringContaining('--insecure'),
-    })
-  })
+  test.each([':0', '0.0.0.0:0', '[::]:0', '10.1.2.3:0', 'example.com:80'])(
+    '%s without keys is refused',
+    async (address) => {
+      await expect(start({ address })).rejects.toMatchObject({
+        code: 'START_ADDRESS_EXPOSED',
+        advice: expect.stringContaining('--insecure'),
+      })
+    },
+  )
 
   test('--insecure and keys both allow it', async () => {
     expect((await start({ address: '0.0.0.0:0', insecure: true })).loopbackOnly).toBe(false)

@@ -13,7 +13,7 @@ import type { ExportOptions } from './export.ts'
 import { gossipFlags } from './gossip-flags.ts'
 import type { CatalogServeOptions } from './serve.ts'
 
-const DEFAULT_ADDRESS = ':8080'
+const DEFAULT_ADDRESS = '127.0.0.1:8080'
 const DEFAULT_DATA = 'joinery-catalog'
 const DEFAULT_PEER = 'http://127.0.0.1:8080'
 

@@ -13,7 +13,7 @@ import type { VmsFilter } from './ask.ts'
 import type { ClusterStartOptions } from './start.ts'
 
 const DEFAULT_STORE = 'sqlite:joinery-cluster.sqlite'
-const DEFAULT_ADDRESS = ':8090'
+const DEFAULT_ADDRESS = '127.0.0.1:8090'
 const DEFAULT_URL = 'http://127.0.0.1:8090'
 const DEFAULT_PRUNE_LIMIT = 100
 

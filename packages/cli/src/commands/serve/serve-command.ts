@@ -14,7 +14,7 @@ import { tokenFlags } from './token-flags.ts'
 import { traceFlags } from './trace-flags.ts'
 import { webRtcFlags } from './webrtc-flags.ts'
 
-const DEFAULT_ADDRESS = ':8080'
+const DEFAULT_ADDRESS = '127.0.0.1:8080'
 
 export function addServe(program: Command, environment: Environment, done: (status: number) => void): void {
   const command = program.command('serve').description('run the sync server')

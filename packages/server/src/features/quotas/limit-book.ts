@@ -46,8 +46,9 @@ export class LimitBook {
   async set({ tenant = ALL, settings }: TenantChange): Promise<TenantSettings> {
     if (settings === undefined) throw new TypeError('expected limits in "settings", such as { documents: 100 }')
     for (const name of limitNames) check(name, settings[name])
-    for (const name of Object.keys(settings).filter((name) => !limitNames.includes(name as LimitName))) {
-      process.emitWarning(`unknown tenant limit "${name}" has no effect: expected one of ${limitNames.join(', ')}`)
+    const unknown = Object.keys(settings).find((name) => !limitNames.includes(name as LimitName))
+    if (unknown !== undefined) {
+      throw new TypeError(`unknown tenant limit "${unknown}": expected one of ${limitNames.join(', ')}`)
     }
     await this.#values.change(tenant, (before) => {
       const changed = Object.entries({ ...parse(before), ...defined(settings) }).filter(([, max]) => max !== 'default')
