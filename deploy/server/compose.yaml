@@ -10,7 +10,8 @@ services:
       context: ../..
       dockerfile: deploy/server/Dockerfile
     environment:
-      STORE: postgres://joinery@db/joinery
+      # The database has no certificate, and only this project's network reaches it.
+      STORE: postgres://joinery@db/joinery?sslmode=disable
       PGPASSWORD: ${POSTGRES_PASSWORD:?is the password of the database}
       ALLOW_ORIGIN: ${ALLOW_ORIGIN:-}
     ports:

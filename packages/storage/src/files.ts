@@ -90,7 +90,8 @@ export async function openFileStore(url: FilesUrl, variables: Variables = proces
     }
     case 'postgres': {
       const { postgresFiles } = await import('./files/postgres.ts')
-      return await postgresFiles({ url: url.address, ...(url.schema !== undefined && { schema: url.schema }) })
+      const schema = url.schema !== undefined && { schema: url.schema }
+      return await postgresFiles({ url: url.address, ...schema, readOnly: url.readOnly === true })
     }
     case 's3': {
       const {

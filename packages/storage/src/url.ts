@@ -1,6 +1,7 @@
 /** Parses and opens store URLs: `sqlite:PATH`, `leveldb:DIR`, `postgres://…` and `memory:`. */
 import { resolve } from 'node:path'
 import type { Store } from '@joinery/sync'
+import { hostsOf, withHosts } from './postgres/hosts.ts'
 import { quoteUrl } from './quote-url.ts'
 
 export type StoreUrl =
@@ -12,6 +13,8 @@ export interface PostgresUrl {
   readonly schema?: string
   /** See the `compress` option of `postgresStore`. */
   readonly compress?: boolean
+  /** See the `readOnly` option of `postgresStore`. */
+  readonly readOnly?: boolean
   /** The address without its password: the only form that may be printed or logged. */
   readonly shown: string
 }
@@ -54,8 +57,10 @@ export function parseStoreUrl(text: string): StoreUrl {
 
 /** Parses a PostgreSQL URL. Errors never quote it, because it may contain a password. */
 function parsePostgres(text: string): StoreUrl {
-  const url = URL.canParse(text) ? new URL(text) : undefined
-  if (!url || !/^postgres(ql)?:\/\//.test(text)) {
+  const hosts = hostsOf(text)
+  const urls = hosts.map((host) => URL.parse(withHosts(text, [host])))
+  const [url] = urls
+  if (!url || urls.includes(null) || !/^postgres(ql)?:\/\//.test(text)) {
     throw new StoreUrlError('invalid PostgreSQL URL: expected postgres://USER@HOST/DATABASE')
   }
   const schema = url.searchParams.get('schema')
@@ -63,11 +68,11 @@ function parsePostgres(text: string): StoreUrl {
   const compress = url.searchParams.get('compress') ?? 'false'
   if (compress !== 'true' && compress !== 'false') throw new StoreUrlError('expected compress=true or compress=false')
   url.searchParams.delete('compress')
-  const address = url.href
+  const address = withHosts(url.href, hosts)
   url.password = ''
   // The query string may contain a password too.
   url.search = ''
-  const shown = schema === null ? url.href : `${url.href}?schema=${encodeURIComponent(schema)}`
+  const shown = withHosts(url.href, hosts) + (schema === null ? '' : `?schema=${encodeURIComponent(schema)}`)
   return {
     kind: 'postgres',
     address,
@@ -98,7 +103,8 @@ export async function openStore(
     case 'postgres': {
       const { postgresStore } = await import('./postgres.ts')
       const schema = url.schema !== undefined && { schema: url.schema }
-      return await postgresStore({ url: url.address, ...schema, mayCreate, compress: url.compress === true })
+      const { address, compress = false, readOnly = false } = url
+      return await postgresStore({ url: address, ...schema, mayCreate, compress, readOnly })
     }
   }
 }

@@ -176,14 +176,18 @@ describe('the schema', () => {
     await expect(postgresStore({ url, schema: `no_${schema}` })).rejects.toMatchObject(refusal)
   })
 
-  test('where commits are not durable is refused', async () => {
-    await sql(url, 'CREATE ROLE hasty LOGIN SUPERUSER; ALTER ROLE hasty SET synchronous_commit = off')
-    const hasty = new URL(url)
-    hasty.username = 'hasty'
-    await expect(postgresStore({ url: hasty.href, schema: 'hasty' })).rejects.toMatchObject({
-      code: 'STORE_IO',
-      message: expect.stringContaining('synchronous_commit'),
-    })
+  test.each([
+    ['off', 'on'],
+    ['remote_apply', 'remote_apply'],
+  ])('whose default is synchronous_commit = %s is written with %s', async (given, used) => {
+    const schema = `commit_${given}`
+    await sql(url, `CREATE ROLE ${schema} LOGIN; CREATE SCHEMA ${schema} AUTHORIZATION ${schema}`)
+    await sql(url, `ALTER ROLE ${schema} SET synchronous_commit = ${given}`)
+    const store = await postgresStore({ url: Object.assign(new URL(url), { username: schema }).href, schema })
+    await sql(url, `ALTER TABLE ${schema}.log ADD COLUMN used text DEFAULT current_setting('synchronous_commit')`)
+    await write(store, 1)
+    await store.close()
+    expect(await sql(url, `SELECT used FROM ${schema}.log`)).toEqual([{ used }])
   })
 
   test('that is no name, or an address that is none, is STORE_ARGUMENT and quotes no password', async () => {

@@ -2,9 +2,12 @@
 import { chmodSync, chownSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { selfSigned, startPostgres } from '@joinery/test-servers'
+import * as driver from 'pg'
 import { afterAll, describe, expect, test } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
-import { splitTls } from '../src/postgres/tls.ts'
+import { addressOf } from '../src/postgres/address.ts'
+import { defaultPostgresLimits } from '../src/postgres/limits.ts'
+import { encryptionsFor, withoutTls } from '../src/postgres/tls.ts'
 import { postgresStore } from '../src/postgres.ts'
 import { sql } from './postgres-helpers.ts'
 
@@ -93,9 +96,28 @@ describe('what the address leaves out', () => {
   mkdirSync(join(home, '.postgresql'), { recursive: true })
   writeFileSync(join(home, '.postgresql/root.crt'), 'of home')
   const unverified = { rejectUnauthorized: false }
+  const encryptions = (query: string, variables: Record<string, string>, from = files) =>
+    encryptionsFor({ url: url + query, host: 'h' }, variables, from)
 
   test.each([
-    [{}, [unverified, false]],
+    ['postgres://db.example/d', [[{}]]],
+    ['postgres://192.0.2.1/d', [[{}]]],
+    ['postgres://127.0.0.1.example/d', [[{}]]],
+    ['postgres://localhost/d?host=db.example', [[{}]]],
+    ['postgres://localhost/d', [[unverified, false]]],
+    ['postgres://127.8.0.1/d', [[unverified, false]]],
+    ['postgres://[::1]/d', [[unverified, false]]],
+    ['postgres:///d?host=/run/postgresql', [[false]]],
+    ['postgres://localhost,db.example/d', [[unverified, false], [{}]]],
+  ])('is verify-full unless the host is local: %s', (given, expected) => {
+    const { servers } = addressOf(given, { driver, schema: 's', limits: defaultPostgresLimits, isReadOnly: false }, {})
+    expect(servers.map((server) => server.encryptions)).toEqual(expected)
+  })
+
+  test.each([
+    [{}, [{}]],
+    [{ PGSSLROOTCERT: root }, [{ ca: certificate.cert }]],
+    [{ PGSSLMODE: 'prefer' }, [unverified, false]],
     [{ PGSSLMODE: 'disable' }, [false]],
     [{ PGSSLMODE: 'require' }, [unverified]],
     [{ PGSSLMODE: 'allow' }, [false, unverified]],
@@ -103,24 +125,30 @@ describe('what the address leaves out', () => {
     [{ PGSSLROOTCERT: 'system' }, [{}]],
     [{ PGSSLMODE: 'verify-full', PGSSLROOTCERT: root }, [{ ca: certificate.cert }]],
   ])('comes from the variables of libpq: %j', (variables, expected) => {
-    expect(splitTls(url, variables, files)).toEqual({ url, encryptions: expected })
+    expect(encryptions('', variables)).toEqual(expected)
   })
 
   test('and from the files of the user; the address goes first', () => {
-    expect(splitTls(url, { PGSSLMODE: 'verify-full' }, home).encryptions).toEqual([{ ca: 'of home' }])
-    const given = `${url}?application_name=mine&sslmode=disable`
-    const { url: left, encryptions } = splitTls(given, { PGSSLMODE: 'require' }, home)
-    expect([left, encryptions]).toEqual([`${url}?application_name=mine`, [false]])
+    expect(encryptions('', { PGSSLMODE: 'verify-full' }, home)).toEqual([{ ca: 'of home' }])
+    const query = '?application_name=mine&sslmode=disable'
+    expect(encryptions(query, { PGSSLMODE: 'require' }, home)).toEqual([false])
+    expect(withoutTls(url + query)).toBe(`${url}?application_name=mine`)
   })
 
   test('no-verify still presents the client certificate', () => {
-    const { encryptions } = splitTls(`${url}?sslmode=no-verify`, { PGSSLCERT: root, PGSSLKEY: root }, files)
-    expect(encryptions).toEqual([{ ...unverified, cert: certificate.cert, key: certificate.cert }])
+    expect(encryptions('?sslmode=no-verify', { PGSSLCERT: root, PGSSLKEY: root })).toEqual([
+      { ...unverified, cert: certificate.cert, key: certificate.cert },
+    ])
   })
 
   test('words of the driver keep their meaning', () => {
-    expect(splitTls(`${url}?ssl=true`, {}, files).encryptions).toEqual([{}])
-    expect(splitTls(`${url}?ssl=0`, {}, files).encryptions).toEqual([false])
-    expect(splitTls(`${url}?sslmode=no-verify`, {}, files).encryptions).toEqual([unverified])
+    expect(encryptions('?ssl=true', {})).toEqual([{}])
+    expect(encryptions('?ssl=0', {})).toEqual([false])
+    expect(encryptions('?sslmode=no-verify', {})).toEqual([unverified])
   })
+})
+
+test.each(['plain', 'encrypted'] as const)('a %s database that fails verify-full gets advice on TLS', async (name) => {
+  const opening = postgresStore({ url: `${servers[name].url}?sslmode=verify-full` })
+  await expect(opening).rejects.toMatchObject({ advice: expect.stringContaining('sslrootcert=FILE') })
 })

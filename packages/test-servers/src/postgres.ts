@@ -16,6 +16,8 @@ export interface PostgresServer {
   readonly url: string
   /** The directory that contains the PostgreSQL binaries. */
   readonly binaries: string
+  /** Starts a copy as a replica that receives nothing more, like one that lags. `pg_promote()` promotes it. */
+  startReplica(): Promise<PostgresServer>
   /** Simulates a crash: connections break, and there is no clean shutdown. */
   crash(): Promise<void>
   /** Restarts the server after a crash or stop, with the same data and port. */
@@ -41,7 +43,15 @@ export interface Account {
 }
 
 /** Starts a server. Throws with installation advice if PostgreSQL is missing. */
-export async function startPostgres({ settings = {}, account }: PostgresServerOptions = {}): Promise<PostgresServer> {
+export function startPostgres(options: PostgresServerOptions = {}): Promise<PostgresServer> {
+  return startServer(options)
+}
+
+/** @param primary the URL of the server to copy. */
+async function startServer(
+  { settings = {}, account }: PostgresServerOptions,
+  primary?: string,
+): Promise<PostgresServer> {
   const binaries = postgresBinaries()
   const directory = mkdtempSync(join(tmpdir(), 'joinery-postgres-'))
   const isRoot = process.getuid?.() === 0
@@ -53,7 +63,11 @@ export async function startPostgres({ settings = {}, account }: PostgresServerOp
   writeFileSync(passwordFile, password, { mode: 0o644 })
   const access = account === undefined ? ['-A', 'trust'] : ['-A', 'scram-sha-256', `--pwfile=${passwordFile}`]
   const initializing = ['-D', data, '-U', user, ...access, '-E', 'UTF8', '--no-locale', '--no-sync']
-  await finished(join(binaries, 'initdb'), initializing, as)
+  if (primary === undefined) await finished(join(binaries, 'initdb'), initializing, as)
+  else {
+    await finished(join(binaries, 'pg_basebackup'), ['-d', primary, '-D', data, '-c', 'fast', '--no-sync'], as)
+    writeFileSync(join(data, 'standby.signal'), '')
+  }
   const port = await freePort()
   // Disable fsync, because these tests crash only the process, never the machine.
   const all = { listen_addresses: '127.0.0.1', unix_socket_directories: directory, fsync: 'off', ...settings }
@@ -78,14 +92,16 @@ export async function startPostgres({ settings = {}, account }: PostgresServerOp
   const env = { ...process.env, PGPASSWORD: password }
   try {
     await start()
-    if (account !== undefined) await finished(join(binaries, 'createdb'), [...at, database], { ...as, env })
+    if (account && !primary) await finished(join(binaries, 'createdb'), [...at, database], { ...as, env })
   } catch (error) {
     await remove()
     throw error
   }
+  const url = `postgres://${user}${password && `:${password}`}@127.0.0.1:${port}/${database}`
   return {
-    url: `postgres://${user}${password && `:${password}`}@127.0.0.1:${port}/${database}`,
+    url,
     binaries,
+    startReplica: () => startServer({ settings, ...(account && { account }) }, url),
     start,
     crash: () => end(server, 'SIGQUIT'),
     stop: () => end(server, 'SIGINT'),
@@ -107,15 +123,17 @@ async function finished(file: string, args: readonly string[], as: SpawnOptions)
   if (code !== 0) throw new Error(`${file} failed: ${said}`)
 }
 
+const READY = /ready to accept (read.only )?connections/
+
 /** Resolves when the server accepts connections. */
 function ready(server: ChildProcess): Promise<void> {
   return new Promise((resolve, reject) => {
     let said = ''
     server.stderr!.on('data', (chunk) => {
       // Ignore output after startup, which is noise caused by the tests.
-      if (said.includes('ready to accept connections')) return
+      if (READY.test(said)) return
       said += chunk
-      if (said.includes('ready to accept connections')) resolve()
+      if (READY.test(said)) resolve()
     })
     server.once('error', reject)
     server.once('exit', () => reject(new Error(`PostgreSQL did not start: ${said}`)))

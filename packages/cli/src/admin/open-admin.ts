@@ -18,7 +18,8 @@ type AdminUrl = StoreUrl | ObjectUrl
  */
 export async function openAdmin(url: AdminUrl, options: OpenOptions, environment: Environment): Promise<OpenedAdmin> {
   if (url.kind === 'object') return objectAdmin(url, options, environment)
-  return openDirectly(url, options, environment).catch(async (error: unknown) => {
+  const direct = url.kind === 'postgres' ? { ...url, readOnly: options.access === 'read' } : url
+  return openDirectly(direct, options, environment).catch(async (error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'STORE_LOCKED') throw error
     const running = await connectToOwner(url, options, environment)
     if (running === undefined) throw explainLock(error, url, options)

@@ -5,9 +5,9 @@ import { type FileStore, type StoredPiece, StoreError } from '@joinery/sync'
 import type { QueryResultRow } from 'pg'
 import { loadDriver } from '../common/driver.ts'
 import { addressOf } from '../postgres/address.ts'
-import { closeQuietly, reach } from '../postgres/connect.ts'
-import { connectionPool } from '../postgres/connection-pool.ts'
-import { isRefusedStatement, stateOf, storeFailure } from '../postgres/failure.ts'
+import { locate } from '../postgres/connect.ts'
+import { connectionPool, retried } from '../postgres/connection-pool.ts'
+import { stateOf, storeFailure } from '../postgres/failure.ts'
 import { defaultPostgresLimits } from '../postgres/limits.ts'
 
 export interface PostgresFilesOptions {
@@ -15,6 +15,8 @@ export interface PostgresFilesOptions {
   readonly url: string
   /** The database schema. Writes create it if it is missing; reads do not. Default `joinery`. */
   readonly schema?: string
+  /** Whether files will only be read, so that a replica will do. Default false. */
+  readonly readOnly?: boolean
 }
 
 /** The number of file pieces listed or removed per query. */
@@ -39,25 +41,20 @@ const UNDEFINED_TABLE = '42P01'
 
 type Query = <Row extends QueryResultRow>(text: string, values: unknown[]) => Promise<readonly Row[]>
 
-export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOptions): Promise<FileStore> {
+export async function postgresFiles(options: PostgresFilesOptions): Promise<FileStore> {
+  const { url, schema = 'joinery', readOnly = false } = options
   const driver = await loadDriver('pg', () => import('pg'))
   const limits = defaultPostgresLimits
-  const address = addressOf(url, { driver, schema, limits })
-  // Connect once to determine which TLS mode works.
-  const first = await reach(address, false).catch((error: unknown) => {
+  const address = addressOf(url, { driver, schema, limits, isReadOnly: readOnly })
+  await locate(address).catch((error: unknown) => {
     throw storeFailure(error, 'cannot open the PostgreSQL file store')
   })
-  await closeQuietly(first)
   const pool = connectionPool(address, limits.readConnectionsMax)
 
   const run: Query = async <Row extends QueryResultRow>(text: string, values: unknown[]) => {
-    const ask = async (): Promise<readonly Row[]> => (await pool.query<Row>(text, values)).rows
     try {
-      // Retry once, because an idle connection may have broken unnoticed. All statements here are safe to repeat.
-      return await ask().catch((error: unknown) => {
-        if (isRefusedStatement(error)) throw error
-        return ask()
-      })
+      // All statements here are safe to repeat.
+      return (await retried(pool, address, () => pool.query<Row>(text, values))).rows
     } catch (error) {
       throw storeFailure(error, 'cannot access the PostgreSQL file store')
     }

@@ -102,10 +102,7 @@ const LOCK_TABLES = 'LOCK TABLE seats IN EXCLUSIVE MODE'
 
 /** Applies pending migrations in the caller's transaction. None of them rewrites a table. */
 export async function migrateCompatibly(client: Client): Promise<void> {
-  const found = await client.query<{ exists: boolean }>(
-    "SELECT to_regclass('compatible_migrations') IS NOT NULL AS exists",
-  )
-  if (!found.rows[0]!.exists) {
+  if (!(await hasTable(client))) {
     await client.query(
       'CREATE TABLE compatible_migrations (version integer PRIMARY KEY, applied_at timestamptz NOT NULL DEFAULT now())',
     )
@@ -118,6 +115,19 @@ export async function migrateCompatibly(client: Client): Promise<void> {
     await client.query(sql)
     await client.query('INSERT INTO compatible_migrations (version) VALUES ($1)', [version])
   }
+}
+
+async function hasTable(client: Client): Promise<boolean> {
+  const { rows } = await client.query("SELECT WHERE to_regclass('compatible_migrations') IS NOT NULL")
+  return rows.length > 0
+}
+
+/** Returns whether the schema has all tables and columns that reads need. */
+export async function isReadable(client: Client): Promise<boolean> {
+  if (!(await hasTable(client))) return false
+  const needed = [...compatibleMigrations.keys()].filter((version) => version !== OPTIMISTIC_FORMAT)
+  const { rows } = await client.query('SELECT FROM compatible_migrations WHERE version = ANY($1)', [needed])
+  return rows.length === needed.length
 }
 
 async function mayMigrate(client: Client): Promise<boolean> {

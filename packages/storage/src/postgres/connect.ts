@@ -1,22 +1,10 @@
+/** Opens connections: finds a server that will do, applies the session settings, and checks where it has arrived. */
 import { StoreError } from '@joinery/sync'
 import type { Client, ClientConfig } from 'pg'
+import { type Address, objectionTo, type Server, type ServerState, targetsOf } from './address.ts'
 import { CHECKSUMS_SETTING } from './compatible-migrations.ts'
-import type { PostgresLimits } from './limits.ts'
-import type { Encryption } from './tls.ts'
-
-/** The classes used from the `pg` package. */
-export type Driver = Pick<typeof import('pg'), 'Client' | 'Pool'>
-
-/** The connection settings of a store. */
-export interface Address {
-  readonly driver: Driver
-  /** A `postgres://` URL. Omitted parts come from the libpq environment variables (`PGHOST`, `PGPASSWORD`, …). */
-  readonly url: string
-  readonly schema: string
-  readonly limits: PostgresLimits
-  /** TLS settings to try, in order. The last one that worked is moved to the front. */
-  readonly encryptions: Encryption[]
-}
+import { isLocked } from './failure.ts'
+import { placeOf } from './place.ts'
 
 /** PostgreSQL 13: the oldest version that is tested, and that was supported upstream at the time of writing. */
 const serverVersionMin = 130_000
@@ -25,7 +13,7 @@ const serverVersionMin = 130_000
  * Returns the configuration shared by all connections. Session settings are applied after connecting (`prepare`),
  * because connection poolers reject or silently drop startup parameters.
  */
-export function clientConfig({ url, limits, encryptions }: Address): ClientConfig {
+export function clientConfig({ limits }: Address, { url, encryptions }: Server): ClientConfig {
   return {
     connectionString: url,
     ssl: encryptions[0]!,
@@ -39,18 +27,48 @@ export function clientConfig({ url, limits, encryptions }: Address): ClientConfi
 
 interface ConnectOptions {
   readonly pipeline: boolean
-  readonly onEnd: () => void
-  /** Called with the new connection before any settings are applied. */
-  readonly inspect?: (client: Client) => Promise<void>
+  /** Called when the connection closes or fails. */
+  readonly onEnd?: (client: Client) => void
+  /** Called with the new connection before any settings are applied. `another` connects to the same server. */
+  readonly inspect?: (client: Client, another: () => Promise<Client>) => Promise<void>
 }
 
-/** Opens and prepares a dedicated connection. Calls `onEnd` when it closes or fails. */
-export async function connect(address: Address, { pipeline, onEnd, inspect }: ConnectOptions): Promise<Client> {
-  const client = await reach(address, pipeline)
-  client.on('error', onEnd)
-  client.on('end', onEnd)
+/** Opens and prepares a dedicated connection to the first server that will do. */
+export async function connect(address: Address, options: ConnectOptions): Promise<Client> {
+  const failures = new Map<Server, Error>()
+  for (const target of targetsOf(address)) {
+    for (const server of [...address.servers]) {
+      try {
+        const client = await connectTo({ ...address, target }, server, options)
+        address.servers.sort((a, b) => Number(b === server) - Number(a === server))
+        return client
+      } catch (error) {
+        if (address.servers.length === 1 || isLocked(error)) throw error
+        failures.set(server, error as Error)
+      }
+    }
+  }
+  const reasons = [...failures].map(([{ name }, error]) => `${name}: ${error.message || error.name}`)
+  throw new AggregateError(failures.values(), `none of the hosts can be used (${reasons.join('; ')})`)
+}
+
+/** Passes a new connection to `run`, and then closes it. */
+export async function withConnection<T>(address: Address, run: (client: Client) => Promise<T>): Promise<T> {
+  const client = await connect(address, { pipeline: false })
+  return await run(client).finally(() => closeQuietly(client))
+}
+
+/** Finds a server and a TLS setting that work, and moves them to the front, where pools take them from. */
+export async function locate(address: Address): Promise<void> {
+  await closeQuietly(await connect(address, { pipeline: false }))
+}
+
+async function connectTo(address: Address, server: Server, options: ConnectOptions): Promise<Client> {
+  const { pipeline, onEnd, inspect } = options
+  const client = await reach(address, server, pipeline)
+  for (const event of ['error', 'end'] as const) client.on(event, () => onEnd?.(client))
   try {
-    await inspect?.(client)
+    await inspect?.(client, () => reach(address, server, false))
     await prepare(client, address)
     return client
   } catch (error) {
@@ -60,16 +78,16 @@ export async function connect(address: Address, { pipeline, onEnd, inspect }: Co
 }
 
 /** Connects with the first TLS setting that works, without applying session settings. */
-export async function reach(address: Address, pipeline: boolean): Promise<Client> {
+async function reach(address: Address, server: Server, pipeline: boolean): Promise<Client> {
   const failures: unknown[] = []
-  for (const encryption of [...address.encryptions]) {
-    const client = new address.driver.Client({ ...clientConfig(address), ssl: encryption, pipeline })
+  for (const encryption of [...server.encryptions]) {
+    const client = new address.driver.Client({ ...clientConfig(address, server), ssl: encryption, pipeline })
     client.on('error', () => {
       // Ignore the event: `connect` or the next query fails with the same error.
     })
     try {
       await client.connect()
-      address.encryptions.sort((a, b) => Number(b === encryption) - Number(a === encryption))
+      server.encryptions.sort((a, b) => Number(b === encryption) - Number(a === encryption))
       return client
     } catch (error) {
       failures.push(error)
@@ -86,8 +104,9 @@ function mayBeEncryption(error: unknown): boolean {
   return syscall !== 'connect' && syscall !== 'getaddrinfo' && !/timeout/i.test(message ?? '')
 }
 
-/** Applies session settings, overriding database and role defaults, and checks that commits will be durable. */
-export async function prepare(client: Client, { schema, limits }: Address): Promise<void> {
+/** Applies session settings, overriding database and role defaults, and checks the server. Every connection runs it. */
+export async function prepare(client: Client, address: Address): Promise<void> {
+  const { schema, limits, opened } = address
   const settings = {
     search_path: schema,
     [CHECKSUMS_SETTING]: 'on',
@@ -100,35 +119,25 @@ export async function prepare(client: Client, { schema, limits }: Address): Prom
     tcp_keepalives_interval: '5',
     tcp_keepalives_count: '3',
   }
-  const { rows } = await client.query<{ version: string; durable: string; isReplica: boolean }>(
-    `SELECT current_setting('server_version_num') AS version, current_setting('synchronous_commit') AS durable,
-      pg_is_in_recovery() AS "isReplica", count(set_config(name, value, false))
-      FROM unnest($1::text[], $2::text[]) AS settings(name, value)`,
+  // Any value of `synchronous_commit` but `off` is durable, and says how the administrator wants replicas to be used.
+  const { rows } = await client.query<ServerState & { version: string }>(
+    `SELECT current_setting('server_version_num') AS version, pg_is_in_recovery() AS "isReplica",
+      current_setting('transaction_read_only') = 'off' AS "isWritable",
+      set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), false),
+      count(set_config(name, value, false)) FROM unnest($1::text[], $2::text[]) AS settings(name, value)`,
     [Object.keys(settings), Object.values(settings)],
   )
-  const { version, durable, isReplica } = rows[0]!
-  if (Number(version) < serverVersionMin) throw new StoreError('STORE_IO', 'PostgreSQL 13 or later is required')
-  if (isReplica)
-    throw new StoreError(
-      'STORE_IO',
-      'the PostgreSQL server is a replica and cannot be written to: connect to the primary',
-    )
-  if (durable === 'off') {
-    throw new StoreError('STORE_IO', 'synchronous_commit is off: acknowledged writes could be lost, so set it to on')
-  }
-}
-
-/**
- * Returns a fingerprint of the data's location: cluster, timeline, database and table. Restoring a dump, copying the
- * database, point-in-time recovery and promoting a replica each change it.
- */
-export async function placeOf(client: Client): Promise<string> {
-  const { rows } = await client.query<{ place: string }>(
-    `SELECT concat_ws('/', (SELECT system_identifier FROM pg_control_system()),
-      left(pg_walfile_name(pg_current_wal_lsn()), 8),
-      (SELECT oid FROM pg_database WHERE datname = current_database()), 'store'::regclass::oid) AS place`,
-  )
-  return rows[0]!.place
+  const state = rows[0]!
+  if (Number(state.version) < serverVersionMin) throw new Error('PostgreSQL 13 or later is required')
+  const objection = objectionTo(state, address)
+  if (objection !== undefined) throw new Error(objection)
+  if (opened === undefined) return
+  const place = await placeOf(client)
+  if (place === opened.place) return
+  const message = `reconnected to a different database (${place}, expected ${opened.place}): reopen the store`
+  const moved = new StoreError('STORE_LOCKED', message)
+  opened.lose(moved)
+  throw moved
 }
 
 /** Ends a connection that may be broken. */

@@ -4,21 +4,21 @@
  * another is released.
  */
 import type { Client, Pool } from 'pg'
-import { type Address, clientConfig, closeQuietly, prepare } from './connect.ts'
-import { stateOf } from './failure.ts'
+import type { Address } from './address.ts'
+import { clientConfig, closeQuietly, locate, prepare } from './connect.ts'
+import { isRefusedStatement, stateOf } from './failure.ts'
 
 /** How long to wait for an additional connection when the pool already has one. */
 const MORE_MS_MAX = 1_000
 
 export function connectionPool(address: Address, max: number): Pool {
-  const { driver } = address
-  const { connectionTimeoutMillis } = clientConfig(address)
+  const { driver, limits, servers } = address
   const pool: Pool = new driver.Pool({
     max,
-    connectionTimeoutMillis,
+    connectionTimeoutMillis: limits.connectWaitMsMax,
     Client: class extends driver.Client {
       constructor() {
-        super(clientConfig(address))
+        super(clientConfig(address, servers[0]!))
         this.on('error', () => {
           // Ignore the event: if a connection is lost while in use, its next query reports the error.
         })
@@ -43,8 +43,20 @@ function giveUp(pool: Pool, client: Client): void {
   void closeQuietly(client)
 }
 
+/** Runs a query that is safe to repeat. Tries again if the connection was refused or had broken unnoticed. */
+export async function retried<T>(pool: Pool, address: Address, query: () => Promise<T>): Promise<T> {
+  try {
+    return await query()
+  } catch (error) {
+    if (isFull(pool, error)) return await query()
+    if (isRefusedStatement(error)) throw error
+    if (address.servers.length > 1) await locate(address)
+    return await query()
+  }
+}
+
 /** Whether a non-empty pool hit `too_many_connections`. If so, also caps the pool at its current size. */
-export function isFull(pool: Pool, error: unknown): boolean {
+function isFull(pool: Pool, error: unknown): boolean {
   if (stateOf(error) !== '53300' || pool.totalCount === 0) return false
   pool.options.max = pool.totalCount
   return true

@@ -5,7 +5,6 @@
  *
  * A tenant's row stays locked until the commit is visible, so positions become visible in order across all servers.
  */
-import { StoreError } from '@joinery/sync'
 import type { Client, QueryConfig, QueryResult, QueryResultRow } from 'pg'
 import type { Write } from '../common/adapter.ts'
 import { type Outcome, runWrite } from '../common/outcome.ts'
@@ -13,7 +12,7 @@ import { type HeadRow, headOf } from '../common/sql-reads.ts'
 import { toBytes, toText } from '../common/text.ts'
 import { isAftermath, isOutdated } from './failure.ts'
 import { channelOf, encodeNotifications, type Sender } from './notifications.ts'
-import type { OwnerSlot } from './owner-slot.ts'
+import { type OwnerSlot, slotTaken } from './owner-slot.ts'
 import { changes, lockTenants, requireUnchanged } from './statements.ts'
 import { type FoundTenant, moveEntries, nameOf, PostgresTransaction } from './transaction.ts'
 
@@ -164,7 +163,7 @@ async function start(client: Client, slot: OwnerSlot, { writes, names, locking }
   const [own] = owner!.rows
   if (!own) {
     await client.query('ROLLBACK')
-    throw new StoreError('STORE_LOCKED', 'another process has taken over write access; reopen the store')
+    throw slotTaken()
   }
   const found = (heads!.rows as FoundRow[]).map((row) => {
     return { number: Number(row.document), rowVersion: row.row_version, head: headOf(toText(row.name), row) }

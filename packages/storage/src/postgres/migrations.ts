@@ -93,8 +93,11 @@ interface MigrateOptions {
   readonly mayCreate: boolean
 }
 
-/** Migrates the schema in the caller's transaction and under its lock. Rejects foreign schemas and newer formats. */
-export async function migrate(client: Client, { schema, mayCreate }: MigrateOptions): Promise<void> {
+/** Finds the last migration that was applied, without writing. Rejects foreign schemas and newer formats. */
+export async function findMigration(
+  client: Client,
+  { schema, mayCreate }: MigrateOptions,
+): Promise<Pick<Found, 'exists' | 'migrated'> & { readonly version: number }> {
   const { rows } = await client.query<Found>(
     `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $2) AS exists, to_regclass($1) IS NOT NULL AS migrated,
       EXISTS (SELECT FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
@@ -110,13 +113,7 @@ export async function migrate(client: Client, { schema, mayCreate }: MigrateOpti
     const remedy = `open schema "public", or drop schema ${schema} to create a new store`
     throw new StoreError('STORE_FORMAT', `schema ${schema} is empty, but "public" contains a store: ${remedy}`)
   }
-  // Avoid `IF NOT EXISTS`, which requires the CREATE privilege even if the schema exists.
-  if (!exists) await client.query(`CREATE SCHEMA "${schema}"`)
-  if (!migrated) {
-    await client.query(
-      'CREATE TABLE migrations (version integer PRIMARY KEY, applied_at timestamptz NOT NULL DEFAULT now())',
-    )
-  }
+  if (!migrated) return { exists, migrated, version: 0 }
   const applied = await client.query<{ version: number | null }>(
     'SELECT max(version) AS version FROM migrations WHERE version <> $1',
     [COMPRESSED_FORMAT],
@@ -125,6 +122,19 @@ export async function migrate(client: Client, { schema, mayCreate }: MigrateOpti
   if (version > migrations.length) {
     const known = `but this release supports only up to ${migrations.length}`
     throw new StoreError('STORE_FORMAT', `the store is at migration ${version}, ${known}`)
+  }
+  return { exists, migrated, version }
+}
+
+/** Migrates the schema in the caller's transaction and under its lock. */
+export async function migrate(client: Client, options: MigrateOptions): Promise<void> {
+  const { exists, migrated, version } = await findMigration(client, options)
+  // Avoid `IF NOT EXISTS`, which requires the CREATE privilege even if the schema exists.
+  if (!exists) await client.query(`CREATE SCHEMA "${options.schema}"`)
+  if (!migrated) {
+    await client.query(
+      'CREATE TABLE migrations (version integer PRIMARY KEY, applied_at timestamptz NOT NULL DEFAULT now())',
+    )
   }
   for (const [i, sql] of migrations.entries()) {
     if (i < version) continue

@@ -5,22 +5,26 @@ import { notedSteps } from '../common/identity.ts'
 import { newStoreId, type RandomBytes } from '../common/random.ts'
 import { isOptimistic } from './compatible-migrations.ts'
 import { enableCompression, isCompressed } from './compressed-format.ts'
-import { placeOf } from './connect.ts'
 import { stateOf } from './failure.ts'
 import { compressionLock, lockNumber, seatLock } from './lock-names.ts'
 import { migrate } from './migrations.ts'
+import { placeOf } from './place.ts'
 import { restoreWitnesses } from './value-witnesses.ts'
 
-/** A slot held by one of the processes that share a store. Each claim of the slot increments `fence`. */
-export interface OwnerSlot {
-  readonly number: number
-  readonly fence: string
+/** What a process found when it opened the store. */
+export interface OpenedData {
   readonly place: string
   readonly identity: StoreIdentity
   /** Whether snapshot compression was enabled when this process opened the store. */
   readonly isCompressed: boolean
   /** Whether the schema then allowed commits to read their heads without a lock. */
   readonly isOptimistic: boolean
+}
+
+/** A slot held by one of the processes that share a store. Each claim of the slot increments `fence`. */
+export interface OwnerSlot extends OpenedData {
+  readonly number: number
+  readonly fence: string
 }
 
 export interface OwnerSlotOptions {
@@ -42,7 +46,7 @@ export async function tryLock(client: Client, schema: string, slot: number): Pro
 }
 
 /** Returns the lost-write count inherited from a migration's source store, or 0 if the operator accepted the loss. */
-async function inheritedLoss(client: Client): Promise<number> {
+export async function inheritedLoss(client: Client): Promise<number> {
   const { rows } = await client.query<{ value: Buffer }>('SELECT value FROM host_values WHERE name = $1', [
     Buffer.from(missingStepsValue),
   ])
@@ -83,7 +87,7 @@ export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions):
 /** SQLSTATE codes for a missing table, column or constraint, or for a table whose migration is not recorded. */
 const INCOMPLETE = ['42P01', '42703', '42P10', '42P07']
 
-function refusalOf(cause: unknown, schema: string): unknown {
+export function refusalOf(cause: unknown, schema: string): unknown {
   const state = stateOf(cause) ?? ''
   if (state === '42501')
     return new StoreError('STORE_IO', `the database user has insufficient privileges on schema ${schema}`, { cause })
@@ -116,6 +120,9 @@ async function establishStore(
   await client.query('UPDATE seats SET fence = fence + 1')
   return { storeId, isNew: true }
 }
+
+export const slotTaken = (): StoreError =>
+  new StoreError('STORE_LOCKED', 'another process has taken over write access; reopen the store')
 
 /** Returns whether this process still owns the slot. */
 export async function isOurs(client: Client, { number, fence }: OwnerSlot): Promise<boolean> {

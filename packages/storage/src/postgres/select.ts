@@ -3,8 +3,8 @@ import type { Pool } from 'pg'
 import { MARKER } from '../common/compression.ts'
 import type { QueryName, Select } from '../common/sql-reads.ts'
 import { toBytes } from '../common/text.ts'
-import { isFull } from './connection-pool.ts'
-import { isRefusedStatement } from './failure.ts'
+import type { Address } from './address.ts'
+import { retried } from './connection-pool.ts'
 
 const HEADS = 'documents LEFT JOIN head_checksums USING (tenant, document)'
 
@@ -49,15 +49,10 @@ const queriesWith = (entryChecksum: string): Readonly<Record<QueryName, string>>
 })
 
 /** Returns a `Select` that runs queries on a connection pool. @param entryChecksum an SQL expression. */
-export function selectFrom(pool: Pool, entryChecksum: string): Select {
+export function selectFrom(pool: Pool, address: Address, entryChecksum: string): Select {
   const queries = queriesWith(entryChecksum)
   return async (name, ...values) => {
-    const read = () => pool.query({ name, text: queries[name], values })
-    const { rows } = await read().catch((error: unknown) => {
-      if (isRefusedStatement(error) && !isFull(pool, error)) throw error
-      // The connection was refused or had broken unnoticed. Reads are safe to retry on another one.
-      return read()
-    })
+    const { rows } = await retried(pool, address, () => pool.query({ name, text: queries[name], values }))
     return rows
   }
 }

@@ -3,17 +3,21 @@
  * fencing token, checked in every transaction, decides who may write. A process that loses this connection therefore
  * keeps writing while it reconnects, and stops only if another process claims its slot.
  */
-import type { Store, StoreEvent } from '@joinery/sync'
+import type { Store, StoreError, StoreEvent } from '@joinery/sync'
 import type { Client } from 'pg'
-import { type Address, closeQuietly, connect, reach } from './connect.ts'
+import type { Address } from './address.ts'
+import { closeQuietly, connect } from './connect.ts'
+import { isLocked } from './failure.ts'
 import { channelOf, decodeNotification, type Sender, slotOf } from './notifications.ts'
-import { claimOwnerSlot, isOurs, type OwnerSlot, type OwnerSlotOptions, tryLock } from './owner-slot.ts'
+import { claimOwnerSlot, isOurs, type OwnerSlot, type OwnerSlotOptions, slotTaken, tryLock } from './owner-slot.ts'
 import { refuseTransactionPool } from './pooler.ts'
 import type { Wait } from './wait.ts'
 
 type Listener = Parameters<NonNullable<Store['watch']>>[0]
 
 export interface Session {
+  /** The address for further connections, which must reach the data that was opened. */
+  readonly address: Address
   readonly slot: OwnerSlot
   readonly sender: Sender
   watch(listener: Listener): () => void
@@ -24,10 +28,14 @@ export interface SessionOptions {
   readonly address: Address
   readonly slot: OwnerSlotOptions
   readonly wait: Wait
+  /** Reports that the store cannot be used until it is reopened. */
+  readonly lose: (reason: StoreError) => void
 }
 
 /** Connects, registers this process as a writer, and listens for commit notifications. */
-export async function openSession({ address, slot: slotOptions, wait }: SessionOptions): Promise<Session> {
+export async function openSession(options: SessionOptions): Promise<Session> {
+  const { wait, lose } = options
+  let { address } = options
   const { schema, limits } = address
   const listeners = new Set<Listener>()
   const closing = new AbortController()
@@ -46,12 +54,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
     })
   }
 
-  async function join(): Promise<Client> {
-    let joined: Client | undefined
-    const inspect = (made: Client) => refuseTransactionPool(made, () => reach(address, false))
-    joined = await connect(address, { pipeline: false, onEnd: () => joined && onEnd(joined), inspect })
-    return joined
-  }
+  const join = (): Promise<Client> => connect(address, { pipeline: false, onEnd, inspect: refuseTransactionPool })
 
   async function listen(joined: Client): Promise<void> {
     joined.on('notification', ({ payload }) => {
@@ -77,21 +80,22 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
         tell({ type: 'gap' })
       }
       // The old connection keeps the lock until PostgreSQL notices that it is gone, so locking may need retries.
-      return (await tryLock(joined, schema, slot.number)) || !(await isOurs(joined, slot))
-    } catch {
-      // Ignore the error: `restore` retries, then sends a `gap` event so that watchers catch up.
+      return !(await keepsSlot(joined, slot, lose)) || (await tryLock(joined, schema, slot.number))
+    } catch (error) {
+      // Unless the store is lost, `restore` retries, then sends a `gap` event so that watchers catch up.
       client = undefined
       if (joined) await closeQuietly(joined)
-      return false
+      return isLocked(error)
     }
   }
 
-  /** Pings periodically, because a connection that only listens would never notice a silent network failure. */
+  /** Runs periodically, because a connection that only listens would never notice a silent network failure. */
   async function check(): Promise<void> {
     while (!closing.signal.aborted) {
       await wait(limits.listenCheckMs, closing.signal)
       const checked = client
-      await checked?.query('SELECT 1').catch(() => {
+      if (checked === undefined || closing.signal.aborted) continue
+      await keepsSlot(checked, slot, lose).catch(() => {
         // Closing the connection triggers `onEnd`, which reconnects.
         return closeQuietly(checked)
       })
@@ -102,7 +106,8 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
   let slot: OwnerSlot
   let sender: Sender
   try {
-    slot = await claimOwnerSlot(first, slotOptions)
+    slot = await claimOwnerSlot(first, options.slot)
+    address = { ...address, opened: { place: slot.place, lose } }
     sender = `${slot.number}.${slot.fence}`
     await listen(first)
   } catch (error) {
@@ -113,6 +118,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
   void check()
 
   return {
+    address,
     slot,
     sender,
     watch(listener) {
@@ -132,4 +138,11 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
       if (client) await closeQuietly(client)
     },
   }
+}
+
+/** Loses the store if the slot was taken, as when the store gets a new id. A process that only reads must know too. */
+async function keepsSlot(client: Client, slot: OwnerSlot, lose: SessionOptions['lose']): Promise<boolean> {
+  const isKept = await isOurs(client, slot)
+  if (!isKept) lose(slotTaken())
+  return isKept
 }

@@ -1,12 +1,15 @@
 /**
  * Interprets `sslmode` and related parameters as libpq does (https://www.postgresql.org/docs/current/libpq-ssl.html).
- * The `pg` driver gives the same parameters different meanings.
+ * The `pg` driver gives the same parameters different meanings. Unlike libpq, the default mode is `verify-full` for
+ * every host that is reached over a network.
  */
 import { existsSync, readFileSync } from 'node:fs'
+import { BlockList, isIPv6 } from 'node:net'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { ConnectionOptions } from 'node:tls'
 import { StoreError } from '@joinery/sync'
+import { splitQuery, type Variables } from './hosts.ts'
 
 /** The TLS options of a connection, or `false` for no TLS. */
 export type Encryption = false | ConnectionOptions
@@ -17,30 +20,34 @@ type Mode = (typeof modes)[number]
 /** URL parameters that are handled here instead of by the driver. */
 const parameters = ['sslmode', 'sslrootcert', 'sslcert', 'sslkey', 'sslpassword', 'ssl', 'uselibpqcompat'] as const
 
-type Variables = Readonly<Record<string, string | undefined>>
+const loopback = new BlockList()
+loopback.addSubnet('127.0.0.0', 8)
+loopback.addAddress('::1', 'ipv6')
 
-interface Split {
-  /** The URL without its TLS parameters. */
-  readonly url: string
-  /** TLS settings to try in order until one works. */
-  readonly encryptions: readonly Encryption[]
-}
+const isLoopback = (host: string): boolean =>
+  host.toLowerCase() === 'localhost' || loopback.check(host, isIPv6(host) ? 'ipv6' : 'ipv4')
 
-/** Extracts the TLS parameters from a URL. Defaults come from libpq's environment variables and files. */
-export function splitTls(url: string, variables: Variables = process.env, home: string = homedir()): Split {
-  const [address, query] = [url.replace(/\?.*$/s, ''), new URLSearchParams(/\?(.*)$/s.exec(url)?.[1])]
-  const given = Object.fromEntries(parameters.map((name) => [name, query.get(name) ?? undefined]))
+/** Returns a URL without its TLS parameters. */
+export function withoutTls(url: string): string {
+  const [start, query] = splitQuery(url)
   for (const name of parameters) query.delete(name)
-  const rest = query.size === 0 ? address : `${address}?${query}`
-  return { url: rest, encryptions: encryptionsOf(given, variables, home) }
+  return query.size === 0 ? start : `${start}?${query}`
 }
 
-function encryptionsOf(given: Variables, variables: Variables, home: string): readonly Encryption[] {
+/** Returns the TLS settings to try, in order, for one host of a URL. Defaults come from libpq's variables and files. */
+export function encryptionsFor(
+  { url, host }: { readonly url: string; readonly host: string },
+  variables: Variables,
+  home: string = homedir(),
+): Encryption[] {
+  // Unix domain sockets cannot be intercepted, and PostgreSQL does not use TLS on them.
+  if (host.startsWith('/')) return [false]
+  const given: Variables = Object.fromEntries(splitQuery(url)[1])
   const named = given.sslmode ?? ofDriver(given.ssl) ?? (variables.PGSSLMODE || undefined)
   // `no-verify` is specific to the `pg` driver.
   if (named === 'no-verify') return [{ rejectUnauthorized: false, ...identity(given, variables, home) }]
   const root = given.sslrootcert || variables.PGSSLROOTCERT || existing(home, 'root.crt')
-  const mode = named ?? (root === 'system' ? 'verify-full' : 'prefer')
+  const mode = named ?? (root !== 'system' && isLoopback(host) ? 'prefer' : 'verify-full')
   if (!isMode(mode)) throw new StoreError('STORE_ARGUMENT', `sslmode must be one of ${modes.join(', ')}`)
   if (mode === 'disable') return [false]
   if (root === 'system' && mode !== 'verify-full') {

@@ -2,8 +2,9 @@
 import { StoreError } from '@joinery/sync'
 import type { Client } from 'pg'
 import { type Outcome, refused } from '../common/outcome.ts'
-import { type Address, closeQuietly, connect, placeOf } from './connect.ts'
-import { isRefusedStatement, storeFailure } from './failure.ts'
+import type { Address } from './address.ts'
+import { closeQuietly, connect } from './connect.ts'
+import { isLocked, isRefusedStatement, storeFailure } from './failure.ts'
 import { findPositions, type GroupContext, LostCommit, runGroup, type Writes } from './group.ts'
 import type { Wait } from './wait.ts'
 
@@ -26,27 +27,14 @@ export function openWriter(options: WriterOptions): Writer {
   const { address, slot, wait, lose } = options
   let client: Client | undefined
 
-  /** Returns the connection. On reconnecting, verifies that the database is still the one that was opened. */
   async function connected(): Promise<Client> {
-    if (client) return client
-    let made: Client | undefined
-    made = await connect(address, {
+    client ??= await connect(address, {
       pipeline: true,
-      onEnd: () => {
-        if (client === made) client = undefined
+      onEnd(ended) {
+        if (client === ended) client = undefined
       },
     })
-    const place = await placeOf(made).catch(async (error) => {
-      await closeQuietly(made)
-      throw error
-    })
-    if (place !== slot.place) {
-      await closeQuietly(made)
-      const message = `reconnected to a different database (${place}, expected ${slot.place}): reopen the store`
-      throw new StoreError('STORE_LOCKED', message)
-    }
-    client = made
-    return made
+    return client
   }
 
   async function giveUp(): Promise<void> {
@@ -108,8 +96,7 @@ export function openWriter(options: WriterOptions): Writer {
     } catch (error) {
       if (isRefusedStatement(error) && writes.length > 1) return await oneByOne(writes)
       const failure = storeFailure(error, 'the transaction failed')
-      // Another process has fenced this one off, or the database was replaced. Both conditions are permanent.
-      if (failure.code === 'STORE_LOCKED') lose(failure)
+      if (isLocked(error)) lose(error)
       return writes.map(() => refused(failure))
     }
   }
