@@ -12,7 +12,7 @@ async function said(...args: string[]): Promise<string> {
   return finished.stdout
 }
 
-test('limits and keys are restored, webhooks are not, and the commands say so', async () => {
+test('a backup has limits and keys and says that it lacks webhooks, which a migration moves', async () => {
   const directory = temporaryDirectory()
   const [from, to] = ['from', 'to'].map((name) => `sqlite:${join(directory, name)}`) as [string, string]
   const receiver = createServer().listen(0, '127.0.0.1')
@@ -30,9 +30,13 @@ test('limits and keys are restored, webhooks are not, and the commands say so', 
   expect(await joineryHere(['backup', '--store', from, file])).toMatchObject(leftOut)
   await server.stop()
   expect(await joineryHere(['backup', '--store', from, `${file}.2`])).toMatchObject(leftOut)
-  expect(await joineryHere(['migrate', '--from', from, '--to', `${to}-migrated`])).toMatchObject(leftOut)
-  const without = await joineryHere(['backup', '--store', `${to}-migrated`, `${file}.3`])
-  expect(without).toMatchObject({ code: 0, stderr: expect.not.stringContaining('webhook') })
+  await said('migrate', '--from', from, '--to', `${to}-migrated`)
+  const migrated = await serveHere(['--store', `${to}-migrated`, '--private-webhooks'])
+  const moved = await joineryHere(['webhooks', 'ls', '--url', migrated.url, '--tenant', 'acme'], {
+    JOINERY_API_KEY: key,
+  })
+  expect(moved.stdout).toContain('wh_')
+  await migrated.stop()
 
   const restore = await joineryHere(['restore', file, '--store', to])
   expect(restore).toMatchObject({ code: 0, stderr: expect.stringContaining('Backups contain no webhooks') })

@@ -1,4 +1,4 @@
-/** Tells the user that webhooks were not copied. They are skipped so that a cloned server does not send events. */
+/** Tells the user that a backup has no webhooks. They are skipped so that a cloned server does not send events. */
 import type { Admin } from '@joinery/server/internal'
 import { printable } from '../process/printable.ts'
 

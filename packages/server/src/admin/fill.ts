@@ -16,7 +16,7 @@ import { restoreBackup } from '@joinery/storage/internal'
 import type { DocumentKey, Store } from '@joinery/sync'
 import { IdentityImport, type ImportedIdentities } from '../features/encryption/archived-identities.ts'
 import { restoredInvitations } from '../features/sharing/restored-invitations.ts'
-import { adoptWebhooks, type CarriedWebhook } from '../features/webhooks/carried.ts'
+import { adoptWebhooks, type CarriedWebhook, readWebhooks } from '../features/webhooks/carried.ts'
 import type { ImportGuard } from '../recovery/import-guard.ts'
 import { type LeftOut, leftOutValue } from '../recovery/left-out.ts'
 import { documentsAmong } from '../recovery/lost-grants.ts'
@@ -149,7 +149,7 @@ interface Migrating extends Pick<MigrateOptions, Reporting | 'from'> {
   readonly nowMs: () => number
 }
 
-/** Copies a store and its files into an empty store. */
+/** Copies a store with its files and webhooks into an empty store. */
 export function migrateInto(target: TargetFiles, { from, files, nowMs, ...options }: Migrating): Promise<Migrated> {
   return migrate({
     ...options,
@@ -158,6 +158,7 @@ export function migrateInto(target: TargetFiles, { from, files, nowMs, ...option
     nowMs: nowMs(),
     async onFilled() {
       await files.copyTo(target)
+      await adoptWebhooks(target.store, await readWebhooks(from))
       await carryMissingWrites(from, target.store)
       await target.list()
     },

@@ -6,7 +6,6 @@ import type { FilesFlag } from '../../admin/types.ts'
 import { requireIntact } from '../../data/damaged-files.ts'
 import { pieceCounter, reportingTarget } from '../../data/files-report.ts'
 import { type ReportFlags, report } from '../../data/report.ts'
-import { webhooksLeftOut } from '../../data/webhooks-left-out.ts'
 import type { Environment } from '../../process/environment.ts'
 import { interruption } from '../../process/interruption.ts'
 import { progress } from '../../process/progress.ts'
@@ -35,7 +34,6 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
     const destination = await storeTarget(to, options, environment)
     const target = reportingTarget(await destination.open(owned, signal), { shown, signal }, environment)
     if (options.files === false) stderr.write('Files are skipped; joinery copy-files copies them.\n')
-    stderr.write(await webhooksLeftOut(source))
     const migrated = await migrateInto(target, {
       from: source.store,
       files,
