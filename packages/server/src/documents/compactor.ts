@@ -92,12 +92,17 @@ export class Compactor {
 
   /** Returns how many versions to keep. Log consumers need at least one to notice that the document changed. */
   #keptVersions(head: DocumentHead): number {
-    const { limits, hasLogReaders, nowMs } = this.#options
+    const { limits, hasLogReaders } = this.#options
     const kept = limits.historyVersionsMin === 0 && hasLogReaders?.(head.key.tenant) ? 1 : limits.historyVersionsMin
+    return this.#withHeld(head, kept, LONG * kept)
+  }
+
+  /** Extends `kept` to the oldest held version among the last `reach` versions. */
+  #withHeld(head: DocumentHead, kept: number, reach: number): number {
     const { holds } = documentAttributes(head)
     if (holds === undefined) return kept
-    const versionMin = Math.max(beginOf(head), head.version - LONG * kept)
-    return Math.max(kept, head.version - oldestHeld(holds, versionMin, nowMs()))
+    const versionMin = Math.max(beginOf(head), head.version - reach)
+    return Math.max(kept, head.version - oldestHeld(holds, versionMin, this.#options.nowMs()))
   }
 
   /** Compacts a document in the background if its history is long enough. */
@@ -135,7 +140,8 @@ export class Compactor {
       if (begunMs > this.#deadlineMs) return
       const soonestMs = begunMs + limits.compactionMsMin
       this.#rest(name, soonestMs)
-      await this.#foldNow(key, this.#keepsAll ? 'all' : 'routine', { isBackground: true, allowOverlap, pause })
+      const keptOf = (head: DocumentHead): Kept => (this.#keepsAll ? 'all' : this.#keptVersions(head))
+      await this.#foldNow(key, keptOf, { isBackground: true, allowOverlap, pause })
       const endedMs = nowMs()
       this.#rest(name, Math.max(soonestMs, endedMs + REST * (endedMs - begunMs - pausedMs)))
     }
@@ -153,28 +159,29 @@ export class Compactor {
    * Compacts all but the last `kept` versions of a document. Resolves to whether there was anything to compact. Store
    * errors are propagated.
    */
-  fold(key: DocumentKey, kept: number): Promise<boolean> {
-    return this.#queue.run(nameOf(key), () => this.#foldNow(key, kept))
+  fold(key: DocumentKey, kept: number, holds: 'keep' | 'break'): Promise<boolean> {
+    const keptOf = (head: DocumentHead) => (holds === 'keep' ? this.#withHeld(head, kept, head.version) : kept)
+    return this.#queue.run(nameOf(key), () => this.#foldNow(key, keptOf))
   }
 
   /** Like `fold`, but counts as routine compaction, which takes checkpoints. */
   shorten(key: DocumentKey, kept: number): Promise<boolean> {
-    return this.#queue.run(nameOf(key), () => this.#foldNow(key, kept, { isBackground: true, isOversized: true }))
+    return this.#queue.run(nameOf(key), () => this.#foldNow(key, () => kept, { isBackground: true, isOversized: true }))
   }
 
   /** Compacts a document's entire history and removes `subject` from its recorded authors. */
   forget(key: DocumentKey, subject: string): Promise<boolean> {
-    return this.#queue.run(nameOf(key), () => this.#foldNow(key, 0, { erased: subject }))
+    return this.#queue.run(nameOf(key), () => this.#foldNow(key, () => 0, { erased: subject }))
   }
 
-  async #foldNow(key: DocumentKey, kept: Kept | 'routine', cause: Cause = {}): Promise<boolean> {
+  async #foldNow(key: DocumentKey, keptOf: (head: DocumentHead) => Kept, cause: Cause = {}): Promise<boolean> {
     for (let attempt = 1; ; attempt += 1) {
       const head = await this.#options.store.head(key)
       if (head === undefined || head.deleted) return false
       // Recheck the log length: this compaction may have been queued before the previous one truncated the log.
       if (cause.isBackground && !cause.isOversized && !this.#hasReached(head, 2)) return false
       try {
-        return await this.#fold(head, kept === 'routine' ? this.#keptVersions(head) : kept, cause)
+        return await this.#fold(head, keptOf(head), cause)
       } catch (error) {
         if (!isConflict(error) || attempt === FOLD_ATTEMPTS_MAX) throw error
       }

@@ -33,7 +33,8 @@ export async function foldAll({ store, compactor, hooks }: FoldParts, options: F
     documents += 1
     // Log consumers need at least the last change of each document.
     const kept = followed.has(key.tenant) ? Math.max(1, keepVersions) : keepVersions
-    if (await unlessUnloadable(compactor.fold(key, kept), () => oversized.add(key.id)).catch(onDamaged)) folded += 1
+    const folding = compactor.fold(key, kept, keepVersions === 0 ? 'break' : 'keep')
+    if (await unlessUnloadable(folding, () => oversized.add(key.id)).catch(onDamaged)) folded += 1
     // Keeping zero versions is a request to remove old content, so discard unnamed versions too.
     if (keepVersions === 0) await hooks.keptVersions?.discardUnnamed(key).catch(onDamaged)
     onProgress?.({ documents, folded })

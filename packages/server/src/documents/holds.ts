@@ -1,4 +1,4 @@
-/** A hold keeps routine compaction from removing the version on which a queue of requests is based. */
+/** A hold keeps compaction from removing the version on which a queue of requests is based. */
 import { sha256 } from '../sha256.ts'
 import type { Caller } from '../types.ts'
 

@@ -22,6 +22,7 @@ async function start(options: SyncServerOptions = {}) {
     post,
     queued: (...ops: Operation[]) => post('backend', { since: 1, branch: 'queue', ops }),
     other: (...ops: Operation[]) => post('ben', { ops }),
+    compact: (keepVersions: number) => server.sync.service.compact({ scope: {}, keepVersions }),
     async restart() {
       await server.sync.close()
       server = await startPeople({ store, ...options })
@@ -177,4 +178,15 @@ test('a write replaces what its author saw, however early its time', async () =>
   const answer = await post('backend', { since: version, branch: 'queue', madeAtMs: 1, ops })
   expect(answer.snapshot.cards[0].state).toBe('own')
   expect((await other(body('## One *two*'))).version).toBe(answer.version)
+})
+
+test.each([
+  [1, { snapshot: { line: 'xxx[a]' } }],
+  [0, { code: 'SINCE_COMPACTED' }],
+])('compacting by hand to %i versions answers the queue with %j', async (keepVersions, expected) => {
+  const { compact, post, other, queued } = await start()
+  await post('backend', { since: 1, branch: 'queue', hold: true, ops: [] })
+  for (let i = 0; i < 3; i += 1) await other(insert(0, 'x'))
+  await compact(keepVersions)
+  expect(await queued(insert(1, 'a'))).toMatchObject(expected)
 })

@@ -19,6 +19,8 @@ export interface CompactOptions {
   readonly json: boolean
 }
 
+const HOLDS_BROKEN = 'With --keep 0, held versions are removed too: queued requests that name one will be refused.\n'
+
 export async function compactStore(options: CompactOptions, environment: Environment): Promise<void> {
   const { scope, keepVersions, json } = options
   const { stdout, stderr } = environment
@@ -36,6 +38,7 @@ export async function compactStore(options: CompactOptions, environment: Environ
     if (signal.aborted) throw interrupted()
     if (folded.documents === 0 && scope.tenant !== undefined) stderr.write('No document matches --tenant and --id.\n')
     else if (folded.documents === 0) stderr.write(admin.notices.noDocuments ?? '')
+    if (keepVersions === 0 && folded.folded > 0) stderr.write(HOLDS_BROKEN)
     printLine(stdout, json ? folded : `${folded.folded} of ${folded.documents} documents compacted`)
   })
 }
