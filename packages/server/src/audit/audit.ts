@@ -149,7 +149,7 @@ export interface Erased {
   readonly rules: number
   /** The number of the person's API keys. */
   readonly keys: number
-  /** The number of documents whose history was compacted because it mentioned the person. */
+  /** The number of documents in whose history the person's name was replaced. */
   readonly histories: number
   /** The number of stored responses to the person's idempotent requests. */
   readonly answers: number

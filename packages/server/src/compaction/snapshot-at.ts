@@ -12,22 +12,19 @@ export interface SnapshotJob {
   /** The snapshot that is currently stored. */
   readonly stored: StoredSnapshot | undefined
   readonly version: number
-  /** An erased user or device that must not appear in the new snapshot. */
-  readonly erased: string | undefined
 }
-
-type JobInput = Omit<SnapshotJob, 'erased'>
 
 /** The assumed size of one change, based on a small edit such as adding a map key. */
 const CHANGE_BYTES = 64
 const PAGES_PER_LOG = 16
 const LONG_PAGE_ENTRIES = 1000
 
-const changeCount = ({ head, stored, version }: JobInput): number =>
+const changeCount = ({ head, stored, version }: SnapshotJob): number =>
   version - (stored?.version ?? head.compactedVersion)
 
 /** Estimates the size of the stored snapshot and the changes that a job adds to it. */
-export const inputBytes = (job: JobInput): number => (job.stored?.bytes.length ?? 0) + CHANGE_BYTES * changeCount(job)
+export const inputBytes = (job: SnapshotJob): number =>
+  (job.stored?.bytes.length ?? 0) + CHANGE_BYTES * changeCount(job)
 
 /** Returns how many entries to read per event loop turn. Long logs get larger pages, to keep up with writes. */
 export function pageLength(entries: number): number {
@@ -40,12 +37,11 @@ export async function snapshotAt(
   log: Store['log'],
   pause: Pause = yieldToEventLoop,
 ): Promise<StoredSnapshot | undefined> {
-  const { head, stored, version, erased } = job
+  const { head, stored, version } = job
   const page = pageLength(changeCount(job))
   const loader = new PastLoader({ log, snapshot: async () => stored }, new HybridClock(Date.now), page)
   const past = await loader.at(head, version)
   if (past?.doc === undefined) return undefined
-  if (erased !== undefined) past.arrivals.forget(erased)
   // Pause between steps, because each takes milliseconds for a large document.
   await pause()
   const attributes = writeSnapshotAttributes(past.doc, past.arrivals)

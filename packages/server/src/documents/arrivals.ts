@@ -28,7 +28,7 @@ function runAt(runs: readonly number[], index: number): Run {
 export type ArrivalsJson = Readonly<Record<ActorId, readonly (readonly [number, number])[]>>
 
 /** Reserved owner names. They cannot collide with subjects, which begin with `user:` or `node:`. */
-const ERASED = 'erased'
+export const ERASED = 'erased'
 export const SERVER = 'server'
 
 export class Arrivals {
@@ -54,11 +54,6 @@ export class Arrivals {
   bind(actor: ActorId, subject: string): void {
     if (!this.#owners.has(actor)) this.#owners.set(actor, subject)
     if (subject === SERVER && this.#runs.has(actor)) this.#hasServerChanges = true
-  }
-
-  /** Erases a subject's name. Its actors stay marked as owned, so nobody else can write as them. */
-  forget(subject: string): void {
-    for (const [actor, owner] of this.#owners) if (owner === subject) this.#owners.set(actor, ERASED)
   }
 
   /** Records the version at which a run of dots arrived. Must be called in ascending order per actor. */

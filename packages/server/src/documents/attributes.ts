@@ -174,7 +174,7 @@ export function isOfServer({ attributes }: LogEntry): boolean {
 /** Saved versions also have the op type `none`, but carry content. */
 const EMPTY_CHANGE_BYTES_MAX = 1_024
 
-/** Whether an entry changes a role or an invitation, or is the empty change that follows an erasure. */
+/** Whether an entry changes a role or an invitation, or is an empty change of the server. */
 export function isAdministrative({ attributes, change }: Pick<LogEntry, 'attributes' | 'change'>): boolean {
   const type = (JSON.parse(attributes) as Partial<EntryAttributes>).op?.type
   return type === 'access' || type === 'invitation' || (type === 'none' && change.length <= EMPTY_CHANGE_BYTES_MAX)
@@ -196,6 +196,22 @@ export function authorOf({ attributes }: LogEntry): Pick<EntryAttributes, 'node'
 } {
   const { subject, by, node, time } = JSON.parse(attributes) as EntryAttributes
   return { author: subject ?? by, node, time }
+}
+
+/** Replaces a name wherever an entry's attributes say who sent the change, or who gave or got a role. */
+export function withNameReplaced(attributes: string, name: string, replacement: string): string {
+  if (!attributes.includes(JSON.stringify(name))) return attributes
+  const replaced = (members: object, naming: readonly string[]) =>
+    Object.fromEntries(
+      Object.entries(members).map(([key, value]) => [
+        key,
+        naming.includes(key) && value === name ? replacement : value,
+      ]),
+    )
+  const entry = JSON.parse(attributes) as EntryAttributes
+  const isSharing = entry.op.type === 'access' || entry.op.type === 'invitation'
+  const op = isSharing ? replaced(entry.op, ['who', 'by']) : entry.op
+  return JSON.stringify({ ...replaced(entry, ['subject', 'by']), op })
 }
 
 export function loggedOperation(entry: LogEntry): LoggedOperation {

@@ -57,7 +57,6 @@ interface Cause {
   readonly isBackground?: boolean
   /** Whether the log has too many bytes, regardless of its number of versions. */
   readonly isOversized?: boolean
-  readonly erased?: string
   readonly allowOverlap?: () => void
   /** Gives edits priority. Only a routine compaction has it. */
   readonly pause?: Pause
@@ -169,9 +168,9 @@ export class Compactor {
     return this.#queue.run(nameOf(key), () => this.#foldNow(key, () => kept, { isBackground: true, isOversized: true }))
   }
 
-  /** Compacts a document's entire history and removes `subject` from its recorded authors. */
-  forget(key: DocumentKey, subject: string): Promise<boolean> {
-    return this.#queue.run(nameOf(key), () => this.#foldNow(key, () => 0, { erased: subject }))
+  /** Runs a task that rewrites a document's history, while this server does not compact the document. */
+  exclusively<A>(key: DocumentKey, task: () => Promise<A>): Promise<A> {
+    return this.#queue.run(nameOf(key), task)
   }
 
   async #foldNow(key: DocumentKey, keptOf: (head: DocumentHead) => Kept, cause: Cause = {}): Promise<boolean> {
@@ -213,13 +212,12 @@ export class Compactor {
   }
 
   async #fold(head: DocumentHead, kept: Kept, cause: Cause): Promise<boolean> {
-    const { isBackground, erased, allowOverlap } = cause
+    const { isBackground, allowOverlap } = cause
     const { store, keptVersions, onDone } = this.#options
     const { key } = head
     const version = head.version - (kept === 'all' ? SNAPSHOT_BEHIND : kept)
     const isDone = version <= Math.max(beginOf(head), kept === 'all' ? head.snapshotVersion : 0)
-    // The snapshot may contain an erased user's name, so an erasure rewrites it even if there is nothing to compact.
-    if (isDone && erased === undefined) return false
+    if (isDone) return false
     await this.#options.makeRoom?.(key)
     const stored = await store.snapshot(key)
     if (inputBytes({ head, stored, version }) <= OVERLAP_BYTES_MAX) allowOverlap?.()
@@ -227,7 +225,7 @@ export class Compactor {
     const remembered = rememberedLog(store, version)
     const log = pause ? pacedLog(remembered, pause) : remembered
     const snapshotAt: Cut['snapshotAt'] = (at, earlier) =>
-      this.#builder.build({ head, stored: earlier ?? stored, version: at, erased }, log, pause)
+      this.#builder.build({ head, stored: earlier ?? stored, version: at }, log, pause)
     // Reuse a newer snapshot, which can exist if the server previously kept all history.
     const snapshot = version < head.snapshotVersion ? stored : await snapshotAt(version, undefined)
     if (snapshot === undefined) return false

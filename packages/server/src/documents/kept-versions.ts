@@ -33,7 +33,7 @@ export interface KeptVersions {
   discardUnnamed(key: DocumentKey): Promise<void>
   /** Returns whether any saved version mentions a subject. Throws on damaged data unless `onDamaged` is given. */
   mentions(key: DocumentKey, subject: string, onDamaged?: OnDamaged): Promise<boolean>
-  /** Deletes unnamed versions, and removes the subject from named versions. */
+  /** Removes a subject's name from all saved versions, which keep their content. */
   forget(key: DocumentKey, subject: string): Promise<void>
   /** Applies `forget` to a tenant's missing or unreadable documents whose saved versions mention the subject. */
   forgetInMissing(tenant: string, subject: string, onDamaged: OnDamaged): Promise<void>

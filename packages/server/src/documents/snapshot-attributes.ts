@@ -50,6 +50,12 @@ export function readSnapshotChain(text: string): ReturnType<Doc['chain']> | unde
   return Object.entries(chain).map(([actor, [counter, check]]) => ({ actor: actor as ActorId, counter, check }))
 }
 
+/** Hands the actors of one owner to another name. Owners are the only strings among the values. */
+export function withOwnerReplaced(text: string, owner: string, replacement: string): string {
+  if (!text.includes(JSON.stringify(owner))) return text
+  return JSON.stringify(JSON.parse(text), (_, value: unknown) => (value === owner ? replacement : value))
+}
+
 function isWritten(read: Written | ArrivalsJson): read is Written {
   return 'chain' in read && 'arrivals' in read
 }

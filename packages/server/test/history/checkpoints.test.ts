@@ -70,7 +70,6 @@ async function withCheckpoint(options: Parameters<typeof historyServer>[0] = {})
 type Server = Awaited<ReturnType<typeof withCheckpoint>>
 
 test.each<[string, (at: Server) => Promise<unknown> | undefined]>([
-  ['an erasure', (at) => at.service.people?.erase(caller, 'user:ann')],
   ['a compaction that keeps no version', (at) => at.service.compact({ scope: {}, keepVersions: 0 })],
   ['the same without a server', (at) => foldStore(at.store, { scope: {}, keepVersions: 0, nowMs: Date.now })],
 ])('%s removes the checkpoints', async (_, remove) => {
@@ -78,6 +77,13 @@ test.each<[string, (at: Server) => Promise<unknown> | undefined]>([
   expect(await at.read(1)).toBe('a secret')
   await remove(at)
   expect(await everythingIn(at.store)).not.toMatch(/a secret|user:ann/)
+})
+
+test('an erasure keeps the checkpoints, without the name', async () => {
+  const at = await withCheckpoint()
+  await at.service.people?.erase(caller, 'user:ann')
+  expect(await at.read(1)).toBe('a secret')
+  expect(await everythingIn(at.store)).not.toContain('user:ann')
 })
 
 test('there are none if no history is wanted, or if they would take the room of edits', async () => {

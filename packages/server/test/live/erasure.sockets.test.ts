@@ -124,6 +124,19 @@ test('an erasure removes the name, keeps the text, and can be repeated', async (
   expect(Object.values(again.json.erased)).toEqual([0, 0, 0, 0, 0, 0])
 })
 
+test('an erasure keeps every version of the history, and the names of the others', async () => {
+  const { call } = await started()
+  await call('ann', 'POST', 'docs/plan/ops', { type: 'doc', ops: [{ path: ['title'], of: 'lww', set: 'later' }] })
+  const history = async () => JSON.stringify((await call('ann', 'GET', 'docs/plan/history')).json.entries)
+  const feed = async () => (await call('backend', 'GET', 'ops?since=0')).json.ops as object[]
+  const [before, ops] = [await history(), await feed()]
+  expect(before).toMatch(/user:ann.*user:ben/)
+  await call('backend', 'DELETE', BEN)
+  expect(await history()).toBe(before.replaceAll('user:ben', 'erased'))
+  expect(JSON.stringify((await feed()).slice(0, ops.length))).toBe(JSON.stringify(ops).replaceAll('user:ben', 'erased'))
+  expect((await call('ann', 'GET', 'docs/plan?version=1')).status).toBe(200)
+})
+
 test('a name that only a snapshot has is erased, and nobody can write as the devices of that person', async () => {
   const store = memoryStore()
   const at = await startPeople({ store })

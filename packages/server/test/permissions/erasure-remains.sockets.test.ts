@@ -22,5 +22,5 @@ test('webhooks still find the latest version of a document whose history was era
   await call('backend', 'DELETE', 'people/user:ben')
   const { version } = (await call('ann', 'GET', 'docs/plan')).json
   const entries = await store.tenantLog('acme', { after: 0, limit: 10 })
-  expect(entries).toMatchObject([{ key: { id: 'plan' }, version, attributes: expect.not.stringContaining('ben') }])
+  expect(entries).toMatchObject([{ key: { id: 'plan' }, version, attributes: expect.not.stringContaining('user:ben') }])
 })

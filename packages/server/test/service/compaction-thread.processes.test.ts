@@ -30,7 +30,7 @@ async function prepare(file = OF_LIBRARY, length: number = compactionThreadBytes
   await add(['a'.repeat(length / 2), 'b'.repeat(length / 2)])
   await add(Array.from({ length: 300 }, (_, i) => i))
   const log: Store['log'] = (...asked) => store.log(...asked)
-  const first = { head: (await store.head(key))!, stored: undefined, version: 2, erased: undefined }
+  const first = { head: (await store.head(key))!, stored: undefined, version: 2 }
   const job = { ...first, stored: await snapshotAt(first, log), version: 290 }
   const expected = await snapshotAt(job, log)
   const warn = vi.fn()

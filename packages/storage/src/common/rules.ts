@@ -36,6 +36,12 @@ export function checkCompaction(head: HeadState | undefined, snapshot: StoredSna
   if (snapshot.version < head.compactedVersion) throw conflict('the snapshot predates the start of the log')
 }
 
+/** Throws `STORE_CONFLICT` if the document has been written or compacted since `expected` was read. */
+export function checkSameHead(head: DocumentHead | undefined, expected: DocumentHead): void {
+  const members = ['version', 'incarnation', 'deleted', 'snapshotVersion', 'compactedVersion', 'attributes'] as const
+  if (members.some((name) => head?.[name] !== expected[name])) throw conflict('the document has changed')
+}
+
 /** Throws `STORE_CONFLICT` if the document exists or was deleted, unless `replaces` is set. */
 export function checkImport(head: HeadState | undefined, { replaces = false }: ImportOptions): void {
   if (head && !replaces) throw conflict(head.deleted ? 'the document was deleted' : 'the document already exists')

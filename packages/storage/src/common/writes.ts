@@ -12,7 +12,14 @@ import type {
 import type { Transaction, Write } from './adapter.ts'
 import { checkedHead } from './checked-records.ts'
 import { headChecksum, type Unchecked } from './checksums.ts'
-import { checkCommit, checkCompaction, checkImport, headAfterCommit, headAfterCompaction } from './rules.ts'
+import {
+  checkCommit,
+  checkCompaction,
+  checkImport,
+  checkSameHead,
+  headAfterCommit,
+  headAfterCompaction,
+} from './rules.ts'
 import { entriesOf } from './stored-document.ts'
 
 /** Reads a head and throws if it is damaged, because writing it back would give it a valid checksum. */
@@ -89,6 +96,7 @@ export function importWrite(document: StoredDocument, options: ImportOptions): W
       // Read the head unchecked, as an import may replace a damaged one. Its versions are used only if it is intact.
       const before = transaction.head(key)
       checkImport(before, options)
+      if (options.ifSameHead) checkSameHead(before, head)
       const store = () => {
         if (before) transaction.dropContent(isIntact(before) ? before : { ...head, compactedVersion: 0 })
         transaction.setHead({ ...head, key }, before)

@@ -176,6 +176,19 @@ export const importCases: readonly StoreCase[] = [
     )
     await store.importDocument(plain(docAt('second'), [5, 8]), { arrival: 'kept' })
   }),
+  test('a document is rewritten in place only while its head is the same', async ({ store }) => {
+    const options = { arrival: 'kept', replaces: true, ifSameHead: true } as const
+    const original = plain()
+    const rewritten = { ...original, log: original.log.map((entry) => ({ ...entry, attributes: 'rewritten' })) }
+    await assertRefused(store.importDocument(rewritten, options), 'STORE_CONFLICT', 'a missing document')
+    await store.importDocument(original, { arrival: 'kept' })
+    await store.importDocument(rewritten, options)
+    assertEqual(await taken(store), rewritten, 'the rewritten document')
+    const { key, version: expectedVersion, incarnation } = original.head
+    const entries = [{ change: Uint8Array.of(1), attributes: '' }]
+    await store.commit({ key, expectedVersion, kind: 'append', incarnation, entries })
+    await assertRefused(store.importDocument(original, options), 'STORE_CONFLICT', 'a document with a later change')
+  }),
   test('what no store can have is refused and changes nothing', async ({ store }) => {
     for (const [what, document] of Object.entries(impossible)) {
       await assertRefused(store.importDocument(document, { arrival: 'kept' }), 'STORE_ARGUMENT', what)

@@ -147,6 +147,11 @@ export interface ImportOptions {
    * are reused. Without it, an existing or deleted document is rejected with `STORE_CONFLICT`.
    */
   readonly replaces?: boolean
+  /**
+   * With `replaces`, rejects with `STORE_CONFLICT` unless the stored head equals the imported one. This lets a host
+   * rewrite the attributes of entries and snapshots while others use the store.
+   */
+  readonly ifSameHead?: boolean
 }
 
 /** A page of a listing. `cursor` is absent on the last page. */

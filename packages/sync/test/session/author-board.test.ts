@@ -40,7 +40,7 @@ it('tells of every change whose it is, and nothing twice', () => {
 it('forgets a person whose name was erased', () => {
   const board = new AuthorBoard()
   board.add({ actor: 'a', first: 1, who: 'user:ann' })
-  board.forget('user:ann')
+  board.rename('user:ann', '')
   expect(told(board)).toEqual([{ actor: 'a', first: 1, who: '' }])
 })
 

@@ -66,7 +66,7 @@ export function addAccess(program: Command, environment: Environment): void {
   command('show', 'list the rules, keys and documents that refer to a user, device or key', person)
     .argument('<who>', 'user:ID, node:NAME or key:ID')
     .action(async (who: string, flags: Flags) => (await loadPerson()).showPerson(who, optionsOf(flags), environment))
-  command('erase', 'remove their roles, rules and keys, and compact the history that refers to them', person)
+  command('erase', 'remove their roles, rules and keys, and replace their name in histories', person)
     .argument('<who>', 'user:ID, node:NAME or key:ID')
     .action(async (who: string, flags: Flags) => (await loadPerson()).erasePerson(who, optionsOf(flags), environment))
 }

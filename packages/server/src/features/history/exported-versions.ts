@@ -2,7 +2,6 @@
 import type { DocumentHead, DocumentKey } from '@joinery/sync'
 import { VersionError } from '../../version-errors.ts'
 import type { Keeper } from './keeper.ts'
-import { knownAuthors } from './known-authors.ts'
 import { exportLimits } from './limits.ts'
 import { renumber } from './lost-versions.ts'
 import { isExported, slotsOf } from './slots.ts'
@@ -76,8 +75,7 @@ async function keep(
     return notKept(`exports can keep at most ${exportedBytesMax} bytes per document`)
   }
   if (!(await hasRoom(head.key.tenant, bytes))) return notKept('the tenant would use more than half of its storage')
-  const authors = await knownAuthors(options.store, head, { version, slots: all })
-  const exported: Exported = { version, atMs, untilMs, bytes, authors, exported: true }
+  const exported: Exported = { version, atMs, untilMs, bytes, authors: [], exported: true }
   await slots.add(shelf, head, exported, snapshot)
   return kept
 }

@@ -4,6 +4,7 @@ import { readHeads } from '@joinery/storage/archive'
 import type { DocumentHead, DocumentKey, OnDamaged, Store } from '@joinery/sync'
 import { companionTenant, isCompanionTenant, ownerOf, pages } from '@joinery/sync/internal'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
+import { ERASED } from '../../documents/arrivals.ts'
 import { labelOf, nameOf } from '../../documents/document-name.ts'
 import type { Cut, KeptVersions } from '../../documents/kept-versions.ts'
 import { isConflict } from '../../documents/other-servers.ts'
@@ -11,7 +12,7 @@ import { unlessDamaged } from '../../documents/watched-store.ts'
 import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
 import { type CheckpointOptions, takeCheckpoints, thinStored } from './checkpoints.ts'
 import { readNumbered, renumber } from './lost-versions.ts'
-import { isClear, isNamed, isUnnamed, type Slot, type Slots, slotsOf } from './slots.ts'
+import { isClear, isUnnamed, type Slot, type Slots, slotsOf } from './slots.ts'
 
 export interface KeeperOptions extends CheckpointOptions {
   /** False if the operator wants no history at all. */
@@ -123,9 +124,14 @@ export class Keeper implements KeptVersions {
   forget(key: DocumentKey, subject: string): Promise<void> {
     const { slots } = this.#options
     return this.writing(key, async () => {
-      await clearUnnamed(slots, key)
-      for (const slot of (await slots.read(key)).used.filter(isNamed)) {
-        if (slot.kept.namedBy?.who === subject) await slots.describe(slot, { ...slot.kept, namedBy: undefined })
+      for (const slot of (await slots.read(key)).used) {
+        if (!authorsOf(slot).some((author) => author?.who === subject)) continue
+        const { kept } = slot
+        if ('name' in kept) await slots.describe(slot, { ...kept, namedBy: undefined })
+        else {
+          const authors = kept.authors.map((author) => (author.who === subject ? { ...author, who: ERASED } : author))
+          await slots.describe(slot, { ...kept, authors })
+        }
       }
     })
   }

@@ -30,8 +30,4 @@ export const exportLimits = {
   exportedVersionsMax: 100,
   /** Total size of a document's versions that exports keep. Each is a snapshot of the whole document. */
   exportedBytesMax: 268_435_456,
-  /** Maximum number of people recorded per version, so that their erasure removes it. The latest are recorded. */
-  exportedAuthorsMax: 200,
-  /** Maximum number of log entries that are searched for these people. */
-  exportedAuthorEntriesMax: 10_000,
 } as const

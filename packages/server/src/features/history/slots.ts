@@ -167,7 +167,7 @@ export class Slots {
     await this.#options.store.commit({ key, expectedVersion: version, kind: 'end', incarnation, entries })
   }
 
-  /** Creates a log entry without an author: entries are immutable, so the author's name could never be erased. */
+  /** Creates a log entry without an author: an erasure rewrites only the heads of slots. */
   #entry(change: Uint8Array): NewEntry {
     const time = new Date(this.#options.nowMs()).toISOString()
     return { change, attributes: writeEntryAttributes({ node: 'server', time, op: { type: 'none' } }) }

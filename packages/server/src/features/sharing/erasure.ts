@@ -1,15 +1,15 @@
 /**
  * Erases references to one person, device or key: roles, invitations, rules, keys, idempotency receipts and authorship
- * in document histories. Changes are immutable, so a history that mentions the person is fully compacted.
+ * in document histories. Histories and saved versions keep their content, with `erased` in place of the name.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { DamagedRecordError, type DocumentHead, type OnDamaged } from '@joinery/sync'
 import { pages } from '@joinery/sync/internal'
 import { exemptFromReview, requireAdmitted } from '../../access/admission.ts'
 import type { SignOuts } from '../../access/sign-outs.ts'
-import { entryOf } from '../../api/entries.ts'
 import type { Erased } from '../../audit/audit.ts'
 import { auditedRevocation, callerOfEntry, entryBy, recordOrDefer } from '../../audit/audit.ts'
+import { ERASED } from '../../documents/arrivals.ts'
 import { documentAttributes, grantsOf, suspendedOf } from '../../documents/attributes.ts'
 import { forgetReceipts } from '../../documents/receipts.ts'
 import { isUnloadable } from '../../documents/size-guard.ts'
@@ -19,6 +19,7 @@ import { requireNone } from '../../permissions/require.ts'
 import type { RuleBook } from '../../permissions/rule-book.ts'
 import { granting, ruling } from '../../policy/requests.ts'
 import type { Caller } from '../../types.ts'
+import { eraseFromHistory } from './erased-history.ts'
 import { ErasureDamage } from './erasure-damage.ts'
 import type { InvitationEditor } from './invitations.ts'
 import type { ErasureReceipt } from './people.ts'
@@ -43,7 +44,7 @@ interface Progress {
 
 const REMAINS = [
   'what they wrote is still in the documents, with the names of their devices: edit or delete the documents',
-  'named versions keep the content that they had: delete those that contain personal data',
+  'histories and saved versions keep their content: delete named versions with personal data, and run joinery compact --keep 0',
   'responses stored for the idempotency keys of others may quote what they wrote, until they expire or are replaced',
   'deleted documents keep the roles that they granted',
   'devices, backups and exports keep their copies',
@@ -51,7 +52,7 @@ const REMAINS = [
   'the disk may keep the blocks of deleted files, as may snapshots of its file system',
 ]
 const STALLED_SERVERS =
-  'a server that was stalled or cut off from the database may have stored later changes by this person: look the person up, and repeat the erasure if any are found'
+  'a server that was stalled or cut off from the database may have stored later changes by this person, and one that was compacting a document may have kept their name in it: look the person up, and repeat the erasure if any are found'
 const SEQUENCES = "the stored response to another node's latest NODE:SEQ request may quote them until its next request"
 const NOT_SCRUBBED =
   'the database keeps deleted rows in its files: in PostgreSQL until VACUUM FULL, and in its WAL, archives and replicas'
@@ -186,14 +187,10 @@ async function eraseFromDocuments(
   from: string | undefined,
 ): Promise<string | undefined> {
   const { who, damage } = progress
-  const isFollowed = (await options.hooks.followedLogs()).has(caller.tenant)
   let changes = 0
   for await (const { items: heads, cursor } of pagesOf(options, caller.tenant, damage.note, from)) {
     for (const head of heads) {
-      await damage.attempt(head.key.id, async () => {
-        const isCompacted = await eraseFromDocument(options, caller, progress, head)
-        if (isCompacted && isFollowed) await announce(options, head)
-      })
+      await damage.attempt(head.key.id, () => eraseFromDocument(options, caller, progress, head))
       changes += head.version - head.compactedVersion
     }
     if (changes > CHANGES_MAX && cursor !== undefined) return cursor
@@ -203,13 +200,12 @@ async function eraseFromDocuments(
   return undefined
 }
 
-/** Erases a person from one document. Returns whether its history was compacted. */
 async function eraseFromDocument(
   { store, gate, invitations, compactor, registry, hooks }: ErasureOptions,
   caller: Caller,
   { who, erased, damage }: Progress,
   head: DocumentHead,
-): Promise<boolean> {
+): Promise<void> {
   const { key } = head
   const traces = await tracesOf(store, head, who)
   const isNamed = traces.role !== 'none' || traces.invitations > 0 || suspendedOf(head)?.[who] !== undefined
@@ -220,26 +216,15 @@ async function eraseFromDocument(
     erased.invitations += traces.invitations
   }
   const isInVersions = await hooks.keptVersions?.mentions(key, who, damage.note)
-  if (!isNamed && !traces.isInHistory && !isInVersions) return false
-  // Erase from saved versions first. After compaction, a retried erasure would no longer find the person here.
-  await hooks.keptVersions?.forget(key, who)
-  if (await compactor.forget(key, who)) erased.histories += 1
-  // Discard any checkpoints that a background compaction took in the meantime.
-  await hooks.keptVersions?.discardUnnamed(key)
-  registry.live(key)?.authors.forget(who)
-  // Evict the cached document, which still contains the name.
-  await registry.locked(key, async () => registry.drop(key))
-  return true
-}
-
-/** Commits an empty change to notify webhooks, because compaction may have removed entries they had not yet read. */
-async function announce({ committer, nowMs, limits }: ErasureOptions, head: DocumentHead): Promise<void> {
-  const { key } = head
-  await committer.commit(key, (loaded) => {
-    const moment = { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax }
-    const server = { tenant: key.tenant, node: 'server' }
-    const doc = loaded?.doc
-    const entries = doc === undefined ? [] : [entryOf(server, doc, { type: 'none' }, moment, () => {})]
-    return { doc, type: documentAttributes(head).type, entries, answer: () => {} }
+  if (!isNamed && !traces.isInHistory && !isInVersions) return
+  // A compaction copies names from the log into checkpoints and the snapshot, so none may run in between.
+  await compactor.exclusively(key, async () => {
+    await hooks.keptVersions?.forget(key, who)
+    await registry.locked(key, async () => {
+      if (await eraseFromHistory(store, key, who)) erased.histories += 1
+      registry.live(key)?.authors.rename(who, ERASED)
+      // Evict the cached document, which still contains the name.
+      registry.drop(key)
+    })
   })
 }

@@ -89,7 +89,7 @@ export const sharingDocs: EndpointDocsById = {
   erasePerson: {
     summary: 'Erase references to a person, device or key',
     description:
-      'For owners of all documents. Removes their roles, rules and keys, and compacts document histories that refer to them. Their changes are kept. If the response has a `cursor`, repeat the request with it.',
+      'For owners of all documents. Removes their roles, rules and keys, and replaces their name in the document histories that refer to them. Their changes are kept. If the response has a `cursor`, repeat the request with it.',
     answers: { 200: { description: 'What was erased, and what remains.', schema: erasureReceipt } },
   },
 }

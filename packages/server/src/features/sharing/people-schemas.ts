@@ -63,7 +63,7 @@ export const erasureReceipt: z.ZodType<unknown> = z
       invitations: count,
       rules: count,
       keys: count,
-      histories: count.meta({ description: 'The number of document histories compacted to remove their name.' }),
+      histories: count.meta({ description: 'The number of document histories in which their name was replaced.' }),
       answers: count.meta({ description: 'The number of stored responses to their requests.' }),
     }),
     remains: z.array(z.string()).meta({ description: 'What the server cannot erase.' }),

@@ -33,9 +33,9 @@ export class AuthorBoard {
     if (this.#last.get(oldest.actor) === oldest) this.#last.delete(oldest.actor)
   }
 
-  /** Anonymizes an author in the names sent from now on. */
-  forget(who: string): void {
-    this.#names = this.#names.map((name) => (name.who === who ? { ...name, who: '' } : name))
+  /** Replaces an author in the names sent from now on. */
+  rename(who: string, replacement: string): void {
+    this.#names = this.#names.map((name) => (name.who === who ? { ...name, who: replacement } : name))
   }
 
   /** Returns the next names for a subscriber that has received `count` names, along with the updated count. */
