@@ -27,7 +27,7 @@ export { containerSpec } from './document/registry.ts'
 export { reseederOf } from './document/reseeder.ts'
 export { rewriteChange } from './document/restamp.ts'
 export { standAloneField } from './document/stand-alone.ts'
-export { dropLog, trimLog } from './document/trim-log.ts'
+export { dropLog, heldBlocks, trimLog } from './document/trim-log.ts'
 export { type GestureUndoManager, undoManagerOf } from './document/undo-manager.ts'
 export {
   childOf,

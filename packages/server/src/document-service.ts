@@ -42,6 +42,7 @@ import { tracingFeature } from './features/tracing/feature.ts'
 import { webhooksFeature } from './features/webhooks/feature.ts'
 import type { Webhooks } from './features/webhooks/open-webhooks.ts'
 import type { TenantWebhooks } from './features/webhooks/types.ts'
+import { heapLimits } from './heap-limits.ts'
 import type { KeyRing } from './keys.ts'
 import { observedStore } from './metrics/observed-store.ts'
 import { DocumentPeers } from './peers/document-peers.ts'
@@ -135,7 +136,7 @@ export function createDocumentService(
   options: DocumentServiceOptions,
 ): DocumentService & { readonly live: ReleasedLiveDocuments } {
   const snapshotBuilder = new SnapshotThread(options.onWarning)
-  return createService(options, builtInFeatures, {
+  return createService({ ...options, limits: { ...heapLimits(), ...options.limits } }, builtInFeatures, {
     openContent: (sources) => openContent(sources, { loadConverters }),
     snapshotBuilder,
     observe: observedStore,

@@ -32,11 +32,17 @@ export function trimLog(doc: SchemaDoc, snapshot: Uint8Array, chain: Chain): num
   return later.reduce((sum, { length }) => sum + length, 0)
 }
 
-/** Like `doc.compact()`, but returns the byte size of the snapshot that replaces the log. */
-export function dropLog(doc: SchemaDoc): number {
+/** Like `doc.compact()`, but returns the snapshot that replaces the log. */
+export function dropLog(doc: SchemaDoc): Uint8Array {
   const snapshot = doc.snapshot()
   doc[$.replica].history.restart(snapshot)
-  return snapshot.length
+  return snapshot
+}
+
+/** Returns the snapshots and changes that a document keeps in memory. The changes are only lent. */
+export function heldBlocks(doc: SchemaDoc): readonly Uint8Array[] {
+  const { base, log } = doc[$.replica].history
+  return [...base, ...Array.from({ length: log.count }, (_, i) => log.bytes(i))]
 }
 
 function isLogged({ history, site }: Replica, chain: Chain): boolean {

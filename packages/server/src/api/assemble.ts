@@ -162,7 +162,7 @@ function compactorOf(
     limits,
     nowMs,
     keptVersions: { beforeCut: async (cut) => hooks.keptVersions?.beforeCut(cut) },
-    isExempt: (key) => hooks.sizeGuard?.compacts(key),
+    isExempt: (key) => hooks.loadGuard?.compacts(key),
     makeRoom: (key) => registry.makeRoomFor(key),
     hasLogReaders: (tenant) => hooks.followsLog(tenant),
     onDone(key, snapshot, keepAfter) {

@@ -61,11 +61,7 @@ export class Reader {
     const { version } = options
     if (version !== undefined) return readVersion(this.#options, caller, id, { ...options, version })
     await this.#options.gate.require(reading(caller, id, 'http'))
-    return this.read(caller, id, async (existing) => {
-      const shown = await showAsked(existing, this.#options, options)
-      if (options.render && shown.value !== null) this.#options.registry.rendered(existing)
-      return shown
-    })
+    return this.read(caller, id, (existing) => showAsked(existing, this.#options, options))
   }
 
   async list(caller: Caller, options: DocumentListOptions): Promise<DocumentListAnswer> {
@@ -179,7 +175,7 @@ export class Reader {
     }))
     const storeId = this.#storeId
     const last = entries.at(-1)
-    const isCut = this.#options.hooks.sizeGuard !== undefined && isFullPage(entries)
+    const isCut = this.#options.hooks.loadGuard !== undefined && isFullPage(entries)
     return last !== undefined && (isCut || entries.length === options.limit)
       ? { storeId, ops, next: last.position }
       : { storeId, ops }

@@ -65,7 +65,7 @@ export class Writer {
       return { created: false, ...before, value: documentValue(doc, type) }
     }
     const write = { caller, id, idempotency, again, input: request.value }
-    return this.#options.committer.commitRequest(write, async (loaded) => {
+    return this.#options.committer.commitRequest(write, async (loaded, room) => {
       const rights = this.#rights(id, loaded)
       requireNone(writeDenial(rights.of(caller), 'all'))
       rights.applied(caller)
@@ -78,10 +78,11 @@ export class Writer {
       await this.#requireRoom(caller, id, created)
       const doc = loaded?.doc ?? this.#newDocument(caller, id)
       const requireValid = this.#validation(caller, id, doc, () => 'all')
+      const requireFit = room.beforeEdit(doc)
       const entries = [await this.#put(caller, id, doc, request)]
       requireValid()
       this.#options.hooks.checkContent(doc)
-      this.#options.hooks.sizeGuard?.checkEdited({ tenant: caller.tenant, id }, doc, entries)
+      requireFit(entries)
       await this.#requireRoom(caller, id, created, entries)
       const value = documentValue(doc, type)
       const answer = (head: DocumentHead): PutAnswer => ({ ...this.#state(head), value, created })
@@ -148,7 +149,7 @@ export class Writer {
       return { ...before, ...this.#state(loaded.head), ...shown(loaded.doc, request), ...others }
     }
     const write = { caller, id, idempotency, again, input: request.ops }
-    return this.#options.committer.commitRequest(write, async (loaded) => {
+    return this.#options.committer.commitRequest(write, async (loaded, room) => {
       const rights = this.#rights(id, loaded)
       requireNone(writeDenial(rights.of(caller), fieldsOf(request)))
       rights.applied(caller)
@@ -160,6 +161,7 @@ export class Writer {
         loaded === undefined ? { ops: [], truncated: false } : await this.#others(caller, existing, since.version)
       const apply = await this.#prepare(caller, id, existing, request)
       const requireValid = this.#validation(caller, id, doc, () => fieldsOf(request))
+      const requireFit = room.beforeEdit(doc)
       const moment = this.#moment(request)
       const from = request.changesFrom
       const { result, changes } =
@@ -181,7 +183,7 @@ export class Writer {
         entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => {}))
       }
       this.#options.hooks.checkContent(doc)
-      this.#options.hooks.sizeGuard?.checkEdited({ tenant: caller.tenant, id }, doc, entries)
+      requireFit(entries)
       await this.#requireRoom(caller, id, loaded === undefined, entries)
       const answer = (head: DocumentHead): OpsAnswer => ({
         ...this.#state(head),
@@ -237,7 +239,7 @@ export class Writer {
     if (loaded === undefined && since.version === 0) {
       const doc = this.#newDocument(caller, id)
       const head = newHead({ tenant: '', id }, doc, { type, base: 0 })
-      return { head, doc, arrivals: new Arrivals(), bytes: 0 }
+      return { head, doc, arrivals: new Arrivals(), bytes: 0, weight: 0 }
     }
     const existing = requireExisting(loaded, id, this.#storeId)
     this.#options.hooks.checkContent(existing.doc)

@@ -4,7 +4,8 @@ import type { SyncObjectOptions } from './options.ts'
 
 const MiB = 1_048_576
 
-export const documentBytesMax: number = 12 * MiB
+export const documentBytesMaxOf = ({ documentBytesMax, serviceLimits }: SyncObjectOptions): number =>
+  documentBytesMax ?? serviceLimits?.documentBytesMax ?? 12 * MiB
 
 /** A read can return any document that a restore accepts, so that it can be backed up again. */
 export function storeLimits({ databaseBytesMax }: SyncObjectOptions): Partial<DurableObjectLimits> {

@@ -14,7 +14,7 @@ import { convertersWith } from '../content/rich-text/convert.ts'
 import type { KeptVersions } from '../documents/kept-versions.ts'
 import { serviceLimits } from '../documents/limits.ts'
 import type { Feature } from '../feature.ts'
-import { limitDocumentSize } from '../features/document-size/feature.ts'
+import { guardLoads } from '../features/load-guard/feature.ts'
 import { type App, createAppWith } from '../http/app.ts'
 import { defaultServerLimits } from '../limits.ts'
 import { Resources } from '../resources.ts'
@@ -24,7 +24,7 @@ import { keysRequired, tenantAccess } from './access.ts'
 import { cleanUpPeriodMs, whenDue } from './clean-up.ts'
 import { fetchCourier } from './courier.ts'
 import { objectFeatures } from './features.ts'
-import { documentBytesMax, objectLimits } from './limit-overrides.ts'
+import { documentBytesMaxOf, objectLimits } from './limit-overrides.ts'
 import { objectApi } from './object-api.ts'
 import type { SyncObjectOptions } from './options.ts'
 import { mountPathOf } from './route.ts'
@@ -67,7 +67,8 @@ export async function startTenantServer(parts: TenantParts): Promise<TenantServe
 }
 
 async function backendOf({ options, store, files, logger }: TenantParts, scheduler: Scheduler) {
-  const sized = limitDocumentSize(store, options.documentBytesMax ?? documentBytesMax)
+  const sizeLimit = { documentBytesMax: documentBytesMaxOf(options) }
+  const sized = guardLoads(store, sizeLimit.documentBytesMax)
   const common = { store: sized.store, files, logger, random, nowMs: Date.now }
   let versions: KeptVersions | undefined
   const findVersions: Feature = {
@@ -81,7 +82,7 @@ async function backendOf({ options, store, files, logger }: TenantParts, schedul
     {
       ...options,
       ...common,
-      limits: { ...objectLimits.serviceLimits, ...options.serviceLimits },
+      limits: { ...objectLimits.serviceLimits, ...options.serviceLimits, ...sizeLimit },
       sessionLimits: { ...objectLimits.sessionLimits, ...options.sessionLimits },
       fileLimits: { ...objectLimits.fileLimits, ...options.fileLimits },
     },

@@ -1,9 +1,10 @@
 /** Frees the changes that a document in memory no longer needs. */
 import { CoreError, type Doc } from '@joinery/core'
-import { dropLog, trimLog } from '@joinery/core/internal'
+import { dropLog, heldBlocks, trimLog } from '@joinery/core/internal'
 import type { StoredSnapshot } from '@joinery/sync'
 import { EMPTY_BYTES, type ExistingDocument } from '../documents/loaded-document.ts'
 import { readSnapshotChain } from '../documents/snapshot-attributes.ts'
+import { totalWeight, weightOf } from '../documents/weight.ts'
 
 /** The typical encoded length of one arrival record in a snapshot's attributes, such as `[123,4567],`. */
 const ARRIVAL_LENGTH = 11
@@ -28,7 +29,8 @@ export function shortenLog(loaded: ExistingDocument, snapshot: StoredSnapshot): 
     if (loaded.bytes < 2 * baseBytes) return { ...loaded, arrivals }
     doc.compact()
   }
-  return { head, doc, arrivals, bytes: baseBytes + (keptBytes ?? 0), baseBytes }
+  const weight = Math.min(loaded.weight, totalWeight(heldBlocks(doc)))
+  return { head, doc, arrivals, bytes: baseBytes + (keptBytes ?? 0), weight, baseBytes }
 }
 
 /** Drops the in-memory log if it is larger than the rest of the document. The stored log is not affected. */
@@ -36,8 +38,9 @@ export function dropLongLog(loaded: ExistingDocument): ExistingDocument {
   const { doc, arrivals, bytes, baseBytes = EMPTY_BYTES } = loaded
   if (bytes < 2 * baseBytes || bytes > DROP_BYTES_MAX) return loaded
   try {
-    const left = EMPTY_BYTES + dropLog(doc) + ARRIVAL_LENGTH * arrivals.size
-    return { ...loaded, bytes: left, baseBytes: left }
+    const snapshot = dropLog(doc)
+    const left = EMPTY_BYTES + snapshot.length + ARRIVAL_LENGTH * arrivals.size
+    return { ...loaded, bytes: left, weight: weightOf(snapshot), baseBytes: left }
   } catch (error) {
     if (!(error instanceof CoreError)) throw error
     // Keep the log: a document with unknown types cannot be snapshotted. Compaction reports the error.

@@ -25,10 +25,12 @@ import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
 import type { Hooks } from './hooks.ts'
 import type { BatchChecks } from './late-refusal.ts'
 import { recover } from './recovery.ts'
+import type { Room } from './room.ts'
 
 export interface Target {
   /** Id of the document. */
   readonly document: string
+  readonly room: Room
 }
 
 export interface Rules {
@@ -64,7 +66,7 @@ export function admit(
       // A snapshot contains other authors' changes, which the server cannot verify, so check the sender's role.
       refuse(denial(rules.rights.of(rules.principal), roleToRecover(rules.rights.exists)))
       rules.hooks.beforeApply(doc, { fields: openSnapshot(bytes).fields, isRecovery: true })
-      const arrived = guarded(doc, bytes, rules, () => recover(doc, bytes, { type: rules.type, timeMaxMicros }))
+      const arrived = rules.room.admit(doc, bytes, () => recover(doc, bytes, { type: rules.type, timeMaxMicros }))
       return arrived.length === 0 ? undefined : arrived
     }
     const change = readChangeRecord(bytes)
@@ -84,7 +86,7 @@ export function admit(
     const key = { tenant: rules.principal.tenant, id: rules.document }
     const fields = () => changedFields(change).map(({ name }) => name)
     checks.before(bytes, () => rules.hooks.schemas?.checkEdit(key, doc, fields, 'session'))
-    if (!guarded(doc, bytes, rules, () => applyRecords(doc, [change], { timeMaxMicros })).changed) return undefined
+    if (!rules.room.admit(doc, bytes, () => applyRecords(doc, [change], { timeMaxMicros })).changed) return undefined
     checks.after(bytes)
     // Bind the actor immediately, because the next batch in this commit may come from someone else.
     bindAuthor(change, rules.principal, rules.arrivals)
@@ -93,11 +95,6 @@ export function admit(
     if (error instanceof CoreError && error.code === 'CORE_TIME_AHEAD') tooFarAhead(rules)
     throw error instanceof CoreError ? refusalOf(error) : error
   }
-}
-
-function guarded<A>(doc: Doc, bytes: Uint8Array, { hooks, principal, document }: Rules & Target, apply: () => A): A {
-  const { sizeGuard } = hooks
-  return sizeGuard ? sizeGuard.admit({ tenant: principal.tenant, id: document }, doc, bytes, apply) : apply()
 }
 
 /** Checks a change that is not in `version`, as far as possible without applying it. Throws `SessionRefusal`. */

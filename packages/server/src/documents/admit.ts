@@ -26,6 +26,7 @@ import { BatchChecks } from './late-refusal.ts'
 import { type LoadedDocument, RESIDENT } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
 import { hasWritten, isServerActor, type RecoveryTurn } from './recovery.ts'
+import type { Room } from './room.ts'
 import { successorOf } from './successor.ts'
 
 /** Changes that a client sent together. */
@@ -48,6 +49,7 @@ export interface AdmitOptions {
   readonly hooks: Hooks
   /** Id of the document. */
   readonly document: string
+  readonly room: Room
   /** The refusal to return if the tenant's storage quota is exhausted; otherwise undefined. */
   readonly full: SessionRefusal | undefined
   readonly recovery: Pick<RecoveryTurn, 'lostAuthors' | 'isGuest'>
@@ -70,6 +72,7 @@ export function admitAll(
 ): Admitted {
   const { scheduler, driftMsMax, observer, newDocument, permissions, document, full, recovery, hasRemains } = options
   const { lostAuthors } = recovery
+  const { room, hooks } = options
   const roles = { grants: grantsOf(loaded?.head), suspended: suspendedOf(loaded?.head) }
   const rights = new Rights({ permissions, document, ...roles, exists: loaded !== undefined, recovery })
   const first = loaded === undefined ? firstOf(batches, rights) : undefined
@@ -94,7 +97,7 @@ export function admitAll(
       isReservedActor(actor) ? writeEntryAttributes({ ...by, op, by: principal.subject }) : attributes
     const recoveryOf = (arrived: readonly Arrived[]): string =>
       writeEntryAttributes({ ...by, op: { type: 'recovery' }, arrived })
-    const rules = { document, principal, type, nowMs, driftMsMax, arrivals, rights, full, hooks: options.hooks }
+    const rules = { document, room, principal, type, nowMs, driftMsMax, arrivals, rights, full, hooks }
     return admitBatch(doc, { changes, judgement, rules }, (change, applied) => {
       const isChange = 'actor' in applied
       // A client can also restore a lost document by sending individual changes instead of a snapshot.

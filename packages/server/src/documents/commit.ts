@@ -26,17 +26,20 @@ import type { ServiceContext } from './context.ts'
 import { unlist } from './describe.ts'
 import { labelOf } from './document-name.ts'
 import { LateRefusal } from './late-refusal.ts'
+import { isUnloadable } from './load-guard.ts'
 import { type LoadedDocument, noteArrival } from './loaded-document.ts'
 import { canFollow, isConflict, reach, takeIn } from './other-servers.ts'
 import { headAfter, type Outcome, type WriteTask } from './outcome.ts'
 import { withPurges } from './purges.ts'
 import { answered, type Before, receiptFor, receiptLock, type ShortAnswer } from './receipts.ts'
 import type { DocumentRegistry } from './registry.ts'
+import { withRepairs } from './repair-entries.ts'
 import { revisionOf } from './revision.ts'
+import { Room, type RoomOptions } from './room.ts'
 import { StoredActorNeeded } from './run-actor.ts'
 import { snapshotOf } from './since.ts'
-import { isUnloadable } from './size-guard.ts'
 import type { Turns } from './turns.ts'
+import { weightOfEntries } from './weight.ts'
 
 export interface CommitterOptions extends ServiceContext {
   readonly registry: DocumentRegistry
@@ -63,6 +66,8 @@ export interface WriteRequest<A> {
   readonly standIn?: StandIn
 }
 
+type Attempt<A> = (loaded: LoadedDocument | undefined) => ReturnType<WriteTask<A>>
+
 /** Creates the content that a deletion uses in place of a document that is too large to load. */
 type StandIn = () => Doc
 
@@ -81,10 +86,13 @@ export class Committer {
   readonly #options: CommitterOptions
   /** Whether other servers write to the store. */
   readonly #isShared: boolean
+  readonly #roomOptions: RoomOptions
 
   constructor(options: CommitterOptions) {
     this.#options = options
     this.#isShared = options.store.watch !== undefined
+    const { hooks, onWarning, limits } = options
+    this.#roomOptions = { hooks, onWarning, documentBytesMax: limits.documentBytesMax }
   }
 
   /** Runs a write and commits it under the document's lock. */
@@ -94,7 +102,7 @@ export class Committer {
 
   #locked<A>(key: DocumentKey, task: () => Promise<A>, incomingBytes: number): Promise<A> {
     const { registry, hooks } = this.#options
-    return hooks.sizeGuard?.write(key, () => registry.locked(key, task), incomingBytes) ?? registry.locked(key, task)
+    return hooks.loadGuard?.write(key, () => registry.locked(key, task), incomingBytes) ?? registry.locked(key, task)
   }
 
   /** Commits an HTTP request's write. A retry with the same idempotency key gets the original response. */
@@ -103,14 +111,14 @@ export class Committer {
     const { caller, id } = request
     const { mutex, registry, hooks } = this.#options
     const key = { tenant: caller.tenant, id }
-    const write: WriteTask<A> = (loaded) => {
+    const write: WriteTask<A> = (loaded, room) => {
       requireAdmitted(caller)
-      return task(loaded)
+      return task(loaded, room)
     }
     const repeatable = this.#repeatable(request)
     const execute = async (): Promise<A> => {
       if (request.authorize !== undefined) await request.authorize()
-      const bytes = hooks.sizeGuard && request.input !== undefined ? JSON.stringify(request.input).length : 0
+      const bytes = hooks.loadGuard && request.input !== undefined ? JSON.stringify(request.input).length : 0
       return this.#locked(key, () => this.#commit(key, write, repeatable, request.standIn), bytes)
     }
     if (repeatable === undefined) return execute()
@@ -149,12 +157,17 @@ export class Committer {
         if (endTurn !== undefined || made !== undefined) made = await this.#takeIn(key, made)
         const before = made
         made = undefined
-        const make: WriteTask<A> = (loaded) => {
+        const make: Attempt<A> = (loaded) => {
+          if (before !== undefined) {
+            made = before
+            return before
+          }
+          const room = new Room(key, loaded, this.#roomOptions)
           const keep = (outcome: Outcome<A>): Outcome<A> => {
-            made = before ?? withPurges(outcome, loaded?.head.version ?? 0, nowMs)
+            made = withPurges(withRoomMade(outcome, room, nowMs), loaded?.head.version ?? 0, nowMs)
             return made
           }
-          const written = before ?? write(loaded)
+          const written = write(loaded, room)
           return written instanceof Promise ? written.then(keep) : keep(written)
         }
         return await this.#attempt(key, make, request, standIn)
@@ -199,11 +212,11 @@ export class Committer {
     } catch (error) {
       if (!isUnloadable(error)) throw error
       const head = await this.#options.store.head(key)
-      return head && { head, doc: standIn(), arrivals: new Arrivals(), bytes: 0 }
+      return head && { head, doc: standIn(), arrivals: new Arrivals(), bytes: 0, weight: 0 }
     }
   }
 
-  async #attempt<A>(key: DocumentKey, write: WriteTask<A>, request?: Repeatable<A>, standIn?: StandIn): Promise<A> {
+  async #attempt<A>(key: DocumentKey, write: Attempt<A>, request?: Repeatable<A>, standIn?: StandIn): Promise<A> {
     const { store, registry, audit, hooks } = this.#options
     const loaded = registry.use(key) ?? (await (standIn ? this.#loadOr(key, standIn) : registry.load(key)))
     // Another server may have stored this request. If that happened before the document was loaded, the request's
@@ -281,7 +294,7 @@ export class Committer {
   #publish(
     loaded: LoadedDocument | undefined,
     head: DocumentHead,
-    { doc, sources, headers }: Outcome<unknown>,
+    { doc, sources, headers, obsoleteWeight = 0 }: Outcome<unknown>,
     stored: readonly LogEntry[],
   ): void {
     const { registry, compactor, peers, hooks } = this.#options
@@ -299,8 +312,10 @@ export class Committer {
     for (const [i, entry] of stored.entries()) noteArrival(arrivals, entry, headers?.[i])
     const added = stored.reduce((sum, { change }) => sum + change.length, 0)
     hooks.notify('afterResize', tenant, { documents: before === undefined ? 1 : 0, bytes: added })
-    registry.committed({ head, doc, arrivals, bytes: added + (before?.bytes ?? 0), baseBytes: before?.baseBytes })
-    compactor.consider(head)
+    const bytes = (before?.bytes ?? 0) + added
+    const weight = (before?.weight ?? 0) + weightOfEntries(stored) - obsoleteWeight
+    registry.committed({ head, doc, arrivals, bytes, weight, baseBytes: before?.baseBytes })
+    compactor.consider(head, bytes - (before?.baseBytes ?? 0))
   }
 
   /** Throws `STORE_CONFLICT`, which triggers a retry, if another server has written since the document was loaded. */
@@ -319,6 +334,12 @@ export class Committer {
     const extra = loaded?.doc === undefined ? {} : snapshotOf({ ...loaded, doc: loaded.doc }, store.identity.storeId)
     return new ServerError('SINCE_COMPACTED', refusal.message, { cause: error, extra })
   }
+}
+
+function withRoomMade<A>(outcome: Outcome<A>, { purges, obsoleteWeight }: Room, nowMs: () => number): Outcome<A> {
+  return obsoleteWeight === 0 && purges.length === 0
+    ? outcome
+    : { ...withRepairs(outcome, purges, nowMs()), obsoleteWeight }
 }
 
 /** Whether a request was refused, as opposed to having failed. */

@@ -104,9 +104,13 @@ export class Compactor {
     return Math.max(kept, head.version - oldestHeld(holds, versionMin, this.#options.nowMs()))
   }
 
-  /** Compacts a document in the background if its history is long enough. */
-  consider(head: DocumentHead): void {
+  /**
+   * Compacts a document in the background if its history is long enough.
+   * @param logBytes the size of the changes after the snapshot, all of which a load reads.
+   */
+  consider(head: DocumentHead, logBytes = 0): void {
     const { key } = head
+    if (logBytes > this.#options.limits.documentBytesMax) this.#halve(head)
     if (!this.#hasReached(head, 2) || this.#options.isExempt?.(key)) return
     const name = nameOf(key)
     if (this.#queued.has(name)) return
@@ -114,6 +118,17 @@ export class Compactor {
     if (dueMs !== undefined && this.#options.nowMs() < dueMs && !this.#hasReached(head, LONG))
       this.#putOff.set(name, head)
     else void this.#foldBeside(name, key)
+  }
+
+  /** Compacts the older half of a log that has few versions but many bytes, as when a large value is overwritten. */
+  #halve(head: DocumentHead): void {
+    const { key } = head
+    const name = nameOf(key)
+    if (this.#keepsAll || this.#queued.has(name) || this.#options.isExempt?.(key)) return
+    this.#queued.add(name)
+    void this.shorten(key, Math.ceil((head.version - beginOf(head)) / 2))
+      .catch((cause) => this.#failed(key, cause))
+      .finally(() => this.#queued.delete(name))
   }
 
   /** Returns whether a log has reached a multiple of the retained length. */

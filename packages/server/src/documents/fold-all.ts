@@ -7,7 +7,7 @@ import { ServerError } from '../errors.ts'
 import type { Compactor } from './compactor.ts'
 import { listIds } from './document-name.ts'
 import type { Hooks } from './hooks.ts'
-import { unlessUnloadable } from './size-guard.ts'
+import { unlessUnloadable } from './load-guard.ts'
 import { yieldToEventLoop } from './yield-to-event-loop.ts'
 
 interface FoldParts {

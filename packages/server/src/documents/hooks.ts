@@ -14,8 +14,8 @@ import type { Caller, Operation } from '../types.ts'
 import type { Declared, EditCheck, EditedFields } from './declared.ts'
 import type { Excess } from './excess.ts'
 import type { KeptVersions } from './kept-versions.ts'
+import type { LoadGuard } from './load-guard.ts'
 import type { Losses } from './losses.ts'
-import type { SizeGuard } from './size-guard.ts'
 
 type MaybePromise<T> = T | Promise<T>
 
@@ -89,7 +89,7 @@ export interface DocumentHooks extends Listeners {
   /** Gives access to the versions that the feature keeps beyond log compaction. */
   readonly keptVersions?: KeptVersions
   /** Limits the size of documents. */
-  readonly sizeGuard?: SizeGuard
+  readonly loadGuard?: LoadGuard
   /** Recognizes what the store has lost, and lets clients bring it back. */
   readonly losses?: Losses
   /** Runs regularly, while idle documents are dropped from memory. */
@@ -102,7 +102,7 @@ export interface DocumentHooks extends Listeners {
 
 /** Calls the hooks of all features in the order in which they were added. The first refusal wins. */
 export class Hooks {
-  sizeGuard: SizeGuard | undefined
+  loadGuard: LoadGuard | undefined
   losses: Losses | undefined
   schemas: SchemaHooks | undefined
   readonly #all: DocumentHooks[] = []
@@ -114,7 +114,7 @@ export class Hooks {
 
   add(hooks: DocumentHooks): void {
     this.#all.push(hooks)
-    this.sizeGuard ??= hooks.sizeGuard
+    this.loadGuard ??= hooks.loadGuard
     this.losses ??= hooks.losses
     this.schemas ??= hooks.schemas
   }

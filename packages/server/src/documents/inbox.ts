@@ -259,7 +259,7 @@ export class Inbox {
     let decisions: readonly Decision[] = []
     let isClosed = false
     const hasSnapshot = batches.some(({ changes }) => changes.some(isSnapshot))
-    const write: WriteTask<number> = (loaded) => {
+    const write: WriteTask<number> = (loaded, room) => {
       const admit = (excess: Excess | undefined, hasRemains?: AdmitOptions['hasRemains']): Outcome<number> => {
         const full = excess && sessionRefusalOf(excess)
         const admitted = admitAll(loaded, batches, {
@@ -270,6 +270,7 @@ export class Inbox {
           permissions,
           hooks: this.#options.hooks,
           document: key.id,
+          room,
           full,
           recovery,
           hasRemains,

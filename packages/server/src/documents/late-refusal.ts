@@ -9,6 +9,17 @@ const refusals = new WeakMap<Uint8Array, SessionRefusal>()
 
 export class LateRefusal extends Error {}
 
+export function refuseLate(change: Uint8Array, refusal: SessionRefusal): never {
+  refusals.set(change, refusal)
+  throw new LateRefusal()
+}
+
+/** Throws `SessionRefusal` if an earlier attempt has refused the change. */
+export function requireNotRefused(change: Uint8Array): void {
+  const refusal = refusals.get(change)
+  if (refusal !== undefined) throw refusal
+}
+
 /** A change may break a constraint if a later one of its batch repairs that, as when a person corrects a mistake. */
 export class BatchChecks {
   #check: EditCheck | undefined
@@ -17,8 +28,7 @@ export class BatchChecks {
 
   /** Throws `SessionRefusal` if an earlier attempt has refused the change. */
   before(change: Uint8Array, begin: () => EditCheck | undefined): void {
-    const refusal = refusals.get(change)
-    if (refusal !== undefined) throw refusal
+    requireNotRefused(change)
     if (this.#broken === undefined) this.#check = begin()
   }
 
@@ -31,7 +41,6 @@ export class BatchChecks {
   end(): void {
     if (this.#broken === undefined) return
     const { change, reason } = this.#broken
-    refusals.set(change, new SessionRefusal('permission_denied', `constraint: ${reason}`))
-    throw new LateRefusal()
+    refuseLate(change, new SessionRefusal('permission_denied', `constraint: ${reason}`))
   }
 }

@@ -2,10 +2,18 @@
 export const serviceLimits = {
   /** Maximum number of documents cached in memory. The least recently used are evicted first. */
   residentDocumentsMax: 10_000,
-  /** Total encoded size of the cached documents. Their actual memory use is a few times larger. */
-  residentBytesMax: 67_108_864,
-  /** Total encoded size of the past states cached for requests with `since`. Branches have a cache of the same size. */
-  pastBytesMax: 16_777_216,
+  /**
+   * Maximum weight of a document: its encoded size, with extra for structure such as records. It takes two to five
+   * times as much memory. On Node.js, the default is a sixteenth of the heap, here of 4 GiB.
+   */
+  documentBytesMax: 268_435_456,
+  /** Total weight of the cached documents. On Node.js, the default is proportional to the heap, here of 4 GiB. */
+  residentBytesMax: 335_544_320,
+  /**
+   * Total weight of the past states cached for requests with `since`, and again of those for branches. On Node.js, the
+   * default is proportional to the heap, here of 4 GiB.
+   */
+  pastBytesMax: 67_108_864,
   /** An idle document is evicted from memory after this time. */
   residentIdleMsMax: 30_000,
   /**

@@ -120,7 +120,7 @@ export class LiveDocument implements HostedDocument {
   }
 
   catchUp(from: From, resume: string | undefined): Promise<CatchUp> {
-    const downloads = this.#options.hooks.sizeGuard?.downloads
+    const downloads = this.#options.hooks.loadGuard?.downloads
     const found = this.#catchUp(from, resume)
     return downloads ? found.then((catchUp) => downloads.begin(this.key, catchUp)) : found
   }

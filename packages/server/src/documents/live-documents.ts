@@ -98,7 +98,7 @@ export class LiveDocuments implements SessionDocuments {
           await hooks.losses?.denied(opening)
           throw new SessionRefusal('permission_denied', reason)
         }
-        if (wanted.from.by === 'nothing') hooks.sizeGuard?.downloads.requireRoom(key)
+        if (wanted.from.by === 'nothing') hooks.loadGuard?.downloads.requireRoom(key)
         return this.#follow(opening)
       })
     } catch (error) {

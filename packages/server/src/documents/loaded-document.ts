@@ -24,6 +24,7 @@ import { Arrivals, SERVER } from './arrivals.ts'
 import { arrivedWith, documentAttributes, isOfServer, subjectOf } from './attributes.ts'
 import { RunActors } from './run-actor.ts'
 import { readSnapshotAttributes } from './snapshot-attributes.ts'
+import { totalWeight, weightOf } from './weight.ts'
 import { yieldToEventLoop } from './yield-to-event-loop.ts'
 
 // Every server, compaction thread and administrative operation loads this module before it reads a document.
@@ -34,9 +35,11 @@ export interface LoadedDocument {
   /** The document's content, or undefined if the document is deleted. */
   readonly doc: Doc | undefined
   readonly arrivals: Arrivals
-  /** The approximate size in memory, estimated from the encoded snapshot and changes. */
+  /** The encoded size of the snapshot and the changes in memory. */
   readonly bytes: number
-  /** The estimated size without the in-memory log, if known. */
+  /** The weight of the content, or more if changes have overwritten or deleted some. See `weightOf`. */
+  readonly weight: number
+  /** `bytes` without the in-memory log, if known. */
   readonly baseBytes?: number | undefined
 }
 
@@ -61,6 +64,9 @@ const TURN = 50
 
 /** Size of an empty document in memory. */
 export const EMPTY_BYTES = 2_000
+
+/** What a document counts in a cache. Its log takes memory even if the content has become small. */
+export const cachedWeight = ({ weight, bytes }: LoadedDocument): number => Math.max(EMPTY_BYTES + weight, bytes)
 
 /**
  * Options for a writable document. It keeps its history until compaction shortens it (`shorten-log.ts`). With the
@@ -100,28 +106,30 @@ export class PastLoader {
       const doc = Doc.load(snapshot.bytes, { actor: this.#reader })
       const { arrivals } = readSnapshotAttributes(snapshot.attributes)
       const bytes = EMPTY_BYTES + snapshot.bytes.length
-      return { head: { ...head, version: snapshot.version }, doc, arrivals, bytes }
+      return { head: { ...head, version: snapshot.version }, doc, arrivals, bytes, weight: weightOf(snapshot.bytes) }
     }
     if (head.compactedVersion > base) return undefined
     const doc = new Doc({ actor: this.#reader, incarnation })
-    return { head: { ...head, version: base }, doc, arrivals: new Arrivals(), bytes: EMPTY_BYTES }
+    return { head: { ...head, version: base }, doc, arrivals: new Arrivals(), bytes: EMPTY_BYTES, weight: 0 }
   }
 
   /** Advances a state returned by `at` to a later version, in place. Returns undefined if the changes are gone. */
-  async advance({ head, doc, arrivals, bytes }: LoadedDocument, version: number): Promise<LoadedDocument | undefined> {
+  async advance(past: LoadedDocument, version: number): Promise<LoadedDocument | undefined> {
+    const { head, doc, arrivals } = past
     const turn = this.#page > PAGE ? this.#page : TURN
-    let size = bytes
+    let { bytes, weight } = past
     for (let after = head.version; after < version; after += this.#page) {
       const entries = await readLog(this.#store, head, { after, upTo: Math.min(version, after + this.#page) })
       if (entries === undefined) return undefined
       for (const [i, entry] of entries.entries()) {
         doc?.apply(entry.change)
         noteArrival(arrivals, entry)
-        size += entry.change.length
+        bytes += entry.change.length
+        weight += weightOf(entry.change)
         if (i % turn === turn - 1) await yieldToEventLoop()
       }
     }
-    return { head: { ...head, version }, doc, arrivals, bytes: size }
+    return { head: { ...head, version }, doc, arrivals, bytes, weight }
   }
 }
 
@@ -149,7 +157,9 @@ export class DocumentLoader extends PastLoader {
   /** Loads the current state, or undefined if the document never existed. Retries after a concurrent compaction. */
   load(key: DocumentKey): Promise<LoadedDocument | undefined> {
     return readConsistently(this.#store, key, async (head) =>
-      head.deleted ? { head, doc: undefined, arrivals: new Arrivals(), bytes: EMPTY_BYTES } : this.#current(head),
+      head.deleted
+        ? { head, doc: undefined, arrivals: new Arrivals(), bytes: EMPTY_BYTES, weight: 0 }
+        : this.#current(head),
     )
   }
 
@@ -169,7 +179,7 @@ export class DocumentLoader extends PastLoader {
     const options = { actor: this.actors.of(head), ...RESIDENT }
     const doc = blocks.length === 0 ? new Doc({ incarnation, ...options }) : Doc.load(blocks, options)
     const bytes = blocks.reduce((sum, block) => sum + block.length, EMPTY_BYTES)
-    return { head, doc, arrivals, bytes, baseBytes: snapshot?.bytes.length }
+    return { head, doc, arrivals, bytes, weight: totalWeight(blocks), baseBytes: snapshot?.bytes.length }
   }
 }
 

@@ -9,6 +9,7 @@ import type { Outcome } from './outcome.ts'
 import type { Peers } from './peers.ts'
 import type { DocumentRegistry } from './registry.ts'
 import type { Turns } from './turns.ts'
+import { weightOfEntries } from './weight.ts'
 
 export interface TakeInOptions {
   readonly store: Store
@@ -142,7 +143,8 @@ function apply(loaded: ExistingDocument, head: DocumentHead, { registry, entries
     doc.apply(entry.change)
     noteArrival(arrivals, entry)
   }
-  registry.renew({ ...loaded, head, bytes: entries.reduce((sum, { change }) => sum + change.length, bytes) })
+  const weight = loaded.weight + weightOfEntries(entries)
+  registry.renew({ ...loaded, head, weight, bytes: entries.reduce((sum, { change }) => sum + change.length, bytes) })
 }
 
 /**

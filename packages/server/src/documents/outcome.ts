@@ -14,6 +14,7 @@ import {
 import { listedFieldsOf } from './listed-fields.ts'
 import type { LoadedDocument } from './loaded-document.ts'
 import { predecessorsAfter } from './predecessors.ts'
+import type { Room } from './room.ts'
 
 export interface Outcome<A> {
   /** The changed document, or undefined if it has been deleted. */
@@ -31,6 +32,8 @@ export interface Outcome<A> {
   readonly holds?: DocumentAttributes['holds']
   /** The time of recovery, if this write recovers a lost document. See `DocumentAttributes`. */
   readonly lossAt?: number | undefined
+  /** By how much the weights of the document and the entries overestimate the result. */
+  readonly obsoleteWeight?: number
   /** The audit entry to record before the commit. */
   readonly audit?: AuditEntry | undefined
   /** Whether the write only removes access. If so, it is stored even if `audit` cannot be recorded. */
@@ -50,8 +53,11 @@ export interface Outcome<A> {
   readonly answer: (head: DocumentHead) => A
 }
 
-/** Applies a write to the current document. Called again if another server commits first. */
-export type WriteTask<A> = (loaded: LoadedDocument | undefined) => Promise<Outcome<A>> | Outcome<A>
+/**
+ * Applies a write to the current document. Called again if another server commits first. A write that adds content
+ * checks it with `room`.
+ */
+export type WriteTask<A> = (loaded: LoadedDocument | undefined, room: Room) => Promise<Outcome<A>> | Outcome<A>
 
 /** Runs a write under the document's lock. Resolves when the write is durable. */
 export type Commit = <A>(key: DocumentKey, write: WriteTask<A>, incomingBytes?: number) => Promise<A>

@@ -5,7 +5,7 @@
 import type { DocumentHead } from '@joinery/sync'
 import { documentAttributes } from './attributes.ts'
 import { nameOf } from './document-name.ts'
-import type { DocumentLoader, LoadedDocument } from './loaded-document.ts'
+import { cachedWeight, type DocumentLoader, type LoadedDocument } from './loaded-document.ts'
 import type { RecentlyUsed } from './recently-used.ts'
 
 export class PastStates {
@@ -31,7 +31,7 @@ export class PastStates {
     const later = isSameLog ? await this.#loader.advance(kept, version) : undefined
     const past = later ?? (await this.#loader.at(head, version))
     if (past === undefined) return undefined
-    this.#kept.set(name, past, past.bytes)
+    this.#kept.set(name, past, cachedWeight(past))
     this.#logs.set(past, log)
     return past
   }

@@ -65,7 +65,7 @@ export class Previews {
       return { ...loaded, doc: Doc.load(loaded.doc.snapshot(), { actor }) }
     }
     const doc = this.#options.newDocument(incarnation)
-    return { head: newHead(key, doc, { type, base: 0 }), doc, arrivals: new Arrivals(), bytes: 0 }
+    return { head: newHead(key, doc, { type, base: 0 }), doc, arrivals: new Arrivals(), bytes: 0, weight: 0 }
   }
 }
 

@@ -9,7 +9,13 @@ import { documentAttributes } from './attributes.ts'
 import type { ServiceContext } from './context.ts'
 import { labelOf, nameOf, prefixOf } from './document-name.ts'
 import { LiveDocument, type LiveDocumentOptions } from './live-document.ts'
-import type { DocumentLoader, ExistingDocument, FoundDocument, LoadedDocument } from './loaded-document.ts'
+import {
+  cachedWeight,
+  type DocumentLoader,
+  type ExistingDocument,
+  type FoundDocument,
+  type LoadedDocument,
+} from './loaded-document.ts'
 import { RecentlyUsed } from './recently-used.ts'
 
 export interface RegistryOptions extends ServiceContext {
@@ -19,14 +25,11 @@ export interface RegistryOptions extends ServiceContext {
 
 /** When the cache exceeds this fraction of `residentBytesMax`, documents drop their in-memory logs. */
 const NEARLY_FULL = 0.75
-/** A document that was rendered whole keeps its decoded values and indexes, and counts this many times its size. */
-const RENDERED_WEIGHT = 3
 
 export class DocumentRegistry {
   readonly #options: RegistryOptions
   readonly #loaded: RecentlyUsed<LoadedDocument>
   readonly #live = new Map<string, LiveDocument>()
-  readonly #rendered = new WeakSet<object>()
   #handles = 0
 
   constructor(options: RegistryOptions) {
@@ -45,7 +48,7 @@ export class DocumentRegistry {
     return this.#loaded.size
   }
 
-  /** Approximate size of the documents in memory. */
+  /** The weight of the documents in memory. */
   get loadedBytes(): number {
     return this.#loaded.bytes
   }
@@ -55,7 +58,7 @@ export class DocumentRegistry {
     const bytes = new Map<DocumentType, number>()
     for (const loaded of this.#loaded.values()) {
       const { type } = documentAttributes(loaded.head)
-      bytes.set(type, (bytes.get(type) ?? 0) + this.#bytesOf(loaded))
+      bytes.set(type, (bytes.get(type) ?? 0) + cachedWeight(loaded))
     }
     return bytes
   }
@@ -109,9 +112,9 @@ export class DocumentRegistry {
     return loaded
   }
 
-  /** With a size guard, evicts documents to make room for a new copy of one. Needs no lock. */
+  /** With a load guard, evicts documents to make room for a new copy of one. Needs no lock. */
   makeRoomFor(key: DocumentKey): Promise<void> | undefined {
-    return this.#options.hooks.sizeGuard?.bytesToLoad(key).then((bytes) => this.#loaded.makeRoom(bytes))
+    return this.#options.hooks.loadGuard?.bytesToLoad(key).then((bytes) => this.#loaded.makeRoom(bytes))
   }
 
   /** Finds a document without loading it. */
@@ -180,19 +183,7 @@ export class DocumentRegistry {
 
   /** Caches a document's new state, and evicts the least recently used documents if the cache is over its limits. */
   keep(loaded: LoadedDocument): void {
-    this.#loaded.set(nameOf(loaded.head.key), loaded, this.#bytesOf(loaded))
-  }
-
-  /** Counts the memory that rendering has added to a document, for as long as it stays cached. */
-  rendered({ head, doc }: ExistingDocument): void {
-    this.#rendered.add(doc)
-    const loaded = this.peek(head.key)
-    if (loaded !== undefined) this.keep(loaded)
-  }
-
-  #bytesOf({ head, doc, bytes: encoded }: LoadedDocument): number {
-    const bytes = Math.max(encoded, this.#options.hooks.sizeGuard?.residentBytes(head.key) ?? 0)
-    return doc !== undefined && this.#rendered.has(doc) ? RENDERED_WEIGHT * bytes : bytes
+    this.#loaded.set(nameOf(loaded.head.key), loaded, cachedWeight(loaded))
   }
 
   /** Like `keep`, but drops the in-memory log if the cache is nearly full, to avoid a costly eviction and reload. */
@@ -203,7 +194,7 @@ export class DocumentRegistry {
 
   /** Caches a state written by another server without marking it as used, so that it can still expire. */
   renew(loaded: LoadedDocument): void {
-    this.#loaded.replace(nameOf(loaded.head.key), loaded, this.#bytesOf(loaded))
+    this.#loaded.replace(nameOf(loaded.head.key), loaded, cachedWeight(loaded))
   }
 
   /** Evicts a document, for example because it has uncommitted changes. The next use reloads it. */

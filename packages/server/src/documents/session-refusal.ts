@@ -3,7 +3,7 @@
 import { type ActorId, parseActorId } from '@joinery/core'
 import { SessionRefusal, StoreError } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
-import { isUnloadable } from './size-guard.ts'
+import { isUnloadable } from './load-guard.ts'
 
 /** Converts a store or audit log failure into a retryable refusal. Returns other errors unchanged. */
 export function asSessionRefusal(error: unknown, { retryAfterMs }: { readonly retryAfterMs: number }): unknown {

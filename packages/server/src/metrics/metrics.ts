@@ -195,7 +195,7 @@ const gauges = {
   unreadBytes: ['joinery_unread_bytes', 'Bytes that clients have not read yet, over all connections.'],
   followed: ['joinery_documents_followed', 'Documents that clients follow.'],
   resident: ['joinery_documents_resident', 'Documents in memory.'],
-  residentBytes: ['joinery_documents_resident_bytes', 'Encoded size of the documents in memory.'],
+  residentBytes: ['joinery_documents_resident_bytes', 'Weight of the documents in memory.'],
   transferBytes: [
     'joinery_transfers_resident_bytes',
     'Bytes of snapshots and updates kept for clients that subscribe.',

@@ -85,14 +85,3 @@ test('compacts with stored contexts, and fetches none', async () => {
   await doc.saved()
   expect((await get('jsonld?form=compacted')).json).toEqual(file)
 })
-
-test.each(['geojson', 'jsonld'])('the cache counts what rendering %s keeps in memory, once', async (path) => {
-  const { at, doc, get } = await start()
-  const resident = () => at.sync.service.resident.bytes
-  const encoded = resident()
-  for (let i = 0; i < 2; i += 1) await get(path)
-  expect(resident()).toBe(3 * encoded)
-  doc.change(rename('drain'))
-  await doc.saved()
-  expect(resident()).toBeGreaterThan(3 * encoded)
-})

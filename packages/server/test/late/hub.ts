@@ -62,7 +62,7 @@ export class Hub {
       ...newHead({ tenant: 't', id: 'd' }, doc, { type: 'doc', base: 0 }),
       version: log.length,
     }
-    const { entries } = await this.#repairs.admit({ head, doc, arrivals: new Arrivals(), bytes: 0 }, () => {
+    const { entries } = await this.#repairs.admit({ head, doc, arrivals: new Arrivals(), bytes: 0, weight: 0 }, () => {
       for (const change of changes) doc.apply(change)
       const headers = changes.map((change) => openChange(change).header)
       return { doc, type: 'doc', headers, entries: changes.map((change) => ({ change, attributes })), answer: () => 0 }

@@ -106,8 +106,8 @@ test('what was folded leaves memory, and removals still know what had arrived', 
   await service.drain()
   const head = (await store.head(key))!
   expect(head.compactedVersion).toBeGreaterThan(300)
-  // 400 changes of some 60 bytes each, and more, were made; what is kept is the young ones.
-  expect(most).toBeLessThan(14_000)
+  // 400 changes with a weight of some 800 each were made; what is kept is the young ones.
+  expect(most).toBeLessThan(100_000)
   const again = testService(store)
   const since = { version: head.version - 1, storeId: service.storeId, incarnation: head.incarnation }
   await again.ops(caller, 'd', { type: 'orset', since, ops: [{ type: 'remove', elem: 'old' }] })

@@ -6,7 +6,7 @@ import { changeRequest } from '../../control/change-request.ts'
 import { scopeOf } from '../../control/requests.ts'
 import { runSettingsRequest } from '../../control/settings.ts'
 import { withMissingSettings } from '../../recovery/missing-settings.ts'
-import { documentBytesMax } from '../limit-overrides.ts'
+import { documentBytesMaxOf } from '../limit-overrides.ts'
 import type { AdminHost } from './host.ts'
 import { adminLimits } from './limits.ts'
 
@@ -52,7 +52,7 @@ export function readCalls(store: Store, host: AdminHost, onDamaged: OnDamaged): 
       tenant,
       identity: store.identity,
       hasFiles: files !== undefined,
-      documentBytesMax: host.options.documentBytesMax ?? documentBytesMax,
+      documentBytesMax: documentBytesMaxOf(host.options),
     }),
   }
 }

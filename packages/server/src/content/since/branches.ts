@@ -6,7 +6,7 @@ import { Doc } from '@joinery/core'
 import type { DocumentHead, LogEntry, Store } from '@joinery/sync'
 import { branchOf } from '../../documents/attributes.ts'
 import { nameOf } from '../../documents/document-name.ts'
-import type { ExistingDocument } from '../../documents/loaded-document.ts'
+import { cachedWeight, type ExistingDocument } from '../../documents/loaded-document.ts'
 import type { PastStates } from '../../documents/past-states.ts'
 import type { RecentlyUsed } from '../../documents/recently-used.ts'
 import { refuseSince } from '../../documents/since.ts'
@@ -48,7 +48,7 @@ export class Branches {
    * if an earlier request had seen more. The caller must hold the document's lock.
    */
   async open(existing: ExistingDocument, id: string, since: number): Promise<Branch | undefined> {
-    const { head, bytes } = existing
+    const { head } = existing
     const { storeId } = this.#store.identity
     const [name, log] = [id + nameOf(head.key), this.#pasts.logOf(head)]
     const kept = this.#kept.get(name)
@@ -60,7 +60,7 @@ export class Branches {
       (await this.#advance({ log, since, base: since, read: since }, head, id, since))
     if (branch === undefined) refuseSince('SINCE_COMPACTED', existing, storeId)
     if (branch.seen?.missing().length) refuseSince('SINCE_UNKNOWN', existing, storeId)
-    this.#kept.set(name, branch, branch.seen ? 2 * bytes : EMPTY_BYTES)
+    this.#kept.set(name, branch, branch.seen ? 2 * cachedWeight(existing) : EMPTY_BYTES)
     return branch.base < head.version ? branch : undefined
   }
 

@@ -197,7 +197,7 @@ export class Collection {
       if (!this.#isMissing(id)) return
       const key = { tenant: this.#options.tenant, id }
       const task = (): Promise<void> => this.#describe(key)
-      await (this.#options.hooks.sizeGuard?.write(key, task, 0) ?? task()).catch((error: unknown) => {
+      await (this.#options.hooks.loadGuard?.write(key, task, 0) ?? task()).catch((error: unknown) => {
         // Only warn: the next list request or edit triggers a retry.
         this.#options.onWarning?.(`the fields of ${labelOf(key)} are missing from lists`, error)
       })

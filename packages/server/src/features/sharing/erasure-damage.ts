@@ -2,7 +2,7 @@
 import { DamagedStoreError, type OnDamaged } from '@joinery/sync'
 import { ownerOf } from '@joinery/sync/internal'
 import { listIds } from '../../documents/document-name.ts'
-import { unlessUnloadable } from '../../documents/size-guard.ts'
+import { unlessUnloadable } from '../../documents/load-guard.ts'
 
 export class ErasureDamage {
   readonly #documents = new Set<string>()

@@ -2,7 +2,7 @@
 import { cursorAfter } from '@joinery/sync'
 import type { KeyRecord } from '../../access/key-record.ts'
 import type { ServiceParts } from '../../api/assemble.ts'
-import { unlessUnloadable } from '../../documents/size-guard.ts'
+import { unlessUnloadable } from '../../documents/load-guard.ts'
 import { ServerError } from '../../errors.ts'
 import type { KeyRing } from '../../keys.ts'
 import { requireNone } from '../../permissions/require.ts'

@@ -1,23 +1,23 @@
-/** Limits the size of documents, for a server with little memory that is the only writer of its store. */
+/** Keeps documents loadable, for a server with little memory that is the only writer of its store. */
 import type { Store } from '@joinery/sync'
 import { ServerError } from '../../errors.ts'
 import type { Feature } from '../../feature.ts'
 import { boundsOf } from './bounds.ts'
-import { DocumentSizeGuard } from './guard.ts'
+import { StoredSizeGuard } from './guard.ts'
 import { Ledgers } from './ledgers.ts'
 
 /** A request is weighed only after it was applied, and each of its values can take a kilobyte until then. */
 const BODY_VALUES_MAX = 50_000
 
 /** Returns the feature, and the store that its service must use. */
-export function limitDocumentSize(store: Store, documentBytesMax: number): { store: Store; feature: Feature } {
+export function guardLoads(store: Store, documentBytesMax: number): { store: Store; feature: Feature } {
   const bounds = boundsOf(documentBytesMax)
   const ledgers = new Ledgers(store, bounds)
   const attach: Feature['attach'] = (parts) => {
-    const sizeGuard = new DocumentSizeGuard(parts, ledgers, bounds)
+    const loadGuard = new StoredSizeGuard(parts, ledgers, bounds)
     return {
-      sizeGuard,
-      afterAttempt: (key) => sizeGuard.afterAttempt(key),
+      loadGuard,
+      afterAttempt: (key) => loadGuard.afterAttempt(key),
       afterRepair: ({ key }) => ledgers.forget(key),
     }
   }

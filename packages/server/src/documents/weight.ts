@@ -1,23 +1,22 @@
 /** Estimates the memory of a change or snapshot from its encoding. `DESIGN.md` has the measurements. */
 import { CoreError } from '@joinery/core'
 import { countEntries } from '@joinery/core/internal'
-import type { StoredDocument } from '@joinery/sync'
-import { NO_SIZE, plus, type Size } from './bounds.ts'
 
 /** The weight of a byte of structure, or of an entry in a map or set. A byte of content weighs 1. */
 export const STRUCTURE = 32
 const [TAB, LINE_FEED, SPACE] = [9, 10, 32]
 
-export const sizeOf = (bytes: Uint8Array): Size => ({ bytes: bytes.length, weight: weightOf(bytes) })
+/** An ordinary edit is shorter, and has too few entries to be worth counting. */
+const COUNTED_BYTES_MIN = 256
 
-/** The size of what a load reads: the snapshot and the changes after it. */
-export function loadedSize({ head, snapshot, log }: StoredDocument): Size {
-  const changes = log.filter(({ version }) => version > head.snapshotVersion).map(({ change }) => sizeOf(change))
-  return changes.reduce(plus, snapshot === undefined ? NO_SIZE : sizeOf(snapshot.bytes))
-}
+export const totalWeight = (blocks: readonly Uint8Array[]): number =>
+  blocks.reduce((sum, block) => sum + weightOf(block), 0)
+
+export const weightOfEntries = (entries: readonly { readonly change: Uint8Array }[]): number =>
+  entries.reduce((sum, { change }) => sum + weightOf(change), 0)
 
 export function weightOf(bytes: Uint8Array): number {
-  let structure = entriesIn(bytes)
+  let structure = bytes.length < COUNTED_BYTES_MIN ? 0 : entriesIn(bytes)
   for (let i = 0; i < bytes.length; i += 1) {
     const byte = bytes[i] as number
     // Type tags, counts and short lengths are control characters, which are rare in content.

@@ -2,12 +2,11 @@
 import { isSnapshot } from '@joinery/core'
 import { type DocumentKey, type LogEntry, type Store, StoreError } from '@joinery/sync'
 import { nameOf } from '../../documents/document-name.ts'
+import { unloadableError } from '../../documents/load-guard.ts'
 import { entryBytes, isFullPage } from '../../documents/log-page.ts'
 import { RecentlyUsed } from '../../documents/recently-used.ts'
-import { unloadableError } from '../../documents/size-guard.ts'
 import { overriding, unlessDamaged } from '../../documents/watched-store.ts'
-import { type Bounds, exceeds, NO_SIZE, plus, type Size } from './bounds.ts'
-import { sizeOf } from './weight.ts'
+import { type Bounds, exceeds, NO_SIZE, plus, type Size, sizeOf } from './bounds.ts'
 
 export interface Ledger {
   snapshot: Size
@@ -40,7 +39,7 @@ export class Ledgers {
       tenantLog: (tenant, range) => tenantPage(store, tenant, range),
       compact: async (key, ...rest) => {
         await store.compact(key, ...rest).finally(() => this.forget(key))
-        // The cache weighs the document again right away.
+        // `compacts` cannot wait for a measurement.
         await this.of(key)
       },
       commit: async (commit) => {

@@ -2,15 +2,15 @@
 import type { DocumentHead, DocumentKey } from '@joinery/sync'
 import type { ServiceParts } from '../../api/assemble.ts'
 import { writeSnapshotAttributes } from '../../documents/snapshot-attributes.ts'
+import { weightOf } from '../../documents/weight.ts'
 import type { Bounds } from './bounds.ts'
 import type { Ledger } from './ledgers.ts'
-import { weightOf } from './weight.ts'
 
 export function isLogLong({ limits }: ServiceParts, bounds: Bounds, ledger: Ledger): boolean {
   const { snapshot, content, logBytes, logEntries } = ledger
   if (content.bytes === snapshot.bytes) return false
   if (logBytes > bounds.logBytesMax) return true
-  if (content.weight > Math.max(bounds.weightMax, snapshot.weight + bounds.trialBytesMax)) return true
+  if (content.weight > Math.max(bounds.weightMax, snapshot.weight + bounds.tailWeightMax)) return true
   return content.weight > bounds.copyWeightMax && logEntries >= 2 * limits.historyVersionsMin
 }
 

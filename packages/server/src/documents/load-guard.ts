@@ -1,20 +1,17 @@
-/** The interface to the limit on document size. `features/document-size` implements it; by default there is none. */
-import type { Doc } from '@joinery/core'
+/** Guards a server whose buffers count toward a small memory limit. `features/load-guard` implements it. */
 import type { CatchUp, DocumentKey, NewEntry } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 
-export interface SizeGuard {
+export interface LoadGuard {
   /** `begin` reserves memory for a payload until it is released. Both throw `SessionRefusal` if there is none. */
   readonly downloads: { requireRoom(key: DocumentKey): void; begin(key: DocumentKey, catchUp: CatchUp): CatchUp }
-  /** Runs a write, which takes the document's lock itself. May delay or repeat it. */
+  /** Runs a write, which takes the document's lock itself. May delay it. */
   write<A>(key: DocumentKey, write: () => Promise<A>, incomingBytes: number): Promise<A>
-  /** Calls `apply` for a client's change or snapshot. Throws `SessionRefusal`, or an error that `write` handles. */
-  admit<A>(key: DocumentKey, doc: Doc, change: Uint8Array, apply: () => A): A
-  /** Throws if the entries that a request has applied made the document too large. */
-  checkEdited(key: DocumentKey, doc: Doc, entries: readonly NewEntry[]): void
-  /** Returns how much a loaded document counts toward `residentBytesMax`. */
-  residentBytes(key: DocumentKey): number
-  /** Like `residentBytes`, for a document that is about to be loaded. */
+  /** Returns whether a client's change or snapshot can be stored. Throws `SessionRefusal` if not yet. */
+  admit(key: DocumentKey, change: Uint8Array): boolean
+  /** Like `admit`, for the entries that a request has applied. Throws `OVERLOADED`. */
+  admitEdited(key: DocumentKey, entries: readonly NewEntry[]): boolean
+  /** Returns the weight of a document that is about to be read. */
   bytesToLoad(key: DocumentKey): Promise<number>
   /** Whether the guard compacts a document instead of the compactor. */
   compacts(key: DocumentKey): boolean
