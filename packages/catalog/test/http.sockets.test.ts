@@ -323,3 +323,12 @@ describe('consistency tokens', () => {
     expect((await waiting).body.code).toBe('SHUTTING_DOWN')
   })
 })
+
+test('a repeated request does not bring back an entry that has been removed', async () => {
+  const { url } = await served()
+  const add = () => ask(url, 'POST', '/images/add/ubuntu', {}, { 'Idempotency-Key': 'k' })
+  const first = await add()
+  await ask(url, 'DELETE', '/images/remove/ubuntu')
+  expect([first.status, await add()]).toEqual([201, first])
+  expect((await ask(url, 'GET', '/images/ubuntu')).status).toBe(404)
+})

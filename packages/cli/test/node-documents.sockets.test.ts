@@ -93,12 +93,19 @@ test('checks conditions and `since` against the current version', async () => {
   expect((await send('GET /v1/docs/d')).body.value).toEqual({ title: 'one', n: 1 })
 })
 
+test('a repeated operation takes effect once', async () => {
+  const { send } = await single()
+  const increment = () => send('POST /v1/docs/d/ops', INCREMENT, { 'idempotency-key': 'a:1' })
+  const [first, second] = await Promise.all([increment(), increment()])
+  expect([second.status, second.body]).toEqual([first.status, first.body])
+  expect((await send('GET /v1/docs/d')).body.value).toEqual({ n: 1 })
+})
+
 test('refuses what a node cannot do, and changes nothing', async () => {
   const { send } = await single()
   const refused = [
     await send('PUT /v1/docs/d', { type: 'orset', value: [] }),
     await send('PUT /v1/docs/d', { type: 'doc', value: {} }),
-    await send('POST /v1/docs/d/ops', INCREMENT, { 'idempotency-key': 'a:1' }),
     await send('POST /v1/docs/d/ops', { ...INCREMENT, branch: 'b' }),
     await send('POST /v1/docs/d/ops', {
       type: 'doc',
@@ -108,7 +115,6 @@ test('refuses what a node cannot do, and changes nothing', async () => {
   expect(refused.map(({ body }) => body.code)).toEqual([
     'TYPE_MISMATCH',
     'VALUE_INVALID',
-    'BODY_INVALID',
     'BODY_INVALID',
     'POSITION_INVALID',
   ])

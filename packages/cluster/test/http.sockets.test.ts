@@ -272,3 +272,15 @@ test('a field of a machine or resource can be named __proto__', async () => {
   expect(JSON.stringify((await ask(host, 'PUT', '/v1/resources/r', metadata)).body)).toContain(text)
   expect((await ask(host, 'PUT', '/v1/vms/m', { metadata: [] })).body.code).toBe('BODY_INVALID')
 })
+
+test('credits that are added with one idempotency key are added once, also through another API on the store', async () => {
+  const { cluster, host } = await alone()
+  const add = async ({ url }: RunningHost) => {
+    const headers = { 'Content-Type': 'application/json', 'Idempotency-Key': 'order 17' }
+    const answer = await fetch(`${url}/v1/credits/gpu`, { method: 'POST', headers, body: '{"type":"add","amount":8}' })
+    return answer.json()
+  }
+  const answers = [...(await Promise.all([add(host), add(host)])), await add(await serve(cluster))]
+  expect(answers).toMatchObject(Array(3).fill({ available: 8 }))
+  expect(await cluster.credits()).toMatchObject([{ available: 8 }])
+})

@@ -1,11 +1,14 @@
 /** Defines an endpoint. One definition drives request validation, `/openapi.json` and the handler call. */
-import type { OpenAPIHono, z } from '@hono/zod-openapi'
+import type { OpenAPIHono } from '@hono/zod-openapi'
 import type { Context } from 'hono'
+import * as z from 'zod'
 import { type BodyReader, checkMediaType, parseJson } from './body.ts'
 import { checkQuery, checkValue, rawSegment } from './checks.ts'
 import type { HttpEnv, KeyCheck, Load, Visit } from './context.ts'
 import { describeEndpoint, type EndpointDescription, pathParameters } from './describe.ts'
 import { type ErrorEntry, HttpError, type HttpErrorCode } from './errors.ts'
+import { idempotencyRefusals, requestKeyOf } from './idempotency/idempotent-writes.ts'
+import type { RunOnce } from './idempotency/node-writes.ts'
 import { type Access, accessOf } from './key-access.ts'
 import type { HttpLimits } from './limits.ts'
 import { segmentText, type TextRule } from './text.ts'
@@ -64,6 +67,8 @@ export interface Endpoints<Code extends string> {
   readonly limits: HttpLimits
   readonly keys: KeyCheck
   readonly bodies: BodyReader
+  /** Runs the writes that have an idempotency key. Required for an API with writes. */
+  readonly runOnce?: RunOnce | undefined
   /** All errors that the server can return, by code. */
   readonly table: Readonly<Record<Code | HttpErrorCode, ErrorEntry>>
   /** Rules for path parameters, by name. */
@@ -82,6 +87,15 @@ const common: readonly HttpErrorCode[] = [
 ]
 const bodyRefusals: readonly HttpErrorCode[] = ['MEDIA_TYPE', 'BODY_TOO_LARGE']
 
+const keyHeader = z.object({
+  'Idempotency-Key': z
+    .string()
+    .optional()
+    .meta({
+      description: 'A unique text, such as a UUID. Repeating the request with it on this node has no further effect.',
+    }),
+})
+
 /** The tenant id for all requests: servers that use `addEndpoint` are single-tenant. */
 const EVERYBODY = ''
 
@@ -94,24 +108,38 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
   const params = pathParameters(endpoint.path, about)
   const refusals = [...endpoint.refusals, ...common, ...(endpoint.body === undefined ? [] : bodyRefusals)]
   const { access = endpoint.method === 'get' ? 'read' : 'write' } = endpoint
-  if (access === 'write') refusals.push('FORBIDDEN')
+  const runOnce = access === 'write' ? to.runOnce : undefined
+  if (access === 'write') {
+    if (runOnce === undefined)
+      throw new TypeError(`${endpoint.operationId} writes, so its API needs a store for receipts`)
+    refusals.push('FORBIDDEN', ...idempotencyRefusals)
+  }
   app.openAPIRegistry.registerPath(
     describeEndpoint<Query, Body, string>(endpoint, {
       ...wrapper,
+      ...(runOnce && { headers: keyHeader.extend(wrapper?.headers.shape ?? {}) }),
       ...(params && { params }),
       refusals: [...refusals, ...Object.keys(wrapper?.table ?? {})],
       table: { ...table, ...wrapper?.table },
     }),
   )
   app.on([endpoint.method.toUpperCase()], [endpoint.path.replaceAll(/\{(\w+)\}/g, ':$1')], async (c) => {
-    const granted = accessOf(keys, c.req.header('x-api-key'))
+    const apiKey = c.req.header('x-api-key')
+    const granted = accessOf(keys, apiKey)
     if (granted === undefined) throw new HttpError('UNAUTHENTICATED', 'X-API-Key is missing or invalid')
     if (granted === 'read' && access === 'write') throw new HttpError('FORBIDDEN', 'the API key is read-only')
     const visit = load.enter(EVERYBODY)
     try {
-      const input = await inputOf(c, to, endpoint, visit)
+      const { input, bytes } = await inputOf(c, to, endpoint, visit)
       const next = (tokenContext?: object) => endpoint.handle(tokenContext ? { tokenContext, ...input } : input)
-      const answer = await (wrapper === undefined ? next() : wrapper.handle(endpoint.path, input, next))
+      const run = () => (wrapper === undefined ? next() : wrapper.handle(endpoint.path, input, next))
+      const requestKey = runOnce && requestKeyOf(c, bytes, to.limits)
+      if (runOnce && requestKey) {
+        const credential = keys.required() ? apiKey : undefined
+        const { status, body, headers } = await runOnce({ ...requestKey, credential }, run)
+        return c.json(body, status as EndpointAnswer['status'], headers)
+      }
+      const answer = await run()
       if (answer.isNotModified) return c.body(null, 304, answer.headers)
       return answer.body instanceof ReadableStream
         ? c.body(answer.body, answer.status, answer.headers)
@@ -122,18 +150,20 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
   })
 }
 
+const NO_BODY = { body: undefined, bytes: new Uint8Array() }
+
 async function inputOf<Query, Body, Code extends string>(
   c: Context<HttpEnv>,
   to: Endpoints<Code>,
   endpoint: Omit<Endpoint<Query, Body, never>, 'refusals'>,
   visit: Visit,
-): Promise<EndpointInput<Query, Body>> {
+): Promise<{ readonly input: EndpointInput<Query, Body>; readonly bytes: Uint8Array }> {
   const { path, query: querySchema, body: bodySchema } = endpoint
   const params = paramsOf(c, path, to.parameters)
   const query = checkQuery(c, querySchema)
-  const body = bodySchema === undefined ? undefined : await bodyOf(c, to, bodySchema, endpoint)
+  const { body, bytes } = bodySchema === undefined ? NO_BODY : await bodyOf(c, to, bodySchema, endpoint)
   const header = (name: string): string | undefined => c.req.header(name)
-  return { params, query, body: body as Body, header, gone: c.req.raw.signal, visit }
+  return { input: { params, query, body: body as Body, header, gone: c.req.raw.signal, visit }, bytes }
 }
 
 function paramsOf(
@@ -156,14 +186,14 @@ async function bodyOf<Body, Code extends string>(
   { bodies, limits }: Endpoints<Code>,
   schema: z.ZodType<Body>,
   { withoutBody, parse }: Pick<Endpoint<unknown, Body, never>, 'withoutBody' | 'parse'>,
-): Promise<Body> {
+): Promise<{ readonly body: Body; readonly bytes: Uint8Array }> {
   const type = c.req.header('content-type')
   const mayBeNone = withoutBody !== undefined && type === undefined
   if (!mayBeNone) checkMediaType(type, c.req.header('content-encoding'))
   const source = c.env?.incoming ?? c.req.raw.body
   const bytes = await bodies.read(source, { tenant: EVERYBODY, contentLength: c.req.header('content-length') })
-  if (mayBeNone && bytes.length === 0) return checkValue(withoutBody, schema)
+  if (mayBeNone && bytes.length === 0) return { body: checkValue(withoutBody, schema), bytes }
   // The optional body is present, so it must have a content type.
   if (mayBeNone) checkMediaType(type, c.req.header('content-encoding'))
-  return parse ? parse(bytes) : checkValue(parseJson(bytes, limits.bodyDepthMax), schema)
+  return { body: parse ? parse(bytes) : checkValue(parseJson(bytes, limits.bodyDepthMax), schema), bytes }
 }

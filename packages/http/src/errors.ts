@@ -67,6 +67,21 @@ export const httpErrors = {
     advice: 'Send shorter headers and a shorter URL.',
   },
   REQUEST_TIMEOUT: { status: 408, title: 'The request took too long to arrive', advice: 'Resend it without pausing.' },
+  IDEMPOTENCY_MISMATCH: {
+    status: 422,
+    title: 'The idempotency key was used for another request',
+    advice: 'Use a new key for a new request.',
+  },
+  IDEMPOTENCY_UNCERTAIN: {
+    status: 409,
+    title: 'The outcome of the first request with this idempotency key is unknown',
+    advice: 'Check whether the write was stored. If not, send it with a new key.',
+  },
+  IDEMPOTENCY_PENDING: {
+    status: 503,
+    title: 'The first request with this idempotency key has not finished',
+    advice: 'Try again with the same key after the time in Retry-After.',
+  },
   RATE_LIMITED: {
     status: 429,
     title: 'Too many requests from this caller',

@@ -40,6 +40,13 @@ export { type GuardedApp, guardApp, type HostAppOptions, type RoutedApp, routing
 export { holdRequest } from './held-request.ts'
 export { type HostOptions, type RunningHost, startHost } from './host.ts'
 export { type HostApp, hostApp } from './host-app.ts'
+export {
+  IdempotentWrites,
+  idempotencyRefusals,
+  type ReceiptStore,
+  requestKeyOf,
+} from './idempotency/idempotent-writes.ts'
+export { type JsonResponse, REQUEST_SCOPE, withoutResponse } from './idempotency/stored-response.ts'
 export { forwardIssues, objections, pointed, sentence } from './issues.ts'
 export type { AnswerMeasure, JournalOptions } from './journal.ts'
 export { addJsonEndpoint, type JsonEndpoint, type JsonInput, pageLimit } from './json-endpoint.ts'

@@ -8,6 +8,10 @@ export const defaultHttpLimits = {
   bodiesBufferedTenantBytesMax: 50_331_648,
   /** Maximum JSON depth of a body: 64 levels for a value, plus nested operations. Prevents stack overflows. */
   bodyDepthMax: 128,
+  /** Length of an idempotency key. Fits `NODE:SEQ` with the longest node id, and any common opaque key. */
+  idempotencyKeyBytesMax: 256,
+  /** Size of a response that is stored for an idempotency key. A repetition gets only the members that fit. */
+  idempotencyResponseBytesMax: 16_384,
   /** Maximum number of concurrent requests. More are refused instead of queued, because a queue would only grow. */
   requestsConcurrentMax: 256,
   /** Maximum number of concurrent requests per tenant. More get `RATE_LIMITED`; other tenants are unaffected. */

@@ -8,6 +8,7 @@ import { addFrontPage } from './front-page.ts'
 import type { HostAppOptions } from './guarded-app.ts'
 import { type RunningHost, startHost } from './host.ts'
 import { hostApp } from './host-app.ts'
+import { type NodeReceipts, nodeWrites } from './idempotency/node-writes.ts'
 import { defaultHttpLimits, type HttpLimits } from './limits.ts'
 import type { TlsIdentity } from './listener.ts'
 import { boundedLog } from './log/bounded-log.ts'
@@ -62,6 +63,8 @@ export interface Api<Code extends string>
   /** Returns the error that prevents writes to the store, or undefined if it is writable. */
   readonly storeLost?: () => Error | undefined
   readonly roster?: ServedRoster
+  /** Returns where idempotency keys are kept. Required for an API with writes. */
+  readonly receipts?: () => NodeReceipts
 }
 
 /** Starts an HTTP server for an API. Throws `StartError`. */
@@ -75,6 +78,7 @@ export async function serveApi<Code extends string>(options: ServeApiOptions, ap
   const { app, load, seal } = hostApp({
     ...options,
     ...api,
+    headers: [...api.headers, 'Idempotency-Key'],
     ...(roster && { exposed: [...(api.exposed ?? []), SYNC_HEADER] }),
     limits,
     log,
@@ -84,7 +88,8 @@ export async function serveApi<Code extends string>(options: ServeApiOptions, ap
     site: site && readSite(site, limits.siteBytesMax),
     routeOf: (path) => ({ route: api.routeOf(path), isNoted: false }),
   })
-  const endpoints = { ...api, app, load, limits, keys, bodies: bodyReader(limits) }
+  const runOnce = api.receipts && nodeWrites(api.receipts, { limits, log, asRefusal: api.asRefusal })
+  const endpoints = { ...api, app, load, limits, keys, runOnce, bodies: bodyReader(limits) }
   if (roster !== undefined) addRoster(endpoints, roster)
   api.addRoutes(endpoints)
   const failure = () => api.storeLost?.() ?? (options.requireSync ? syncRefusal(roster) : undefined)

@@ -63,6 +63,7 @@ async function start({ key, limits: own, hold }: Options = {}): Promise<RunningH
     limits,
     keys,
     bodies: bodyReader(limits),
+    runOnce: (_, write) => write(),
     table: httpErrors,
     parameters: { thing: { name: 'the name of the thing', bytesMax: 8, about: 'Its name.' } },
   }

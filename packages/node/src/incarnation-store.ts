@@ -22,7 +22,7 @@ import type { IncarnationKey, IncarnationWrite, StoredIncarnation } from '@joine
 import { NodeError } from './errors.ts'
 import type { NodeLimits } from './limits.ts'
 
-const TENANT = 'node'
+export const TENANT = 'node'
 /** Separates document name and incarnation in a store key. Document names cannot contain it. */
 const BETWEEN = '\n'
 

@@ -1,10 +1,10 @@
 /** The service interface behind all of the server's protocols. Rejected requests throw `ServerError`. */
 
+import type { ReceiptStore } from '@joinery/http'
 import type { Scope } from '@joinery/storage/archive'
 import type { StoreError } from '@joinery/sync'
 import type { AccessLease } from './access/lease.ts'
 import type { SignOuts } from './access/sign-outs.ts'
-import type { Once } from './api/once.ts'
 import type { DocumentCollections, DocumentLists, DocumentSearch, SessionDocuments } from './session-documents.ts'
 import type {
   Caller,
@@ -70,8 +70,8 @@ export interface BaseService {
   readonly signOuts?: SignOuts | undefined
   /** @internal Present only if other servers can change keys, rules and sign-outs. */
   readonly lease?: AccessLease | undefined
-  /** @internal */
-  readonly once?: Once
+  /** @internal Where the HTTP API keeps idempotency keys. */
+  readonly receipts: ReceiptStore
   /** Lists the documents that a session may open. Absent if the host does not support this. */
   readonly lists?: DocumentLists
   /** Live document lists that include field values. Absent if the host does not support them. */

@@ -96,11 +96,6 @@ const ownErrors = {
     title: 'A later request from this node was already processed',
     advice: 'Use a larger sequence number, or an opaque key.',
   },
-  IDEMPOTENCY_MISMATCH: {
-    status: 422,
-    title: 'The idempotency key was used for another request',
-    advice: 'Use a new key for a new request.',
-  },
   TOO_MANY_OPS: { status: 413, title: 'Too many operations in one request', advice: 'Split the request.' },
   RATE_LIMITED: {
     status: 429,

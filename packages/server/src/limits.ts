@@ -9,8 +9,6 @@ const ownServerLimits = {
   nodeIdBytesMax: 128,
   /** Length of a document id, which is a name or path and is part of every storage key. */
   documentIdBytesMax: 256,
-  /** Length of an idempotency key. Fits `NODE:SEQ` with the longest node id, and any common opaque key. */
-  idempotencyKeyBytesMax: 256,
   /** Maximum number of operations per request. They run synchronously, so this limits blocking to milliseconds. */
   opsPerRequestMax: 1000,
   /** Page size when the request does not specify one. */

@@ -9,6 +9,7 @@ import {
   tokenWrapper,
 } from '@joinery/http'
 import { rosterOf, tokenLimits } from '@joinery/node'
+import { nodeReceipts } from '@joinery/node/internal'
 import { catalogErrors } from '../errors.ts'
 import { catalogSharding } from '../gathering/gather-catalog.ts'
 import { catalogHttpLimits } from '../limits.ts'
@@ -45,6 +46,7 @@ export async function serveCatalog(options: ServeCatalogOptions): Promise<Runnin
     routeOf,
     asRefusal: asCatalogRefusal,
     storeLost: () => catalog.node.storeLost ?? catalog.node.storeFull,
+    receipts: () => nodeReceipts(catalog.node),
     roster: { path: '/catalog/roster', get: () => rosterOf(catalog.node) },
     addRoutes(to) {
       const wrapper = tokenWrapper({

@@ -9,7 +9,8 @@ import {
   tokenWrapper,
 } from '@joinery/http'
 import { tokenLimits } from '@joinery/node'
-import { type Cluster, clusterRoster } from '../cluster.ts'
+import { nodeReceipts } from '@joinery/node/internal'
+import { type Cluster, clusterRoster, runningOf } from '../cluster.ts'
 import { clusterErrors } from '../errors.ts'
 import { clusterSharding } from '../gathering/gather-cluster.ts'
 import { clusterHttpLimits } from '../limits.ts'
@@ -54,6 +55,7 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
     routeOf,
     asRefusal: asClusterRefusal,
     storeLost: () => cluster.storeLost,
+    receipts: () => nodeReceipts(runningOf(cluster).node),
     roster: { path: '/v1/roster', get: () => clusterRoster(cluster) },
     addRoutes(to) {
       const wrapper = tokenWrapper({

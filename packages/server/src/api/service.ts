@@ -12,7 +12,6 @@ import type { Feature } from '../feature.ts'
 import { measure } from '../metrics/measure.ts'
 import type { OperationName } from '../metrics/observer.ts'
 import { assemble, type Runtime, type ServiceParts } from './assemble.ts'
-import { executingOnce } from './once.ts'
 import type { BaseServiceOptions } from './service-options.ts'
 
 /** Returns the members that the features add to the service. */
@@ -54,7 +53,7 @@ export function createService<Options extends BaseServiceOptions, Api>(
     ...attachAll(features, parts, options),
     storeId: store.identity.storeId,
     live,
-    once: executingOnce(parts),
+    receipts: { store: parts.store, wallMs: nowMs, keptMs: parts.limits.receiptMsMax },
     signOuts: options.signOuts,
     lease: options.lease,
     get storeLost() {

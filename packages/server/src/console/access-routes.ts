@@ -80,6 +80,7 @@ function addKeys(to: ConsoleEndpoints): void {
   addConsoleEndpoint(to, 'POST keys', {
     query: z.strictObject({}),
     body: newKey,
+    secrets: ['key'],
     async handle({ viewer, body }): Promise<NewKey> {
       requireKeyManager(viewer)
       try {

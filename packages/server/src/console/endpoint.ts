@@ -1,10 +1,12 @@
 /** Defines console endpoints, which accept query parameters and a JSON body, and return JSON. */
-import { checkQuery, checkValue, type HttpEnv, parseJson } from '@joinery/http'
+import { checkQuery, checkValue, type HttpEnv, parseJson, requestKeyOf } from '@joinery/http'
 import type { Store } from '@joinery/sync'
+import { companionTenant } from '@joinery/sync/internal'
 import type { Context } from 'hono'
 import type { z } from 'zod'
 import { type Viewer, viewerOf } from '../access/viewer.ts'
 import type { DocumentService } from '../document-service.ts'
+import { apiKeyOf } from '../http/caller.ts'
 import type { ResolvedOptions } from '../http/context.ts'
 import { type Endpoints, readBody } from '../http/endpoint.ts'
 import type { PeerNetwork } from '../peers/network.ts'
@@ -40,23 +42,35 @@ export interface ConsoleInput<Query, Body> {
 export interface ConsoleEndpoint<Query, Body> {
   readonly query: z.ZodType<Query>
   readonly body?: z.ZodType<Body>
+  /** The members of the response that are secrets. */
+  readonly secrets?: readonly string[]
   readonly handle: (input: ConsoleInput<Query, Body>) => object | Promise<object>
 }
+
+/** The receipts of operators are stored under a name that no tenant has. */
+const OPERATORS = companionTenant('')
 
 export function addConsoleEndpoint<Query, Body = undefined>(
   to: ConsoleEndpoints,
   route: `${'GET' | 'POST' | 'DELETE'} ${string}`,
-  { query, body, handle }: ConsoleEndpoint<Query, Body>,
+  { query, body, secrets, handle }: ConsoleEndpoint<Query, Body>,
 ): void {
   const [method, name] = route.split(' ') as [string, string]
   to.app.on([method], [`${CONSOLE_PATH}/api/${name}`], async (c) => {
     const viewer = admitted(c, to)
     const visit = to.load.enter(viewer.tenant ?? '')
     try {
-      const sent = body === undefined ? undefined : checkValue(await bodyOf(c, to, viewer), body)
-      // The key may have been revoked while the body was being read.
-      if (body !== undefined) admitted(c, to)
-      return c.json(await handle({ viewer, query: checkQuery(c, query), body: sent as Body }))
+      const { limits } = to.options
+      const bytes = body === undefined ? new Uint8Array() : await readBody(c, to, viewer.tenant ?? '')
+      const sent = body && checkValue(parseJson(bytes, limits.bodyDepthMax), body)
+      const run = async () => {
+        // The key may have been revoked while the request was waiting.
+        admitted(c, to)
+        return { status: 200, body: await handle({ viewer, query: checkQuery(c, query), body: sent as Body }) }
+      }
+      const requestKey = method === 'GET' ? undefined : requestKeyOf(c, bytes, limits)
+      const sender = { tenant: viewer.tenant ?? OPERATORS, credential: apiKeyOf(c, viewer), secrets }
+      return c.json((await (requestKey ? to.writes.run({ ...requestKey, ...sender }, run) : run())).body)
     } finally {
       visit.leave()
     }
@@ -71,8 +85,4 @@ export function admitted(c: Context<HttpEnv>, { options, console }: ConsoleEndpo
   )
   c.get('state').about = { tenant: viewer.tenant, keyId: viewer.key }
   return viewer
-}
-
-async function bodyOf(c: Context<HttpEnv>, to: ConsoleEndpoints, { tenant = '' }: Viewer): Promise<unknown> {
-  return parseJson(await readBody(c, to, tenant), to.options.limits.bodyDepthMax)
 }

@@ -3,10 +3,12 @@
  * is part of an increasing sequence, whose latest receipt is kept forever. Other keys are kept for a day. Receipts are
  * scoped to the authenticated person or device, so nobody else can read them or advance their sequence.
  */
+import { REQUEST_SCOPE, withoutResponse } from '@joinery/http'
 import { DamagedStoreError, type OnDamaged, type Receipt, type Store } from '@joinery/sync'
 import { pages } from '@joinery/sync/internal'
 import type { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { ServerError } from '../errors.ts'
+import { sha256 } from '../sha256.ts'
 import type { Caller, DocumentState, Idempotency } from '../types.ts'
 import type { ServiceLimits } from './limits.ts'
 
@@ -29,7 +31,24 @@ export interface ShortAnswer extends DocumentState {
 /** A stored response, or only its metadata if it was too long or was erased. */
 export type Before<A> = { readonly answer: A } | { readonly short: ShortAnswer }
 
-type Kept = Before<unknown> & { readonly sequence?: number }
+type Kept = Before<unknown> & {
+  readonly sequence?: number
+  /** The result of `callerHash`. */
+  readonly by?: string
+}
+
+/** Tells apart callers without a subject, who share their idempotency keys so that a key can be replaced. */
+export function callerHash({ subject, key, role, groups, documents }: Caller): string | undefined {
+  if (subject !== undefined) return undefined
+  return sha256('base64url', JSON.stringify([key, role, groups, documents])).slice(0, 22)
+}
+
+/** A response is for its caller, and for those who may read every document of the tenant. */
+function isFor(caller: Caller, { by }: Kept): boolean {
+  return (
+    by === undefined || by === callerHash(caller) || (caller.role ?? caller.groups ?? caller.documents) === undefined
+  )
+}
 
 function slotOf({ node, subject }: Caller, { key }: Idempotency): Slot {
   const owner = subject === undefined ? '' : `/${subject}`
@@ -67,8 +86,11 @@ export async function answered(
       })
     }
   }
-  if (receipt.requestHash !== idempotency.bodyHash) {
-    throw new ServerError('IDEMPOTENCY_MISMATCH', 'this idempotency key was already used for a different request')
+  if (receipt.requestHash !== idempotency.bodyHash || !isFor(caller, kept)) {
+    throw new ServerError(
+      'IDEMPOTENCY_MISMATCH',
+      'this idempotency key was used for another request or by another caller',
+    )
   }
   return kept
 }
@@ -118,9 +140,18 @@ export async function forgetReceipts(
 
 /** Rewrites another caller's receipt. Deleting it would let a late retry grant an erased role again. */
 async function redact(store: Store, receipt: Receipt, subject: string): Promise<void> {
+  if (receipt.scope === REQUEST_SCOPE) {
+    // Such a response is encrypted, so it may name anybody.
+    const emptied = withoutResponse(receipt)
+    return emptied && store.importReceipts([emptied])
+  }
   const isNamed = receipt.answer.includes(JSON.stringify(subject).slice(1, -1))
   if (!isNamed && receipt.expiresAtMs !== undefined) return
-  const { answer, sequence } = JSON.parse(receipt.answer) as { answer?: ShortAnswer; sequence?: number }
+  const { answer, sequence, by } = JSON.parse(receipt.answer) as {
+    answer?: ShortAnswer
+    sequence?: number
+    by?: string
+  }
   // The lock does not keep another server from advancing a sequence, which this write would then set back.
   if (!answer || (sequence !== undefined && store.watch !== undefined)) return
   // A node's queued edits build on the version and value in this response. Other responses can be rebuilt.
@@ -129,7 +160,7 @@ async function redact(store: Store, receipt: Receipt, subject: string): Promise<
   const kept = keepsValue ? { answer: { ...answer, ops: [], truncated: true } } : { short: shortened(answer) }
   const current = await store.receipt(receipt.tenant, receipt.scope, receipt.key)
   if (current?.answer !== receipt.answer) return
-  await store.importReceipts([{ ...current, answer: JSON.stringify({ ...kept, sequence }) }])
+  await store.importReceipts([{ ...current, answer: JSON.stringify({ ...kept, sequence, by }) }])
 }
 
 async function isDeleted(store: Store, tenant: string, { id, incarnation }: ShortAnswer): Promise<boolean> {
@@ -152,8 +183,9 @@ export function receiptFor(
   { nowMs, receiptMsMax, receiptLengthMax }: ReceiptLimits,
 ): Receipt {
   const { scope, key, sequence } = slotOf(caller, idempotency)
+  const by = callerHash(caller)
   const write = (before: Before<unknown>): string =>
-    JSON.stringify({ ...before, ...(sequence === undefined ? {} : { sequence }) } satisfies Kept)
+    JSON.stringify({ ...before, ...(sequence === undefined ? {} : { sequence }), ...(by && { by }) } satisfies Kept)
   const whole = write({ answer })
   return {
     tenant: caller.tenant,
@@ -164,11 +196,4 @@ export function receiptFor(
     answer: sequence !== undefined || whole.length <= receiptLengthMax ? whole : write({ short: shortened(answer) }),
     ...(sequence === undefined ? { expiresAtMs: nowMs + (idempotency.keptMs ?? receiptMsMax) } : {}),
   }
-}
-
-/** Creates a receipt that records only that the request was executed. */
-export function receiptOfExecution(caller: Caller, idempotency: Idempotency, expiresAtMs: number): Receipt {
-  const { scope, key } = slotOf(caller, idempotency)
-  const answer = JSON.stringify({ answer: null } satisfies Kept)
-  return { tenant: caller.tenant, scope, key, requestHash: idempotency.bodyHash, answer, expiresAtMs }
 }

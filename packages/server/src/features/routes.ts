@@ -23,7 +23,7 @@ export function addFeatureRoutes(to: Endpoints, service: DocumentService): void 
   if (versions) addVersionRoutes(to, versions)
   if (collections) addListRoute(to, collections, service.schemas)
   if (access) addAccessRoutes(to, access)
-  if (invitations) addInvitationRoutes(to, invitations, access)
+  if (invitations) addInvitationRoutes(to, invitations)
   if (rules) addRuleRoutes(to, rules)
   if (people) addPeopleRoutes(to, people)
   if (identities) addIdentityRoutes(to, identities)

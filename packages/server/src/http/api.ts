@@ -1,5 +1,12 @@
 /** The HTTP API: its middleware and routes. Sync sessions over WebSocket need nothing of it. */
-import { addHealthRoutes, bodyReader, type GuardedApp, type HostAppOptions, type RoutedApp } from '@joinery/http'
+import {
+  addHealthRoutes,
+  bodyReader,
+  type GuardedApp,
+  type HostAppOptions,
+  IdempotentWrites,
+  type RoutedApp,
+} from '@joinery/http'
 import { asServerError } from '../as-server-error.ts'
 import { isTagged } from '../entity-tag.ts'
 import type { App, AppParts } from './app.ts'
@@ -55,6 +62,8 @@ export function createApi<Routed extends RoutedApp>(
 ): App['fetch'] {
   const { limits, metrics, access } = options
   const required = (): boolean => !access.isOpen()
+  const asRefusal = (error: unknown) =>
+    hooks.map((each) => each.asRefusal?.(error)).find(Boolean) ?? asServerError(error)
   const { app, load, seal } = host.create({
     ...options,
     keys: { required },
@@ -69,10 +78,11 @@ export function createApi<Routed extends RoutedApp>(
       metrics?.request(measure)
       if (code !== undefined) metrics?.refused('http', code)
     },
-    asRefusal: (error) => hooks.map((each) => each.asRefusal?.(error)).find(Boolean) ?? asServerError(error),
+    asRefusal,
   })
   const bodies = bodyReader(limits)
-  const endpoints = { app, added: [], options, hooks, sessions, errors: {}, load, grants, streams, bodies }
+  const writes = new IdempotentWrites({ ...options.service.receipts, limits, log: options.log, asRefusal })
+  const endpoints = { app, added: [], options, hooks, sessions, errors: {}, load, grants, streams, bodies, writes }
   const documents = documentRoutes(endpoints)
   describeOperations(app)
   addDocumentRoutes(extend?.(documents) ?? documents)

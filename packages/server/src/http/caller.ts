@@ -4,10 +4,9 @@ import type { Context } from 'hono'
 import type { Sender } from '../access/access.ts'
 import { viewerOf } from '../access/viewer.ts'
 import { ServerError } from '../errors.ts'
-import { sha256 } from '../sha256.ts'
-import type { Caller, Idempotency } from '../types.ts'
+import type { Caller } from '../types.ts'
 import { requireSender } from './accepted.ts'
-import type { HttpOptions, ResolvedOptions } from './context.ts'
+import type { ResolvedOptions } from './context.ts'
 
 type HttpContext = Context<HttpEnv>
 
@@ -16,7 +15,7 @@ export async function callerOf(c: HttpContext, { access, limits, service }: Reso
   const tenant = sent(c, { name: 'X-Tenant-ID', bytesMax: limits.tenantIdBytesMax })
   state.about = { tenant }
   const named = sent(c, { name: 'X-Node-ID', bytesMax: limits.nodeIdBytesMax })
-  const bearer = /^Bearer (\S+)$/i.exec(c.req.header('authorization') ?? '')?.[1]
+  const bearer = bearerOf(c)
   const claim = { tenant, node: named, key: c.req.header('x-api-key'), ...(bearer !== undefined && { bearer }) }
   if (service.lease?.isValid === false) await service.lease.require()
   const admitted = await access.admit(claim, senderOf(c))
@@ -55,17 +54,11 @@ function sent(c: HttpContext, rule: TextRule): string | undefined {
   return raw === undefined ? undefined : headerText(raw, rule)
 }
 
-/** Returns the request's idempotency key, if any, with a hash of its method, target, conditions and body. */
-export function idempotencyOf(c: HttpContext, body: Uint8Array, { limits }: HttpOptions): Idempotency | undefined {
-  const raw = singleHeader(c, 'Idempotency-Key')
-  if (raw === undefined) return undefined
-  const key = headerText(raw, { name: 'Idempotency-Key', bytesMax: limits.idempotencyKeyBytesMax })
-  const target = c.req.url.slice(c.req.url.indexOf('/', c.req.url.indexOf('//') + 2))
-  const lines = [`${c.req.method} ${target}\n`]
-  for (const name of ['If-Match', 'If-None-Match']) {
-    const condition = c.req.header(name)
-    if (condition !== undefined) lines.push(`${name}: ${condition}\n`)
-  }
-  const bodyHash = sha256('hex', ...lines, body)
-  return { key, bodyHash }
+function bearerOf(c: HttpContext): string | undefined {
+  return /^Bearer (\S+)$/i.exec(c.req.header('authorization') ?? '')?.[1]
+}
+
+/** Returns the secret of the API key that admitted a caller, if one did. */
+export function apiKeyOf(c: HttpContext, { key }: Pick<Caller, 'key'>): string | undefined {
+  return key === undefined ? undefined : (c.req.header('x-api-key') ?? bearerOf(c))
 }

@@ -1,5 +1,11 @@
 /** Describes endpoints for `/openapi.json`. A Worker does not serve that, and so omits this module and its schemas. */
-import { describeEndpoint, type EndpointDescription, type ErrorEntry, pathParameters } from '@joinery/http'
+import {
+  describeEndpoint,
+  type EndpointDescription,
+  type ErrorEntry,
+  idempotencyRefusals,
+  pathParameters,
+} from '@joinery/http'
 import * as z from 'zod'
 import type { ServerErrorCode } from '../errors.ts'
 import { type RefusalCode, refusalTable } from '../refusals.ts'
@@ -40,7 +46,12 @@ export function describe(
     {
       headers: headersOf(endpoint, options),
       ...(params !== undefined && { params }),
-      refusals: [...refusals, ...common, ...(body === undefined ? [] : bodyRefusals)],
+      refusals: [
+        ...refusals,
+        ...common,
+        ...(endpoint.method === 'get' || endpoint.handlesRetries ? [] : idempotencyRefusals),
+        ...(body === undefined ? [] : bodyRefusals),
+      ],
       table: { ...refusalTable, ...errors } as Record<string, ErrorEntry>,
     },
   )
@@ -62,7 +73,7 @@ function headersOf({ method, path, takesBytes }: AddedEndpoint['endpoint'], { li
     z.string().meta({ description: `${description} 1 to ${bytesMax} bytes of UTF-8, no control characters.` })
   const key = name(
     limits.idempotencyKeyBytesMax,
-    'Makes it safe to retry a write to a document or its grants: `NODE:SEQ` with an increasing SEQ, or any other text. Requests that create an invitation, a webhook or a named version ignore it.',
+    'Makes it safe to retry a write: a unique text such as a UUID, or `NODE:SEQ` with an increasing SEQ.',
   )
   return z.object({
     'X-Tenant-ID': name(limits.tenantIdBytesMax, 'The tenant that owns the documents.'),

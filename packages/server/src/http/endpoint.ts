@@ -12,17 +12,21 @@ import {
   discard,
   type EndpointDescription,
   type HttpEnv,
+  type IdempotentWrites,
+  type JsonResponse,
   type Load,
   type RoutedApp,
+  requestKeyOf,
   type Visit,
 } from '@joinery/http'
 import type { Context } from 'hono'
 import type * as z from 'zod'
 import { keepUnderReview, requireAdmitted, whileAdmitted } from '../access/admission.ts'
+import { callerHash } from '../documents/receipts.ts'
 import type { RefusalCode } from '../refusals.ts'
 import type { Caller, Idempotency } from '../types.ts'
 import { type Accepted, acceptedBy, withEachId } from './accepted.ts'
-import { callerOf, idempotencyOf, operatorOf } from './caller.ts'
+import { apiKeyOf, callerOf, operatorOf } from './caller.ts'
 import { checkBody } from './check-body.ts'
 import type { ResolvedOptions } from './context.ts'
 import type { CredentialWatch } from './credential-watch.ts'
@@ -48,8 +52,6 @@ export interface Input<Query, Body> {
   readonly content: AsyncIterable<Uint8Array>
   readonly header: (name: string) => string | undefined
   readonly idempotency: Idempotency | undefined
-  /** Runs an action that changes a setting, unless the request is a retry with the same idempotency key. */
-  readonly once: <A>(action: () => Promise<A>) => Promise<A | undefined>
   /** The parsed `If-Match` and `If-None-Match` headers. */
   readonly conditions: Conditions | undefined
   readonly accepted: Accepted
@@ -85,6 +87,15 @@ export interface BareEndpoint<Query, Body, Code extends string = string>
   readonly isForOperators?: boolean
   /** Overrides the server's `bodyBytesMax` limit for this endpoint. */
   readonly bodyBytesMax?: number
+  /**
+   * Set if a repetition is harmless without `IdempotentWrites`: the handler commits the receipt together with its
+   * write, so that even a crash leaves no doubt, or it stores content under its hash.
+   */
+  readonly handlesRetries?: true
+  /** The members of the response that are secrets. */
+  readonly secrets?: readonly string[]
+  /** Reads a body that is not JSON, for an endpoint with `takesBytes` that needs it whole. The result is `body`. */
+  readonly read?: (input: Pick<Input<Query, Body>, 'caller' | 'content' | 'header'>) => Promise<Body & Uint8Array>
   /** The endpoint's error codes, in addition to the common ones. */
   readonly refusals: readonly (RefusalCode | Code)[]
   readonly handle: (input: Input<Query, Body>) => Promise<Answer>
@@ -119,6 +130,7 @@ export interface Endpoints<Code extends string = never> {
   readonly added: AddedEndpoint[]
   readonly options: ResolvedOptions
   readonly bodies: BodyReader
+  readonly writes: IdempotentWrites
   readonly load: Load
   readonly grants: CredentialWatch
   readonly streams: Streams
@@ -135,19 +147,15 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
     if (!endpoint.isForOperators) for (const each of hooks) each.beforeRequest?.(c, caller)
     const visit = to.load.enter(caller.tenant)
     try {
-      const input = await inputOf(c, to, endpoint, { caller, visit })
-      requireAdmitted(caller)
-      for (const each of hooks) each.afterBody?.(caller, input.body)
-      const { status, body, headers } = await (endpoint.takesBytes
-        ? readingAll(c, endpoint.handle(input))
-        : endpoint.handle(input))
+      const answer = answerOf(c, to, endpoint, { caller, visit })
+      const { status, body, headers } = await (endpoint.takesBytes ? readingAll(c, answer) : answer)
       // A proxy that compresses a response weakens its ETag, which then never satisfies `If-Match`.
       if (headers?.ETag !== undefined) c.header('Cache-Control', 'no-store, no-transform')
       if (status === 304 || body === undefined) return c.body(null, status, headers)
       if (body instanceof ReadableStream) return c.body(body, status, headers)
       // Recheck access only for reads. A write is already stored, and may itself have revoked the caller's key.
       if (endpoint.method === 'get') requireAdmitted(caller)
-      const shown = input.accepted.idRuns ? body : withEachId(body)
+      const shown = acceptedBy(c.req.header('accept')).idRuns ? body : withEachId(body)
       return shown instanceof ReadableStream
         ? c.body(shown, status, { ...headers, 'Content-Type': 'application/json' })
         : c.json(shown, status, headers)
@@ -155,6 +163,26 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
       visit.leave()
     }
   })
+}
+
+async function answerOf<Query, Body>(
+  c: HttpContext,
+  to: Endpoints,
+  endpoint: BareEndpoint<Query, Body>,
+  admitted: { readonly caller: Caller; readonly visit: Visit },
+): Promise<Answer> {
+  const input = await inputOf(c, to, endpoint, admitted)
+  const { caller, idempotency } = input
+  const run = async (): Promise<Answer> => {
+    requireAdmitted(caller)
+    for (const each of to.hooks) each.afterBody?.(caller, endpoint.read ? undefined : input.body)
+    return endpoint.handle(input)
+  }
+  if (idempotency === undefined || endpoint.handlesRetries) return run()
+  const { tenant, subject } = caller
+  const sender = { tenant, subject, caller: callerHash(caller), credential: apiKeyOf(c, caller) }
+  const request = { ...idempotency, ...sender, secrets: endpoint.secrets }
+  return to.writes.run(request, run as () => Promise<JsonResponse>) as Promise<Answer>
 }
 
 /** Authenticates a request, and registers a check that detects if its credential is revoked while it runs. */
@@ -192,19 +220,19 @@ async function inputOf<Query, Body>(
   const hash = endpoint.path.includes('{hash}') ? hashOf(c) : ''
   const query = checkQuery(c, endpoint.query)
   const { tenant } = caller
-  const bytes = endpoint.body === undefined ? new Uint8Array() : await readBody(c, to, tenant, endpoint.bodyBytesMax)
-  const body = endpoint.body === undefined ? undefined : checkBody(bytes, endpoint.body, options.limits)
-  const idempotency = endpoint.method === 'get' ? undefined : idempotencyOf(c, bytes, options)
   const header = (name: string): string | undefined => c.req.header(name)
+  const content = whileAdmitted(caller, bodyChunks(endpoint.takesBytes ? sourceOf(c) : null))
+  const file = await endpoint.read?.({ caller, content, header })
+  const bytes =
+    endpoint.body === undefined ? (file ?? new Uint8Array()) : await readBody(c, to, tenant, endpoint.bodyBytesMax)
+  const body = endpoint.body === undefined ? file : checkBody(bytes, endpoint.body, options.limits)
+  const idempotency = endpoint.method === 'get' ? undefined : requestKeyOf(c, bytes, options.limits)
   const conditions = conditionsOf(header)
   const accepted = acceptedBy(c.req.header('accept'))
   const lastEventId = c.req.header('last-event-id')
   const gone = c.req.raw.signal
-  const content = whileAdmitted(caller, bodyChunks(endpoint.takesBytes ? sourceOf(c) : null))
   const made = { caller, document, who, hash, query, body: body as Body, content, header, idempotency, conditions }
-  const once = <A>(action: () => Promise<A>) =>
-    (idempotency && options.service.once?.(caller, idempotency, action)) ?? action()
-  return { ...made, once, accepted, lastEventId, gone, visit }
+  return { ...made, accepted, lastEventId, gone, visit }
 }
 
 export async function readBody(

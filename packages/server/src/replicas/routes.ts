@@ -10,7 +10,7 @@ import { addEventRoutes } from '../http/routes/events.ts'
 import { addOperationRoute, describeOperations } from '../http/routes/operations.ts'
 import { addRichTextRoute } from '../http/routes/rich-text.ts'
 import { defaultServerLimits as limits } from '../limits.ts'
-import { refusalOf, refuseUnsupported, replicaErrors } from './refusals.ts'
+import { refusalOf, replicaErrors } from './refusals.ts'
 import type { ReplicaHost } from './replica-host.ts'
 import { type ReplicaClocks, ReplicaService } from './replica-service.ts'
 
@@ -56,7 +56,6 @@ function add<Query, Body>(
     refusals: [...endpoint.refusals, 'PLACEMENT_NO_OWNER', 'PLACEMENT_UNCONFIRMED'],
     ...(schema && { parse: (bytes: Uint8Array) => checkBody(bytes, schema, limits) }),
     async handle(input) {
-      if (endpoint.method !== 'get') refuseUnsupported({ 'Idempotency-Key': input.header('idempotency-key') })
       try {
         const service = new ReplicaService(options.hostFor(input.tokenContext), options)
         const { status, body = {}, headers = {} } = await endpoint.handle(inputOf(input, options.node), service)

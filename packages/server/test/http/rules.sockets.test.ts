@@ -160,15 +160,14 @@ test('a rule for everybody without a role restricts the fields of those who have
 
 test.each(['backend:1', 'any text'])('a repetition under the key %j undoes no later change', async (key) => {
   const at = await startPeople()
-  const headers = { 'Idempotency-Key': key }
   const removal = 'access/rules?documents=plans/*&who=group:design'
-  const add = async (rule: object) => (await at.call('backend', 'PUT', 'access/rules', rule, headers)).json.rules
-  const remove = async () => (await at.call('backend', 'DELETE', removal, undefined, headers)).json.rules
-  expect(await add(design)).toEqual([design])
-  expect(await remove()).toEqual([])
-  expect(await add(design)).toEqual([])
+  const add = (rule: object) => at.call('backend', 'PUT', 'access/rules', rule, { 'Idempotency-Key': key })
+  const remove = () => at.call('backend', 'DELETE', removal, undefined, { 'Idempotency-Key': `${key}0` })
+  const rules = async () => (await at.call('backend', 'GET', 'access/rules')).json.rules
+  await add(design)
+  await remove()
+  expect([(await add(design)).json.rules, await rules()]).toEqual([[design], []])
   await set(at, design)
-  expect(await remove()).toEqual([design])
-  // Earlier releases accepted one key with different requests.
-  expect(await add(everybody)).toEqual([design, everybody])
+  expect([(await remove()).json.rules, await rules()]).toEqual([[], [design]])
+  expect((await add(everybody)).json.code).toBe('IDEMPOTENCY_MISMATCH')
 })

@@ -97,7 +97,8 @@ test('a repeated acceptance is answered, and does not bring back a role that has
   const { status, json } = await repeat()
   expect(await repeat()).toMatchObject({ status, json })
   await at.call('ann', 'DELETE', `${DOCUMENT}/access/user:ben`)
-  expect((await repeat()).status).toBe(403)
+  expect(await repeat()).toMatchObject({ status, json })
+  expect((await at.call('ben', 'GET', DOCUMENT)).status).toBe(403)
   expect((await accept(at, 'cleo', token)).status).toBe(200)
 })
 

@@ -10,6 +10,7 @@ import {
   serveApi,
 } from '@joinery/http'
 import { type JoineryNode, placementOf, rosterOf } from '@joinery/node'
+import { nodeReceipts } from '@joinery/node/internal'
 import type { Scheduler, Store } from '@joinery/sync'
 import { z } from 'zod'
 import { openHostKeys } from '../../nodes/host-keys.ts'
@@ -68,6 +69,7 @@ function consoleApi(node: JoineryNode, scheduler: Scheduler): Api<never> {
     routeOf: (path) => (path === STATUS || path === WATCH ? path : 'other'),
     asRefusal,
     storeLost: () => node.storeLost ?? node.storeFull,
+    receipts: () => nodeReceipts(node),
     roster: { path: '/v1/roster', get: () => rosterOf(node) },
     addRoutes(to) {
       addJsonEndpoint(to, `GET ${STATUS}`, {

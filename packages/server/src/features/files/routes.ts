@@ -18,6 +18,7 @@ const READ_AHEAD_BYTES = 65_536
 export function addFileRoutes(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
   addEndpoint(to, {
     method: 'put',
+    handlesRetries: true,
     path: FILE,
     operationId: 'putFile',
     query: z.strictObject({

@@ -46,7 +46,7 @@ function addWriteRoutes<Query extends ImportQuery>(to: Endpoints, route: WriteRo
     warnings: z.array(z.object({ kind: z.string(), message: z.string() })),
   })
   for (const replace of [false, true]) {
-    addEndpoint(to, {
+    addEndpoint<Query, Uint8Array>(to, {
       path,
       query,
       method: replace ? 'put' : 'post',
@@ -54,6 +54,7 @@ function addWriteRoutes<Query extends ImportQuery>(to: Endpoints, route: WriteRo
       summary: replace ? `Import ${name}, and delete what it lacks` : `Import ${name}`,
       description: `Send the file as \`${mediaTypes[0]}\`. An editable export merges with the edits made since.`,
       takesBytes: true,
+      read: (input) => readFile(to, input, mediaTypes),
       answers: { 200: { description: 'What was written, with the new state of the document.', schema } },
       refusals: [
         'MEDIA_TYPE',
@@ -69,7 +70,7 @@ function addWriteRoutes<Query extends ImportQuery>(to: Endpoints, route: WriteRo
       ],
       async handle(input) {
         const { field, message, dryRun = false } = input.query
-        const parsed = await route.parse(await readFile(to, input, mediaTypes), input.query, replace)
+        const parsed = await route.parse(input.body, input.query, replace)
         const request = { field, message, dryRun, precondition: preconditionOf(input.conditions), ...parsed }
         const { importFile } = await import('./import.ts')
         const { state, report } = await importFile(to.options.service, input.caller, input.document, request).catch(
@@ -83,7 +84,7 @@ function addWriteRoutes<Query extends ImportQuery>(to: Endpoints, route: WriteRo
 
 function readFile(
   { bodies }: Endpoints,
-  { caller, content, header }: Input<unknown, undefined>,
+  { caller, content, header }: Pick<Input<unknown, unknown>, 'caller' | 'content' | 'header'>,
   mediaTypes: readonly string[],
 ): Promise<Uint8Array> {
   const type = header('content-type')?.replace(/^[^;\s]+/, (essence) =>

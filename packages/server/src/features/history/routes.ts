@@ -59,8 +59,8 @@ export function addVersionRoutes(to: Endpoints, versions: DocumentVersions): voi
     operationId: 'deleteVersion',
     query: versionQuery,
     refusals: ['NOT_FOUND', 'GONE', 'CONDITION_FAILED'],
-    async handle({ caller, document, query, conditions, once }) {
-      await once(() => versions.remove(caller, document, { ...query, precondition: preconditionOf(conditions) }))
+    async handle({ caller, document, query, conditions }) {
+      await versions.remove(caller, document, { ...query, precondition: preconditionOf(conditions) })
       return { status: 200, body: await versions.list(caller, document) }
     },
   })

@@ -22,10 +22,6 @@ export function addLimitsRoutes(to: Endpoints, quotas: TenantQuotas): void {
     query: noQuery,
     body: limitSettings,
     refusals: [],
-    async handle({ caller, body, once }) {
-      const changed = await once(() => quotas.set(caller.tenant, body))
-      // On a retry, read the limits with an empty `set`. `show` would call the policy, which is unaware of operators.
-      return { status: 200, body: changed ?? (await quotas.set(caller.tenant, {})) }
-    },
+    handle: async ({ caller, body }) => ({ status: 200, body: await quotas.set(caller.tenant, body) }),
   })
 }

@@ -52,9 +52,9 @@ export function addSchemaRoutes(to: Endpoints, schemas: TenantSchemas): void {
       },
     },
     refusals: ['LIMIT_EXCEEDED'],
-    async handle({ caller, query: { dryRun = false }, body, once }) {
-      const reports = await once(() => schemas.push(caller, body.schemas, { dryRun }))
-      return { status: 200, body: { reports: reports ?? [] } }
+    async handle({ caller, query: { dryRun = false }, body }) {
+      const reports = await schemas.push(caller, body.schemas, { dryRun })
+      return { status: 200, body: { reports } }
     },
   })
   addEndpoint(to, {
@@ -66,8 +66,8 @@ export function addSchemaRoutes(to: Endpoints, schemas: TenantSchemas): void {
     query: z.strictObject({ prefix: z.string() }),
     answers,
     refusals: ['NOT_FOUND'],
-    async handle({ caller, query, once }) {
-      await once(() => schemas.remove(caller, query.prefix))
+    async handle({ caller, query }) {
+      await schemas.remove(caller, query.prefix)
       return { status: 200, body: { schemas: schemas.list(caller) } }
     },
   })

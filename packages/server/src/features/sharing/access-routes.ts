@@ -11,7 +11,7 @@ const GRANT = `${ACCESS}/{who}`
 
 const [, ...granted] = roles
 
-export function grantIn({ grants, ...state }: GrantsAnswer, who: string): GrantAnswer {
+function grantIn({ grants, ...state }: GrantsAnswer, who: string): GrantAnswer {
   return { ...state, who, role: grants.find((grant) => grant.who === who)?.role ?? 'none' }
 }
 
@@ -37,6 +37,7 @@ export function addAccessRoutes(to: Endpoints, access: DocumentAccess): void {
   })
   addEndpoint(to, {
     method: 'put',
+    handlesRetries: true,
     path: GRANT,
     operationId: 'putGrant',
     query: noQuery,
@@ -56,6 +57,7 @@ export function addAccessRoutes(to: Endpoints, access: DocumentAccess): void {
   })
   addEndpoint(to, {
     method: 'delete',
+    handlesRetries: true,
     path: GRANT,
     operationId: 'deleteGrant',
     query: noQuery,

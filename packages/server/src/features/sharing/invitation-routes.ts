@@ -4,9 +4,7 @@ import { roles } from '@joinery/sync'
 import * as z from 'zod'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { noQuery } from '../../http/schemas/requests.ts'
-import { ownNameOf } from '../../permissions/who.ts'
-import { grantIn } from './access-routes.ts'
-import type { DocumentAccess, DocumentInvitations } from './types.ts'
+import type { DocumentInvitations } from './types.ts'
 
 const INVITATIONS = '/v1/docs/{docID}/invitations'
 
@@ -16,7 +14,7 @@ const DAY = 86_400
 const USES_MAX = 1_000
 const TOKEN_UNITS_MAX = 100
 
-export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitations, access?: DocumentAccess): void {
+export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitations): void {
   addEndpoint(to, {
     method: 'get',
     path: INVITATIONS,
@@ -29,6 +27,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     method: 'post',
     path: INVITATIONS,
     operationId: 'createInvitation',
+    secrets: ['token'],
     query: noQuery,
     body: z
       .strictObject({
@@ -75,11 +74,9 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
       .strictObject({ invitation: z.string().min(1).max(TOKEN_UNITS_MAX) })
       .meta(component('AcceptRequest', { description: 'The token of the invitation.' })),
     refusals: ['LIMIT_EXCEEDED'],
-    async handle({ caller, document, body, once }) {
-      const who = ownNameOf(caller)
-      const accept = () => invitations.accept(caller, document, body.invitation)
-      if (access === undefined || who === undefined) return { status: 200, body: await accept() }
-      return { status: 200, body: (await once(accept)) ?? grantIn(await access.list(caller, document), who) }
-    },
+    handle: async ({ caller, document, body }) => ({
+      status: 200,
+      body: await invitations.accept(caller, document, body.invitation),
+    }),
   })
 }

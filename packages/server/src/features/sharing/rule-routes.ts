@@ -25,8 +25,8 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     query: noQuery,
     body: rule(limits),
     refusals: ['LIMIT_EXCEEDED'],
-    async handle({ caller, body, once }) {
-      await once(() => access.setRule(caller, body))
+    async handle({ caller, body }) {
+      await access.setRule(caller, body)
       return { status: 200, body: { rules: await access.rules(caller) } }
     },
   })
@@ -36,8 +36,8 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     operationId: 'deleteRule',
     query: z.strictObject({ documents: pattern(limits), who }),
     refusals: [],
-    async handle({ caller, query, once }) {
-      await once(() => access.removeRule(caller, query))
+    async handle({ caller, query }) {
+      await access.removeRule(caller, query)
       return { status: 200, body: { rules: await access.rules(caller) } }
     },
   })

@@ -21,6 +21,7 @@ export function addWebhookRoutes(to: Endpoints<WebhookErrorCode>, webhooks: Tena
     method: 'post',
     path: WEBHOOKS,
     operationId: 'createWebhook',
+    secrets: ['secret'],
     query: noQuery,
     body: webhookRequest(to.options.limits),
     refusals: ['WEBHOOK_URL', 'LIMIT_EXCEEDED'],
@@ -32,8 +33,8 @@ export function addWebhookRoutes(to: Endpoints<WebhookErrorCode>, webhooks: Tena
     operationId: 'deleteWebhook',
     query: webhookId,
     refusals: ['WEBHOOK_UNKNOWN'],
-    async handle({ caller, query, once }) {
-      await once(() => webhooks.remove(caller, query.id))
+    async handle({ caller, query }) {
+      await webhooks.remove(caller, query.id)
       return { status: 200, body: { webhooks: await webhooks.list(caller) } }
     },
   })
@@ -59,8 +60,8 @@ export function addWebhookRoutes(to: Endpoints<WebhookErrorCode>, webhooks: Tena
     operationId: 'replayEvents',
     query: replayQuery,
     refusals: ['WEBHOOK_UNKNOWN'],
-    async handle({ caller, query: { id, since }, once }) {
-      await once(() => webhooks.replay(caller, id, { since }))
+    async handle({ caller, query: { id, since } }) {
+      await webhooks.replay(caller, id, { since })
       return { status: 200, body: { webhooks: await webhooks.list(caller) } }
     },
   })

@@ -8,7 +8,7 @@ import type { OpenStream } from '../streams.ts'
 
 export type DocumentApi = Pick<BaseService, 'put' | 'get' | 'remove' | 'list' | 'ops' | 'watch'>
 
-export type DocumentInput<Query, Body> = Omit<Input<Query, Body>, 'who' | 'hash' | 'content' | 'once'>
+export type DocumentInput<Query, Body> = Omit<Input<Query, Body>, 'who' | 'hash' | 'content'>
 
 export interface DocumentEndpoint<Query, Body> extends Omit<Endpoint<Query, Body, never>, 'handle'> {
   readonly handle: (

@@ -20,6 +20,7 @@ function addPut(to: DocumentRoutes): void {
   const { mountPath } = to
   to.add({
     method: 'put',
+    handlesRetries: true,
     path: DOCUMENT,
     operationId: 'putDocument',
     summary: 'Create or overwrite a document',
@@ -80,6 +81,7 @@ function addGet(to: DocumentRoutes): void {
 function addDelete(to: DocumentRoutes): void {
   to.add({
     method: 'delete',
+    handlesRetries: true,
     path: DOCUMENT,
     operationId: 'deleteDocument',
     summary: 'Delete a document',

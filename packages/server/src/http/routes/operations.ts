@@ -16,6 +16,7 @@ export function describeOperations(app: RoutedApp): void {
 export function addOperationRoute(to: DocumentRoutes): void {
   to.add({
     method: 'post',
+    handlesRetries: true,
     path: '/v1/docs/{docID}/ops',
     operationId: 'applyOperations',
     summary: 'Apply operations and fetch changes from other nodes',

@@ -9,6 +9,7 @@ export function addRestoreRoute(to: Endpoints): void {
   const { service } = to.options
   addEndpoint(to, {
     method: 'post',
+    handlesRetries: true,
     path: '/v1/docs/{docID}/restore',
     operationId: 'restoreVersion',
     summary: 'Restore an earlier version of a document',
