@@ -53,8 +53,9 @@ export function tokenFlags(command: Command): Command {
 export async function readTokenOptions(flags: TokenFlags): Promise<TokenOptions | undefined> {
   const { jwks, jwtSecretFile: file, jwtIssuer: issuer, jwtAudience: audience } = flags
   if (jwks === undefined && file === undefined) {
-    const isAnySet = Object.entries(flags).some(([name, value]) => name.startsWith('jwt') && value !== undefined)
-    if (!isAnySet) return undefined
+    // The claims for users and groups have defaults, so they are always set.
+    const given = [issuer, audience, flags.jwtTenant, flags.jwtTenantClaim, flags.jwtRoleClaim, flags.jwtBackdated]
+    if (given.every((value) => value === undefined)) return undefined
     throw new UsageError('the --jwt-* options need keys to verify JWTs', 'Add --jwks or --jwt-secret-file.')
   }
   if (jwks !== undefined && file !== undefined) {
