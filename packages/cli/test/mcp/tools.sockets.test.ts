@@ -233,7 +233,8 @@ async function startWithDevice() {
 
 test('a device sees the effect of the examples for counters, sets, flags and trees', async () => {
   const { client, doc, edit } = await startWithDevice()
-  const { description = '' } = (await client.listTools()).tools.at(-1) ?? {}
+  const { inputSchema } = (await client.listTools()).tools.at(-1) ?? {}
+  const { description = '' } = (inputSchema?.properties?.ops ?? {}) as { description?: string }
   const examples = description.match(/\{"path":\["(?:votes|labels|open|pages)".*\}/g) ?? []
   const ops = examples.map((example) => JSON.parse(example.replace('OTHER_ID', '"b"').replace('ID', '"a"')))
   await edit(...ops.slice(0, -1))
@@ -290,4 +291,16 @@ test('with a schema, an agent creates, finds and edits a document without naming
   })
   const { text } = await call('read_document', { id: issue.id })
   expect(JSON.parse(text)).toEqual({ title: 'Login', body: 'The **login** fails.\n' })
+})
+
+test('no description of a tool or of an argument is longer than the 2 KB that clients keep', async () => {
+  const { client } = await connect((await startServer()).url)
+  const { tools } = await client.listTools()
+  const descriptions: string[] = []
+  JSON.stringify(tools, (name, value) => {
+    if (name === 'description') descriptions.push(value)
+    return value
+  })
+  expect(descriptions.length).toBeGreaterThan(tools.length)
+  expect(descriptions.filter((text) => Buffer.byteLength(text) > 2_048)).toEqual([])
 })

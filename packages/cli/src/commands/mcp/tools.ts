@@ -136,12 +136,19 @@ To insert, repeat the neighbouring words in both strings. One edit cannot span s
   server.registerTool('suggest_edits', { description, inputSchema, annotations }, suggest)
 }
 
+/** Some clients cut a description after 2,048 characters, so the examples have one of their own. */
 const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and merges them with concurrent edits.
 If list_schemas covers the document, omit "of" and "types", and write a field of any type as read_document shows it:
 {"path":["state"],"type":"assign","value":"done"}. Only its difference from the version that you read is stored.
 Let "path" lead to the innermost record or object that you change: "set" keeps the fields that you omit, but replaces
-each map, list or JSON value that you name as a whole. In "merge", null deletes a key. Examples:
-- Edit a record in a list, map or tree: {"path":["cards",ID],"of":"record","type":"set","values":{"done":true}}
+each map, list or JSON value that you name as a whole. In "merge", null deletes a key. "ops" has examples.
+Each operation sees the indices that the ones before it left. Text indices count UTF-16 code units.
+An "of" that contradicts stored data is refused. Any string, array or object can be an "lww", which is only set whole.
+Record fields take their types from other records. If none has the field, it becomes a plain value, unless you add
+"types", such as {"title":"text","notes":"richtext"}. The application ignores a field of the wrong type, so ask the user
+instead of guessing a type. The value of a rich text field is {"markdown":"..."}; prefer suggest_edits to change one.`
+
+const OPS_EXAMPLES = `- Edit a record in a list, map or tree: {"path":["cards",ID],"of":"record","type":"set","values":{"done":true}}
 - Append a record to a list: {"path":["cards"],"of":"rga","type":"create","values":{"title":"Soup"}}
 - Move it: {"path":["cards"],"of":"rga","type":"move","id":ID,"before":OTHER_ID}
 - Delete it: {"path":["cards"],"of":"rga","type":"delete","ids":[ID]}
@@ -158,12 +165,7 @@ each map, list or JSON value that you name as a whole. In "merge", null deletes 
 - Set a flag: {"path":["open"],"of":"ewflag","type":"enable"}, or "disable"; also "dwflag"
 - Add a tree node: {"path":["pages"],"of":"tree","type":"create","parent":ID,"values":{"title":"Soup"}}
 - Move it: {"path":["pages"],"of":"tree","type":"move","id":ID,"parent":OTHER_ID}; omit "parent" for the top level
-- Delete it with its subtree: {"path":["pages"],"of":"tree","type":"delete","id":ID}
-Each operation sees the indices that the ones before it left. Text indices count UTF-16 code units.
-An "of" that contradicts stored data is refused. Any string, array or object can be an "lww", which is only set whole.
-Record fields take their types from other records. If none has the field, it becomes a plain value, unless you add
-"types", such as {"title":"text","notes":"richtext"}. The application ignores a field of the wrong type, so ask the user
-instead of guessing a type. The value of a rich text field is {"markdown":"..."}; prefer suggest_edits to change one.`
+- Delete it with its subtree: {"path":["pages"],"of":"tree","type":"delete","id":ID}`
 
 function addEditDocument(server: McpServer, api: HostApi): void {
   const inputSchema = z.strictObject({
@@ -171,7 +173,7 @@ function addEditDocument(server: McpServer, api: HostApi): void {
     type: z.string().default('doc').describe('The type of the document'),
     since: z.int().min(1).describe('The version of the read that `ops` are based on. Read again after each edit'),
     storeId: z.string().min(1).describe('From the same read. STORE_MISMATCH means a backup was restored: start over'),
-    ops: z.array(z.looseObject({})).min(1),
+    ops: z.array(z.looseObject({})).min(1).describe(OPS_EXAMPLES),
   })
   const annotations = { destructiveHint: true, openWorldHint: false }
   const turns = new KeyedMutex()
