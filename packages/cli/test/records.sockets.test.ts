@@ -125,7 +125,16 @@ describe('an error has line and cause for', () => {
     ['a row that broke', `${csv}a,4,1,x\nb,4\n`, /^line 3: the row has 2 cells/],
     ['a row without an id', `${csv}a,4,1,x\n,4,1,x\n`, /^line 3: "id" is missing/],
     ['a sum below', `${csv}a,4,1,x\nTotal,4,1,\n`, /^line 3: .*the sum/],
-    ['a number without its last digits', `${csv}a,6.55E+04,1,x\n`, /^line 2: .*not a number/],
+    ['a number without its last digits', `${csv}a,6.55E+04,1,x\n`, /^line 2: .*a spreadsheet has rounded/],
+    ['a shortened number as JSON', 'id,metadata.size:json\na,1.07374E+11\n', /^line 2: .*a spreadsheet has rounded/],
+    ['a JSON number of two meanings', 'id;metadata.size:json\na;1.700\n', /^line 2: .*1700 or 1.7/],
+    ['a long number with underscores', `${csv}a,11_436_577_327_154_390_729,1,x\n`, /^line 2: .*too large/],
+    ['a second header', `${csv}a,4,1,x\n\ufeff${csv}b,4,1,x\n`, /^line 3: .*another header/],
+    ['a header in another order', 'id,status\na,x\nStatus,ID\n', /^line 3: .*another header/],
+    ['a header with other columns', 'id,status\na,x\nid:json,metadata.b\n', /^line 3: .*another header/],
+    ['a second header of one column', 'id\na\nid\n', /^line 3: .*another header/],
+    ['the line of a Markdown table', '| id | status |\n|:--|---:|\n| a | x |\n', /^line 2: .*a line between rows/],
+    ['a deep value', `[{"id":"a","n":12345678901234567891,"v":${'['.repeat(1e5)}${']'.repeat(1e5)}}]`, /too deeply/],
     ['a quotation that does not end', `${csv}a,4,1,x\nb,4,1,"x\n`, /^line 3: a quotation mark/],
     ['a table without the column', 'name,status\na,b\n', /no table|neither JSON nor a table/],
     ['a workbook', Buffer.from('504b030414000600', 'hex'), /a workbook/],
@@ -193,6 +202,27 @@ describe('a written table', () => {
     expect(['t3', 'e2e', 'web-1', '4 GB', '1.2.3-beta', '#ff0000', 'Monday', '8080'].filter(isQuoted)).toEqual([])
   })
 
+  test('has no formula, even if it is split at semicolons, tabs or line breaks', async () => {
+    const metadata = { a: 'base;=1+1', b: ['x; @SUM(1)'], c: 'x\t+1', d: 'x\n-1+1', 'e;=1+1': 'x', '"f"': 'x;y' }
+    const written = tableText(['id'], [{ texts: { id: 'id' }, metadata }])
+    expect(written.split(/[;\t\n]/).filter((cell) => /^[ "]*[-+=@]/.test(cell))).toEqual([])
+    expect(await read(written, entries)).toEqual([{ id: 'id', metadata }])
+  })
+
+  test.each([
+    [99_999_999_999, '99999999999'],
+    [-107_374_182_400, '-107_374_182_400'],
+    [48.137_154_321_9, '48.1_371_543_219'],
+    [1e21, '1_e+21'],
+    [1.5e-7, '1.5_e-7'],
+  ])('has %d as %s, which a spreadsheet does not round', async (size, cell) => {
+    const written = tableText(['id'], [{ texts: { id: 'a' }, metadata: { size } }])
+    expect(written).toContain(`a,${cell}\r\n`)
+    for (const separator of ',;') {
+      expect(await read(written.replaceAll(',', separator), entries)).toEqual([{ id: 'a', metadata: { size } }])
+    }
+  })
+
   test('can be read again with the same values', async () => {
     const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 12 })
     const row = fc.record({
@@ -231,7 +261,7 @@ test('reads numbers in the formats of spreadsheets', async () => {
 
 test.each([
   ['id,size,name\na,8,x\nb,,7\nc,-1.5,y\n', ['name the column "size:json".']],
-  ['id;metadata.size\na;1,5\n', ['name the column "metadata.size:json" and use decimal points.']],
+  ['id;metadata.size\na;1,5\n', ['name the column "metadata.size:json".']],
   ['id,size:json,cpuCores,zip,phone,serial,empty\na,8,2,007,+41,9007199254740993,\n', []],
   ['{"id":"a","metadata":{"size":"8"}}', []],
 ])('warns of numbers that are read as text in %j', async (content, advice) => {
@@ -240,4 +270,24 @@ test.each([
   const shape = { ...machines, table: { ...machines.table, othersAreMetadata: true } }
   await readRecords(path, shape, (message) => warnings.push(message))
   expect(warnings).toEqual(advice.map((text) => expect.stringContaining(text)))
+})
+
+test('reads numbers and truth values in a JSON column as a spreadsheet saves them', async () => {
+  const records = await read('id;metadata.v:json\na;42,5\nb;TRUE\nc;False\nd;8,192E+03\ne;[1.700]\nf;1e6\ng;1.5e+21\n')
+  expect(records).toMatchObject([42.5, true, false, 8192, [1.7], 1e6, 1.5e21].map((v) => ({ metadata: { v } })))
+})
+
+test('a record may be named like a column', async () => {
+  expect(await read('key,value\nkey,1\nvalue,2\n', values)).toMatchObject([{ key: 'key' }, { key: 'value' }])
+})
+
+test('reads an array with a string of ten million escapes', async () => {
+  const path = join(temporaryDirectory(), 'file')
+  const status = '\n"'.repeat(5_000_000)
+  writeFileSync(path, JSON.stringify([{ id: 'a\\', status }, { id: 'b' }]))
+  const records = Array.from(await readRecords(path, machines), ({ fields }) => [fields.id, fields.status === status])
+  expect(records).toEqual([
+    ['a\\', true],
+    ['b', false],
+  ])
 })

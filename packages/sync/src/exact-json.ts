@@ -69,6 +69,7 @@ export function jsonFault(text: string): JsonFault {
     withDigits(text)
     return { what: 'invalid JSON', at: 0 }
   } catch (error) {
+    if (error instanceof RangeError) return { what: 'the value is nested too deeply', at: 0 }
     const { message } = error as Error
     const [, what = message, at = 0] = /^(.*) at position (\d+)$/s.exec(message) ?? []
     return { what, at: Number(at) }

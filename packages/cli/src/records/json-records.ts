@@ -84,17 +84,28 @@ function* linesOf(text: string): Generator<Span> {
 function* valuesIn(text: string, depth: 0 | 1): Generator<Span> {
   let open = 0
   let from = 0
-  for (const { 0: token, index } of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{}]|[^\s[\]{}",:]+/gs)) {
+  const tokens = /["[\]{}]|[^\s[\]{}",:]+/g
+  for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
+    const { 0: token, index } = match
+    if (token === '"') tokens.lastIndex = stringEnd(text, index)
     const isClosing = token === '}' || token === ']'
     // Yield an unmatched closing bracket, so that the JSON parser reports the error.
     if (isClosing && open === 0) yield { from: index, to: index + 1 }
     else if (isClosing) open -= 1
     else if (open === depth) from = index
     if (token === '{' || token === '[') open += 1
-    else if (open === depth) yield { from, to: index + token.length }
+    else if (open === depth) yield { from, to: tokens.lastIndex }
   }
   // Yield an incomplete last value, so that the JSON parser reports the error.
   if (open > 0) yield { from, to: text.length }
+}
+
+/** Returns the offset after the string that starts at `from`. A pattern would use stack space for each escape. */
+function stringEnd(text: string, from: number): number {
+  for (let at = from + 1; at < text.length; at += text[at] === '\\' ? 2 : 1) {
+    if (text[at] === '"') return at + 1
+  }
+  return text.length
 }
 
 /** Returns a function that maps a text offset to a line number. Call it with ascending offsets. */

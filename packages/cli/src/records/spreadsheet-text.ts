@@ -1,6 +1,8 @@
 /** Predicts whether a spreadsheet preserves a string when it opens and saves a CSV file. If unsure, assumes not. */
 
 const formula = /^[-+=@'"]/
+/** Where the list separator is not a comma, a spreadsheet ignores the quotes of a cell, and starts another here. */
+const innerFormula = /[;\t\r\n][ "']*[-+=@]/
 const errorValue = /^#(?:N\/?[AV]|[\p{L}/0]+[!?])$/iu
 const truthValue = /^(?:true|false|wahr|falsch|vrai|faux|verdadero|verdadeiro|vero|falso|waar|onwaar)$/i
 /** Integers that spreadsheets preserve. Longer ones are saved as `1.23457E+11`, and `1.5` may be read as a date. */
@@ -11,7 +13,12 @@ const weekday = /^(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)
 /** Letters found in numbers and dates: exponents, ISO 8601 `T`/`Z`, AM/PM, ordinals, currencies, CJK date units. */
 const numberPart = /^(?:e|t|z|[ap]m?|m|st|nd|rd|th|r|kr|zł|chf|eur|usd|gbp|[年月日時时分秒])$/iu
 
+export function hidesFormula(text: string): boolean {
+  return innerFormula.test(text)
+}
+
 export function survivesSpreadsheet(text: string): boolean {
+  if (hidesFormula(text)) return false
   if (text !== text.trim() || formula.test(text) || errorValue.test(text) || truthValue.test(text)) return false
   return shortInteger.test(text) || !mayBeNumber(text)
 }

@@ -20,6 +20,7 @@ interface Column {
   readonly title: string
   readonly field: string
   readonly isMetadata: boolean
+  readonly isJson: boolean
   readonly read: (cell: string) => JsonValue
 }
 
@@ -34,6 +35,7 @@ export function tableRecords(text: string, shape: RecordShape, warn?: Warn): Fil
   const [titles, ...rows] = rowsOf(text, header, shape.table) as [Row, ...Row[]]
   const columns = columnsOf(titles, header.separator, shape)
   const filled = rows.filter(({ cells }) => cells.some((cell) => cell.trim() !== ''))
+  refuseLayout(filled, columns, shape.key)
   if (!shape.table.areCellsExact) refuseSum(filled.at(-1))
   const records = filled.map((row) => recordOf(row, columns, shape))
   if (warn !== undefined) for (const message of numberWarnings(filled, columns, header.separator)) warn(message)
@@ -43,13 +45,34 @@ export function tableRecords(text: string, shape: RecordShape, warn?: Warn): Fil
 /** Returns a warning for each metadata column that is read as text although it has only numbers. */
 function numberWarnings(rows: readonly Row[], columns: (Column | undefined)[], separator: Separator): string[] {
   return columns.flatMap((column, i) => {
-    if (!column?.isMetadata || column.read === jsonIn) return []
+    if (!column?.isMetadata || column.isJson) return []
     const cells = rows.flatMap(({ cells }) => cells[i] || [])
     if (cells.length === 0 || !cells.every((cell) => isQuantity(cell, separator))) return []
     const [title, renamed] = [column.title, column.title + JSON_COLUMN].map((name) => JSON.stringify(name))
-    const points = cells.some((cell) => cell.includes(',')) ? ' and use decimal points' : ''
-    return `the numbers in column ${title} are read as text. To compare and sort them as numbers, name the column ${renamed}${points}.`
+    return `the numbers in column ${title} are read as text. To compare and sort them as numbers, name the column ${renamed}.`
   })
+}
+
+/** Throws for a further header, as in files that were joined, and for a line such as that of a Markdown table. */
+function refuseLayout(rows: readonly Row[], columns: readonly (Column | undefined)[], key: string): void {
+  const nameIn = (cell: string): string =>
+    cell
+      .trim()
+      .toLowerCase()
+      .replace(/:json$/, '')
+  const titles = new Set(columns.flatMap((column) => (column ? nameIn(column.title) : [])))
+  const isTitle = (name = ''): boolean => titles.has(name) || name.startsWith(METADATA)
+  const keyAt = columns.findIndex((column) => column?.field === key && !column.isMetadata)
+  for (const { cells, line } of rows) {
+    if (cells.every((cell) => /^(?::?-[-+]*:?)?$/.test(cell.trim()))) {
+      refuseLine(line, 'this row is a line between rows, not a record', 'Remove it.')
+    }
+    if (!isTitle(nameIn(cells[keyAt] ?? ''))) continue
+    const names = cells.map(nameIn)
+    if (names.includes(key) && names.filter(isTitle).length >= Math.min(2, titles.size)) {
+      refuseLine(line, 'this row looks like another header, not a record', 'Import each table from a file of its own.')
+    }
+  }
 }
 
 /** Throws if the last row looks like a totals row rather than a record. */
@@ -110,12 +133,24 @@ function columnOf(title: string, separator: Separator, { key, table }: RecordSha
   const number = table.numbers.find(isSame)
   const field = number ?? [key, ...table.texts].find(isSame)
   const asText = table.areCellsExact ? (cell: string) => cell : textIn
-  const read = isJson ? jsonIn : number !== undefined ? (cell: string) => numberIn(cell, separator) : asText
-  if (field !== undefined) return { title, field, isMetadata: false, read }
+  const asValue = isJson ? jsonIn : number !== undefined ? numberIn : asText
+  const common = { title, isJson, read: (cell: string) => asValue(cell, separator) }
+  if (field !== undefined) return { ...common, field, isMetadata: false }
   // The prefix is case-insensitive, but the field name keeps its case.
-  if (name.toLowerCase().startsWith(METADATA))
-    return { title, field: name.slice(METADATA.length), isMetadata: true, read }
-  return table.othersAreMetadata ? { title, field: name, isMetadata: true, read } : undefined
+  if (name.toLowerCase().startsWith(METADATA)) {
+    return { ...common, field: unquoted(name.slice(METADATA.length)), isMetadata: true }
+  }
+  return table.othersAreMetadata ? { ...common, field: name, isMetadata: true } : undefined
+}
+
+/** Reads a field name that is written as a JSON string, such as `"a\u003b=b"`. */
+function unquoted(name: string): string {
+  try {
+    return name.startsWith('"') ? (JSON.parse(name) as string) : name
+  } catch {
+    // The quotation mark is part of the name.
+    return name
+  }
 }
 
 function recordOf({ cells, line }: Row, columns: readonly (Column | undefined)[], shape: RecordShape): FileRecord {

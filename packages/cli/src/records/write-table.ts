@@ -4,7 +4,8 @@
  */
 import type { JsonValue } from '@joinery/core'
 import { stringify } from 'csv-stringify/sync'
-import { survivesSpreadsheet } from './spreadsheet-text.ts'
+import { numberCell } from './cells.ts'
+import { hidesFormula, survivesSpreadsheet } from './spreadsheet-text.ts'
 
 export interface TableRow {
   readonly texts: Readonly<Record<string, string>>
@@ -26,7 +27,7 @@ export function tableText(first: readonly string[], rows: readonly TableRow[]): 
   const names = [...new Set(rows.flatMap(({ metadata }) => Object.keys(metadata)))].sort()
   const fields = names.map((name) =>
     columnOf(
-      `metadata.${name}`,
+      `metadata.${hidesFormula(name) || name.startsWith('"') ? jsonCell(name) : name}`,
       rows.map(({ metadata }) => own(metadata, name)),
     ),
   )
@@ -51,8 +52,18 @@ interface Column {
 function columnOf(name: string, values: readonly (JsonValue | undefined)[]): Column {
   const isText =
     !name.toLowerCase().endsWith(':json') &&
-    values.every((value) => value === undefined || (typeof value === 'string' && survivesSpreadsheet(value)))
+    values.every(
+      (value) => value === undefined || (typeof value === 'string' && survivesSpreadsheet(value) && !isKeyTitle(value)),
+    )
   return isText
     ? { title: name, cells: values.map((value) => (value as string | undefined) ?? '') }
-    : { title: `${name}:json`, cells: values.map((value) => (value === undefined ? '' : JSON.stringify(value))) }
+    : { title: `${name}:json`, cells: values.map((value) => (value === undefined ? '' : jsonCell(value))) }
+}
+
+/** As plain text, such a value could make its row look like a header. */
+const isKeyTitle = (text: string): boolean => /^id(?::json)?$/i.test(text)
+
+/** JSON has semicolons only in strings, where they can be escaped. */
+function jsonCell(value: JsonValue): string {
+  return typeof value === 'number' ? numberCell(value) : JSON.stringify(value).replaceAll(';', '\\u003b')
 }

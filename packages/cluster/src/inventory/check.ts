@@ -1,6 +1,5 @@
 /** Validates the records of an inventory. */
 
-import { z } from '@hono/zod-openapi'
 import { type JsonValue, normalizeJson } from '@joinery/core'
 import { isDotSegment } from '@joinery/http'
 import { ClusterError } from '../errors.ts'
@@ -41,8 +40,6 @@ const rules: Readonly<Record<(typeof recordKinds)[number], Rules>> = {
   },
 }
 
-const time = z.iso.datetime({ offset: true }).optional()
-
 /** Validates a record as a node would, before it is sent. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`. */
 export function checkRecord(record: InventoryRecord | ClusterRecord, limits: ClusterLimits = clusterLimits): void {
   const { kind = 'vm', id, complete, metadata }: ClusterRecord = record
@@ -69,9 +66,8 @@ export function checkFields(record: ClusterRecord, limits: ClusterLimits): void 
 }
 
 function checkVm(record: ClusterRecord, limits: ClusterLimits): void {
-  const { nodeId = null, region = null, createdAt } = record
+  const { nodeId = null, region = null } = record
   vmFields(ownFields(record), limits)
-  if (!time.safeParse(createdAt).success) invalid('createdAt must be a time such as 2027-01-31T12:00:00Z')
   if (nodeId !== null) checkId('node', nodeId, limits)
   if (region === null) return
   if (nodeId === null) invalid('"region" is that of the assigned node: add nodeId, or omit it')

@@ -1,4 +1,6 @@
+/// <reference lib="esnext.temporal" />
 /** The records of an inventory: the one format of export, import and mirror. */
+import { ClusterError } from '../errors.ts'
 import type { NodeFields, VmFields } from '../model/types.ts'
 
 /** A virtual machine as an external inventory describes it. */
@@ -20,7 +22,7 @@ export interface ClusterRecord extends RecordKey, VmFields, NodeFields {
   readonly complete?: boolean
   /** The node that a machine is assigned to. If the node is unknown, the machine's `region` registers it. */
   readonly nodeId?: string | null
-  /** A machine's creation time in RFC 3339 format. */
+  /** A machine's creation time, in ISO 8601 format with an offset. */
   readonly createdAt?: string
   /** Ignored: the cluster records the time of its own last write. */
   readonly updatedAt?: string
@@ -62,8 +64,21 @@ export function withRemovals(record: ClusterRecord, current: ClusterRecord | und
   }
 }
 
-/** Returns the fields that a machine stores itself. */
+/** Returns the fields that a machine stores itself. Throws `CLUSTER_FIELD_INVALID`. */
 export function ownFields(record: ClusterRecord): VmFields {
   const { kind: _kind, id: _id, complete: _complete, nodeId: _node, region: _region, updatedAt: _at, ...own } = record
-  return own
+  return { ...own, ...(own.createdAt !== undefined && { createdAt: timeOf(own.createdAt) }) }
+}
+
+const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:[0-5]\d(?:\.\d+)?(?:Z|[-+]\d\d:\d\d)$/
+
+/** Returns a time in RFC 3339 format. Other spellings, such as PostgreSQL's, are converted to UTC. */
+function timeOf(text: string): string {
+  try {
+    const instant = Temporal.Instant.from(text)
+    return RFC_3339.test(text) ? text : instant.toString()
+  } catch (cause) {
+    const detail = 'createdAt must be a time with an offset, such as 2027-01-31T12:00:00Z'
+    throw new ClusterError('CLUSTER_FIELD_INVALID', detail, { cause })
+  }
 }
