@@ -5,6 +5,7 @@ import type { Store } from '@joinery/sync'
 import type { IClientOptions } from 'mqtt'
 import { Broker } from './broker.ts'
 import { MqttError } from './errors.ts'
+import { Backlog } from './fields/backlog.ts'
 import { Glitches } from './fields/glitches.ts'
 import { Mapper } from './fields/mapper.ts'
 import { mqttLimits } from './limits.ts'
@@ -29,7 +30,7 @@ export interface AgentOptions {
   readonly tenant: string
   readonly nodeId: string
   readonly map: Mapping | undefined
-  /** How long the broker queues messages for the agent while it is away, in milliseconds. Default: not at all. */
+  /** How long the broker queues messages for the agent while it is away, in milliseconds. Default: a day. */
   readonly keepSession?: number | undefined
   readonly relay: boolean
   readonly insecure: boolean
@@ -48,7 +49,9 @@ export async function startAgent(options: AgentOptions): Promise<Agent> {
   const { server, tenant, nodeId, map } = options
   if (options.relay && !options.insecure) requireTls(options.broker)
   const report = new Report(options.logger)
-  const broker = new Broker({ ...options.broker, clientId: `${nodeId}-${tenant}` }, report, options.keepSession)
+  // The messages of relayed devices are of no use later.
+  const session = map && { durationMs: options.keepSession ?? mqttLimits.sessionMs, store: map.store }
+  const broker = new Broker({ ...options.broker, clientId: `${nodeId}-${tenant}` }, report, session)
   // The relay subscribes first, so that no rule can copy the credentials in its messages to a document.
   const relay = options.relay ? new Relay(broker, report, server, tenant) : undefined
   const mapper = map && (await startMapper(options, map, broker, report))
@@ -79,8 +82,9 @@ async function startMapper(options: AgentOptions, { rules, store, auth }: Mappin
   const client = createClient({ url, tenant, nodeId, storage: store, openSocket, limits, ...(auth && { auth }) })
   try {
     const usage = { fields: 0, waitingBytes: 0 }
-    const context = { client, store, broker, report, glitches: new Glitches(), tenant, nodeId, usage }
-    return new Mapper(context, rules, await client.unsent())
+    const backlog = new Backlog(store, tenant, report)
+    const context = { client, store, backlog, broker, report, glitches: new Glitches(), tenant, nodeId, usage }
+    return new Mapper(context, rules, { unsent: await client.unsent(), readings: await backlog.load() })
   } catch (error) {
     await client.close()
     throw error

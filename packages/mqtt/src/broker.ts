@@ -1,9 +1,13 @@
-/** The agent's connection to the broker: subscribes after each connect, and hides the agent's own messages. */
+/**
+ * The agent's connection to the broker: subscribes after each connect, hides the agent's own messages, and acknowledges
+ * the others once they are stored.
+ */
 import { randomBytes, randomInt } from 'node:crypto'
 import { Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Store } from '@joinery/sync'
 import { backoffMs } from '@joinery/sync/backoff'
-import { connect, type IClientOptions, type MqttClient } from 'mqtt'
+import { connect, type IClientOptions, type IPublishPacket, type MqttClient } from 'mqtt'
 import { fail, MqttError } from './errors.ts'
 import { mqttLimits } from './limits.ts'
 import type { Report } from './report.ts'
@@ -18,6 +22,15 @@ export interface Message {
   readonly isQueued: boolean
   /** Whether the broker is known to keep it. Only MQTT 5 reports this for live messages. */
   readonly isKept: boolean
+  /** Whether the broker sends it again unless it is acknowledged. */
+  readonly needsAck: boolean
+}
+
+/** The broker queues messages for the agent while it is away. */
+interface Session {
+  readonly durationMs: number
+  /** Records the subscriptions, which the broker keeps even if the rules change. */
+  readonly store: Pick<Store, 'value' | 'setValue'>
 }
 
 /** `done` also covers a message that can never be published. `disconnected` means that it was unacknowledged then. */
@@ -30,8 +43,9 @@ interface Sent {
 
 interface Subscription {
   readonly filters: readonly (readonly string[])[]
-  readonly receive: (message: Message) => void
-  /** Whether the broker queues messages while the agent is away, if the session is kept. */
+  /** The message is acknowledged when the result has resolved. */
+  readonly receive: (message: Message) => Promise<void> | void
+  /** Whether the broker queues messages while the agent is away. */
   readonly kind: 'persistent' | 'live'
 }
 
@@ -39,6 +53,11 @@ const SUBSCRIPTION_ID_MAX = 268_435_455
 /** The user property by which the agent recognizes its messages. AWS IoT ignores the option "no local". */
 const SENDER = 'joinery-sender'
 const SENDER_BYTES = 32
+/** The highest value of MQTT 5. A broker drops the part of a burst that exceeds this window and its queue. */
+const UNACKNOWLEDGED_MAX = 65_535
+const PUBACK = 0x40
+/** Keeps the library from acknowledging a message. It could wait for the store only by reading no further messages. */
+const DEFERRED = new Error('acknowledged later')
 const RECONNECT = { minMs: mqttLimits.retryMs, maxMs: mqttLimits.reconnectMsMax }
 
 export class Broker {
@@ -58,15 +77,21 @@ export class Broker {
   /** The number of connections in a row that have failed or ended early. */
   #failures = 0
   #connectedMs = Number.POSITIVE_INFINITY
+  readonly #session: Session | undefined
+  /** The last acknowledgement. MQTT requires them in the order of the messages. */
+  #acknowledged: Promise<void> = Promise.resolve()
+  #isClosing = false
 
-  /** @param sessionMs how long the broker keeps the session of an absent agent. Default: not at all. */
-  constructor(options: IClientOptions, report: Report, sessionMs?: number) {
+  constructor(options: IClientOptions, report: Report, session: Session | undefined) {
     this.#report = report
+    this.#session = session
     this.client = connect({
       ...options,
-      ...(sessionMs !== undefined && { properties: { sessionExpiryInterval: sessionMs / 1000 } }),
+      ...(session && {
+        properties: { sessionExpiryInterval: Math.ceil(session.durationMs / 1000), receiveMaximum: UNACKNOWLEDGED_MAX },
+      }),
       manualConnect: true,
-      clean: sessionMs === undefined,
+      clean: !session,
       resubscribe: false,
       queueQoSZero: false,
       keepalive: 20,
@@ -78,12 +103,10 @@ export class Broker {
     this.client.prependListener('close', () => this.#backOff())
     this.client.on('close', () => this.#closed())
     this.client.on('error', (error) => report.fail('brokerErrors', error))
-    this.client.on('message', (topic, payload, { retain, properties }) => {
-      const ids = [properties?.subscriptionIdentifier ?? []].flat()
-      const [isRetained, isQueued] = [retain && ids.length === 0, sessionMs !== undefined && this.#wasQueued(ids)]
-      if (!isRetained && properties?.userProperties?.[SENDER] === this.#sender) return
-      this.#receive({ topic, payload, isKept: retain, isRetained, isQueued })
-    })
+    this.client.handleMessage = (packet, done) => {
+      this.#handle(packet)
+      done(packet.qos === 1 ? DEFERRED : undefined)
+    }
   }
 
   /** Whether this connection has made its subscriptions, and received their retained messages. */
@@ -111,8 +134,27 @@ export class Broker {
   /** Disconnects, by force if the broker does not respond. */
   async close(): Promise<void> {
     const { client } = this
+    this.#isClosing = true
+    await Promise.race([this.#acknowledged, delay(mqttLimits.stopMsMax, undefined, { ref: false })])
     await Promise.race([client.endAsync(!client.connected), delay(mqttLimits.retryMs, undefined, { ref: false })])
     client.stream.destroy()
+  }
+
+  #handle({ topic, payload, qos, retain, properties, messageId = 0 }: IPublishPacket): void {
+    const needsAck = qos === 1
+    // The broker keeps it for the next process.
+    if (needsAck && this.#isClosing) return
+    const ids = [properties?.subscriptionIdentifier ?? []].flat()
+    const [isRetained, isQueued] = [retain && ids.length === 0, !!this.#session && this.#wasQueued(ids)]
+    const isOwn = !isRetained && properties?.userProperties?.[SENDER] === this.#sender
+    const message = { topic, payload: payload as Buffer, isKept: retain, isRetained, isQueued, needsAck }
+    const stored = isOwn ? undefined : this.#receive(message)
+    if (!needsAck) return
+    const { stream } = this.client
+    this.#acknowledged = Promise.all([this.#acknowledged, stored]).then(() => {
+      // Another connection gets the message again.
+      if (stream.writable) stream.write(Buffer.of(PUBACK, 2, messageId >> 8, messageId & 0xff))
+    })
   }
 
   /** Without identifiers, only the messages that arrive before the subscriptions are renewed are known to be old. */
@@ -151,12 +193,12 @@ export class Broker {
     return this.#subscriptions.find(({ filters }) => filters.some((filter) => matchTopic(filter, levels)))
   }
 
-  #receive(message: Message): void {
+  #receive(message: Message): Promise<void> | void {
     const echoes = message.isRetained ? undefined : this.#echoes.get(message.topic)
     const index = echoes?.indexOf(message.payload.toString()) ?? -1
     echoes?.splice(0, index + 1)
     if (echoes?.length === 0) this.#echoes.delete(message.topic)
-    if (index < 0) this.#subscriptionOf(message.topic)?.receive(message)
+    if (index < 0) return this.#subscriptionOf(message.topic)?.receive(message)
   }
 
   async #connected(): Promise<void> {
@@ -167,6 +209,7 @@ export class Broker {
       this.#subscriptions.flatMap(({ filters, kind }) => filters.map((filter) => [subscriptionOf(filter), kind])),
     )
     const results = await Promise.all(Array.from(topics, ([topic, kind]) => this.#trySubscribe(topic, kind)))
+    await this.#endOtherSubscriptions([...topics.keys()]).catch((error) => this.#report.fail('brokerErrors', error))
     if (client.connected) await this.#roundTrip()
     if (!client.connected) return
     this.#connectedMs = performance.now()
@@ -174,17 +217,32 @@ export class Broker {
     this.#report.logger.info({ host: client.options.host, port: client.options.port }, 'connected to the broker')
   }
 
+  /** The session would go on delivering the topics of former rules, and twice where they overlap with present ones. */
+  async #endOtherSubscriptions(topics: readonly string[]): Promise<void> {
+    const { client } = this
+    const store = this.#session?.store
+    if (!store || !client.connected) return
+    const [name, text] = [`mqtt/subscriptions/${client.options.clientId}`, JSON.stringify(topics)]
+    const before = (await store.value(name)) ?? '[]'
+    if (before === text) return
+    const others = (JSON.parse(before) as string[]).filter((topic) => !topics.includes(topic))
+    if (others.length > 0) await client.unsubscribeAsync(others)
+    await store.setValue(name, text)
+  }
+
   async #trySubscribe(topic: string, kind: Subscription['kind']): Promise<boolean> {
     const { client } = this
     const rap =
       client.options.protocolVersion === 5 && client.serverProperties?.subscriptionIdentifiersAvailable !== false
-    // QoS 1 adds nothing to a clean session, and brokers drop what exceeds their queue for it.
-    const qos = kind === 'persistent' && !client.options.clean ? 1 : 0
+    const qos = kind === 'persistent' ? 1 : 0
+    const properties = { subscriptionIdentifier: this.#subscriptionId }
     try {
-      await client.subscribeAsync(topic, { qos: rap ? 0 : qos, nl: true, rap })
-      // "Retain as published" makes live messages look replayed, so mark them by subscribing again without a replay.
-      const properties = { subscriptionIdentifier: this.#subscriptionId }
-      if (rap) await client.subscribeAsync(topic, { qos, nl: true, rap, rh: 2, properties })
+      // Both requests leave together, so that a lost connection does not leave the session at QoS 0.
+      await Promise.all([
+        client.subscribeAsync(topic, { qos: rap ? 0 : qos, nl: true, rap }),
+        // "Retain as published" makes live messages look replayed, so mark them by subscribing again without a replay.
+        rap && client.subscribeAsync(topic, { qos, nl: true, rap, rh: 2, properties }),
+      ])
       return true
     } catch (error) {
       this.#report.fail('brokerErrors', error, { topic })

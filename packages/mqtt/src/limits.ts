@@ -20,6 +20,8 @@ export const mqttLimits = {
   idleMsMax: 60_000,
   /** Interval for retrying publications and storing the values last exchanged, and the first pause to reconnect. */
   retryMs: 1_000,
+  /** How long the broker queues messages for an absent agent, unless `--keep-session` is given. */
+  sessionMs: 86_400_000,
   /** Maximum pause between attempts to connect to the broker. */
   reconnectMsMax: 8_000,
   /** How often a value is published in quick succession if the connection ends each time. */

@@ -78,7 +78,7 @@ test('a value over which the broker disconnects is given up, and the others are 
 
 test.each([4, 5] as const)('protocol level %i: a kept session has what was missed, but spares edits', async (level) => {
   const plant = await startPlant()
-  const options = { keepSession: 60_000, broker: { protocolVersion: level } }
+  const options = { broker: { protocolVersion: level } }
   const start = () => plant.agent('leak -> d leak\nmode <-> d mode', options)
   const first = await start()
   const { send, heard } = await plant.device(['mode'])

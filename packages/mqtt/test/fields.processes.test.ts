@@ -166,18 +166,6 @@ test('totals behind a refused reset count once, and those behind an unsaved chan
   expect(agent.metric('refused_total')).toBe(1)
 })
 
-test('a stop during an outage logs the totals that it drops', async () => {
-  const plant = await startPlantWith(serve)
-  const agent = await plant.agent('m -> d cycles type=gCounter')
-  const { send } = await plant.device()
-  plant.server.child.kill('SIGKILL')
-  await expect.poll(() => agent.trouble()?.code).toBe('MQTT_SERVER')
-  await send('m', 5)
-  await expect.poll(() => agent.metric('pending')).toBe(1)
-  await agent.stop()
-  expect(plant.warnings).toContainEqual({ values: 1 })
-})
-
 test('keys that fit no topic are logged and counted', async () => {
   const plant = await startPlant()
   const agent = await plant.agent('+/set <- d on[$1]\nroom/+/set <- d on[room/$1]')

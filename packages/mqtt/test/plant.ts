@@ -48,7 +48,6 @@ export async function startPlantWith<Server extends { url: string }>(
         tenant,
         nodeId,
         map: map ? { rules: parseMap(map), store: await openStore(url), auth } : undefined,
-        keepSession: more.keepSession,
         relay: !map,
         insecure: false,
         logger: { info() {}, warn: (fields) => warnings.push(fields) },

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import type { JsonValue } from '@joinery/core'
 import { lastWriterOf } from '@joinery/core/internal'
-import type { Context } from './context.ts'
+import type { Store } from '@joinery/sync'
 import type { Field } from './field.ts'
 import { StoredTables } from './stored-tables.ts'
 
@@ -19,7 +19,7 @@ export class Baseline {
   readonly #tables: StoredTables<Rows>
   readonly #nodeId: string
 
-  constructor({ store, tenant, nodeId }: Context, id: string) {
+  constructor({ store, tenant, nodeId }: { store: Store; tenant: string; nodeId: string }, id: string) {
     this.#tables = new StoredTables(store, `mqtt/${digestOf([tenant, id])}`, ['fields', 'retained'])
     this.#nodeId = nodeId
   }

@@ -6,6 +6,7 @@ import { fail } from '../errors.ts'
 import { mqttLimits } from '../limits.ts'
 import { type Rule, takesTotals } from '../map/rule.ts'
 import { TOTALS } from '../map/schema.ts'
+import type { Readings, StoredReading } from './backlog.ts'
 import { type Baseline, digestOf } from './baseline.ts'
 import type { Commands } from './commands.ts'
 import type { Context } from './context.ts'
@@ -31,7 +32,7 @@ function mustWait({ value, isRetained, isQueued }: Reading, { connection, pendin
   return (isRetained || isQueued) && connection !== 'live'
 }
 
-export class Incoming {
+export class Incoming implements Readings {
   readonly #context: Context
   readonly #doc: OpenDoc
   readonly #baseline: Baseline
@@ -39,6 +40,9 @@ export class Incoming {
   readonly #outgoing: readonly Rule[]
   readonly #waiting = new Map<string, Reading>()
   readonly #seen = new Set<string>()
+  /** The waiting fields that belong in the backlog. */
+  readonly #backed = new Set<string>()
+  #hasWritten = false
 
   constructor(context: Context, doc: OpenDoc, baseline: Baseline, commands: Commands, outgoing: readonly Rule[]) {
     this.#outgoing = outgoing
@@ -69,6 +73,42 @@ export class Incoming {
       this.#waiting.set(key, { topic, isRetained, isQueued, isConfirmation, rule, path, value, bytes, kept })
     }
     if (total !== undefined && !isRetained) this.#observe(key, total)
+    // The broker sends a retained message again on each connection.
+    if (message.needsAck && !isRetained) this.#backUp(key)
+  }
+
+  /** Queues a reading of an earlier process, whose age is as unknown as that of a queued message. */
+  restore({ key, topic, path, content, kept }: StoredReading, rule: Rule): void {
+    const bytes = key.length + topic.length + JSON.stringify(content).length
+    this.#reserve(key, bytes)
+    const value = 'totals' in content ? Totals.from(content.totals) : content.value
+    const flags = { isRetained: false, isQueued: true, isConfirmation: false }
+    this.#waiting.set(key, { ...flags, topic, rule, path, value, bytes, kept })
+    this.#backed.add(key)
+  }
+
+  /** Puts all waiting values into the backlog. */
+  backUpAll(): void {
+    for (const key of this.#waiting.keys()) this.#backUp(key)
+  }
+
+  #backUp(key: string): void {
+    this.#backed.add(key)
+    this.#context.backlog.update(this.#doc.id, key, this)
+  }
+
+  stored(key: string): StoredReading | undefined {
+    const reading = this.#backed.has(key) ? this.#waiting.get(key) : undefined
+    // The next process would not know which commands followed a confirmation.
+    if (!reading || reading.isConfirmation) return undefined
+    const { topic, rule, path, value, kept, isRetained } = reading
+    if (isRetained && !(value instanceof Totals)) return undefined
+    const content = value instanceof Totals ? { totals: value.state } : { value }
+    return { document: this.#doc.id, key, topic, type: rule.type, member: rule.member, path, content, kept }
+  }
+
+  async durable(): Promise<void> {
+    if (this.#hasWritten) await this.#doc.durable()
   }
 
   #observe(key: string, total: number): void {
@@ -104,6 +144,7 @@ export class Incoming {
   #remove(key: string): void {
     this.#context.usage.waitingBytes -= this.#waiting.get(key)?.bytes ?? 0
     this.#waiting.delete(key)
+    if (this.#backed.delete(key)) this.#context.backlog.update(this.#doc.id, key, this)
   }
 
   /** Discards the confirmations that later ones might have replaced. */
@@ -132,6 +173,7 @@ export class Incoming {
   close(): void {
     for (const key of this.#waiting.keys()) this.#remove(key)
     this.#context.usage.fields -= this.#seen.size
+    this.#hasWritten = false
   }
 
   #takeBatch(which: 'all' | 'old'): Map<string, Reading> {
@@ -150,6 +192,7 @@ export class Incoming {
   }
 
   #writeAll(batch: ReadonlyMap<string, Reading>): void {
+    this.#hasWritten = true
     for (const [key, reading] of batch) {
       try {
         this.#context.report.count(this.#write(key, reading) ? 'written' : 'ignored')

@@ -1,5 +1,6 @@
 /** Routes messages to documents, and keeps open the documents that outgoing rules read. */
 import { setTimeout as delay } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import { type SharedDocuments, sharedDocuments } from '@joinery/client'
 import type { Message } from '../broker.ts'
 import { fail, MqttError } from '../errors.ts'
@@ -7,9 +8,17 @@ import { mqttLimits } from '../limits.ts'
 import { decodePayload } from '../map/payload.ts'
 import type { Rule } from '../map/rule.ts'
 import { capturedLevels, matchTopic, topicLevel } from '../topics.ts'
+import type { StoredReading } from './backlog.ts'
 import type { Context } from './context.ts'
 import { pathOf } from './field.ts'
 import { MappedDocument } from './mapped-document.ts'
+
+/** What an earlier process did not finish. */
+interface Leftovers {
+  /** The documents with unsent changes. */
+  readonly unsent: readonly string[]
+  readonly readings: readonly StoredReading[]
+}
 
 export class Mapper {
   readonly documents: Map<string, MappedDocument> = new Map()
@@ -21,8 +30,7 @@ export class Mapper {
   #listed: SharedDocuments['list'] | undefined
   #watched = new Set<string>()
 
-  /** @param unsent the documents with changes that an earlier process did not send. */
-  constructor(context: Context, rules: readonly Rule[], unsent: readonly string[]) {
+  constructor(context: Context, rules: readonly Rule[], { unsent, readings }: Leftovers) {
     const { broker } = context
     this.#context = context
     this.#rules = rules
@@ -35,6 +43,7 @@ export class Mapper {
       this.#shared = sharedDocuments(context.client)
     this.#watch([])
     for (const id of unsent) this.#guard(id, () => this.#open(id))
+    for (const reading of readings) this.#guard(reading.document, () => this.#restore(reading))
   }
 
   get trouble(): MqttError | undefined {
@@ -50,7 +59,7 @@ export class Mapper {
     return this.#context.client.status.pending + this.#waiting
   }
 
-  /** The number of values that are only in memory. */
+  /** The number of values that no document has yet. */
   get #waiting(): number {
     let count = 0
     for (const { incoming } of this.documents.values()) count += incoming.size
@@ -63,8 +72,10 @@ export class Mapper {
     const { online } = this.#context.client.status
     const drained = Promise.all(Array.from(this.documents.values(), (document) => document.drain(online)))
     await Promise.race([drained, delay(mqttLimits.stopMsMax, undefined, { ref: false })])
-    const values = this.#waiting
-    if (values > 0) this.#context.report.logger.warn({ values }, 'dropped values that were waiting for the server')
+    const { backlog } = this.#context
+    for (const { incoming } of this.documents.values()) incoming.backUpAll()
+    await Promise.race([backlog.written, delay(mqttLimits.stopMsMax, undefined, { ref: false })])
+    backlog.close()
     await this.#context.client.close()
   }
 
@@ -73,7 +84,22 @@ export class Mapper {
     if (error) this.#context.report.fail('syncErrors', error)
   }
 
-  #receive(message: Message): void {
+  #restore(reading: StoredReading): void {
+    const { document, key, topic, type, member, path } = reading
+    const rule = this.#rules.find((rule) => {
+      const captures = rule.isIncoming && matchTopic(rule.filter, topic.split('/'))
+      const target = captures && [rule.document.fill(captures), pathOf(rule, captures), rule.type, rule.member]
+      return isDeepStrictEqual(target, [document, path, type, member])
+    })
+    if (rule) this.#open(document).incoming.restore(reading, rule)
+    else {
+      this.#context.report.fail('rejected', 'the rule of a waiting value was removed', { topic, document })
+      this.#context.backlog.update(document, key)
+    }
+  }
+
+  /** Resolves when the values of a message that needs an acknowledgement are stored, or rejected. */
+  #receive(message: Message): Promise<void> {
     const { report } = this.#context
     const levels = message.topic.split('/')
     report.count('messages')
@@ -91,6 +117,7 @@ export class Mapper {
         report.fail('rejected', error, { topic: message.topic, line: rule.line })
       }
     }
+    return this.#context.backlog.written
   }
 
   /** `lamps/#` also matches `lamps/desk/set`, where other programs may publish. That is not a device of its own. */

@@ -9,6 +9,17 @@ import type { Field } from './field.ts'
 /** A smaller decrease is a repeated message or jitter. */
 export const isReset = (last: number, total: number): boolean => total < last / 2
 
+export type TotalsState = readonly [
+  retained: number,
+  peak: number,
+  lowest: number | null,
+  between: number,
+  latest: number | null,
+  ceiling: number,
+  replayed: number,
+  excess: number,
+]
+
 /** The totals of one topic since the last change, in constant space. */
 export class Totals {
   /** The highest retained total before the first live one. */
@@ -30,6 +41,23 @@ export class Totals {
 
   constructor(total: number, isRetained: boolean) {
     this.add(total, isRetained)
+  }
+
+  static from([retained, peak, lowest, between, latest, ceiling, replayed, excess]: TotalsState): Totals {
+    const totals = new Totals(retained, true)
+    totals.#peak = peak
+    totals.#lowest = lowest ?? Infinity
+    totals.#between = between
+    totals.#latest = latest ?? undefined
+    totals.#ceiling = ceiling
+    totals.#replayed = replayed
+    totals.excess = excess
+    return totals
+  }
+
+  get state(): TotalsState {
+    const [lowest, latest] = [this.#lowest === Infinity ? null : this.#lowest, this.#latest ?? null]
+    return [this.#retained, this.#peak, lowest, this.#between, latest, this.#ceiling, this.#replayed, this.excess]
   }
 
   add(total: number, isRetained: boolean): void {

@@ -36,7 +36,11 @@ export function addMqtt(program: Command, environment: Environment, done: (statu
     .option('--store <url>', 'local store for mapped documents (env MQTT_STORE, default sqlite:joinery-mqtt.sqlite)')
     .option('--node-id <name>', 'unique, permanent name of this agent (env NODE_ID, default joinery-mqtt)')
     .option('--mqtt-version <version>', '5 or 3.1.1 (env MQTT_VERSION, default 5)', version)
-    .option('--keep-session <duration>', 'have the broker queue messages for so long, such as 1d', duration)
+    .option(
+      '--keep-session <duration>',
+      'how long the broker queues messages for an absent agent (default 1d)',
+      duration,
+    )
     .option('--user <name>', 'user name at the broker (env MQTT_USER)')
     .option('--password-file <file>', 'file with the password; or set MQTT_PASSWORD')
     .option('--tls-ca <file>', "certificate authority that signed the broker's certificate")
