@@ -119,7 +119,7 @@ class ClientFiles implements Files {
     this.facade = facadeOf(this as ClientFiles, ['add', 'read', 'url', 'uploads', 'saved', 'close'])
     let known: unknown
     const watch = (): void => {
-      const next = JSON.stringify([context.person, context.session.welcome?.storeId])
+      const next = JSON.stringify([context.person, context.scope, context.session.welcome?.storeId])
       if (next === known) return
       known = next
       void this.#refresh()

@@ -63,6 +63,7 @@ export class LiveClient implements Client, ClientParts {
     const user = new DeviceUser({
       ...options,
       lock: () => this.context.tabs?.lock?.('users'),
+      asked: () => this.connections.asked(),
       onTurn: () => {
         for (const document of this.documents.living) document.changeUser()
         for (const feature of features) feature.onConnection?.()
@@ -86,7 +87,8 @@ export class LiveClient implements Client, ClientParts {
       tabs: this.#storage.provider?.tabs,
       openSocket: (given.fetch && given.openSocket?.withFetch?.(given.fetch)) ?? given.openSocket,
       onTime: (micros) => clock.observe(micros),
-      onSubject: (named) => user.is(named),
+      onSubject: (named, credential) => user.is(named, credential),
+      onCredential: (credential) => user.presents(credential),
       onChange: () => {
         this.touch()
         this.documents?.touch()

@@ -24,7 +24,7 @@ export interface ClientOptions {
   /**
    * Restricts the client to one user id, such as the `sub` claim of their tokens. With another user's credentials, the
    * client stays offline with `CLIENT_UNAUTHENTICATED` and its requests are refused. If omitted, the client switches to
-   * whoever signs in.
+   * whoever signs in, and keeps each user's stored documents apart.
    */
   readonly user?: string | undefined
   /**

@@ -7,6 +7,7 @@ import type { TabChannel, Tabs } from '../local/storage-provider.ts'
 import type { ClientOptions } from './client-options.ts'
 import { Connection, type ConnectionHooks } from './connection.ts'
 import { Credentials } from './credentials.ts'
+import type { Who } from './users.ts'
 
 /** The part of a sync session that documents and features use. */
 export type Session = Pick<SyncSession, 'online' | 'welcome' | 'storeId' | 'add' | 'unfollow' | 'retry' | 'send'> &
@@ -37,7 +38,9 @@ export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant'
    * Called when the server identifies the user of a client without a fixed `subject`, before anything is sent as that
    * user. If it returns a promise, the session awaits the promise and then calls `onSubject` again.
    */
-  readonly onSubject: (subject: string) => Promise<void> | undefined
+  readonly onSubject: (subject: string, credential: string) => Promise<void> | undefined
+  /** Called before such a client connects with a credential. Returns the user if it belongs to another one. */
+  readonly onCredential: (credential: string) => Who | undefined
   readonly onChange: () => void
   /** Called when the server lists the documents that the client may open. */
   readonly onListed: (listed: Listed) => void
@@ -53,7 +56,13 @@ export class Connections implements Identity {
   readonly lines: Line[] = []
   /** Tells the other tabs that the server is reachable, and who has signed in if that has changed. */
   readonly #tabs: TabChannel<string | undefined> | undefined
+  /** The user of whom the other tabs were last told. */
+  #announced: string | undefined
   #attempted: (() => void) | undefined
+  #answered: (() => void) | undefined
+  readonly #firstKey: Promise<void> = new Promise((resolve) => {
+    this.#answered = resolve
+  })
   readonly first: Line
   readonly credentials: Credentials
   readonly auth: ClientOptions['auth']
@@ -90,6 +99,13 @@ export class Connections implements Identity {
     return (this.lines[next] ?? this.#open()).session
   }
 
+  /** Resolves when `auth` has answered or failed for the first time, or after `firstAuthMsMax`. */
+  asked(): Promise<void> {
+    const { host, limits } = this.#options
+    const cancel = host.setTimer(limits.firstAuthMsMax, () => this.#answered?.())
+    return Promise.race([this.#firstKey, this.firstAttempt]).finally(cancel)
+  }
+
   now(): void {
     this.credentials.again?.()
     for (const { connection } of this.lines) connection.now()
@@ -102,15 +118,27 @@ export class Connections implements Identity {
   }
 
   /** Only the first connection can switch users. The others then reconnect, so that all have the same user. */
-  #subjectFor(line: number, named: string): string | Promise<void> | undefined {
-    if (line === 0 && this.#options.subject === undefined && named !== this.subject) {
-      const later = this.#options.onSubject(named)
+  #subjectFor(line: number, named: string, credential: string): string | Promise<void> | undefined {
+    if (line === 0 && this.#options.subject === undefined) {
+      const later = this.#options.onSubject(named, credential)
       if (later !== undefined) return later
-      this.subject = named
-      this.#tabs?.post(named)
-      for (const { connection } of this.lines.slice(1)) connection.again()
+      if (named !== this.#announced) this.#tabs?.post(named)
+      this.#announced = named
+      if (named !== this.subject) this.#switchTo(named)
     }
     return this.subject
+  }
+
+  /** A token can switch users before the server is reached. One that the server has yet to name matches no person. */
+  #present(credential: string): void {
+    const who = this.#options.subject === undefined ? this.#options.onCredential(credential) : undefined
+    if (who && this.subject !== undefined) this.#switchTo(who.person ?? who.token)
+    this.#answered?.()
+  }
+
+  #switchTo(subject: string | undefined): void {
+    this.subject = subject
+    for (const { connection } of this.lines.slice(1)) connection.again()
   }
 
   #open(): Line {
@@ -118,11 +146,15 @@ export class Connections implements Identity {
     const { compression, host, limits } = options
     const scheduler = schedulerOf(host)
     const number = this.lines.length
+    let sent = ''
     const session: SyncSession = new SyncSession({
       ...options,
       node: options.nodeId,
-      subject: (named) => this.#subjectFor(number, named),
-      credential: () => this.key,
+      subject: (named) => this.#subjectFor(number, named, sent),
+      credential: () => {
+        sent = this.key
+        return sent
+      },
       agent: 'joinery-client/0.4.0',
       scheduler,
       random: () => host.random(),
@@ -148,6 +180,7 @@ export class Connections implements Identity {
       key: () => this.key,
       onKey: (key) => {
         this.key = key
+        if (number === 0 && !session.online) this.#present(key)
       },
     })
     const line = { session, connection }

@@ -1,20 +1,16 @@
 /**
- * Tracks the device's user, as reported by the server on each connection. Each user has separate documents, actors and
- * unsent edits in the storage. Data stored before any user was known belongs to the first user.
+ * Tracks the device's user, whom their token names at once and the server on each connection. Each user has separate
+ * documents, actors and unsent edits in the storage.
  */
 import type { Store } from '@joinery/sync'
 import { userName } from '../local/records.ts'
 import { type WriteContext, WriteLoop } from '../local/write-loop.ts'
-
-interface Users {
-  readonly first: string
-  readonly last: string
-}
+import { migrateUsers, type UsersFormat1 } from './migrations/users.ts'
+import { type Claims, claimsOf } from './token-claims.ts'
+import { nameOf, note, noUsers, ownerOf, tokenOf, type Users, type Who, whoIs } from './users.ts'
 
 /** The period from one user's sign-in until another user signs in. */
-export interface Turn {
-  /** The signed-in user. Undefined until identified by the application, the storage or the server. */
-  person: string | undefined
+export interface Turn extends Who {
   isOver?: true
 }
 
@@ -24,6 +20,8 @@ export interface DeviceUserOptions extends WriteContext {
   readonly subject: string | undefined
   /** Locks the stored user record against other tabs. Resolves to a function that unlocks it. */
   readonly lock: () => Promise<() => void> | undefined
+  /** Resolves when `auth` has answered or failed for the first time, or is overdue. */
+  readonly asked: () => Promise<void>
   /** Called when a different user signs in. */
   readonly onTurn: () => void
 }
@@ -31,7 +29,9 @@ export interface DeviceUserOptions extends WriteContext {
 export class DeviceUser {
   readonly #options: DeviceUserOptions
   #store: Store | undefined
-  #first: string | undefined
+  #users = noUsers()
+  /** Those of the latest credential. */
+  #claims: Claims = {}
   /** Whether the storage is in use and had no recorded user when it was opened. */
   #isUnclaimed = false
   turn: Turn
@@ -40,78 +40,110 @@ export class DeviceUser {
 
   constructor(options: DeviceUserOptions) {
     this.#options = options
-    this.#first = options.subject
     this.turn = { person: options.subject }
+    note(this.#users, this.turn)
     this.writes = new WriteLoop(options, () => this.#write())
   }
 
   /** Returns a user's storage scope, used in place of the tenant. Tenant names cannot contain a line break. */
-  scopeOf({ person }: Turn): string {
+  scopeOf(turn: Turn): string {
     const { tenant } = this.#options
-    return person === undefined || person === this.#first ? tenant : `${tenant}\n${person}`
+    const name = nameOf(this.#users, turn)
+    return name === undefined || name === this.#users.first ? tenant : `${tenant}\n${name}`
   }
 
-  /** Loads the device's first and last user. If the current user is unknown, assumes that it is the last user. */
+  /** Loads the device's users. If nothing tells who the current user is, assumes that it is the last one. */
   async resume(store: Store): Promise<void> {
+    const { text, users } = await this.#read(store)
+    if (users && this.turn.person === undefined) await this.#options.asked()
     this.#store = store
-    const stored = await this.#read(store)
-    this.turn.person ??= stored?.last
-    this.#isUnclaimed = this.turn.person === undefined
-    if (this.turn.person === stored?.last) return
+    this.#users = users ?? this.#users
+    const { turn } = this
+    if (turn.person === undefined)
+      Object.assign(turn, turn.token ? ownerOf(this.#users, this.#claims) : whoIs(this.#users, this.#users.last))
+    this.#isUnclaimed = nameOf(this.#users, turn) === undefined
+    if (this.#isUnclaimed) return
+    note(this.#users, turn)
     // Record the user before reading any document: another tab may be about to claim the data for someone else.
-    await this.#tryToWrite()
+    if (JSON.stringify(this.#users) !== text) await this.#tryToWrite()
+  }
+
+  /** Takes the credential of a connection that is about to be opened. Returns the user if it may be another one. */
+  presents(credential: string): Who | undefined {
+    const claims = claimsOf(credential)
+    const who = ownerOf(this.#users, claims)
+    if (who.token === undefined) return undefined
+    this.#claims = claims
+    if (this.#isUnclaimed) void this.#claim(who).then(() => this.#enter(ownerOf(this.#users, this.#claims)))
+    else if (who.token !== this.turn.token) return this.#enter(who) ? who : undefined
+    return undefined
   }
 
   /**
-   * Sets the user reported by the server; `subject` is empty for plain API keys. Returns a promise if the owner of the
-   * open documents is not known yet. In that case, call this method again once it resolves.
+   * Sets the user whom the server has reported for a credential; `subject` is empty for plain API keys. Returns a
+   * promise if the place of their data is not known yet. In that case, call this method again once it resolves.
    */
-  is(subject: string): Promise<void> | undefined {
+  is(subject: string, credential: string): Promise<void> | undefined {
     const { turn } = this
-    if (subject === (turn.person ?? '')) return
-    if (this.#isUnclaimed) return this.#claim(subject)
-    this.#first ??= subject
-    if (turn.person === undefined) turn.person = subject
-    else {
+    const who = { person: subject, token: tokenOf(claimsOf(credential)) }
+    const isSameToken = who.token === turn.token
+    if (subject === (turn.person ?? '') && (isSameToken || !(turn.person === undefined ? turn : who).token)) return
+    const isNew = this.#isUnclaimed || (who.token !== undefined && !(subject in this.#users.names))
+    if (isNew && this.#store) return this.#claim(who).then(() => note(this.#users, who))
+    this.#enter(who)
+  }
+
+  /** Makes `who` the present user. Returns whether that has begun a turn. */
+  #enter(who: Who): boolean {
+    const { turn } = this
+    note(this.#users, who)
+    const name = nameOf(this.#users, turn)
+    const isOther = name !== undefined && name !== nameOf(this.#users, who)
+    if (isOther) {
       turn.isOver = true
-      this.turn = { person: subject }
+      this.turn = { ...who }
       this.#options.onTurn()
-    }
+    } else Object.assign(turn, who)
     void this.writes.request()
+    return isOther
   }
 
-  /** Assigns the open documents to the first user, who may have signed in through another tab meanwhile. */
-  async #claim(subject: string): Promise<void> {
-    await this.#tryToWrite(subject)
+  /** Records a user under the lock. Open documents belong to the first user, who may be another tab's by now. */
+  async #claim(who: Who): Promise<void> {
+    await this.#tryToWrite(who)
+    if (this.#isUnclaimed) Object.assign(this.turn, whoIs(this.#users, this.#users.first))
     this.#isUnclaimed = false
-    this.turn.person ??= this.#first
   }
 
-  #tryToWrite(person?: string): Promise<void> {
-    return this.#write(person).catch(() => {
+  #tryToWrite(who?: Who): Promise<void> {
+    return this.#write(who).catch(() => {
       // Retry in the background, where failures are reported.
       void this.writes.request()
     })
   }
 
-  /** Reads the stored record of the device's first and last user. */
-  async #read(store: Pick<Store, 'value'>): Promise<Users | undefined> {
-    const text = await store.value(userName(this.#options.tenant))
-    if (text === undefined) return undefined
-    const stored = JSON.parse(text) as Users
-    this.#first = stored.first
-    return stored
+  async #read(store: Store): Promise<{ readonly text?: string; readonly users?: Users }> {
+    const { tenant } = this.#options
+    const text = await store.value(userName(tenant))
+    if (text === undefined) return {}
+    const stored = JSON.parse(text) as Users | UsersFormat1
+    return { text, users: stored.format ? stored : await migrateUsers(store, tenant, stored) }
   }
 
-  async #write(person?: string): Promise<void> {
+  async #write(who?: Who): Promise<void> {
     const store = this.#store
     if (!store) return
     const unlock = await this.#options.lock()
     try {
-      await this.#read(store)
-      const last = person ?? this.turn.person
-      this.#first ??= last
-      await store.setValue(userName(this.#options.tenant), JSON.stringify({ first: this.#first, last }))
+      const { users = this.#users } = await this.#read(store)
+      // Keep what this client has failed to store so far, unless another tab has decided otherwise.
+      const [names, people] = [
+        { ...this.#users.names, ...users.names },
+        { ...this.#users.people, ...users.people },
+      ]
+      this.#users = { ...users, names, people }
+      note(this.#users, who ?? this.turn)
+      await store.setValue(userName(this.#options.tenant), JSON.stringify(this.#users))
     } finally {
       unlock?.()
     }

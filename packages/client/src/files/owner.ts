@@ -67,13 +67,12 @@ export class FileOwner {
 
   async #claim(): Promise<OwnFiles> {
     await usableStorage(this.#context)
-    const { person } = this.#context
-    const scope = this.#scopeOf(person)
+    const scope = this.#scopeOf(this.#context.person)
     let isUndecided = false
     for (const file of await this.#ledger.list()) {
       const isOwn = file.scope !== scope && (await this.#wasAdded(file, scope))
       isUndecided ||= isOwn === undefined
-      if (person !== this.#context.person) return this.#claim()
+      if (scope !== this.#scopeOf(this.#context.person)) return this.#claim()
       if (isOwn) await this.#move(file, scope)
     }
     this.isUndecided = isUndecided
@@ -100,7 +99,7 @@ export class FileOwner {
     if (file.upload === undefined && file.storeId === undefined) return false
     if (this.#ownScopes().includes(file.scope)) return true
     // Without storage, the user is unknown until the server identifies them.
-    const isOfThisClient = file.scope.startsWith(this.#scopeOf(undefined).replace(/null]$/, ''))
+    const isOfThisClient = file.scope.startsWith(this.#scopeOf('').replace(/""]$/, ''))
     if (isOfThisClient && file.upload !== undefined && person === undefined && !session.online) return undefined
     const name = scope + nameOfKey(file)
     if (!this.#isShared || file.scope !== JSON.stringify([nodeId, tenant]) || this.#foreign.has(name)) return false
@@ -109,17 +108,17 @@ export class FileOwner {
     return isOwn
   }
 
-  /** Returns other scopes that certainly belong to this user: from before any sign-in, and from earlier releases. */
+  /** Returns other scopes that certainly belong to this user: from before the server named them, and from earlier releases. */
   #ownScopes(): string[] {
     const { nodeId, tenant, scope, person } = this.#context
     const scopes = [JSON.stringify([nodeId, `${tenant}\n${person}`])]
-    if (scope === tenant && person !== undefined) scopes.push(this.#scopeOf(undefined))
+    if (person !== undefined) scopes.push(this.#scopeOf(undefined))
     if (scope === tenant && !this.#isShared) scopes.push(JSON.stringify([nodeId, tenant]))
     return scopes
   }
 
   #scopeOf(person: string | undefined): string {
-    const { nodeId, tenant, storageName = null } = this.#context
-    return JSON.stringify([nodeId, tenant, storageName, person ?? null])
+    const { nodeId, tenant, scope, storageName = null } = this.#context
+    return JSON.stringify([nodeId, tenant, storageName, person ?? (scope === tenant ? null : scope)])
   }
 }

@@ -1,10 +1,12 @@
 /** Shared by uploads and downloads: authenticated requests, adaptive part sizes, and retry backoff. */
+
 import { ClientError } from '@joinery/http-client/common'
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
 import type * as FileRequests from '@joinery/http-client/file-requests'
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import type { ClientParts } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
+import { claimsOf } from '../connection/token-claims.ts'
 import { loadLater } from '../full/load-later.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 import type { FileLimits } from './limits.ts'
@@ -41,7 +43,8 @@ export class Transfer {
 
   #sessionSubject(): unknown {
     const { welcome } = this.#parts.context.session
-    if (this.#session?.welcome !== welcome) this.#session = { welcome, subject: subjectOf(this.#parts.connections.key) }
+    if (this.#session?.welcome !== welcome)
+      this.#session = { welcome, subject: claimsOf(this.#parts.connections.key).sub }
     return this.#session?.subject
   }
 
@@ -76,7 +79,7 @@ export class Transfer {
     try {
       const answer = await withCredentials(this.#parts.context, (options) => {
         // Check the token's user: `auth` may return a new user's token before the previous session has ended.
-        if (subjectOf(options.apiKey) !== this.#sessionSubject()) {
+        if (claimsOf(options.apiKey).sub !== this.#sessionSubject()) {
           throw new ClientError('CLIENT_OFFLINE', 'another user is signing in')
         }
         return send(requests, { ...options, requestTimeoutMs: partTimeoutMs })
@@ -130,14 +133,4 @@ export class Transfer {
 /** Returns `error` if it is a permanent refusal, or undefined if the request can be retried. */
 export function refusalOf(error: unknown): ClientError | undefined {
   return error instanceof ClientError && error.code === 'CLIENT_REFUSED' ? error : undefined
-}
-
-/** Returns the `sub` claim of a JWT, or undefined for other credentials. */
-function subjectOf(credential = ''): unknown {
-  try {
-    return JSON.parse(atob((credential.split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/'))).sub
-  } catch {
-    // Not a JWT, so only the server can identify the user.
-    return undefined
-  }
 }

@@ -91,7 +91,7 @@ export function undoName(tenant: string, id: string): string {
   return `client/undo/${JSON.stringify([tenant, id])}`
 }
 
-/** Returns the key under which the device's first and last user are stored. */
+/** Returns the key under which the device's users are stored. */
 export function userName(tenant: string): string {
   return `client/user/${JSON.stringify(tenant)}`
 }

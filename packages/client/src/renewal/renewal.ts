@@ -1,7 +1,9 @@
 /** Renews a token before it expires, to keep the session alive. */
+
 import { encodeUtf8 } from '@joinery/core'
 import { supports } from '@joinery/sync/internal'
 import type { ClientFeature } from '../client/parts.ts'
+import { claimsOf } from '../connection/token-claims.ts'
 import { connectWaitMs } from '../local/retry.ts'
 
 /** The fraction of a token's lifetime after which it is renewed. */
@@ -58,13 +60,7 @@ export const renewal: ClientFeature = {
 
 /** Returns when to renew a token, in Unix milliseconds. Undefined for credentials without expiry, like API keys. */
 export function renewalMs(credential: string, nowMs: number): number | undefined {
-  try {
-    const claims = (credential.split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/')
-    const { exp, iat = nowMs / 1000 } = JSON.parse(atob(claims)) as { readonly exp?: unknown; readonly iat?: unknown }
-    if (typeof exp !== 'number' || typeof iat !== 'number') return undefined
-    return (iat + RENEWED_AT * (exp - iat)) * 1000
-  } catch {
-    // Not a JWT, so it has no known expiry.
-    return undefined
-  }
+  const { exp, iat = nowMs / 1000 } = claimsOf(credential)
+  if (typeof exp !== 'number' || typeof iat !== 'number') return undefined
+  return (iat + RENEWED_AT * (exp - iat)) * 1000
 }

@@ -8,7 +8,7 @@ const USERS_PREFIX = 'client/user/'
 const COPIED = /^client\/(?!epoch$|(doc|parked|node|user)\/)/
 const SCOPED = /^(client\/(?:undo|list|shared|offline)\/\[?)("(?:\\.|[^"\\])*")/
 
-type Users = { readonly first?: string; readonly last?: string }
+type Users = { readonly first?: string; readonly last?: string; readonly names?: Readonly<Record<string, string>> }
 
 /** Maps a user's scope in the earlier database to that in the new one. Each gives the bare tenant to its first user. */
 type ScopeMap = (scope: string) => string
@@ -29,19 +29,26 @@ export async function importUsers(
     const [earlier, current] = [usersIn(values), usersIn(await store.values(USERS_PREFIX))]
     for (const [name, users] of earlier) {
       if (ledger.get(name) === hashOf(users)) continue
-      const { first = users.first } = current.get(name) ?? {}
-      current.set(name, { ...users, ...(first !== undefined && { first }) })
+      const { first = users.first, names, ...rest } = current.get(name) ?? {}
+      const people = Object.fromEntries(Object.values(users).map((person) => [person, person]))
+      current.set(name, {
+        ...rest,
+        ...users,
+        ...(first !== undefined && { first }),
+        ...(names && { names: { ...people, ...names } }),
+      })
       await store.setValue(name, JSON.stringify(current.get(name)))
       ledger.set(name, hashOf(users))
     }
     return (scope) => {
       const [tenant = ''] = scope.split('\n')
-      const { first, last = null } = current.get(tools.userName(tenant)) ?? {}
+      const { first, last = null, names } = current.get(tools.userName(tenant)) ?? {}
       // A tab that has never connected works for the device's last user, or for its first if there is none yet.
       const assumed = () => JSON.parse(ledger.once([tools.userName(tenant), storeId], JSON.stringify(last))) ?? first
       const person =
         scope === tenant ? (earlier.get(tools.userName(tenant))?.first ?? assumed()) : scope.slice(tenant.length + 1)
-      return person === first ? tenant : `${tenant}\n${person}`
+      const name = names?.[person] ?? person
+      return name === first ? tenant : `${tenant}\n${name}`
     }
   } finally {
     release?.()
