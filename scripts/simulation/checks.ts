@@ -54,11 +54,11 @@ async function checkLists({ pages, server }: World): Promise<void> {
   }
 }
 
-/** A document that is created anew inherits no grants. In a tenant with rules, its creator owns it. */
-async function checkGrants({ server, operator, features }: World): Promise<void> {
+/** A document that is created anew inherits no grants. Its creator owns it. */
+async function checkGrants({ server, operator }: World): Promise<void> {
   if (server.auditor.anew === undefined) return
   const { creator, grantedSince } = server.auditor.anew
-  const isExpected = (user: string) => grantedSince.has(user) || (features.has('rules') && user === creator)
+  const isExpected = (user: string) => grantedSince.has(user) || user === creator
   const others = (await operator.grantees()).filter((user) => !isExpected(user))
   if (others.length > 0) throw new Violation('unauthorized', `the new document grants roles to ${others}`)
 }
@@ -68,12 +68,9 @@ async function checkSecrecy(world: World): Promise<void> {
     if (world.server.hasSeenMark) throw new Violation('leaked', 'the server has seen plain text')
     return
   }
-  // Without rules, a document that has never had a grant is open to the whole tenant.
-  const isOpen = world.server.auditor.anew?.grantedSince.size === 0 && !world.features.has('rules')
   const outsider = await world.open(world.createDevice(OUTSIDER))
   await scheduler.pass(ROUND_MS)
-  if (isOpen && !isIdle(outsider)) throw new Violation('refused', 'an outsider cannot open a document without grants')
-  if (!isOpen && /mark\d/.test(JSON.stringify(outsider.doc)))
+  if (/mark\d/.test(JSON.stringify(outsider.doc)))
     throw new Violation('leaked', 'an outsider reads the document')
   outsider.crash()
 }

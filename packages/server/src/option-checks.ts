@@ -114,8 +114,6 @@ export const commonChecks: Checks<Omit<SyncServerOptions, NodeOption>> = {
   webrtc,
   privateWebhooks: flag,
   webhookGone: oneOf('disable', 'retry'),
-  lostDocuments: oneOf('closed', 'open'),
-  newDocuments: oneOf('open', 'private'),
   limits: limits(defaultServerLimits),
   serviceLimits: limits(serviceLimits),
   sessionLimits: limits(sessionLimits),

@@ -35,6 +35,7 @@ import { openWebhooks, type Webhooks } from './features/webhooks/open-webhooks.t
 import { type KeyRing, openKeyRing } from './keys.ts'
 import { defaultServerLimits } from './limits.ts'
 import type { ServerMetrics } from './metrics/metrics.ts'
+import { grantOpenDocuments } from './migrations/open-documents.ts'
 import type { PeerNetwork } from './peers/network.ts'
 import { openRuleBook } from './permissions/rule-book.ts'
 import type { PreviewingPolicy } from './policy/policy.ts'
@@ -76,16 +77,6 @@ export interface BackendOptions {
   readonly earlyRelay?: boolean | undefined
   /** Tells the server when to evict documents from memory. */
   readonly memoryPressure?: MemoryPressure | undefined
-  /**
-   * Whether documents that devices bring back after a restore wait for an administrator. `open` applies only to
-   * documents without grants in tenants without rules, and is safe only if no roles are granted. Default: `closed`.
-   */
-  readonly lostDocuments?: 'closed' | 'open' | undefined
-  /**
-   * Who can open a new document in a tenant without rules: everybody until its first grant, or only the person who
-   * created it, as its owner. Default: `open`.
-   */
-  readonly newDocuments?: 'open' | 'private' | undefined
   /** Whether a 410 response disables a webhook, or is retried like any other refusal. Default: `disable`. */
   readonly webhookGone?: 'disable' | 'retry' | undefined
   /** Allows webhooks to call this machine and private networks. */
@@ -159,6 +150,7 @@ async function start(options: StartOptions, platform: Platform, started: Resourc
   const actor = await serverActor({ store: settings, clock: new HybridClock(nowMs), epoch: () => random(EPOCH_BYTES) })
   const signOuts = await openSignOuts({ store: settings, random, nowMs })
   const rules = await openRuleBook({ store: settings, random, onWarning })
+  await grantOpenDocuments(store, rules, onDamaged)
   const watched = watchedStore(settings, (error) =>
     onWarning(`${error.message}; run joinery verify for repair instructions`, error),
   )
@@ -182,8 +174,6 @@ async function start(options: StartOptions, platform: Platform, started: Resourc
     schemas,
     webhooks,
     rules,
-    lostDocuments: options.lostDocuments,
-    newDocuments: options.newDocuments,
     signOuts,
     keys,
     lease,

@@ -1,7 +1,6 @@
 /**
  * The order of the steps matters. Files are read before anything is created, because that is the likeliest failure. The
- * copy is created empty and gets its owner before any content, because a document without grants may be open to the
- * whole tenant. The content comes last, so that nobody sees a reference to a missing file.
+ * copy is then created empty, because files need a document. The content comes last, so that nobody sees a reference to a missing file.
  */
 import type { FieldSpecs } from '@joinery/core'
 import { CopiedContent } from '@joinery/core/internal/copy-content'
@@ -19,7 +18,7 @@ import { filesIn, mapFiles } from './file-references.ts'
 
 /** Options of `copyDocument`. */
 export interface CopyOptions extends Pick<OpenOptions, 'migrations'> {
-  /** Who owns the copy, such as `user:ann`. Default: the client's user. A client with an ordinary API key has none. */
+  /** An owner of the copy, such as `user:ann`, beside the client's user. A client with an API key has no user. */
   readonly owner?: string
   /** Ends the call, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined
@@ -85,9 +84,7 @@ async function fill(client: Client, source: Document, target: Document, options:
   try {
     const files = await watch.race(readFiles(client, source.id, content.toJSON(), signal))
     await watch.race(create(target))
-    const { context } = target
-    const owner = options.owner ?? (context.identity.subject || undefined)
-    if (owner !== undefined) await watch.race(putGrant(context, target.id, owner, 'owner'))
+    if (options.owner !== undefined) await watch.race(putGrant(target.context, target.id, options.owner, 'owner'))
     const added = await writeFiles(client, target.id, files, watch)
     target.replica.requireWritable()
     content.writeTo(target.replica.doc, hasKeys && added.size > 0 ? referringTo(added) : undefined)

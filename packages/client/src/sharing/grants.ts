@@ -10,9 +10,8 @@ export async function listGrants(client: Client, document: DocumentOrId): Promis
 }
 
 /**
- * Grants a role in place of any earlier one. A document's first grant closes it to all others, and makes the caller an
- * owner. Rejects with `CLIENT_OFFLINE`, or with `CLIENT_REFUSED` if the caller is not an owner or the server does not
- * have the document yet.
+ * Grants a role in place of any earlier one. Rejects with `CLIENT_OFFLINE`, or with `CLIENT_REFUSED` if the caller is
+ * not an owner or the server does not have the document yet.
  */
 export async function grantRole(client: Client, document: DocumentOrId, who: string, role: GrantedRole): Promise<void> {
   const { context, id } = await targetOf(client, document)

@@ -89,7 +89,7 @@ export function assemble(
   const watched = watchedStore(options.store, (error) => hooks.notify('afterDamagedRead', error))
   const store = observer && observe ? observe(watched, { observer, nowMs }) : watched
   const mutex = new KeyedMutex()
-  const permissions = new Permissions(options.rules, options)
+  const permissions = new Permissions(options.rules)
   const hooks = new Hooks(onWarning)
   const peers = Peers && peersOf(Peers, options, hooks, () => ({ registry, writer, live }))
   const context = { store, mutex, limits, nowMs, permissions, hooks, peers, observer, audit, onWarning }

@@ -33,16 +33,6 @@ export interface BaseServiceOptions {
   readonly policy?: PreviewingPolicy
   /** The tenants' access rules. Defaults to none. */
   readonly rules?: RuleBook
-  /**
-   * Whether documents that devices bring back after a restore wait for an administrator. `open` applies only to
-   * documents without grants in tenants without rules, and is safe only if no roles are granted. Default: `closed`.
-   */
-  readonly lostDocuments?: 'closed' | 'open' | undefined
-  /**
-   * Who can open a new document in a tenant without rules: everybody until its first grant, or only the person who
-   * created it, as its owner. A private document that a back end creates has no owner. Default: `open`.
-   */
-  readonly newDocuments?: 'open' | 'private' | undefined
   /** Revoked tokens. */
   readonly signOuts?: SignOuts
   /** @internal Set when other servers share the store and can change keys, rules and sign-outs. */

@@ -17,7 +17,7 @@ import type { Previews } from '../documents/previews.ts'
 import { requireOpaqueKey, type ShortAnswer } from '../documents/receipts.ts'
 import { checkSince, checkType, requireExisting } from '../documents/since.ts'
 import { ServerError } from '../errors.ts'
-import { denial, writeDenial } from '../permissions/permission.ts'
+import { denial, suggestionDenial, writeDenial } from '../permissions/permission.ts'
 import { requireNone } from '../permissions/require.ts'
 import { Rights } from '../permissions/rights.ts'
 import type { Gate } from '../policy/gate.ts'
@@ -151,7 +151,7 @@ export class Writer {
     const write = { caller, id, idempotency, again, input: request.ops }
     return this.#options.committer.commitRequest(write, async (loaded, room) => {
       const rights = this.#rights(id, loaded)
-      requireNone(writeDenial(rights.of(caller), fieldsOf(request)))
+      requireNone(denialOf(rights, caller, request))
       rights.applied(caller)
       const existing = this.#forOps(loaded, caller, id, request)
       request.precondition?.(loaded && this.#state(existing.head))
@@ -296,6 +296,12 @@ export class Writer {
     const incarnation = newIncarnation() + (hooks.schemas?.incarnationSuffix({ tenant, id }) ?? '')
     return new Doc({ actor, incarnation, ...RESIDENT })
   }
+}
+
+function denialOf(rights: Rights, caller: Caller, request: FeatureOpsRequest): string | undefined {
+  const [permission, fields] = [rights.of(caller), fieldsOf(request)]
+  const isSuggesting = rights.exists && !request.prepare && request.ops.every(({ type }) => type === 'suggest')
+  return isSuggesting && fields !== 'all' ? suggestionDenial(permission, fields) : writeDenial(permission, fields)
 }
 
 function upgradeInChange({ root }: Doc): void {

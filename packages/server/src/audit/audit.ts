@@ -2,26 +2,18 @@
 import type { Role } from '@joinery/sync'
 import type { KeyRecord } from '../access/key-record.ts'
 import { ServerError } from '../errors.ts'
-import type { Invitation } from '../permissions/grant.ts'
-import type { Grants } from '../permissions/permissions.ts'
+import type { Grants, Invitation } from '../permissions/grant.ts'
 import type { TenantRule } from '../permissions/tenant-rules.ts'
 import type { Caller } from '../types.ts'
 
-/** The fields common to grant and invitation events. */
-interface Shared {
-  /** The id of the shared document. */
-  readonly document: string
-  /** The caller who became the document's owner by sharing it for the first time. */
-  readonly owner?: string
-}
-
 /** An action that affects who may access documents. `event` names the action. */
 export type PermissionEvent =
-  | (Shared & { readonly event: 'grant'; readonly who: string; readonly role: Role })
-  | (Shared & {
+  | { readonly event: 'grant'; readonly document: string; readonly who: string; readonly role: Role }
+  | {
       readonly event: 'invitation'
+      readonly document: string
       readonly invitation: Pick<Invitation, 'id' | 'role' | 'uses' | 'expiresAt'>
-    })
+    }
   | { readonly event: 'invitation removed'; readonly document: string; readonly invitation: Pick<Invitation, 'id'> }
   /** A device re-uploaded a document whose roles may have been lost. The document now has only these grants. */
   | { readonly event: 'document closed'; readonly document: string; readonly grants: Grants }

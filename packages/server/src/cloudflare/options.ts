@@ -29,8 +29,6 @@ export interface SyncObjectOptions
     | 'webrtc'
     | 'privateWebhooks'
     | 'webhookGone'
-    | 'lostDocuments'
-    | 'newDocuments'
     | 'limits'
     | 'serviceLimits'
     | 'sessionLimits'

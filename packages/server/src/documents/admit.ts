@@ -105,7 +105,7 @@ export function admitAll(
       const lost = isChange ? (isFirst ? lostAuthors : undefined) : applied.map(([actor]) => actor)
       const left =
         isFirst && isUnprotected
-          ? rights.closeToAll(principal)
+          ? rights.closeToAll()
           : lost &&
             rights.recovered(principal, {
               mayLackGrants: lost.some((actor) => isServerActor(actor, arrivals)),

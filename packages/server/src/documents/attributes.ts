@@ -1,8 +1,8 @@
 /** Attributes of documents and log entries in the store, as JSON. Only this file reads and writes them. */
 import type { ActorId } from '@joinery/core'
 import type { DocumentHead, ListedValue, LogEntry } from '@joinery/sync'
-import type { Invitation } from '../permissions/grant.ts'
-import type { Grants } from '../permissions/permissions.ts'
+import type { Grants } from '../permissions/grant.ts'
+import { type Invitation, NO_GRANTS } from '../permissions/grant.ts'
 import type { DocumentState, DocumentType, LoggedOperation, Operation } from '../types.ts'
 import type { Holds } from './holds.ts'
 
@@ -31,7 +31,7 @@ export interface DocumentAttributes {
   readonly repairedAt?: number
   /** Identifies the latest data loss: the version before the repair, or the time of recovery. See `successor.ts`. */
   readonly lossAt?: number | undefined
-  /** The roles that the document grants. Every change to them is recorded as a log entry. */
+  /** The roles that the document grants. Every change is a log entry. Absent only in data of 0.4.0 or earlier. */
   readonly access?: Grants | undefined
   readonly invitations?: readonly Invitation[] | undefined
   /** Grants awaiting an owner's confirmation, if the document was closed after a restore. */
@@ -95,9 +95,9 @@ export function documentAttributes({ attributes: all }: Pick<DocumentHead, 'attr
   return read
 }
 
-/** Returns a document's grants, if any. For a deleted document, returns the grants at the time of deletion. */
+/** Returns a document's grants, or those at its deletion. Undefined if there is no document and none has left any. */
 export function grantsOf(head: DocumentHead | undefined): Grants | undefined {
-  return head && documentAttributes(head).access
+  return head && (documentAttributes(head).access ?? (head.deleted ? undefined : NO_GRANTS))
 }
 
 /** Returns the suspended grants of a document that is still closed after a restore; otherwise undefined. */

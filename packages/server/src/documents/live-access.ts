@@ -1,8 +1,9 @@
 /** Tracks the permissions of one document's subscribers, and notifies watchers when they change. */
 import type { AccessState, DocumentHead, DocumentKey, HostedAccess, Principal } from '@joinery/sync'
 import { stateOf } from '../permissions/describe.ts'
+import type { Grants } from '../permissions/grant.ts'
 import type { Permission } from '../permissions/permission.ts'
-import type { Grants, Permissions } from '../permissions/permissions.ts'
+import type { Permissions } from '../permissions/permissions.ts'
 import type { Guests } from '../permissions/rights.ts'
 import { grantsOf } from './attributes.ts'
 

@@ -2,7 +2,8 @@
 import type { ChangeHeader, Doc } from '@joinery/core'
 import type { DocumentHead, DocumentKey, LogEntry, NewEntry, Commit as StoreCommit } from '@joinery/sync'
 import type { AuditEntry } from '../audit/audit.ts'
-import type { Grants } from '../permissions/permissions.ts'
+import type { Grants } from '../permissions/grant.ts'
+import { NO_GRANTS } from '../permissions/grant.ts'
 import type { DocumentType } from '../types.ts'
 import {
   type DocumentAttributes,
@@ -107,7 +108,7 @@ export function headAfter(
     type,
     base,
     predecessors,
-    access,
+    access: access ?? NO_GRANTS,
     suspended: suspended ?? undefined,
     holds,
     lossAt,

@@ -44,16 +44,6 @@ export interface SyncServerOptions {
   readonly tracer?: ApplicationTracer | undefined
   /** Whether clients can use `receiveEarly`. Default: true, except on a store that servers can share. */
   readonly earlyRelay?: boolean | undefined
-  /**
-   * Whether documents that devices bring back after a restore wait for an administrator. `open` applies only to
-   * documents without grants in tenants without rules, and is safe only if no roles are granted. Default: `closed`.
-   */
-  readonly lostDocuments?: 'closed' | 'open' | undefined
-  /**
-   * Who can open a new document in a tenant without rules: everybody until its first grant, or only the person who
-   * created it, as its owner. A private document that a back end creates has no owner. Default: `open`.
-   */
-  readonly newDocuments?: 'open' | 'private' | undefined
   /** Whether a 410 response disables a webhook, or is retried like any other refusal. Default: `disable`. */
   readonly webhookGone?: 'disable' | 'retry' | undefined
   /** Allows webhooks to call this machine and private networks. By default, only public addresses are allowed. */

@@ -67,8 +67,6 @@ export async function serverOptionsOf(
     schemas: options.schemas && describeSchemas(options.schemas),
     earlyRelay: options.earlyRelay,
     webrtc: options.webrtc ?? {},
-    lostDocuments: options.lostDocuments,
-    newDocuments: options.newDocuments,
     webhookGone: options.webhookGone,
     limits,
     random: randomBytes,

@@ -2,9 +2,10 @@
  * Closes a document (suspends its grants) when a restore may have rolled back its roles. Devices can resend lost
  * content but not lost role changes, so the client that resends the content keeps at most its current role.
  */
-import type { Principal } from '@joinery/sync'
+import { includesRole, type Principal } from '@joinery/sync'
+import type { Grants } from './grant.ts'
+import { byRule } from './grant.ts'
 import type { Permission } from './permission.ts'
-import type { Grants } from './permissions.ts'
 import { EVERYBODY, ownNameOf, RULES } from './who.ts'
 
 export interface Closed {
@@ -41,7 +42,8 @@ export function closed(before: Before, doubts: Doubts, sender: Sender): Closed {
 function grantsOfSender({ principal, role, source, hasWritten }: Sender): Grants {
   if (source.by === 'tenant' || source.by === 'credential') return {}
   const named = source.by === 'rule' ? source.rule.who : source.by === 'grant' ? source.who : EVERYBODY
-  const name = ownNameOf(principal)
+  const own = ownNameOf(principal)
+  const name = own !== undefined && 'rule' in source ? byRule(own) : own
   if (named !== EVERYBODY) return { [name ?? named]: role }
-  return name === undefined ? {} : { [name]: hasWritten ? 'writer' : 'reader' }
+  return name === undefined ? {} : { [name]: hasWritten && includesRole(role, 'writer') ? 'writer' : 'reader' }
 }

@@ -19,13 +19,13 @@ export function stateOf({ role, fields, source }: Permission): AccessState | und
 export function describeSource(source: PermissionSource): string {
   switch (source.by) {
     case 'default':
-      return 'the tenant has no rules, and the document grants no roles'
+      return 'the document does not exist, and the tenant has no rules'
     case 'tenant':
       return 'the key acts for the whole tenant'
     case 'credential':
       return 'the key or token has this role'
     case 'grant':
-      return `the document grants it to ${source.who}`
+      return `the document grants it to ${source.who}${source.rule ? `, while the rule for ${source.rule.documents} lasts` : ''}`
     case 'rule':
       return `a rule for ${source.rule.documents} gives it to ${source.rule.who}`
     case 'nobody':

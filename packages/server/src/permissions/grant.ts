@@ -1,5 +1,28 @@
 /** Grants and invitations, as documents store them. */
-import type { Role } from '@joinery/sync'
+import { type Role, strongestRole } from '@joinery/sync'
+
+/** The roles that a document grants, keyed by grantee, such as `user:ID`, or by `byRule(grantee)`. */
+export type Grants = Readonly<Record<string, Role>>
+
+export const NO_GRANTS: Grants = {}
+
+const BY_RULE = 'rule:'
+
+/** Returns the key of a grant that somebody got through a rule, and that lasts only while a rule lets them in. */
+export const byRule = (who: string): string => BY_RULE + who
+
+/** Returns the grantee that a key of `Grants` names. */
+export const granteeOf = (key: string): string => (key.startsWith(BY_RULE) ? key.slice(BY_RULE.length) : key)
+
+/** Returns the role that a document grants to a name, outright or through a rule. */
+export function grantedTo(grants: Grants | undefined, who: string): Role {
+  return strongestRole([grants?.[who] ?? 'none', grants?.[byRule(who)] ?? 'none'])
+}
+
+export function withoutGrantee(grants: Grants, who: string): Grants {
+  const { [who]: _, [byRule(who)]: _byRule, ...others } = grants
+  return others
+}
 
 /** A role that a document grants. */
 export interface Grant {

@@ -2,11 +2,12 @@
  * An invitation is valid only while its creator owns the document. Earlier releases recorded only the creator's name,
  * so roles from groups or tokens cannot be checked. Such invitations stay valid until the creator loses a role.
  */
-import type { Principal } from '@joinery/sync'
+import { includesRole, type Principal } from '@joinery/sync'
 import type { KeyRing } from '../keys.ts'
-import type { Grant, Invitation, InvitationMaker } from './grant.ts'
-import type { Grants, Permissions } from './permissions.ts'
-import { EVERYBODY, isDescribed, RULES } from './who.ts'
+import type { Grants } from './grant.ts'
+import { byRule, type Grant, type Invitation, type InvitationMaker } from './grant.ts'
+import type { Permissions } from './permissions.ts'
+import { EVERYBODY, isDescribed, ownNameOf, RULES } from './who.ts'
 
 /** A document, and the data needed to determine the roles in it. */
 export interface Setting {
@@ -27,10 +28,10 @@ export function withSuspended(grants: Grants | undefined, suspended: Grants | un
 /** Returns the parts of a caller's credential that may make it an owner, to store with an invitation. */
 export function makerOf(caller: Principal, { permissions, tenant, document, grants }: Setting): InvitationMaker {
   const { key, role, groups = [] } = caller
-  const owns = (group: string): boolean => {
-    const permission = permissions.of({ tenant, node: '', groups: [group] }, document, grants)
-    return permission.role === 'owner' && permission.source.by !== 'default'
-  }
+  const name = ownNameOf(caller)
+  const needed = name !== undefined && grants?.[byRule(name)] === 'owner' ? 'writer' : 'owner'
+  const owns = (group: string): boolean =>
+    includesRole(permissions.of({ tenant, node: '', groups: [group] }, document, grants).role, needed)
   return { key, role, groups: isDescribed(caller) ? groups.filter(owns) : undefined }
 }
 

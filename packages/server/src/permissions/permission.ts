@@ -4,15 +4,16 @@ import type { TenantRule } from './tenant-rules.ts'
 
 /** Where a role comes from. */
 export type PermissionSource =
-  /** Access is unrestricted: there are no rules, the document has no grants, and the credential has no role. */
+  /** Anybody may create the document: it does not exist, there are no rules, and the credential has no role. */
   | { readonly by: 'default' }
   /** The principal acts for the whole tenant. */
   | { readonly by: 'tenant' }
   /** The role of the key or token. */
   | { readonly by: 'credential' }
-  | { readonly by: 'grant'; readonly who: string }
+  /** With `rule`, the grant lasts only as long as that rule, or another that gives as much. */
+  | { readonly by: 'grant'; readonly who: string; readonly rule?: TenantRule }
   | { readonly by: 'rule'; readonly rule: TenantRule }
-  /** There are rules or grants, but none for this principal. */
+  /** No rule or grant names this principal. */
   | { readonly by: 'nobody' }
   /** The document is outside the key's scope. */
   | { readonly by: 'scope' }
@@ -49,6 +50,12 @@ export function writeDenial({ role, fields }: Permission, changed: readonly stri
     }
   }
   return changed.length > 0 || includesRole(role, 'commenter') ? undefined : roleDenial(role, 'writer')
+}
+
+/** Like `writeDenial`, for suggestions: a commenter may make them in any field for which no rule requires more. */
+export function suggestionDenial(permission: Permission, changed: readonly string[]): string | undefined {
+  const ruled = changed.filter((name) => permission.fields.has(name))
+  return denial(permission, 'commenter') ?? writeDenial(permission, ruled)
 }
 
 /** Returns the reason for denying an action that requires the role `needed`, or undefined if it is allowed. */

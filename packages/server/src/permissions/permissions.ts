@@ -1,31 +1,19 @@
 /**
  * Built-in authorization. A principal's role in a document is the strongest of its grants, the tenant's rules and its
- * credential's role. Checks are synchronous and run under the document's lock, so no change is accepted after a
+ * credential's role, except that an API key never exceeds its role. Checks are synchronous and run under the document's lock, so no change is accepted after a
  * permission is revoked.
  */
-import { includesRole, type Principal, type Role } from '@joinery/sync'
+import { type DocumentKey, includesRole, type Principal, type Role } from '@joinery/sync'
 import { matchesPattern } from './document-pattern.ts'
+import { byRule, type Grants, granteeOf, NO_GRANTS } from './grant.ts'
 import { BY_DEFAULT, EVERYTHING, OUT_OF_SCOPE, type Permission, type PermissionSource } from './permission.ts'
 import { noRules, type TenantRule, type TenantRules, unknownRules } from './tenant-rules.ts'
-import { isDescribed, namesOf, ownNameOf, RULES } from './who.ts'
-
-/** The roles that a document grants, keyed by grantee, such as `user:ID`. */
-export type Grants = Readonly<Record<string, Role>>
+import { EVERYBODY, hasFixedRole, isDescribed, namesOf, ownNameOf, RULES, raisingNamesOf } from './who.ts'
 
 /** A set of documents: those that grant a role to one of `names`, or whose id matches one of `patterns`. */
 export interface Reach {
   readonly names: readonly string[]
   readonly patterns: readonly string[]
-}
-
-export interface DefaultRole {
-  /** The role that a principal without `role` has in unrestricted documents. Defaults to `owner`. */
-  readonly defaultRole?: Role
-}
-
-interface PermissionOptions {
-  readonly lostDocuments?: 'closed' | 'open' | undefined
-  readonly newDocuments?: 'open' | 'private' | undefined
 }
 
 interface Known {
@@ -41,24 +29,12 @@ export class Permissions {
   readonly rules: TenantRules
   /** Caches results, since every change is checked. Grants and rules are immutable, so `===` detects updates. */
   readonly #known = new WeakMap<Principal, Map<string, Known>>()
-  readonly #options: PermissionOptions
 
-  constructor(rules: TenantRules = noRules, { lostDocuments, newDocuments }: PermissionOptions = {}) {
+  constructor(rules: TenantRules = noRules) {
     this.rules = rules
-    this.#options = { lostDocuments, newDocuments }
   }
 
-  /** Whether the person who creates a document in this tenant becomes its owner. */
-  creatorsOwn(tenant: string): boolean {
-    return this.#options.newDocuments === 'private' || this.rules.of(tenant) !== undefined
-  }
-
-  /** Whether a lost document comes back open. Any sign that roles are used overrides the option. */
-  comesBackOpen(tenant: string, grants: Grants | undefined): boolean {
-    return this.#options.lostDocuments === 'open' && grants === undefined && !this.creatorsOwn(tenant)
-  }
-
-  /** Returns a principal's permission. `grants` is undefined if the document has none or does not exist. */
+  /** Returns a principal's permission. `grants` is undefined if the document does not exist. */
   of(principal: Principal, document: string, grants: Grants | undefined): Permission {
     if (principal.documents === undefined && !isDescribed(principal)) return EVERYTHING
     const rules = this.rules.of(principal.tenant)
@@ -74,11 +50,11 @@ export class Permissions {
   /** Returns the set of documents that a principal might be able to read, or undefined if none can be ruled out. */
   reachOf(principal: Principal): Reach | undefined {
     const { role = 'none', tenant } = principal
-    const rules = this.rules.of(tenant)
-    // If the tenant has no rules, every document without grants is open to everybody.
-    if (!isDescribed(principal) || rules === undefined || includesRole(role, 'reader')) return undefined
-    const names = namesOf(principal)
-    const helpful = rules.filter((rule) => names.includes(rule.who) && includesRole(rule.role, 'reader'))
+    if (!isDescribed(principal) || includesRole(role, 'reader')) return undefined
+    const names = raisingNamesOf(principal)
+    const helpful = (this.rules.of(tenant) ?? []).filter(
+      (rule) => names.includes(rule.who) && includesRole(rule.role, 'reader'),
+    )
     return { names, patterns: helpful.map(({ documents }) => documents) }
   }
 
@@ -87,7 +63,7 @@ export class Permissions {
     const { documents, role, tenant } = principal
     if (documents !== undefined) return false
     if (!isDescribed(principal) || role === 'owner') return true
-    const names = namesOf(principal)
+    const names = raisingNamesOf(principal)
     return this.rules.of(tenant)?.some((rule) => isForAdministrators(rule) && names.includes(rule.who)) === true
   }
 
@@ -101,31 +77,44 @@ export class Permissions {
   /** Returns a principal's permission for a document that does not exist yet. Its creator becomes its owner. */
   ofCreator(principal: Principal, document: string): Permission {
     const permission = this.of(principal, document, undefined)
-    const grants = includesRole(permission.role, 'writer') ? this.grantsOfCreator(principal) : undefined
-    return grants === undefined ? permission : this.of(principal, document, grants)
+    if (!includesRole(permission.role, 'writer') || permission === EVERYTHING) return permission
+    return this.of(principal, document, this.grantsOfCreator(principal))
   }
 
-  /** Returns a new document's grants. If its creator has no name, a private document is closed without an owner. */
-  grantsOfCreator(principal: Principal): Grants | undefined {
+  /** Returns a new document's grants. It has no owner if its creator has no name or cannot be one. */
+  grantsOfCreator(principal: Principal): Grants {
     const owner = ownNameOf(principal)
-    if (owner === undefined) return this.#options.newDocuments === 'private' ? {} : undefined
-    return this.creatorsOwn(principal.tenant) ? { [owner]: 'owner' } : undefined
+    if (owner === undefined || hasFixedRole(principal)) return NO_GRANTS
+    const needsRule = this.rules.of(principal.tenant) !== undefined && !includesRole(principal.role ?? 'none', 'writer')
+    return { [needsRule ? byRule(owner) : owner]: 'owner' }
+  }
+
+  /** Leaves out the grants whose rule has ended. A person's groups are unknown here, so any group's rule counts. */
+  inForce({ tenant, id }: DocumentKey, grants: Grants): Grants {
+    const lasts = ([key, role]: [string, Role]): boolean => {
+      const who = granteeOf(key)
+      const mayName = (rule: TenantRule) => rule.who === who || rule.who === EVERYBODY || rule.who.startsWith('group:')
+      const supports = (rule: TenantRule) => mayName(rule) && upholds(rule, role) && matchesPattern(rule.documents, id)
+      return who === key || this.rules.of(tenant)?.some(supports) === true
+    }
+    return Object.fromEntries(Object.entries(grants).filter(lasts))
   }
 }
+
+/** Whether a rule gives what it took to get a grant of this role: a writer who creates a document owns it. */
+const upholds = (rule: TenantRule, role: Role): boolean => includesRole(rule.role, role === 'owner' ? 'writer' : role)
 
 const isForAdministrators = ({ documents, role }: TenantRule): boolean => documents === '*' && role === 'owner'
 
 function decide(
-  principal: Principal & DefaultRole,
+  principal: Principal,
   document: string,
   { grants, rules }: { readonly grants: Grants | undefined; readonly rules: readonly TenantRule[] | undefined },
 ): Permission {
-  const { role, defaultRole, documents } = principal
+  const { role, documents } = principal
   if (documents !== undefined && !documents.some((pattern) => matchesPattern(pattern, document))) return OUT_OF_SCOPE
   if (!isDescribed(principal)) return EVERYTHING
-  if (role === undefined && grants === undefined && rules === undefined) {
-    return defaultRole === undefined ? BY_DEFAULT : { ...BY_DEFAULT, role: defaultRole, source: { by: 'credential' } }
-  }
+  if (role === undefined && grants === undefined && rules === undefined) return BY_DEFAULT
   const names = namesOf(principal)
   const matching = (rules ?? []).filter((rule) => names.includes(rule.who) && matchesPattern(rule.documents, document))
   let strongest: Role = 'none'
@@ -136,8 +125,15 @@ function decide(
     source = by
   }
   if (role !== undefined) consider(role, { by: 'credential' })
-  for (const who of names) if (grants && Object.hasOwn(grants, who)) consider(grants[who] as Role, { by: 'grant', who })
-  const giving = grants?.[RULES] === undefined ? matching : matching.filter(isForAdministrators)
+  const raising = raisingNamesOf(principal)
+  const own = matching.filter((rule) => raising.includes(rule.who))
+  for (const who of raising) {
+    consider(grants?.[who] ?? 'none', { by: 'grant', who })
+    const given = grants?.[byRule(who)]
+    const rule = given && own.find((each) => upholds(each, given))
+    if (rule) consider(given, { by: 'grant', who, rule })
+  }
+  const giving = grants?.[RULES] === undefined ? own : own.filter(isForAdministrators)
   for (const rule of giving) consider(rule.role, { by: 'rule', rule })
   if (rules === unknownRules && includesRole(strongest, 'reader') && !includesRole(strongest, 'owner'))
     strongest = 'reader'

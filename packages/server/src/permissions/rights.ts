@@ -4,8 +4,9 @@
  */
 import type { Principal, Role } from '@joinery/sync'
 import { type Closed, closed } from './closing.ts'
+import type { Grants } from './grant.ts'
 import type { Permission } from './permission.ts'
-import type { Grants, Permissions } from './permissions.ts'
+import type { Permissions } from './permissions.ts'
 import { RULES } from './who.ts'
 
 export interface Guests {
@@ -71,7 +72,6 @@ export class Rights {
    */
   recovered(principal: Principal, { mayLackGrants, hasWritten }: Recovered): Closed | undefined {
     const { permissions, document, grants, suspended } = this.#options
-    if (permissions.comesBackOpen(principal.tenant, grants ?? suspended)) return undefined
     const sender = { ...this.of(principal), principal, hasWritten }
     // If a non-owner restores the document, suspend its grants, so that it is listed for administrators to review.
     const lacksOwner = !this.#exists && sender.role !== permissions.ofCreator(principal, document).role
@@ -84,8 +84,7 @@ export class Rights {
   }
 
   /** Suspends access for everybody, including the client restoring the document. Must be called before `applied`. */
-  closeToAll({ tenant }: Principal): Closed | undefined {
-    if (this.#options.permissions.comesBackOpen(tenant, undefined)) return undefined
+  closeToAll(): Closed {
     const nothing: Grants = { [RULES]: 'none' }
     this.#closed = { access: nothing, suspended: nothing }
     return this.#closed
@@ -96,7 +95,7 @@ export class Rights {
     return this.#closed
   }
 
-  /** The document's initial grants, if this commit creates it and does not leave it open. */
+  /** The document's initial grants, if this commit creates it. */
   get created(): Grants | undefined {
     return this.#created
   }

@@ -34,7 +34,7 @@ class StoredRules implements RuleBook {
       try {
         this.#rules.set(tenant, parse(this.#values.all.get(tenant)))
       } catch (cause) {
-        // Fail closed: having no rules would open the tenant to everybody, and the previous rules may allow too much.
+        // Fail closed: having no rules would let everybody create documents, and the previous rules may allow too much.
         this.#rules.set(tenant, unknownRules)
         options.onWarning?.(`the rules of tenant ${JSON.stringify(tenant)} cannot be read and grant no access`, cause)
       }
@@ -59,7 +59,7 @@ class StoredRules implements RuleBook {
       const others = parse(before).filter((other) => !isSame(other, rule))
       isThere = others.length < parse(before).length
       if (before === lostRules) return '[]'
-      // Store the list even if it is empty, because a tenant without a rule list is open to everybody.
+      // Store the list even if it is empty, because without a rule list everybody may create documents.
       return isThere ? JSON.stringify(others) : before
     })
     return isThere

@@ -19,7 +19,7 @@ export interface TenantRule extends RuleKey {
 
 /** The server's in-memory view of all tenants' rules. */
 export interface TenantRules {
-  /** Returns a tenant's rules (the same array until they change), or undefined (unrestricted) if it never had any. */
+  /** Returns a tenant's rules (the same array until they change), or undefined if it never had any. */
   of(tenant: string): readonly TenantRule[] | undefined
   /** Calls `onChange` when a tenant's rules change. Returns a function that unsubscribes. */
   watch(onChange: (tenant: string) => void): () => void

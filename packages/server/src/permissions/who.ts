@@ -35,6 +35,17 @@ export function isDescribed({ subject, groups, role }: Principal): boolean {
   return subject !== undefined || groups !== undefined || role !== undefined
 }
 
+/** Whether a principal is an API key whose role is also its maximum. The role `none` leaves it to grants and rules. */
+export function hasFixedRole({ key, role = 'none' }: Principal): boolean {
+  return key !== undefined && role !== 'none'
+}
+
+/** Returns the names whose grants and rules can raise a principal's role. `*` never raises that of a key or token. */
+export function raisingNamesOf(principal: Principal): readonly string[] {
+  if (hasFixedRole(principal)) return []
+  return namesOf(principal).filter((who) => who !== EVERYBODY || principal.role === undefined)
+}
+
 /** Returns the name used for a principal's individual grants, or undefined if it acts for the tenant. */
 export function ownNameOf(principal: Principal): string | undefined {
   const { subject, key } = principal

@@ -9,6 +9,7 @@ import { documentAttributes, grantsOf, listingOf, writeDocumentAttributes } from
 import { unlessDamaged } from '../documents/watched-store.ts'
 import { originOf } from '../features/history/origin.ts'
 import { Slots, slotsOf } from '../features/history/slots.ts'
+import { keptClosed } from '../migrations/open-documents.ts'
 import { hasLostGrants, markLostGrants } from './lost-grants.ts'
 import { CLOSED } from './repair.ts'
 import { lacksUnnamed } from './unnamed-documents.ts'
@@ -68,7 +69,7 @@ export class ImportGuard {
   prepare(copy: StoredDocument): StoredDocument {
     const { head } = copy
     const reason = this.#verdicts.get(nameOf(head.key))
-    if (reason !== 'remains' && reason !== 'unnamed') return copy
+    if (reason !== 'remains' && reason !== 'unnamed') return { ...copy, head: keptClosed(head) }
     this.#closed.push({ key: head.key, reason })
     const closed = { ...documentAttributes(head), access: CLOSED, suspended: CLOSED, invitations: undefined }
     return { ...copy, head: { ...head, attributes: writeDocumentAttributes(closed, listingOf(head)) } }

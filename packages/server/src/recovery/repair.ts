@@ -22,7 +22,7 @@ import {
 } from '../documents/attributes.ts'
 import { writeSnapshotAttributes } from '../documents/snapshot-attributes.ts'
 import type { Closed } from '../permissions/closing.ts'
-import type { Grants } from '../permissions/permissions.ts'
+import type { Grants } from '../permissions/grant.ts'
 import { RULES } from '../permissions/who.ts'
 import { isDeleted, type Remains } from './remains.ts'
 import type { Salvage } from './salvage.ts'

@@ -19,10 +19,10 @@ import { printable } from '../../process/printable.ts'
 import { progress } from '../../process/progress.ts'
 import { printIdentities } from './imported-identities.ts'
 
-/** Warns about tenants without access rules. Imports skip rules, so anyone can open a document with no grants. */
-function warnOfMissingRules(tenants: readonly string[], { stderr }: Environment): void {
+/** Names the tenants whose rules are only in the archive. */
+function printMissingRules(tenants: readonly string[], { stderr }: Environment): void {
   for (const tenant of tenants) {
-    const text = `Warning: the rules of tenant ${JSON.stringify(tenant)} were not imported. Until you set them, documents without grants are open to everyone in that tenant.`
+    const text = `The rules of tenant ${JSON.stringify(tenant)} were not imported. Set them to let in the people whom they named.`
     stderr.write(`${printable(text)}\n`)
   }
 }
@@ -71,7 +71,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
     })
       .finally(shown.end)
       .finally(() => printGuarded(environment.stderr, guard))
-    warnOfMissingRules(withoutRules, environment)
+    printMissingRules(withoutRules, environment)
     printIdentities(environment.stderr, identities)
     const { count: files } = target
     const text = `${imported} documents imported, ${skipped} skipped${files > 0 ? `, ${files} files` : ''}`

@@ -32,16 +32,6 @@ export function addServe(program: Command, environment: Environment, done: (stat
       'what a 410 response does to a webhook (env WEBHOOK_GONE, default disable)',
       (text) => choice('--webhook-gone (WEBHOOK_GONE)', text, ['disable', 'retry']),
     )
-    .option(
-      '--new-documents <open|private>',
-      'whether a new document is open to its tenant, or owned by its creator (env NEW_DOCUMENTS, default open)',
-      (text) => choice('--new-documents (NEW_DOCUMENTS)', text, ['open', 'private']),
-    )
-    .option(
-      '--lost-documents <closed|open>',
-      'how documents come back after a restore; use open only without roles (env LOST_DOCUMENTS, default closed)',
-      (text) => choice('--lost-documents (LOST_DOCUMENTS)', text, ['closed', 'open']),
-    )
     .option('--demo', 'serve the sample application at / and create its first list (env DEMO=true)')
     .option(
       '--demo-people',

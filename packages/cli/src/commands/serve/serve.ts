@@ -70,10 +70,6 @@ export interface ServeOptions
   readonly privateWebhooks?: boolean
   /** Whether a 410 response disables a webhook, or is retried like any other refusal. Default: `disable`. */
   readonly webhookGone?: 'disable' | 'retry' | undefined
-  /** Whether documents that devices bring back after a restore wait for an administrator. Default: closed. */
-  readonly lostDocuments?: 'closed' | 'open'
-  /** Whether a new document belongs to its creator, also in a tenant without rules. Default: open. */
-  readonly newDocuments?: 'open' | 'private'
   /** Serve the sample application at `/` and create its first list. */
   readonly demo: boolean
   /** Let people sign in to the sample application by choosing a name. */
@@ -118,8 +114,6 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
       earlyRelay: options.earlyRelay && options.earlyRelay === 'on',
       privateWebhooks: options.privateWebhooks,
       webhookGone: options.webhookGone,
-      lostDocuments: options.lostDocuments,
-      newDocuments: options.newDocuments,
     })
     const { store, keys, service } = opened
     if (options.demo && (await seedDemo(service, store))) logger.info('created the list of the sample application')

@@ -4,14 +4,12 @@ import { announce, checkIncoming, requirePlain } from './fields.ts'
 import { StoredIdentities } from './identities.ts'
 import { appendKey } from './key-log.ts'
 import type { Identities, KeyLogs } from './types.ts'
-import { warnOfUnowned } from './unowned.ts'
 
 export const encryptionFeature: Feature<unknown, { identities?: Identities; keyLogs?: KeyLogs }> = {
   attach(parts) {
     const identities = new StoredIdentities(parts)
-    const warn = warnOfUnowned(parts)
     return {
-      api: { identities, keyLogs: { append: (caller, id, request) => appendKey(parts, caller, id, request, warn) } },
+      api: { identities, keyLogs: { append: (caller, id, request) => appendKey(parts, caller, id, request) } },
       checkContent: requirePlain,
       beforeApply: checkIncoming,
       withGrant: announce,

@@ -23,7 +23,6 @@ export async function appendKey(
   caller: Caller,
   id: string,
   { previous, hash, entry, seen }: KeyLogAppend,
-  onUngranted: (caller: Caller) => void,
 ): Promise<DocumentState> {
   requireSize('an entry of a key log', entry, keyEntryBytesMax)
   const op = { type: 'keys', previous, hash }
@@ -44,7 +43,6 @@ export async function appendKey(
     if (seen !== undefined) requireSeen(log.keys().length, seen)
     const excess = await hooks.beforeCommit(caller.tenant, { documents: 0, bytes: Buffer.byteLength(key + entry) }, id)
     if (excess !== undefined) throw excessError(excess)
-    if (grantsOf(loaded?.head) === undefined) onUngranted(caller)
     const moment = { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax }
     const revision = doc.field(REVISION, gCounter())
     const append = (): void => {

@@ -21,6 +21,7 @@ import { granting, ruling } from '../../policy/requests.ts'
 import type { Caller } from '../../types.ts'
 import { eraseFromHistory } from './erased-history.ts'
 import { ErasureDamage } from './erasure-damage.ts'
+import { listOf } from './grants.ts'
 import type { InvitationEditor } from './invitations.ts'
 import type { ErasureReceipt } from './people.ts'
 import { CHANGES_MAX, keysNaming, type PersonSearchOptions, requirePerson, rulesNaming } from './person-search.ts'
@@ -136,8 +137,8 @@ async function requireOtherOwners(options: ErasureOptions, tenant: string, who: 
 }
 
 function isOnlyOwner(head: DocumentHead, who: string): boolean {
-  const owners = Object.entries(grantsOf(head) ?? {}).filter(([, role]) => role === 'owner')
-  return owners.length === 1 && owners[0]?.[0] === who
+  const owners = listOf(grantsOf(head) ?? {}).filter(({ role }) => role === 'owner')
+  return owners.length === 1 && owners[0]?.who === who
 }
 
 async function eraseFromTenant(

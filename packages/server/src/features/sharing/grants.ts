@@ -2,6 +2,7 @@
  * Edits the roles that documents grant. Each grant change is a log entry, so it is ordered with respect to the edits
  * that it allows or forbids.
  */
+import { isDeepStrictEqual } from 'node:util'
 import { type DocumentHead, includesRole, type Role } from '@joinery/sync'
 import type { ServiceParts } from '../../api/assemble.ts'
 import { entryOf } from '../../api/entries.ts'
@@ -13,10 +14,11 @@ import type { ShortAnswer } from '../../documents/receipts.ts'
 import { requireExisting } from '../../documents/since.ts'
 import { ServerError } from '../../errors.ts'
 import type { KeyRing } from '../../keys.ts'
-import type { Grant } from '../../permissions/grant.ts'
+import type { Grants } from '../../permissions/grant.ts'
+import { byRule, type Grant, grantedTo, granteeOf, NO_GRANTS, withoutGrantee } from '../../permissions/grant.ts'
 import { hasOwningMaker, withSuspended } from '../../permissions/invitation-maker.ts'
 import { denial } from '../../permissions/permission.ts'
-import type { Grants } from '../../permissions/permissions.ts'
+import type { Permissions } from '../../permissions/permissions.ts'
 import { requireNone } from '../../permissions/require.ts'
 import { isWho, ownNameOf, RULES } from '../../permissions/who.ts'
 import { granting, reading } from '../../policy/requests.ts'
@@ -38,7 +40,7 @@ export class GrantEditor implements DocumentAccess {
     await this.#options.gate.require(reading(caller, id, 'http'))
     return this.#options.reader.read(caller, id, async ({ head }) => {
       const suspended = suspendedOf(head)
-      const grants = grantListOf(head)
+      const grants = grantListOf(head, this.#options.permissions)
       return { ...stateOf(head, this.#storeId), grants, ...(suspended && { suspended: listOf(suspended) }) }
     })
   }
@@ -59,14 +61,11 @@ export class GrantEditor implements DocumentAccess {
       const answer = (next: typeof head): GrantAnswer => ({
         ...stateOf(next, this.#storeId),
         who,
-        role: grantsOf(next)?.[who] ?? 'none',
+        role: grantedTo(grantsOf(next), who),
       })
       const outcome = { doc, type: stateOf(head, '').type, entries: [], answer }
-      // Ignore a request that changes no grant, such as giving up a role that comes from a rule. Otherwise it could
-      // count as the document's first grant and make the caller the owner.
-      const isSame = (grantsOf(head)?.[who] ?? 'none') === role
-      if (isSame && withoutSuspended(head, request).suspended === undefined) return outcome
       const changed = this.#changed(caller, head, request)
+      if (isDeepStrictEqual(changed.access, grantsOf(head)) && changed.suspended === undefined) return outcome
       const { nowMs, limits, hooks } = this.#options
       const moment = { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax }
       const op = { type: 'access', who, role, by: ownNameOf(caller) ?? null }
@@ -77,11 +76,12 @@ export class GrantEditor implements DocumentAccess {
   #changed(caller: Caller, head: DocumentHead, { who, role }: Grant): Partial<Outcome<never>> {
     const { permissions, keys } = this.#options
     const { tenant, id: document } = head.key
-    const before = grantsOf(head)
-    const owner = before === undefined ? ownNameOf(caller) : undefined
-    const access = withGrant(before, { who, role }, owner)
+    const before = grantsOf(head) ?? NO_GRANTS
+    // A grant stays tied to its rule if its holder sets it, or if it is confirmed after a restore.
+    const tied = who === ownNameOf(caller) ? { ...suspendedOf(head), ...before } : suspendedOf(head)
+    const access = withGrant(before, { who: tied?.[byRule(who)] === undefined ? who : byRule(who), role })
     const { suspended = suspendedOf(head) } = withoutSuspended(head, { who, role })
-    const held = before?.[who] ?? suspendedOf(head)?.[who] ?? 'none'
+    const held = grantedTo({ ...suspendedOf(head), ...before }, who)
     const ended = includesRole(role, held) ? undefined : { who, role: held }
     // Delete the invitations of former owners, so that they stay invalid if their creator regains the role.
     const setting = { permissions, keys, tenant, document, grants: withSuspended(access, suspended ?? undefined) }
@@ -91,8 +91,8 @@ export class GrantEditor implements DocumentAccess {
       ...(invitations.length < invitationsOf(head).length && { invitations }),
       ...withoutSuspended(head, { who, role }),
       // Reopening a document reactivates its invitations, so it does not count as a revocation.
-      isRevocation: ended !== undefined && includesRole(before?.[who] ?? 'none', role) && suspended !== null,
-      audit: entryBy(caller, { event: 'grant', document, who, role, ...(owner !== undefined && { owner }) }),
+      isRevocation: ended !== undefined && includesRole(grantedTo(before, who), role) && suspended !== null,
+      audit: entryBy(caller, { event: 'grant', document, who, role }),
     }
   }
 
@@ -108,16 +108,20 @@ export class GrantEditor implements DocumentAccess {
   }
 }
 
-export const listOf = (grants: Grants): Grant[] => Object.entries(grants).map(([who, role]) => ({ who, role }))
+export function listOf(grants: Grants): Grant[] {
+  return [...new Set(Object.keys(grants).map(granteeOf))].map((who) => ({ who, role: grantedTo(grants, who) }))
+}
 
-export const grantListOf = (head: DocumentHead): Grant[] =>
-  listOf(grantsOf(head) ?? {}).filter(({ who }) => who !== RULES)
+export function grantListOf(head: DocumentHead, permissions: Permissions): Grant[] {
+  return listOf(permissions.inForce(head.key, grantsOf(head) ?? NO_GRANTS)).filter(({ who }) => who !== RULES)
+}
 
 /** Removes the suspended role that a grant replaces. Removing the last one reopens the document. */
 export function withoutSuspended(head: DocumentHead, { who, role }: Grant): Pick<Outcome<never>, 'suspended'> {
   const suspended = suspendedOf(head)
-  if (suspended === undefined || (role === 'none' && suspended[who] === undefined)) return {}
-  const { [who]: _, ...others } = suspended
+  if (suspended === undefined) return {}
+  const others = withoutGrantee(suspended, who)
+  if (role === 'none' && Object.keys(others).length === Object.keys(suspended).length) return {}
   return { suspended: Object.keys(others).length > 0 ? others : null }
 }
 
@@ -125,15 +129,11 @@ const LAST_OWNER = { title: 'The document would have no owner', advice: 'Make so
 
 const GRANTS_MAX = 1_000
 
-/**
- * Returns a document's grants with one grant changed. Throws `PRECONDITION_FAILED` or `LIMIT_EXCEEDED`.
- * @param caller becomes the owner if this is the first grant.
- */
-export function withGrant(before: Grants | undefined, { who, role }: Grant, caller: string | undefined): Grants {
-  const { [who]: _, ...others } = before ?? {}
-  const after: Grants = role === 'none' ? others : { ...others, [who]: role }
-  // The first grant locks out everyone else, so make the caller an owner, who can then correct a mistaken grant.
-  if (before === undefined) return caller === undefined ? after : { ...after, [caller]: 'owner' }
+/** Returns a document's grants with those of one grantee replaced. Throws `PRECONDITION_FAILED` or `LIMIT_EXCEEDED`. */
+export function withGrant(before: Grants, { who: key, role }: Grant): Grants {
+  const who = granteeOf(key)
+  const others = withoutGrantee(before, who)
+  const after: Grants = role === 'none' ? others : { ...others, [key]: role }
   if (hasOwner(before) && !hasOwner(after)) {
     throw new ServerError(
       'PRECONDITION_FAILED',
@@ -141,7 +141,12 @@ export function withGrant(before: Grants | undefined, { who, role }: Grant, call
       { words: LAST_OWNER },
     )
   }
-  if (Object.keys(after).length <= GRANTS_MAX) return after
+  return withinLimit(after)
+}
+
+/** Throws `LIMIT_EXCEEDED`. */
+export function withinLimit(grants: Grants): Grants {
+  if (Object.keys(grants).length <= GRANTS_MAX) return grants
   throw new ServerError('LIMIT_EXCEEDED', `a document can grant at most ${GRANTS_MAX} roles; use a group instead`)
 }
 

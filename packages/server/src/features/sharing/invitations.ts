@@ -13,16 +13,15 @@ import type { Outcome } from '../../documents/outcome.ts'
 import { requireExisting } from '../../documents/since.ts'
 import { ServerError } from '../../errors.ts'
 import { matchesPattern } from '../../permissions/document-pattern.ts'
-import type { Invitation } from '../../permissions/grant.ts'
+import { grantedTo, type Invitation, NO_GRANTS } from '../../permissions/grant.ts'
 import { hasOwningMaker, makerOf, type Setting, withSuspended } from '../../permissions/invitation-maker.ts'
 import { denial } from '../../permissions/permission.ts'
-import type { Grants } from '../../permissions/permissions.ts'
 import { requireNone } from '../../permissions/require.ts'
 import type { TenantRule } from '../../permissions/tenant-rules.ts'
 import { EVERYBODY, ownNameOf } from '../../permissions/who.ts'
 import { granting, reading } from '../../policy/requests.ts'
 import type { Caller, DocumentState, Operation } from '../../types.ts'
-import { type GrantEditorOptions, withGrant, withoutSuspended } from './grants.ts'
+import { type GrantEditorOptions, withGrant, withinLimit, withoutSuspended } from './grants.ts'
 import type { DocumentInvitations, GrantAnswer, InvitationRequest, InvitationsAnswer, NewInvitation } from './types.ts'
 
 export interface InvitationEditorOptions extends GrantEditorOptions {
@@ -60,7 +59,7 @@ export class InvitationEditor implements DocumentInvitations {
 
   async create(caller: Caller, id: string, request: InvitationRequest): Promise<NewInvitation> {
     const { role, uses, expiresIn } = request
-    const { gate, permissions, nowMs, newSecret } = this.#options
+    const { gate, nowMs, newSecret } = this.#options
     const { type } = await this.list(caller, id)
     await gate.require(granting(caller, id, { type, who: EVERYBODY, role }))
     const by = ownNameOf(caller)
@@ -74,15 +73,10 @@ export class InvitationEditor implements DocumentInvitations {
       if (open.length >= INVITATIONS_MAX) {
         throw new ServerError('LIMIT_EXCEEDED', `a document can have at most ${INVITATIONS_MAX} open invitations`)
       }
-      const before = grantsOf(existing.head)
-      // The first grant locks everyone else out of an unrestricted document, so record its owner now.
-      const isOpen = before === undefined && permissions.rules.of(caller.tenant) === undefined
-      const owner = isOpen ? by : undefined
-      const access: Grants | undefined = owner === undefined ? before : { [owner]: 'owner' }
       const maker = makerOf(caller, this.#setting(existing.head))
       const invitations = [...open, { ...invitation, hash: hashOf(token), by, maker }]
-      const event = { event: 'invitation', document: id, invitation, ...(owner !== undefined && { owner }) } as const
-      return { access, invitations, event, op: { type: 'invitation', id: name, role, by: by ?? null } }
+      const event = { event: 'invitation', document: id, invitation } as const
+      return { invitations, event, op: { type: 'invitation', id: name, role, by: by ?? null } }
     })
     return { ...state, invitation: { ...invitation, ...(by !== undefined && { by }) }, token }
   }
@@ -136,14 +130,16 @@ export class InvitationEditor implements DocumentInvitations {
       if (invitation.by === who && this.#denial(caller, existing) !== undefined) {
         return this.#without(caller, existing, invitation.id)
       }
-      const before = grantsOf(existing.head)
-      const role = strongestRole([before?.[who] ?? 'none', invitation.role])
+      const before = grantsOf(existing.head) ?? NO_GRANTS
+      const held = invitation.by === who ? grantedTo(before, who) : (before[who] ?? 'none')
+      const role = strongestRole([held, invitation.role])
       accepted = { role }
-      if (role === before?.[who]) return undefined
+      if (role === held) return undefined
       const rest = open.flatMap((other) => (other === invitation ? usedOnce(other) : [other]))
       const op = { type: 'access', who, role, by: invitation.by ?? null, invitation: invitation.id }
       const event = { event: 'grant', document: id, who, role } as const
-      const access = withGrant(before, { who, role }, undefined)
+      // An invitation only adds, so a grant that depends on a rule stays beside it.
+      const access = withinLimit({ ...before, [who]: role })
       return { access, invitations: rest, event, op }
     })
     return { ...state, who, role: (accepted ?? invalid()).role }
@@ -154,7 +150,7 @@ export class InvitationEditor implements DocumentInvitations {
     await this.#change(caller, id, (existing) => {
       this.#requireOwner(caller, existing)
       const before = grantsOf(existing.head)
-      const access = before && withGrant(before, { who, role: 'none' }, undefined)
+      const access = before && withGrant(before, { who, role: 'none' })
       const invitations = invitationsOf(existing.head).filter(({ by }) => by !== who)
       const op = { type: 'access', who, role: 'none', by: ownNameOf(caller) ?? null }
       return { access, invitations, ...withoutSuspended(existing.head, { who, role: 'none' }), op }

@@ -55,7 +55,7 @@ export const sharingDocs: EndpointDocsById = {
   putRule: {
     summary: 'Add a rule, or replace the one for the same documents and people',
     description:
-      'Once a tenant has a rule, access is denied unless a rule, a grant or the role of a key or token allows it. After the response, requests that the rules forbid are refused.',
+      'Once a tenant has had a rule, only those whom a rule, key or token makes writers can create documents. After the response, requests that the rules forbid are refused.',
     answers: currentRules,
   },
   deleteRule: {

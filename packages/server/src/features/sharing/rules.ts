@@ -76,7 +76,9 @@ export class RuleEditor implements TenantAccess {
     const answer = await run(audit, entryBy(caller, event), () => change(rules))
     // Wait for changes accepted under the old rules, so that none is stored after the response.
     await registry.settled(caller.tenant)
-    if (before?.role === 'owner' && rule.role !== 'owner') await invitations.removeOrphaned(caller, before)
+    // A writer can own the documents that they created.
+    if (before && includesRole(before.role, 'writer') && !includesRole(rule.role, before.role))
+      await invitations.removeOrphaned(caller, before)
     return answer
   }
 
@@ -87,7 +89,9 @@ export class RuleEditor implements TenantAccess {
     const page = await store.documents(caller.tenant, { limit: PAGE, ...(cursor !== undefined && { cursor }) })
     const closed = page.items.flatMap((head) => {
       const suspended = matchesPattern(documents, head.key.id) ? suspendedOf(head) : undefined
-      return suspended ? [{ id: head.key.id, grants: grantListOf(head), suspended: listOf(suspended) }] : []
+      return suspended
+        ? [{ id: head.key.id, grants: grantListOf(head, permissions), suspended: listOf(suspended) }]
+        : []
     })
     const isReadable = await askAll(closed, ({ id }) => gate.allows(reading(caller, id, 'http')))
     return {

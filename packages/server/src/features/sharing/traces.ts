@@ -1,7 +1,8 @@
 /** Finds references to a person in a stored document: their role, their invitations and mentions in its history. */
-import type { DocumentHead, Role, Store } from '@joinery/sync'
+import type { DocumentHead, Store } from '@joinery/sync'
 import { authorOf, documentAttributes } from '../../documents/attributes.ts'
 import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
+import { grantedTo } from '../../permissions/grant.ts'
 import type { PersonDocument } from './people.ts'
 
 export interface Traces extends Omit<PersonDocument, 'id' | 'type'> {
@@ -12,7 +13,7 @@ export interface Traces extends Omit<PersonDocument, 'id' | 'type'> {
 const PAGE = 1_000
 
 export async function tracesOf(store: Store, head: DocumentHead, who: string): Promise<Traces> {
-  const { access = {}, suspended = {}, invitations = [], base } = documentAttributes(head)
+  const { access, suspended, invitations = [], base } = documentAttributes(head)
   // Most entries do not contain the name and need not be parsed.
   const quoted = JSON.stringify(who)
   let isInLog = false
@@ -33,9 +34,10 @@ export async function tracesOf(store: Store, head: DocumentHead, who: string): P
   }
   const snapshot = await store.snapshot(head.key)
   const isInSnapshot = snapshot?.attributes.includes(quoted) === true
+  const suspendedRole = grantedTo(suspended, who)
   return {
-    role: Object.hasOwn(access, who) ? (access[who] as Role) : 'none',
-    ...(Object.hasOwn(suspended, who) && { suspendedRole: suspended[who] as Role }),
+    role: grantedTo(access, who),
+    ...(suspendedRole !== 'none' && { suspendedRole }),
     invitations: invitations.filter(({ by }) => by === who).length,
     wrote: isInSnapshot || firstChange !== undefined,
     ...(firstChange !== undefined && { firstChange }),
