@@ -61,10 +61,15 @@ export function storedFormOf({ context, id, replica }: Document): StoredForm {
 async function compare(document: Document, watch: DocumentWatch): Promise<boolean> {
   const { id, context, replica } = document
   const stored = (): Stored => storedFormOf(document).replica
+  // A new document may be stored between the server's answer and its arrival.
+  const wasStored = stored().incarnation !== undefined
   const head = await watch.race(withCredentials(context, (options) => readHead(id, options)))
   if (head !== undefined && hasReached(stored(), head)) return true
   const snapshot = head && (await watch.race(withCredentials(context, (options) => readSnapshot(id, options))))
-  if (snapshot === undefined) return acceptAbsence(stored())
+  if (snapshot === undefined) {
+    if (!wasStored) return true
+    throw refusedError({ code: 'deleted', message: 'the server no longer has the document' })
+  }
   const { incarnation, version } = openSnapshot(fromBase64(snapshot))
   const hasAll = (): boolean => {
     const { doc } = stored()
@@ -72,12 +77,6 @@ async function compare(document: Document, watch: DocumentWatch): Promise<boolea
   }
   await watch.until(() => hasAll() || document.replica !== replica || !replica.isLive)
   return hasAll()
-}
-
-/** Throws if the replica has a document that the server has deleted or lost. */
-function acceptAbsence(replica: Stored): true {
-  if (replica.incarnation === undefined) return true
-  throw refusedError({ code: 'deleted', message: 'the server no longer has the document' })
 }
 
 function hasReached(replica: Stored, { storeId, incarnation, version }: Head): boolean {
