@@ -10,6 +10,7 @@ import {
   CoreError,
   changedFields,
   type Doc,
+  isMigration,
   isSnapshot,
   openSnapshot,
   readChangeRecord,
@@ -112,6 +113,8 @@ const timeMaxOf = ({ nowMs, driftMsMax }: Rules): number => (nowMs + driftMsMax)
 function checkPermission(change: Change, { principal, rights }: Rules): void {
   const permission = rights.of(principal)
   if (isUnlimited(permission)) return
+  // Even an empty migration takes its name, and so keeps the real one from running.
+  if (isMigration(change)) refuse(denial(permission, 'writer'))
   const fields = changedFields(change).map(({ name }) => name)
   refuse(writeDenial(permission, fields))
 }
