@@ -70,8 +70,7 @@ async function checkSecrecy(world: World): Promise<void> {
   }
   const outsider = await world.open(world.createDevice(OUTSIDER))
   await scheduler.pass(ROUND_MS)
-  if (/mark\d/.test(JSON.stringify(outsider.doc)))
-    throw new Violation('leaked', 'an outsider reads the document')
+  if (/mark\d/.test(JSON.stringify(outsider.doc))) throw new Violation('leaked', 'an outsider reads the document')
   outsider.crash()
 }
 

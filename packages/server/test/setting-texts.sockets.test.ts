@@ -10,7 +10,7 @@ import type { LiveDoc } from '../../client/src/index.ts'
 import { sharedText } from '../../codemirror/src/index.ts'
 import { team } from '../../core/test/format-2/users.ts'
 import { Editor } from '../../prosemirror/test/editor.ts'
-import { startPeople } from './live/people.ts'
+import { startTeam } from './live/team.ts'
 
 /** Sets a text, replaces it concurrently with each of `replacements`, and returns the merged text. */
 type Way = (first: string, replacements: readonly string[]) => string | Promise<string>
@@ -90,7 +90,7 @@ type Request = (value: string, version: number) => [method: string, path: string
 
 function overHttp(field: keyof typeof fields, requestOf: (field: string) => Request): Way {
   return async (first, replacements) => {
-    const at = await startPeople({
+    const at = await startTeam({
       schemas: { note: { schema: defineSchema(fields, { format: 2 }), editor: 'tiptap' } },
     })
     const { version } = (await at.call('backend', 'PUT', 'docs/note', { value: { [field]: first } })).json

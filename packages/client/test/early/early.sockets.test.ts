@@ -1,13 +1,13 @@
 /** `receiveEarly` with a server whose commits are held back and fail. */
 import { expect, test } from 'vitest'
 import { HeldStore } from '../../../server/test/early-relay/held-store.ts'
-import { startPeople } from '../../../server/test/live/people.ts'
+import { startTeam } from '../../../server/test/live/team.ts'
 import { type EarlyOptions, receiveEarly } from '../../src/early.ts'
 import { openNotes, schema, shows, type } from './notes.ts'
 
 async function start(options?: EarlyOptions) {
   const disk = new HeldStore()
-  const at = await startPeople({ store: disk.store, sessionLimits: { retryAfterMs: 20 } })
+  const at = await startTeam({ store: disk.store, sessionLimits: { retryAfterMs: 20 } })
   const clients = [at.client('ann'), at.client('ben')] as const
   const [ann, ben] = await openNotes(clients, options)
   const stored = async () => (await at.call('backend', 'GET', 'docs/note')).json.value.body

@@ -49,7 +49,7 @@ test('a reader owns their copy, which outlives the original', async () => {
   expect(await (await openFiles(laptop).read(again, image)).text()).toBe('image')
 })
 
-test('the copy has no content while it is open to the tenant', async () => {
+test('nobody else can read the copy while it is being made', async () => {
   const { at } = await start()
   const seen: string[] = []
   const ben = at.client('ben', {
@@ -62,7 +62,7 @@ test('the copy has no content while it is open to the tenant', async () => {
     },
   })
   await copyDocument(ben, ben.open('plan', schema), 'mine')
-  expect([...new Set(seen)]).toEqual(['{}', '403'])
+  expect([...new Set(seen)]).toEqual(['403'])
 })
 
 test('a back end names the owner, or leaves the copy without grants', async () => {
@@ -76,12 +76,12 @@ test('a back end names the owner, or leaves the copy without grants', async () =
 
 test('an id that is in use is refused, and its document stays as it is', async () => {
   const { at, ann, doc } = await start()
-  const before = await at.call('cy', 'PUT', 'docs/taken', { type: 'doc', value: { a: { type: 'lww', value: 1 } } })
+  const before = await at.call('ann', 'PUT', 'docs/taken', { type: 'doc', value: { a: { type: 'lww', value: 1 } } })
   await expect(copyDocument(ann, ann.open('absent', schema), 'free')).rejects.toThrow('does not exist')
   for (const id of ['taken', 'plan']) {
     await expect(copyDocument(ann, doc, id)).rejects.toMatchObject({ code: 'CLIENT_ARGUMENT' })
   }
-  expect((await at.call('cy', 'GET', 'docs/taken')).json.version).toBe(before.json.version)
+  expect((await at.call('ann', 'GET', 'docs/taken')).json.version).toBe(before.json.version)
 })
 
 test('a missing file is awaited until the signal is aborted, and nothing is created', async () => {
@@ -108,6 +108,7 @@ test('a migration does not run again in the copy', async () => {
   await old.loaded
   old.change((root) => root.title.insert(0, 'Plan'))
   await old.saved()
+  await at.call('ann', 'PUT', 'docs/plan/access/user:ben', { role: 'writer' })
   const ben = at.client('ben')
   const doc = ben.open('plan', to, { migrations })
   await expect(copyDocument(ben, doc, 'mine')).rejects.toMatchObject({ code: 'CLIENT_ARGUMENT' })

@@ -1,6 +1,6 @@
 /** A read retries after temporary failures, and rejects after permanent ones. */
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { startPeople } from '../../../server/test/live/people.ts'
+import { startTeam } from '../../../server/test/live/team.ts'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
 import { openFiles } from '../../src/files.ts'
 import type { ClientOptions } from '../../src/index.ts'
@@ -9,7 +9,7 @@ const BOB = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'bob', 'X-API-Key': 'bob' }
 
 async function start(size: number) {
   const place = memoryFiles()
-  const { client, call, url } = await startPeople({ files: place, fileLimits: { filePieceBytesMax: 100_000 } })
+  const { client, call, url } = await startTeam({ files: place, fileLimits: { filePieceBytesMax: 100_000 } })
   const device = (who: string, options?: Partial<ClientOptions>) =>
     openFiles(client(who, options), { limits: { retryMsMin: 1, retryMsMax: 10 } })
   const content = new Uint8Array(size).fill(7)

@@ -2,7 +2,7 @@
 import { defineSchema, lww } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { startPeople } from '../../../server/test/live/people.ts'
+import { startTeam } from '../../../server/test/live/team.ts'
 import { memoryFileStorage } from '../../src/files/storage.ts'
 import { type FileValue, openFiles } from '../../src/files.ts'
 import { startProxy } from '../support/proxy.ts'
@@ -12,7 +12,7 @@ const WITHOUT_OUTBOX = { sendingDocumentsMax: 0 }
 
 /** Ann's device adds a file to `plan` offline and is shut down. */
 async function addOffline({ exists }: { readonly exists: boolean }) {
-  const server = await startPeople({ files: 'memory:' })
+  const server = await startTeam({ files: 'memory:' })
   const line = await startProxy(Number(new URL(server.url).port))
   onTestFinished(() => line.close())
   const [store, storage] = [memoryStore(), memoryFileStorage()]
@@ -85,7 +85,8 @@ test('a file that waits for its document does not reach a closed one of somebody
   await expect.poll(() => files.uploads.list).toMatchObject([{ error: { problem: { code: 'NOT_FOUND' } } }])
   await files.close()
   await server.call('bob', 'PUT', 'docs/plan', { type: 'doc', value: {} })
-  await server.call('bob', 'PUT', 'docs/plan/access/user:bob', { role: 'owner' })
+  await server.call('backend', 'PUT', 'access/rules', { documents: '*', who: 'user:bob', role: 'writer' })
+  await server.call('backend', 'DELETE', 'access/rules?documents=*&who=*')
   await expect(start().files.saved()).rejects.toMatchObject({ problem: { code: 'PERMISSION_DENIED' } })
   expect(await server.call('bob', 'GET', `docs/plan/files/${photo.hash}`)).toMatchObject({ status: 404 })
 })
@@ -123,7 +124,7 @@ test('a server that knows no incarnations of files gets the file', async () => {
 })
 
 test.each(['open', 'closed'])('the incarnation is known of a document that is %s', async (state) => {
-  const server = await startPeople({ files: 'memory:' })
+  const server = await startTeam({ files: 'memory:' })
   const line = await startProxy(Number(new URL(server.url).port))
   onTestFinished(() => line.close())
   const client = server.client('ann', { url: line.url, ...(state === 'closed' && { storage: memoryStore() }) })

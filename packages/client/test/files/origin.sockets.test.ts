@@ -22,6 +22,7 @@ test.each(['with', 'before'])('a file that is sent %s its new document never goe
   await ann.restart(async () => {
     await world.call('backend', 'DELETE', 'docs/x')
     await world.call('eve', 'PUT', 'docs/x', { type: 'doc', value: {} })
+    await world.call('eve', 'PUT', 'docs/x/access/*', { role: 'writer' })
     await world.restore(await world.backup())
   })
   await ann.files.saved()
@@ -40,6 +41,7 @@ test('a file that was added by id belongs to the incarnation that first accepted
   expect(await world.get('ann', 'x', 'scan')).toBe(200)
   await world.call('backend', 'DELETE', 'docs/x')
   await world.call('eve', 'PUT', 'docs/x', { type: 'doc', value: {} })
+  await world.call('eve', 'PUT', 'docs/x/access/*', { role: 'writer' })
   await ann.restart(async () => world.restore(await world.backup()))
   await ann.files.saved()
   expect(await world.get('eve', 'x', 'scan')).toBe(404)
@@ -52,8 +54,9 @@ test.each(['sent', 'unsent'])(
     const ann = await world.device('ann')
     await ann.attach('x', 'public')
     await ann.saved('x')
+    await world.call('ann', 'PUT', 'docs/x/access/user:eve', { role: 'reader' })
     const backup = await world.backup()
-    await world.call('ann', 'PUT', 'docs/x/access/user:ann', { role: 'owner' })
+    await world.call('ann', 'DELETE', 'docs/x/access/user:eve')
     await ann.attach('x', 'first')
     await ann.saved('x')
     if (state === 'unsent') await ann.disconnect()
@@ -125,7 +128,7 @@ test.each([
   }
   await ann.restart(async () => {
     await world.restore(backup)
-    await world.call('backend', 'PUT', 'docs/x', { type: 'doc', value: {} })
+    await world.call('ann', 'PUT', 'docs/x', { type: 'doc', value: {} })
     await world.call('backend', 'DELETE', 'docs/x')
   })
   await ann.connect()

@@ -1,7 +1,7 @@
 /** Events of a document say who changed it. */
 import { defineSchema, list } from '@joinery/core'
 import { expect, test } from 'vitest'
-import { startPeople } from '../../../server/test/live/people.ts'
+import { startTeam } from '../../../server/test/live/team.ts'
 import type { ChangeInfo, OpenDoc } from '../../src/index.ts'
 import { startProxy } from '../support/proxy.ts'
 import { newOrigin } from './origin.ts'
@@ -18,7 +18,7 @@ function heard(doc: Doc): (ChangeInfo | undefined)[] {
 }
 
 test('live, over HTTP, and for what was missed', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const line = await startProxy(Number(new URL(at.url).port))
   const ann = at.client('ann').open('plan', schema)
   await ann.ready
@@ -53,7 +53,7 @@ test('live, over HTTP, and for what was missed', async () => {
 })
 
 test('in every tab', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const origin = newOrigin(at.url)
   const open = async (): Promise<Doc> => {
     const doc = origin.openTab({ auth: 'ann', nodeId: 'ann' }).open('plan', schema)

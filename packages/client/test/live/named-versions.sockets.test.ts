@@ -3,6 +3,7 @@ import { deleteVersion, listVersions, nameVersion, readVersion } from '@joinery/
 import { defineSchema, text } from '@joinery/core'
 import { expect, onTestFinished, test } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
+import { startTeam } from '../../../server/test/live/team.ts'
 import { startProxy } from '../support/proxy.ts'
 
 const schema = defineSchema({ body: text() })
@@ -76,7 +77,7 @@ test('naming the latest version is refused if the connection drops before the ed
 })
 
 test("a colleague's name is only replaced on request", async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const ann = at.client('ann').open('plan', schema)
   await ann.loaded
   ann.change(({ body }) => body.insert(0, 'one'))

@@ -17,6 +17,12 @@ async function start() {
     files: 'memory:',
     authenticate: (_, { key = '' }) => identityOf(key === 'cookie' ? session.who : key),
   })
+  for (const [documents, who] of [
+    ['plan', '*'],
+    ['notes/*', 'user:ann'],
+    ['ben*', 'user:ben'],
+  ])
+    await at.call('backend', 'PUT', 'access/rules', { documents, who, role: 'writer' })
   const line = await startProxy(Number(new URL(at.url).port))
   onTestFinished(() => line.close())
   const medium = memoryMedium()
@@ -226,7 +232,6 @@ test('lists that are read from the storage while the person changes are not show
   await note.ready
   note.change(({ title }) => title.set('secret'))
   await note.saved()
-  await at.call('ann', 'PUT', 'docs/notes%2F1/access/user:ann', { role: 'owner' })
   const held: (() => void)[] = []
   const holdingLists = (store: Store): Store => {
     const value = store.value.bind(store)

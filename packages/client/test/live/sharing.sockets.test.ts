@@ -27,7 +27,7 @@ async function start() {
 
 test('an owner grants, lists and revokes roles', async () => {
   const { at, ann, doc } = await start()
-  expect(await listGrants(ann, doc)).toEqual([])
+  expect(await listGrants(ann, doc)).toEqual([{ who: 'user:ann', role: 'owner' }])
   await grantRole(ann, doc, 'user:ben', 'reader')
   await grantRole(ann, ID, 'group:a/b', 'writer')
   const ben = at.client('ben')
@@ -61,7 +61,7 @@ test('an invitation is accepted by a client that has no token yet, as often as i
 
 test('a call waits for the first token, even if the server admits anonymous requests', async () => {
   const at = await startPeople({ authenticate: (_, { key }) => identityOf(key ?? 'backend') })
-  await at.call('backend', 'PUT', 'docs/plan', { type: 'lww', value: 1 })
+  await at.call('ann', 'PUT', 'docs/plan', { type: 'lww', value: 1 })
   const { token } = await createInvitation(at.client('ann'), 'plan', { role: 'writer' })
   const ben = at.client('ben', { auth: async () => 'ben' })
   expect(await acceptInvitation(ben, 'plan', token)).toEqual({ who: 'user:ben', role: 'writer' })

@@ -3,6 +3,7 @@ import { defineSchema, orSet } from '@joinery/core'
 import { afterEach, expect, it } from 'vitest'
 import { pace } from '../../../../scripts/vitest/pace.ts'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
+import { startTeam } from '../../../server/test/live/team.ts'
 import { userName } from '../../src/local/records.ts'
 import { startProxy } from '../support/proxy.ts'
 import { newOrigin, type Origin } from './origin.ts'
@@ -22,7 +23,7 @@ function laterToken() {
 
 it('sends no edit of any tab in the name of the other person, and keeps them all', async () => {
   const signedOut = new Set<string>()
-  const at = await startPeople({ authenticate: (_, { key = '' }) => !signedOut.has(key) && identityOf(key) })
+  const at = await startTeam({ authenticate: (_, { key = '' }) => !signedOut.has(key) && identityOf(key) })
   const there = async () => [...((await at.call('backend', 'GET', 'docs/doc')).json.value?.tags ?? [])].sort()
   const line = await startProxy(Number(new URL(at.url).port))
   origin = newOrigin(line.url)
@@ -95,7 +96,7 @@ it.each(['one after the other', 'at once'])('keeps tabs with different `user` ap
 })
 
 it("gives a tab that was opened before anybody signed in no right to the first person's copies", async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   origin = newOrigin(at.url)
   const { token, signIn } = laterToken()
   // Reading who was the first takes longer than subscribing and sending.
@@ -121,7 +122,7 @@ it("gives a tab that was opened before anybody signed in no right to the first p
 })
 
 it('opens the storage after a tab was closed while it recorded who signed in', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   origin = newOrigin(at.url)
   const store = origin.store()
   const setValue = store.setValue.bind(store)
@@ -141,7 +142,7 @@ it('opens the storage after a tab was closed while it recorded who signed in', a
 })
 
 it('keeps edits that are made while a tab reads a copy that another has replaced', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const elsewhere = at.client('ben').open('doc', schema)
   await elsewhere.ready
   elsewhere.change((root) => root.tags.add('there'))

@@ -4,6 +4,7 @@ import { type DocumentKey, StoreError } from '@joinery/sync'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { fakeHost } from '../../../http-client/test/support/fake-host.ts'
 import { startPeople } from '../../../server/test/live/people.ts'
+import { startTeam } from '../../../server/test/live/team.ts'
 import type { DocOf } from '../../src/index.ts'
 import { newOrigin, type Origin, type TabOptions } from './origin.ts'
 import { until } from './support.ts'
@@ -40,7 +41,7 @@ it('merges a document that several tabs create at the same moment', async () => 
 })
 
 it('stores an update once, although every tab receives it', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const ben = at.client('ben').open('doc', schema)
   await ben.ready
   ben.change((root) => root.tags.add('a'))

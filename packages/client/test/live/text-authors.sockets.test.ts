@@ -2,12 +2,12 @@
 import { readAuthors } from '@joinery/client/authors'
 import { defineSchema, richText, text } from '@joinery/core'
 import { expect, test } from 'vitest'
-import { startPeople } from '../../../server/test/live/people.ts'
+import { startTeam } from '../../../server/test/live/team.ts'
 
 const schema = defineSchema({ body: richText(), notes: text() })
 
 test('names person, device and minute of each part', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const ann = at.client('ann').open('plan', schema)
   await ann.loaded
   ann.change(({ body }) => body.insert(0, 'Leave at noon'))

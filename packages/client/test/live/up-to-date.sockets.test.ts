@@ -51,6 +51,7 @@ async function start() {
   const [ann, line] = [at.client('ann'), slowLine()]
   const [theirs, ben] = [ann.open('plan', schema), at.client('ben', line.options)]
   await append(theirs, 'one')
+  await grantRole(ann, 'plan', 'user:ben', 'writer')
   const doc = ben.open('plan', schema)
   await doc.loaded
   /** Calls `upToDate`, and returns once it has nothing to wait for but the held frames. */
@@ -64,6 +65,7 @@ async function start() {
 
 test('a stored copy is brought up to date', async () => {
   const { at, theirs } = await start()
+  await at.call('ann', 'PUT', 'docs/plan/access/user:cy', { role: 'reader' })
   const medium = memoryMedium()
   const first = at.client('cy', { storage: memoryStore({ medium }) })
   await first.open('plan', schema).loaded
@@ -110,14 +112,13 @@ test('a missing document is up to date until it is created', async () => {
   const { at, ann } = await start()
   const doc = at.client('cy').open('new', schema)
   await upToDate(doc)
-  await append(ann.open('new', schema), 'first')
+  await append(at.client('cy', { nodeId: 'laptop' }).open('new', schema), 'first')
   await upToDate(doc)
   expect(doc.toJSON().title).toBe('first')
 })
 
 test('a refusal rejects, even if the client has not heard of it', async () => {
   const { at, ann, line, doc } = await start()
-  await grantRole(ann, 'plan', 'user:ben', 'writer')
   await expect(upToDate(at.client('eve').open('plan', schema))).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
   line.hold()
   await revokeRole(ann, 'plan', 'user:ben')
@@ -150,4 +151,19 @@ test('rejects if the server refuses a key that the client cannot replace', async
   await expect(upToDate(at.client('ann').open('plan', schema))).rejects.toMatchObject({
     code: 'CLIENT_UNAUTHENTICATED',
   })
+})
+
+test('a new document that is stored while the server is being asked does not count as deleted', async () => {
+  const at = await startPeople()
+  const client = at.client('ann', {
+    async fetch(url, init) {
+      const absent = await fetch(url, init)
+      doc.change((root) => root.title.set('Plan'))
+      await doc.saved()
+      return absent
+    },
+  })
+  const doc = client.open('new', defineSchema({ title: text() }))
+  await upToDate(doc)
+  expect(`${doc.root.title}`).toBe('Plan')
 })

@@ -4,6 +4,7 @@ import { defineSchema, json, list, lww, richText, struct, text, tree } from '@jo
 import { expect, test } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startPeople } from '../../../server/test/live/people.ts'
+import { startTeam } from '../../../server/test/live/team.ts'
 
 const schema = defineSchema({
   title: lww<string>(),
@@ -43,7 +44,7 @@ test('each version is what the document contained then', async () => {
 })
 
 test('restoring a version keeps what others write meanwhile, and can be undone', async () => {
-  const { client } = await startPeople()
+  const { client } = await startTeam()
   const [ann, ben] = [client('ann').open('plan', schema), client('ben').open('plan', schema)]
   await Promise.all([ann.loaded, ben.loaded])
   ann.change(({ body }) => body.set({ content: [paragraph('Sail on Friday'), paragraph('Bring bread')] }))

@@ -25,6 +25,7 @@ async function start() {
     return doc.saved()
   }
   await append('one')
+  await at.call('ann', 'PUT', 'docs/plan/access/user:ben', { role: 'writer' })
   const medium = memoryMedium()
   const earlier = at.client('ben', { storage: memoryStore({ medium }) })
   await earlier.open('plan', schema).loaded

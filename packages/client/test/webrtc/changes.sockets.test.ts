@@ -8,6 +8,7 @@ import { bodyOf, linked, schema, sees, shows, startPages, type } from './pages.t
 it('continues during outages over one connection for all documents, and saves each edit once', async () => {
   const { at, pair, outage, line, network } = await startPages()
   await at.call('backend', 'PUT', 'docs/other', { type: 'doc', value: {} })
+  await at.call('backend', 'PUT', 'docs/other/access/*', { role: 'writer' })
   const [ann, ben] = await pair()
   const [anns, bens] = [{ doc: ann.client.open('other', schema) }, { doc: ben.client.open('other', schema) }]
   await Promise.all([anns.doc.loaded, bens.doc.loaded])
@@ -33,7 +34,8 @@ it('continues during outages over one connection for all documents, and saves ea
 })
 
 it('shares a document that was created while both pages had it open', async () => {
-  const { attach, client, outage } = await startPages()
+  const { at, attach, client, outage } = await startPages()
+  await at.call('backend', 'PUT', 'access/rules', { documents: 'new', who: '*', role: 'writer' })
   const [ann, ben] = [await attach(client('ann'), {}, 'new'), await attach(client('ben'), {}, 'new')]
   await linked(1, ann, ben)
   type(ann, 'a')

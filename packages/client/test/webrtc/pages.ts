@@ -34,6 +34,7 @@ export async function startPages(server?: SyncServerOptions) {
   const line = await startProxy(Number(new URL(at.url).port))
   onTestFinished(() => line.close())
   await at.call('backend', 'PUT', 'docs/doc', { type: 'doc', value: {} })
+  await at.call('backend', 'PUT', 'docs/doc/access/*', { role: 'writer' })
   async function attach(client: Client, options: PageConnectionsOptions = {}, id = 'doc'): Promise<Page> {
     const limits = { retryMsMin: 10, retryMsMax: 100, ...options.limits }
     const direct = connectPages(client, { RTCPeerConnection: network.RTCPeerConnection, ...options, limits })
@@ -64,12 +65,14 @@ export async function startPages(server?: SyncServerOptions) {
       line.cut()
       await until(() => clients.every(({ status }) => !status.online))
     },
+    /** Gives roles to these people, and takes that of everybody else away. */
     async grant(roles: Record<string, string | undefined>): Promise<void> {
       for (const [user, role] of Object.entries(roles)) {
         const path = `docs/doc/access/user:${user}`
         const { status } = await at.call('backend', role ? 'PUT' : 'DELETE', path, role ? { role } : undefined)
         expect(status).toBeLessThan(300)
       }
+      await at.call('backend', 'DELETE', 'docs/doc/access/*')
     },
   }
 }

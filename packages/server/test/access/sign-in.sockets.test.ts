@@ -58,7 +58,7 @@ async function signIn(provider: string, login: string): Promise<string> {
 test('two people sign in, and edit one document', async () => {
   const issuer = await startProvider(REDIRECT)
   const tokens = { jwks: `${issuer}/jwks`, issuer, audience: 'joinery' }
-  const { wsUrl, store } = await startServer({ tokens })
+  const { wsUrl, store, service } = await startServer({ tokens })
   const schema = defineSchema({ items: list<string>() })
   const signedIn = async (name: string) => {
     const client = connectClient(wsUrl, `${name}-phone`, { credential: await signIn(issuer, name) })
@@ -68,6 +68,7 @@ test('two people sign in, and edit one document', async () => {
   const plan = await anna.opened()
   plan.change(({ items }) => items.push('bread'))
   await anna.saved()
+  await service.access!.set({ tenant: 'acme', node: 'app' }, 'plan', { who: 'user:ben', role: 'writer' })
   const seen = await (await signedIn('ben')).opened()
   expect(seen.root.items.toJSON()).toEqual(['bread'])
   seen.change(({ items }) => items.push('milk'))

@@ -37,6 +37,7 @@ test.each([
 ])('a write, a grant and an upload are refused if the person is %s while they arrive', async (_, revocation) => {
   const at = await startPeople({ files: 'memory:' })
   for (const id of ['plan', 'private']) await at.call('backend', 'PUT', `docs/${id}`, original)
+  await at.call('backend', 'PUT', 'docs/plan/access/*', { role: 'writer' })
   for (const who of ['ann', 'cy']) await at.call('backend', 'PUT', `docs/private/access/user:${who}`, { role: 'owner' })
   const file = `docs/plan/files/${createHash('sha256').update(late).digest('hex')}`
   const ofAnn = [

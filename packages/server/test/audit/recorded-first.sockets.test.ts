@@ -114,7 +114,7 @@ test('webhooks are recorded with their author and without their path', async () 
   await call('ann', 'DELETE', `webhooks?id=${id}`)
   const about = { webhook: { id, origin: closedUrl }, by: { subject: 'user:ann' } }
   expect(lines()).toMatchObject([
-    { event: 'grant', who: 'user:ben', owner: 'user:ann' },
+    { event: 'grant', who: 'user:ben' },
     { event: 'rule' },
     { event: 'webhook added', ...about },
     { event: 'webhook removed', ...about },

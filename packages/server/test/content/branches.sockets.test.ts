@@ -4,7 +4,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import { type Operation, StoreError } from '@joinery/sync'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { SyncServerOptions } from '../../src/index.ts'
-import { startPeople } from '../live/people.ts'
+import { startTeam } from '../live/team.ts'
 
 const KEY = { tenant: 'acme', id: 'd' }
 const insert = (index: number, text: string) => ({ path: ['line'], of: 'text', type: 'insert', index, text })
@@ -12,7 +12,7 @@ const save = (values: Operation) => ({ path: ['cards', 0], of: 'record', type: '
 
 async function start(options: SyncServerOptions = {}) {
   const store = memoryStore()
-  let server = await startPeople({ store, ...options })
+  let server = await startTeam({ store, ...options })
   const post = async (who: string, body: object) =>
     (await server.call(who, 'POST', 'docs/d/ops', { type: 'doc', ...body })).json
   const cards = { type: 'rga', value: [{ notes: 'Leak.', votes: 1 }], types: { notes: 'text', votes: 'pncounter' } }
@@ -25,7 +25,7 @@ async function start(options: SyncServerOptions = {}) {
     compact: (keepVersions: number) => server.sync.service.compact({ scope: {}, keepVersions }),
     async restart() {
       await server.sync.close()
-      server = await startPeople({ store, ...options })
+      server = await startTeam({ store, ...options })
     },
     actors: async () =>
       new Set((await store.log(KEY, { after: 0, limit: 100 })).map(({ change }) => openChange(change).header.actor)),

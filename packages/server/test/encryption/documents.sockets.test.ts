@@ -159,16 +159,3 @@ test.each([true, false])('a device brings the key log back after a restore (in t
     .poll(async () => (await restored.call('backend', 'POST', `${DIARY}/keys`, link('a', 'b'))).status)
     .toBe(200)
 })
-
-test.each([
-  ['open', 1],
-  ['private', 0],
-] as const)('with newDocuments %s, the log has %i warnings of a document without an owner', async (newDocuments, n) => {
-  const at = await startPeople({ newDocuments })
-  const doc = at.client('anna').open('diary', schema)
-  await doc.ready
-  doc.change((root) => root['joinery:envelopes'].set('first', 'sealed'))
-  await doc.saved()
-  for (const entry of [link('', 'a'), link('a', 'b')]) await at.call('anna', 'POST', `${DIARY}/keys`, entry)
-  expect(at.logged.filter((line) => line.includes('--new-documents private'))).toHaveLength(n)
-})

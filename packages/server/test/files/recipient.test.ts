@@ -32,7 +32,7 @@ function send(server: FileServer, from: number, to: number, more: Partial<FileUp
     yield file.subarray(from, to)
   })()
   const { subject, ...upload } = more
-  const sender = { ...caller, ...(subject && { subject }) }
+  const sender = { ...caller, ...(subject && { subject, role: 'writer' as const }) }
   return server.files.upload(sender, 'plan', { hash: hashOf(file), size: file.length, from, content, ...upload })
 }
 

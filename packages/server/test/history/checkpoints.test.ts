@@ -8,7 +8,7 @@ import { openQuotas } from '../../src/features/quotas/open-quotas.ts'
 import { foldStore } from '../../src/index.ts'
 import { caller, DAY_MS, everythingIn, historyServer, MINUTE_MS } from './history-server.ts'
 
-const person = (name: string) => ({ ...caller, node: name, subject: `user:${name}` })
+const person = (name: string) => ({ ...caller, node: name, subject: `user:${name}`, role: 'writer' as const })
 
 test('the end of each session outlives the log, with its authors', async () => {
   const at = historyServer({ limits: { historyVersionsMin: 10, compactionMsMin: 0 } })
@@ -76,11 +76,12 @@ test.each<[string, (at: Server) => Promise<unknown> | undefined]>([
   const at = await withCheckpoint()
   expect(await at.read(1)).toBe('a secret')
   await remove(at)
-  expect(await everythingIn(at.store)).not.toMatch(/a secret|user:ann/)
+  expect(await everythingIn(at.store)).not.toMatch(/a secret/)
 })
 
 test('an erasure keeps the checkpoints, without the name', async () => {
   const at = await withCheckpoint()
+  await at.service.access?.set(caller, 'plan', { who: 'user:ben', role: 'owner' })
   await at.service.people?.erase(caller, 'user:ann')
   expect(await at.read(1)).toBe('a secret')
   expect(await everythingIn(at.store)).not.toContain('user:ann')

@@ -53,12 +53,12 @@ async function keptVersionsOf(from: Store): Promise<Store> {
 async function withNamed(store: Store) {
   const at = historyServer({ store })
   await at.write('signed')
-  await at.versions.name({ ...caller, subject: 'user:ben' }, 'plan', { name: 'Signed' })
+  await at.versions.name({ ...caller, subject: 'user:ben', role: 'writer' }, 'plan', { name: 'Signed' })
   await at.write('later')
   return at
 }
 
-test.each(['open', 'granted'])('an old copy from when the document was %s exposes no later version', async (state) => {
+test.each(['*', 'user:cat'])('an old copy that was shared with %s exposes no later version', async (who) => {
   const [store, medium] = [memoryStore(), memoryMedium()]
   const onDevice = (server: PeopleServer) => {
     const storage = memoryStore({ medium })
@@ -73,7 +73,7 @@ test.each(['open', 'granted'])('an old copy from when the document was %s expose
     await ann.saved()
   }
   await write('harmless')
-  if (state === 'granted') await first.call('ann', 'PUT', 'docs/plan/access/user:cat', { role: 'reader' })
+  await first.call('ann', 'PUT', `docs/plan/access/${who}`, { role: 'reader' })
   const cat = onDevice(first)
   await expect.poll(() => cat.doc.ready.then(() => cat.doc.toJSON().note)).toBe('harmless')
   await cat.close()
@@ -141,7 +141,8 @@ test.each([
   const statements = tables.map((table) => `UPDATE ${table} SET checksum = checksum + 1 WHERE ${which}`)
   const fill = async (store: Store) => {
     const { service, write } = await withNamed(store)
-    await write('of ben', { ...caller, subject: 'user:ben' }, 'trip')
+    await write('empty', caller, 'trip')
+    await write('of ben', { ...caller, subject: 'user:ben', role: 'writer' }, 'trip')
     await service.invitations?.create(caller, 'plan', { role: 'reader', uses: 1, expiresIn: 60 })
     await store.setValue('rules/acme', '[{"documents":"*","who":"user:ben","role":"owner"}]')
     await service.drain()
@@ -155,8 +156,10 @@ test.each([
 test('an erasure continues past a damaged remembered answer', async () => {
   const fill = async (store: Store) => {
     const idempotency = { key: 'first', bodyHash: 'hash' }
-    const by = { ...caller, subject: 'user:ben' }
-    await historyServer({ store }).service.put(by, 'plan', { type: 'lww', value: 1, idempotency })
+    const by = { ...caller, subject: 'user:ben', role: 'writer' }
+    const { service, write } = historyServer({ store })
+    await write(0)
+    await service.put(by, 'plan', { type: 'lww', value: 1, idempotency })
   }
   const { call } = await startPeople({ store: await damaged(fill, 'UPDATE receipts SET checksum = checksum + 1') })
   const { json } = await call('backend', 'DELETE', 'people/user:ben')

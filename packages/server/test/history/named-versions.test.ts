@@ -11,7 +11,7 @@ import { documentShown, foldStore } from '../../src/index.ts'
 import { caller, DAY_MS, everythingIn, historyServer } from './history-server.ts'
 
 const GONE = { code: 'VERSION_GONE' }
-const ann = { ...caller, node: 'laptop', subject: 'user:ann' }
+const ann = { ...caller, node: 'laptop', subject: 'user:ann', role: 'writer' as const }
 
 /** Version 1 is named, and has left the log. There are no checkpoints. */
 async function withNamed(options: Parameters<typeof historyServer>[0] = {}) {

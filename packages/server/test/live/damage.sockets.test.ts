@@ -75,6 +75,7 @@ test('a damaged change is not served, others go on, and its author brings it bac
   let server = await disk.start()
   await visit(server, 'ann', phone, ['please ', 'pay 100', ' euros'])
   await visit(server, 'ann', phone, ['hello'], 'letter')
+  await server.call('ann', 'PUT', 'docs/bill/access/user:ben', { role: 'reader' })
   await server.stop()
   disk.damage('pay 100', 'pay 900')
 
@@ -91,6 +92,7 @@ test('a damaged change is not served, others go on, and its author brings it bac
     'bill 1',
     'bill 3',
     'letter 1',
+    'bill 4',
   ])
   await server.stop()
   expect(disk.has('pay 900'), 'the damaged bytes stay until a device has the document').toBe(true)
@@ -111,7 +113,9 @@ test('a device that comes after the repair brings back the rest', async () => {
   const disk = newDisk()
   const [phone, laptop] = [memoryMedium(), memoryMedium()]
   let server = await disk.start()
-  await visit(server, 'ann', phone, ['start ', 'pay 100'])
+  await visit(server, 'ann', phone, ['start '])
+  await server.call('ann', 'PUT', 'docs/bill/access/user:ben', { role: 'owner' })
+  await visit(server, 'ann', phone, ['pay 100'])
   await visit(server, 'ben', laptop, [' pay 100'])
   await visit(server, 'ben', laptop, [])
   await server.stop()
@@ -126,7 +130,7 @@ test('a device that comes after the repair brings back the rest', async () => {
 
 async function writePrivate(server: Server, phone: MemoryMedium): Promise<void> {
   await visit(server, 'ann', phone, ['pay 100'])
-  expect((await server.call('backend', 'PUT', 'docs/bill/access/user:ann', { role: 'owner' })).status).toBeLessThan(300)
+  expect((await server.call('backend', 'PUT', 'docs/bill/access/user:cy', { role: 'reader' })).status).toBeLessThan(300)
   expect((await server.call('ben', 'GET', 'docs/bill')).status).toBe(403)
 }
 

@@ -5,7 +5,8 @@ import { newActor } from '@joinery/core/system'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test } from 'vitest'
 import { startProxy } from '../../../client/test/support/proxy.ts'
-import { identityOf, startPeople } from './people.ts'
+import { identityOf } from './people.ts'
+import { startTeam } from './team.ts'
 
 const schema = defineSchema({ items: list<string>() })
 type Plan = OpenDoc<(typeof schema)['fields']>
@@ -26,7 +27,7 @@ function dice(seed: number): (sides: number) => number {
 async function startDay() {
   const store = memoryStore()
   const signedOut = new Set<string>()
-  const at = await startPeople({ store, authenticate: (_, { key = '' }) => !signedOut.has(key) && identityOf(key) })
+  const at = await startTeam({ store, authenticate: (_, { key = '' }) => !signedOut.has(key) && identityOf(key) })
   const line = await startProxy(Number(new URL(at.url).port))
   onTestFinished(() => line.close())
   const medium = memoryMedium()

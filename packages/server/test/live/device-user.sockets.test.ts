@@ -7,7 +7,8 @@ import { defineSchema, list } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { startProxy } from '../../../client/test/support/proxy.ts'
-import { identityOf, startPeople } from './people.ts'
+import { identityOf } from './people.ts'
+import { startTeam } from './team.ts'
 
 const schema = defineSchema({ items: list<string>() })
 type Plan = OpenDoc<(typeof schema)['fields']>
@@ -18,7 +19,7 @@ const add = (plan: Plan, ...items: string[]) => {
 
 async function device() {
   const signedOut = new Set<string>()
-  const at = await startPeople({
+  const at = await startTeam({
     authenticate: (_, { key = '' }) => !signedOut.has(key) && identityOf(key),
   })
   const line = await startProxy(Number(new URL(at.url).port))

@@ -140,8 +140,10 @@ test('an erasure keeps every version of the history, and the names of the others
 test('a name that only a snapshot has is erased, and nobody can write as the devices of that person', async () => {
   const store = memoryStore()
   const at = await startPeople({ store })
+  await at.call('ann', 'PUT', 'docs/plan', { type: 'doc', value: {} })
+  await at.call('ann', 'PUT', 'docs/plan/access/*', { role: 'writer' })
   const doc = at.client('ben').open('plan', schema)
-  await doc.ready
+  await doc.loaded
   doc.change((root) => root.title.set('first'))
   await doc.saved()
   await at.sync.service.compact({ scope: { tenant: 'acme' }, keepVersions: 0 })

@@ -102,11 +102,6 @@ test('a repeated acceptance is answered, and does not bring back a role that has
   expect((await accept(at, 'cleo', token)).status).toBe(200)
 })
 
-test('whoever gives themselves the first grant is told that they are the owner', async () => {
-  const at = await withPlan()
-  expect((await at.call('ann', 'PUT', `${DOCUMENT}/access/user:ann`, { role: 'reader' })).json.role).toBe('owner')
-})
-
 test('a leaked token is enough to take its invitation back', async () => {
   const at = await withPlan()
   const { token } = await invite(at)

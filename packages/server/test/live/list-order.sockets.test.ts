@@ -5,7 +5,8 @@ import { SessionRefusal } from '@joinery/sync'
 import { expect, test, vi } from 'vitest'
 import { writeListQuery } from '../../../sync/src/lists/list-query.ts'
 import { Collections } from '../../src/features/lists/collections.ts'
-import { type PeopleServer, startPeople } from './people.ts'
+import type { PeopleServer } from './people.ts'
+import { startTeam } from './team.ts'
 
 const options = { schema: defineSchema({ name: lww<string>() }), fields: ['name'] } as const
 const NAMES = ['Zucchini', 'Teil 10', 'Äpfel', 'birnen', 'Teil 2', 'Éclair']
@@ -21,7 +22,7 @@ const namesOf = ({ items }: { readonly items: readonly { readonly fields: { read
   items.map(({ fields }) => fields.name)
 
 async function startWithFood(): Promise<PeopleServer> {
-  const at = await startPeople()
+  const at = await startTeam()
   for (const [i, name] of NAMES.entries()) await put(at, i, name)
   return at
 }
@@ -91,7 +92,7 @@ test('with a server that cannot sort by locale, the client sorts all documents i
 })
 
 test('long texts and quotations in refusals do not end in half an emoji', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const start = 'a'.repeat(1023)
   for (const [i, type] of ['text', 'lww'].entries()) await put(at, i, `${start}😀 and more`, type)
   expect(namesOf((await get(at, {})).json)).toEqual([start, start])
@@ -100,7 +101,7 @@ test('long texts and quotations in refusals do not end in half an emoji', async 
 })
 
 test('too many documents are refused with advice that works', async () => {
-  const at = await startPeople({ serviceLimits: { directoryDocumentsMax: 1 } })
+  const at = await startTeam({ serviceLimits: { directoryDocumentsMax: 1 } })
   for (const id of [1, 2]) await put(at, id, 'Soup')
   expect((await get(at, {})).json.detail).toContain('use a longer prefix, or page through GET /v1/docs')
   expect((await get(at, { prefix: 'food/1' })).json.items).toHaveLength(1)

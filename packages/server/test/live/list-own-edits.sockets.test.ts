@@ -6,7 +6,8 @@ import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { type CuttableLine, startProxy } from '../../../client/test/support/proxy.ts'
 import { systemHost } from '../../../http-client/src/common.ts'
-import { type PeopleServer, startPeople } from './people.ts'
+import type { PeopleServer } from './people.ts'
+import { startTeam } from './team.ts'
 
 const schema = defineSchema({ title: lww<string>(), rank: lww<number>() })
 const options = { schema, fields: ['title', 'rank'] } as const
@@ -170,7 +171,7 @@ class Model {
 test('after any edits, deletions, lost connections and restarts, lists show what exists', async () => {
   await fc.assert(
     fc.asyncProperty(fc.boolean(), fc.array(step, { minLength: 15, maxLength: 30 }), async (hasFullList, steps) => {
-      const at = await startPeople()
+      const at = await startTeam({}, 'owner')
       const device = await Device.start(at)
       const model = new Model(at, device, hasFullList)
       await model.check()
@@ -187,7 +188,7 @@ test('after any edits, deletions, lost connections and restarts, lists show what
 }, 300_000)
 
 test('offline, an edit leaves the other fields of a row as the list had them', async () => {
-  const at = await startPeople()
+  const at = await startTeam({}, 'owner')
   const device = await Device.start(at)
   await device.edit(1, { title: 'Old', rank: 1 }, true)
   for (const name of [1, 2]) await put(at, name, { title: 'New', rank: 1 })
@@ -200,7 +201,7 @@ test('offline, an edit leaves the other fields of a row as the list had them', a
 })
 
 test.each(['forgotten', 'closed without a storage'])('edits leave the list when their document is %s', async (how) => {
-  const device = await Device.start(await startPeople(), how === 'forgotten')
+  const device = await Device.start(await startTeam({}, 'owner'), how === 'forgotten')
   const list = device.cards.find()
   await list.loaded
   await device.setOnline(false)
@@ -214,7 +215,7 @@ test.each(['forgotten', 'closed without a storage'])('edits leave the list when 
 })
 
 test('a document that the device has deleted is not in its lists offline', async () => {
-  const at = await startPeople()
+  const at = await startTeam({}, 'owner')
   const device = await Device.start(at)
   await put(at, 1, { rank: 1 })
   const list = device.cards.find()
@@ -226,7 +227,7 @@ test('a document that the device has deleted is not in its lists offline', async
 })
 
 test('an edit does not vanish for a moment when the server stores it', async () => {
-  const at = await startPeople()
+  const at = await startTeam({}, 'owner')
   const cards = collection(at.client('ben'), 'card/', options)
   const list = cards.find()
   const doc = cards.open('1')
@@ -242,7 +243,7 @@ test('an edit does not vanish for a moment when the server stores it', async () 
 })
 
 test('a collection opens the documents that it keeps with its options', async () => {
-  const at = await startPeople()
+  const at = await startTeam({}, 'owner')
   const value = { title: { type: 'lww', value: 'Soup' }, labels: { type: 'orset', value: ['warm'] } }
   await at.call('anna', 'PUT', 'docs/card%2F1', { type: 'doc', value })
   const cards = collection(at.client('ben'), 'card/', { ...options, types: allTypes })

@@ -4,7 +4,7 @@ import { defineSchema, defineSeed, lww, pnCounter, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test } from 'vitest'
 import { startProxy } from '../../../client/test/support/proxy.ts'
-import { startPeople } from './people.ts'
+import { startTeam } from './team.ts'
 
 const schema = defineSchema({ name: text(), votes: pnCounter(), status: lww<string>() })
 const seed = defineSeed(schema, ({ votes }) => votes.increment(1))
@@ -17,7 +17,7 @@ test.each([
   { copy: 'up to date', name: 'Plan B!' },
   { copy: 'newer than the list', name: 'Plan B!' },
 ])('counts add up, and texts keep their content, if the copy is $copy', async ({ copy, name }) => {
-  const at = await startPeople()
+  const at = await startTeam()
   const line = await startProxy(Number(new URL(at.url).port))
   onTestFinished(() => line.close())
   const medium = memoryMedium()

@@ -9,18 +9,18 @@ const schema = defineSchema({ items: list<string>() })
 
 async function started(): Promise<TestServer & { readonly login: Issuer }> {
   const login = await startIssuer()
-  return { ...(await startServer({ tokens: { jwks: login.url, issuer, audience } })), login }
+  return { ...(await startServer({ tokens: { jwks: login.url, issuer, audience, roleClaim: 'role' } })), login }
 }
 
 test('nobody writes as the device of somebody else, and the device notices nothing', async () => {
   const { wsUrl, login } = await started()
-  const phone = connectClient(wsUrl, 'phone', { credential: await login.sign('anna') })
+  const phone = connectClient(wsUrl, 'phone', { credential: await login.sign('anna', { role: 'writer' }) })
   const mine = phone.follow('plan', schema)
   const doc = await mine.opened()
   doc.change(({ items }) => items.push('bread'))
   await mine.saved()
 
-  const imposter = connectClient(wsUrl, 'phone', { credential: await login.sign('ben') })
+  const imposter = connectClient(wsUrl, 'phone', { credential: await login.sign('ben', { role: 'writer' }) })
   const actor = { ...newActor('phone'), id: phone.actor.id }
   const posing = imposter.session.follow({ id: 'plan', type: 'doc', actor, schema })
   const copy = await posing.opened()
@@ -29,7 +29,10 @@ test('nobody writes as the device of somebody else, and the device notices nothi
 
   doc.change(({ items }) => items.push('milk'))
   await mine.saved()
-  const ben = connectClient(wsUrl, 'laptop', { credential: await login.sign('ben') }).follow('plan', schema)
+  const ben = connectClient(wsUrl, 'laptop', { credential: await login.sign('ben', { role: 'writer' }) }).follow(
+    'plan',
+    schema,
+  )
   const seen = await ben.opened()
   expect(seen.root.items.toJSON()).toEqual(['bread', 'milk'])
   seen.change(({ items }) => items.push('tea'))
@@ -39,7 +42,7 @@ test('nobody writes as the device of somebody else, and the device notices nothi
 
 test('over HTTP, beside keys, and only in the own tenant', async () => {
   const { server, keys, login } = await started()
-  const token = await login.sign('anna')
+  const token = await login.sign('anna', { role: 'writer' })
   const ask = async (headers: Readonly<Record<string, string>>): Promise<number> =>
     (await fetch(`${server.url}/v1/docs`, { headers: { 'X-Node-ID': 'n', ...headers } })).status
   const bearer = { Authorization: `Bearer ${token}` }
@@ -57,7 +60,7 @@ test('nobody uses up the numbers of the requests of another person, or gets thei
   const { server, login } = await started()
   const put = async (person: string, idempotencyKey: string): Promise<unknown> => {
     const headers = {
-      Authorization: `Bearer ${await login.sign(person)}`,
+      Authorization: `Bearer ${await login.sign(person, { role: 'writer' })}`,
       'Content-Type': 'application/json',
       'Idempotency-Key': idempotencyKey,
       'X-Node-ID': 'phone',
@@ -83,7 +86,7 @@ test('nobody uses up the numbers of the requests of another person, or gets thei
 
 test('the first key does not end the sessions of people', async () => {
   const { wsUrl, keys, login } = await started()
-  const client = connectClient(wsUrl, 'phone', { credential: await login.sign('anna') })
+  const client = connectClient(wsUrl, 'phone', { credential: await login.sign('anna', { role: 'writer' }) })
   await until(() => client.session.online, 'greeted')
   const { welcome } = client.session
   const { key } = await keys.create({ tenant: 'acme', name: '' })

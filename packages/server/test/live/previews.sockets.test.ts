@@ -3,6 +3,7 @@ import { defineSchema, lww, orMap, struct, text } from '@joinery/core'
 import { expect, it } from 'vitest'
 import type { PreviewedRequest, PreviewingPolicy, WritePreview } from '../../src/policy/policy.ts'
 import { startPeople } from './people.ts'
+import { startTeam } from './team.ts'
 
 const schema = defineSchema({ title: lww<string>(), comments: orMap(struct({ author: lww<string>(), body: text() })) })
 
@@ -24,7 +25,7 @@ const guestsOnlyComment: PreviewingPolicy = async (request) => {
 }
 
 it('lets guests write, edit and delete their own comments only', async () => {
-  const { client } = await startPeople({ policy: guestsOnlyComment })
+  const { client } = await startTeam({ policy: guestsOnlyComment })
   const [ann, guest] = [client('ann'), client('guest')].map((one) => one.open('page', schema))
   await Promise.all([ann!.ready, guest!.ready])
   ann!.change((root) => {

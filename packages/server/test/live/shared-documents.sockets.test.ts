@@ -108,6 +108,7 @@ describe('the list of shared documents', () => {
       policy: ({ action, document, principal }) =>
         principal.subject === undefined || action !== 'read' || !hidden.has(document),
     })
+    await at.call('backend', 'PUT', 'access/rules', { documents: '*', who: 'user:ben', role: 'owner' })
     for (const id of ['open', 'secret']) await make(at, 'backend', id)
     const shared = sharedDocuments(at.client('ben'))
     await expect.poll(() => shown(shared)).toEqual(['open owner'])
@@ -122,7 +123,7 @@ describe('the list of shared documents', () => {
     ['exceeds the limit of 1 documents', { listedDocumentsMax: 1 }],
   ])('is refused where %s', async (reason, serviceLimits) => {
     const at = await startPeople({ serviceLimits })
-    for (const id of ['a', 'b']) await make(at, 'backend', id)
+    for (const id of ['a', 'b']) await make(at, 'ben', id)
     const shared = sharedDocuments(at.client('ben'))
     await expect.poll(() => shared.refusal).toContain(reason)
     expect(shown(shared)).toEqual([])

@@ -4,6 +4,7 @@ import type { Store } from '@joinery/sync'
 import { expect, test } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startPeople } from '../live/people.ts'
+import { startTeam } from '../live/team.ts'
 
 test.each<[Store['scrub'], string]>([
   [undefined, 'VACUUM FULL'],
@@ -16,11 +17,12 @@ test.each<[Store['scrub'], string]>([
 
 test('webhooks still find the latest version of a document whose history was erased', async () => {
   const store = memoryStore()
-  const { call } = await startPeople({ store, privateWebhooks: true })
+  const { call } = await startTeam({ store, privateWebhooks: true })
   await call('backend', 'POST', 'webhooks', { url: closedUrl, documents: 'none' })
+  await call('backend', 'PUT', 'docs/plan', { type: 'lww', value: 0 })
   await call('ben', 'PUT', 'docs/plan', { type: 'lww', value: 1 })
   await call('backend', 'DELETE', 'people/user:ben')
   const { version } = (await call('ann', 'GET', 'docs/plan')).json
-  const entries = await store.tenantLog('acme', { after: 0, limit: 10 })
+  const entries = await store.tenantLog('acme', { after: 1, limit: 10 })
   expect(entries).toMatchObject([{ key: { id: 'plan' }, version, attributes: expect.not.stringContaining('user:ben') }])
 })

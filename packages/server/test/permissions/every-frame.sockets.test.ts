@@ -1,7 +1,7 @@
 /** Every frame that a client can send, tried by every kind of caller under default settings. */
-import { defineSchema, encodeBundle, lww, SchemaDoc } from '@joinery/core'
+import { defineSchema, encodeBundle, lww, richText, SchemaDoc } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
-import { encodeFrame, type Frame, kinds } from '@joinery/sync'
+import { encodeFrame, type Frame, type From, kinds } from '@joinery/sync'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { decodeAnyServerFrame } from '../../../sync/src/session/wire/frame-codec.ts'
@@ -11,7 +11,7 @@ import { type Caller, meets, type Need, SECRET, startSite, TENANT } from './call
 const site = await startSite()
 afterAll(site.close)
 
-const schema = defineSchema({ title: lww<string>() })
+const schema = defineSchema({ title: lww<string>(), body: richText() })
 const utf8 = (value: unknown) => Buffer.from(JSON.stringify(value))
 const NOTHING = { by: 'nothing' } as const
 
@@ -44,6 +44,8 @@ async function connect({ credential }: Caller, { isLate = false } = {}) {
       window: 1 << 20,
       from: NOTHING,
       resume: undefined,
+      deflates: false,
+      shortens: false,
       ...more,
     })
     return next('synced', 'refused')
@@ -54,11 +56,11 @@ async function connect({ credential }: Caller, { isLate = false } = {}) {
 }
 
 /** The caller tries to subscribe, and then uses the handle that the owner got, whatever the outcome. */
-async function besideOwner(caller: Caller) {
-  const id = await site.createDocument()
+async function besideOwner(caller: Caller, given?: string, from: From = NOTHING) {
+  const id = given ?? (await site.createDocument())
   const [owner, session] = [await connect(site.owner), await connect(caller)]
   const { handle } = (await owner.subscribe(id)) as { handle: number }
-  await session.subscribe(id)
+  await session.subscribe(id, { from })
   /** Resolves when the server has dealt with everything that the caller has sent. */
   const settle = () => {
     session.send({ kind: 'ping', nonce: 1 })
@@ -68,10 +70,13 @@ async function besideOwner(caller: Caller) {
 }
 
 async function edits(caller: Caller, as: 'changes' | 'upload' | 'snapshot'): Promise<boolean> {
-  const { id, session, handle } = await besideOwner(caller)
+  const id = await site.createDocument()
   const read = () => site.must(site.owner, 'GET', `/v1/docs/${id}?bytes=true`)
   const doc = SchemaDoc.load(Uint8Array.fromBase64((await read()).bytes), { schema, actor: newActor('device') })
   const change = doc.change(({ title }) => title.set('Changed'))!
+  // A copy with more than the server has makes the server ask for a snapshot.
+  const ahead = { by: 'vector', incarnation: doc.incarnation, entries: [...doc.version().entries()] } as const
+  const { session, handle } = await besideOwner(caller, id, as === 'snapshot' ? ahead : NOTHING)
   const payload = as === 'snapshot' ? doc.snapshot() : encodeBundle([change])
   const batch = { handle, batch: 1, tellReceived: false, restart: false, payload }
   session.send(
@@ -108,8 +113,9 @@ async function seesAfter(caller: Caller, frameOf: (handle: number) => Frame): Pr
 }
 
 async function isListed(caller: Caller, query: object): Promise<boolean> {
-  const [id, session] = [await site.createDocument(), await connect(caller)]
-  await session.subscribe(id, { query: JSON.stringify({ fields: { title: '' }, ...query }), deflates: false })
+  await site.createDocument()
+  const session = await connect(caller)
+  await session.subscribe(SECRET, { query: JSON.stringify({ fields: { title: '' }, limit: 3, ...query }) })
   return session.hasSeen()
 }
 

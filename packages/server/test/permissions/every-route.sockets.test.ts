@@ -22,9 +22,8 @@ interface Row {
 const title = { path: ['title'], of: 'lww', set: 'Changed' }
 const suggestion = { path: ['body'], of: 'richtext', type: 'suggest', find: 'About', replace: 'On', by: 'Cy' }
 const rule = { documents: 'other', who: 'user:cy', role: 'reader' }
-const bytesOf = (value: object) => Buffer.from(JSON.stringify(value))
-const map = { query: 'field=map', body: bytesOf({ type: 'FeatureCollection', features: [] }) }
-const linked = { query: 'field=graph', body: bytesOf({ '@id': 'urn:a', 'urn:b': 'c' }) }
+const map = { query: 'field=map', body: { type: 'FeatureCollection', features: [] } }
+const linked = { query: 'field=graph', body: { '@id': 'urn:a', 'urn:b': 'c' } }
 const [from, to] = [defineSchema({ title: lww<string>() }), defineSchema({ title: text() })]
 
 async function migrationOf(id: string): Promise<object> {
@@ -72,17 +71,17 @@ const rows: Readonly<Record<string, Row>> = {
   [`DELETE ${DOC}/versions`]: { need: 'writer', query: 'version=1' },
   [`GET ${DOC}/files/:hash`]: { need: 'reader' },
   [`PUT ${DOC}/files/:hash`]: { need: 'writer', body: FILE },
-  [`GET ${DOC}/geojson`]: { need: 'reader', query: 'field=map', status: 404 },
+  [`GET ${DOC}/geojson`]: { need: 'reader', query: 'field=map', status: 422 },
   [`POST ${DOC}/geojson`]: { need: 'writer', ...map },
   [`PUT ${DOC}/geojson`]: { need: 'writer', ...map },
-  [`GET ${DOC}/jsonld`]: { need: 'reader', query: 'field=graph', status: 404 },
+  [`GET ${DOC}/jsonld`]: { need: 'reader', query: 'field=graph', status: 422 },
   [`POST ${DOC}/jsonld`]: { need: 'writer', ...linked },
   [`PUT ${DOC}/jsonld`]: { need: 'writer', ...linked },
   [`POST ${DOC}/keys`]: { need: 'owner', body: { previous: '', hash: 'a'.repeat(43), entry: '' }, status: 409 },
 
   [`GET ${DOC}/access`]: { need: 'reader' },
   [`POST ${DOC}/access`]: { need: 'tenant', body: { invitation: 'guessed.token' }, status: 403 },
-  [`GET ${DOC}/access/:who`]: { need: 'owner' },
+  [`GET ${DOC}/access/:who`]: { need: 'reader' },
   [`PUT ${DOC}/access/:who`]: { need: 'owner', body: { role: 'owner' } },
   [`DELETE ${DOC}/access/:who`]: { need: 'owner' },
   [`GET ${DOC}/invitations`]: { need: 'owner' },
@@ -100,7 +99,7 @@ const rows: Readonly<Record<string, Row>> = {
 
   'GET /v1/webhooks': { need: 'administrator' },
   'POST /v1/webhooks': { need: 'administrator', body: { url: 'http://127.0.0.1:9/' }, status: 400 },
-  'DELETE /v1/webhooks': { need: 'administrator', query: 'id=unknown' },
+  'DELETE /v1/webhooks': { need: 'administrator', query: 'id=unknown', status: 404 },
   'POST /v1/webhooks/test': { need: 'administrator', query: 'id=unknown', status: 404 },
   'GET /v1/webhooks/refused': { need: 'administrator', query: 'id=unknown', status: 404 },
   'POST /v1/webhooks/replay': { need: 'administrator', query: 'id=unknown', status: 404 },
@@ -109,12 +108,12 @@ const rows: Readonly<Record<string, Row>> = {
   'GET /v1/schemas': { need: 'tenant' },
   'GET /v1/schemas/openapi.json': { need: 'tenant' },
   'PUT /v1/schemas': { need: 'administrator', body: { schemas: [] } },
-  'DELETE /v1/schemas': { need: 'administrator', query: 'prefix=other' },
+  'DELETE /v1/schemas': { need: 'administrator', query: 'prefix=other', status: 404 },
 
   'GET /console': { need: 'nothing', status: 308 },
   [`GET ${CONSOLE}/viewer`]: { need: 'any tenant' },
   [`GET ${CONSOLE}/events`]: { need: 'any tenant' },
-  [`GET ${CONSOLE}/load`]: { need: 'any tenant' },
+  [`GET ${CONSOLE}/load`]: { need: 'any tenant', query: 'steps=6' },
   [`GET ${CONSOLE}/servers`]: { need: 'any tenant' },
   [`GET ${CONSOLE}/tenants`]: { need: 'any tenant' },
   [`GET ${CONSOLE}/documents`]: { need: 'console', query: ofTenant },
@@ -123,7 +122,7 @@ const rows: Readonly<Record<string, Row>> = {
   [`GET ${CONSOLE}/history`]: { need: 'console', query: ofDocument },
   [`GET ${CONSOLE}/connections`]: { need: 'console', query: ofTenant },
   [`DELETE ${CONSOLE}/connections`]: { need: 'any tenant', query: 'id=unknown' },
-  [`GET ${CONSOLE}/keys`]: { need: 'console', query: ofTenant },
+  [`GET ${CONSOLE}/keys`]: { need: 'operator', query: ofTenant },
   [`POST ${CONSOLE}/keys`]: { need: 'operator', body: { tenant: TENANT, name: 'New' } },
   [`DELETE ${CONSOLE}/keys`]: { need: 'operator', query: 'id=unknown', status: 404 },
   [`GET ${CONSOLE}/limits`]: { need: 'console', query: ofTenant },

@@ -28,7 +28,7 @@ const statusOf = async (site: Site, id: string, who = 'backend') =>
   (await site.call(who, 'GET', `docs/${encodeURIComponent(id)}`)).status
 
 test.each(['before', 'after'])('a list that is opened %s the restore shows everything again', async (when) => {
-  const site = await startSite({ lostDocuments: 'open' })
+  const site = await startSite()
   await write(site, ['plans/old'], 'first')
   await site.backUp()
   const added = Array.from({ length: 20 }, (_, i) => `plans/${i}`)
@@ -43,7 +43,7 @@ test.each(['before', 'after'])('a list that is opened %s the restore shows every
 })
 
 test('a private document comes back to its owner, and not to others', async () => {
-  const site = await startSite({ newDocuments: 'private' })
+  const site = await startSite()
   await site.backUp()
   await write(site, ['plans/a'], 'secret')
   await site.restore('new id')
@@ -54,7 +54,7 @@ test('a private document comes back to its owner, and not to others', async () =
 })
 
 test('a document that the backup has as deleted stays deleted', async () => {
-  const site = await startSite({ lostDocuments: 'open' })
+  const site = await startSite()
   await write(site, ['plans/a'], 'deleted')
   await site.call('backend', 'DELETE', 'docs/plans%2Fa')
   await site.backUp()

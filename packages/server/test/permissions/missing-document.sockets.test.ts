@@ -101,6 +101,7 @@ test.each(['new id', 'same id'] as const)('a copy is set aside for a document of
   await edit(site, 'ann', 'only copy')
   await site.restore(how)
   await site.call('eve', 'PUT', 'docs/plan', { type: 'lww', value: 1 })
+  await site.call('eve', 'PUT', 'docs/plan/access/user:ann', { role: 'writer' })
   const { doc, close } = await site.open('ann')
   await expect.poll(() => doc.refused.list, OFTEN).toMatchObject([{ value: { items: ['only copy'] } }])
   await expect.poll(() => doc.status.lastError?.message, OFTEN).toContain('of type "lww"')

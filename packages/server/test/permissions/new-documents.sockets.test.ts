@@ -62,7 +62,8 @@ test('a rule for everybody opens the documents of all people', async () => {
 /** Ann creates the plan as a member of a team, in which Ben is too. */
 async function startTeam(create: typeof createLive | typeof createOverHttp, who = 'user:ann', ann = 'ann') {
   const at = await startPeople()
-  const setRule = (who: string, role: string) => at.call('backend', 'PUT', 'access/rules', { documents: 'p*', who, role })
+  const setRule = (who: string, role: string) =>
+    at.call('backend', 'PUT', 'access/rules', { documents: 'p*', who, role })
   await setRule(who, 'writer')
   await setRule('user:ben', 'writer')
   await create(at, ann)
@@ -73,16 +74,19 @@ async function startTeam(create: typeof createLive | typeof createOverHttp, who 
   return { at, setRule, roleOf, grants, removeAnn }
 }
 
-test.each([createLive, createOverHttp])('a creator owns a document only while a rule lets her write: %o', async (create) => {
-  const { setRule, roleOf, grants, removeAnn } = await startTeam(create)
-  expect([await roleOf('ann'), await grants()]).toEqual(['owner', ANN_OWNS])
-  await setRule('user:ann', 'reader')
-  expect([await roleOf('ann'), await grants()]).toEqual(['reader', []])
-  await removeAnn()
-  expect(await roleOf('ann')).toBe('none')
-  await setRule('user:ann', 'writer')
-  expect(await roleOf('ann')).toBe('owner')
-})
+test.each([createLive, createOverHttp])(
+  'a creator owns a document only while a rule lets her write: %o',
+  async (create) => {
+    const { setRule, roleOf, grants, removeAnn } = await startTeam(create)
+    expect([await roleOf('ann'), await grants()]).toEqual(['owner', ANN_OWNS])
+    await setRule('user:ann', 'reader')
+    expect([await roleOf('ann'), await grants()]).toEqual(['reader', []])
+    await removeAnn()
+    expect(await roleOf('ann')).toBe('none')
+    await setRule('user:ann', 'writer')
+    expect(await roleOf('ann')).toBe('owner')
+  },
+)
 
 test('an open document stops following when the rule of its creator ends', async () => {
   const { at, removeAnn } = await startTeam(createLive)
@@ -106,7 +110,8 @@ test.each([
 ])('the invitations of a creator end with the rule for %s, and do not return with it', async (who, ann) => {
   const { at, setRule, removeAnn } = await startTeam(createOverHttp, who, ann)
   const { token } = (await at.call(ann, 'POST', 'docs/plan/invitations', { role: 'reader', uses: 2 })).json
-  const accept = async (person: string) => (await at.call(person, 'POST', 'docs/plan/access', { invitation: token })).status
+  const accept = async (person: string) =>
+    (await at.call(person, 'POST', 'docs/plan/access', { invitation: token })).status
   expect(await accept('cy')).toBe(200)
   await removeAnn()
   await setRule(who, 'writer')

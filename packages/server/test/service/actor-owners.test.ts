@@ -12,8 +12,8 @@ import { createDocumentService } from '../../src/document-service.ts'
 const schema = defineSchema({ items: list<string>() })
 const key = { tenant: 'acme', id: 'plan' }
 const anybody: Principal = { tenant: 'acme', node: 'phone' }
-const anna: Principal = { ...anybody, subject: 'user:anna' }
-const ben: Principal = { ...anybody, subject: 'user:ben' }
+const anna: Principal = { ...anybody, subject: 'user:anna', role: 'writer' }
+const ben: Principal = { ...anybody, subject: 'user:ben', role: 'writer' }
 
 const serviceOn = (store: Store): DocumentService =>
   createDocumentService({ store, actor: newActor('server'), newIncarnation: () => 'life', nowMs: () => Date.now() })

@@ -51,31 +51,11 @@ async function send(service: DocumentService, principal: Principal, mayRecover =
   return (verdict.refusal as SessionRefusal | undefined)?.code ?? 'ok'
 }
 
-describe('a document without grants', () => {
-  test('is open to everybody in the tenant', async () => {
-    const service = serviceOn()
-    await service.put(anna, 'plan', value)
-    expect(await outcome(service.ops(ben, 'plan', push('milk')))).toBe('ok')
-    expect(await send(service, eve)).toBe('ok')
-    expect((await service.access.list(ben, 'plan')).grants).toEqual([])
-  })
-
-  test('makes the first who grants a role its owner', async () => {
-    const service = serviceOn()
-    await service.put(anna, 'plan', value)
-    await service.access.set(anna, 'plan', { who: 'user:ben', role: 'reader' })
-    expect((await service.access.list(anna, 'plan')).grants).toEqual([
-      { who: 'user:ben', role: 'reader' },
-      { who: 'user:anna', role: 'owner' },
-    ])
-  })
-})
-
 test('taking away a role that a document does not grant changes nothing', async () => {
   const service = serviceOn()
   await service.put(anna, 'plan', value)
   await service.access.set({ ...eve, role: 'reader' }, 'plan', { who: 'user:eve', role: 'none' })
-  expect((await service.access.list(anna, 'plan')).grants).toEqual([])
+  expect((await service.access.list(anna, 'plan')).grants).toEqual([{ who: 'user:anna', role: 'owner' }])
 })
 
 /** What each role allows. */

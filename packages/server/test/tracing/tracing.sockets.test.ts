@@ -4,6 +4,7 @@ import { defineSchema, text } from '@joinery/core'
 import { isRecorded, traceOf } from '@joinery/transport/edit-trace'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startPeople } from '../live/people.ts'
+import { startTeam } from '../live/team.ts'
 import { startCollector } from './collector.ts'
 
 const schema = defineSchema({ notes: text() })
@@ -11,7 +12,7 @@ const schema = defineSchema({ notes: text() })
 test('each edit of a merged update has a trace of its own', async () => {
   const collector = await startCollector()
   const { endpoint, spans } = collector
-  const at = await startPeople({ traces: { endpoint } })
+  const at = await startTeam({ traces: { endpoint } })
   const clients = ['anna', 'ben'].map((who) => at.client(who))
   const [anna, ben] = clients.map((client) => client.open('plan', schema))
   for (const doc of [anna, ben]) await expect.poll(() => doc?.status.connection).toBe('live')
