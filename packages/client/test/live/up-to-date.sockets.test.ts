@@ -109,7 +109,7 @@ test('the last change may be its own, which the server does not send back', asyn
 })
 
 test('a missing document is up to date until it is created', async () => {
-  const { at, ann } = await start()
+  const { at } = await start()
   const doc = at.client('cy').open('new', schema)
   await upToDate(doc)
   await append(at.client('cy', { nodeId: 'laptop' }).open('new', schema), 'first')
