@@ -105,7 +105,7 @@ function namesIn(claim: string, entry: unknown): unknown[] {
   return isMap && Object.values(entry).every((value) => typeof value === 'object') ? Object.keys(entry) : [entry]
 }
 
-/** Returns the strongest Joinery role in the role claim. There is no default claim: services use `role` for their own. */
+/** Returns the strongest Joinery role in the role claim. It has no default: services use `role` for their own. */
 function roleOf(claims: JWTPayload, { roleClaim }: TokenOptions): Role | undefined {
   if (roleClaim === undefined) return undefined
   const found = [claimAt(claims, roleClaim)].flat()

@@ -79,7 +79,7 @@ test('what is not available is refused with the reason', async () => {
   expect((await call('GET', `${'x'.repeat(129)}/v1/docs`)).status).toBe(400)
   expect((await fetch(`${workerd.url}/page`)).status).toBe(418)
   for (const tenant of ['audited', 'weak', 'typo']) expect((await call('GET', `${tenant}/v1/docs`)).status).toBe(503)
-  await expect.poll(workerd.log).toMatch(/audit\W+is not available[\s\S]*at least 32/)
+  await expect.poll(workerd.log).toMatch(/unknown option \W+audit[\s\S]*at least 32/)
 })
 
 test('a subclass of DurableObject has RPC and its own tables', async () => {
