@@ -4,11 +4,13 @@
  * One process owns the directory. Commits from the same event loop turn share a batch and resolve once it is flushed,
  * without blocking the event loop. `leveldb/DESIGN.md` describes the key layout and how a restored backup is detected.
  */
+import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import type { DiskSpace } from './common/disk-space.ts'
+import { openAsOwner } from './common/owner-socket.ts'
 import type { RandomBytes } from './common/random.ts'
 import type { LevelLimits } from './leveldb/limits.ts'
-import { openStore } from './leveldb/open.ts'
+import { DATABASE, openStore } from './leveldb/open.ts'
 import { type LevelStoreOptions, storeOver } from './leveldb/store.ts'
 
 export type { DiskSpace, LevelLimits, LevelStoreOptions, RandomBytes }
@@ -18,5 +20,5 @@ export type { DiskSpace, LevelLimits, LevelStoreOptions, RandomBytes }
  * another format, or `STORE_IO`.
  */
 export function levelStore(options: LevelStoreOptions): Promise<Store> {
-  return storeOver(openStore, options)
+  return openAsOwner(join(options.path, DATABASE, 'LOCK'), () => storeOver(openStore, options))
 }

@@ -6,6 +6,7 @@
  */
 import type { Store } from '@joinery/sync'
 import type { DiskSpace } from './common/disk-space.ts'
+import { openAsOwner } from './common/owner-socket.ts'
 import type { RandomBytes } from './common/random.ts'
 import { openDirectStore } from './sqlite/direct-store.ts'
 import type { SqliteDriver } from './sqlite/driver.ts'
@@ -23,7 +24,9 @@ export type { DiskSpace, LogFile, RandomBytes, SqliteDriver, SqliteLimits, Sqlit
  */
 export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
   try {
-    return options.journal === true ? await openJournaledStore(options) : (await openDirectStore(options)).store
+    return await openAsOwner(options.path, async () =>
+      options.journal === true ? await openJournaledStore(options) : (await openDirectStore(options)).store,
+    )
   } catch (error) {
     throw storeFailure(error, `cannot open ${options.path}`)
   }

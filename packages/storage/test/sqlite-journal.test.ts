@@ -132,14 +132,21 @@ describe('the files', () => {
 
   test.each([
     [['.journal'], 4],
-    [['.journal', '.fence'], undefined],
-  ])('a copy without %s opens with a warning, as another store', async (without, missingSteps) => {
-    const warn = warnings()
+    [['.journal', '.fence'], 1],
+  ])('a copy without %s reports missing writes, as another store', async (without, missingSteps) => {
     const store = await reopen(killed((await started()).path, without))
     expect(await changesOf(store)).toEqual(firstChanges(1))
     expect(store.identity).toEqual({ storeId: expect.any(String), continuous: false, missingSteps })
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('store.journal is missing'))
   })
+
+  test.each([[['-wal', '.fence']], [['-wal', '.fence', '.journal']]])(
+    'a copy without %s reports missing writes',
+    async (without) => {
+      const path = newPath()
+      await (await reopen(path, { journal: true })).setValue('a', 'b')
+      expect((await reopen(killed(path, without))).identity.missingSteps).toBe(1)
+    },
+  )
 
   test('after a second, the database needs no journal', async () => {
     const { path } = await started()

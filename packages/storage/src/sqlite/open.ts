@@ -49,6 +49,7 @@ export interface OpenOptions {
 export function openStore({ path, driver, random, limits, openLog, wantsJournal }: OpenOptions): OpenedStore {
   const file = createFile(path)
   releaseLeftOver(file)
+  const hadLog = existsSync(`${file}-wal`)
   const database = driver.open(file)
   try {
     const peek = peekInto(database)
@@ -65,7 +66,7 @@ export function openStore({ path, driver, random, limits, openLog, wantsJournal 
     const digests = compareDigests(database, statSync(file).size <= limits.checkedBytesMax)
     const { name, counters } = readStoreRow(database)
     const context = { file, database, statements, counters, limits }
-    const left = recoverJournal(context, name.token)
+    const left = recoverJournal(context, name.token, hadLog)
     const { fence, identity, mark } = establishIdentity(context, { name, left, random, isMixed: digests.isMixed })
     try {
       digests.accept()

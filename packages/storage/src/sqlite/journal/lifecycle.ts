@@ -1,8 +1,8 @@
 /**
  * Starts, recovers and ends a journal. The database has `journalFormat` for as long as the journal may hold writes that
- * it lacks, so that releases without a journal refuse it.
+ * it lacks. A copy without the journal is thus known to be incomplete, and releases without journals refuse it.
  */
-import { rmSync, statSync } from 'node:fs'
+import { existsSync, rmSync, statSync } from 'node:fs'
 import { isCaughtUp } from '../../common/fence.ts'
 import { type FindGone, watchFile } from '../../common/file-watch.ts'
 import type { SqliteDatabase } from '../driver.ts'
@@ -34,10 +34,14 @@ export interface AttachedJournal {
   remove(): void
 }
 
-/** What the previous owner of a database has left. A journal is `lost` if it does not continue the database. */
-export type LeftJournal = Backlog | 'none' | 'missing' | 'lost'
+/**
+ * What the previous owner of a database has left. A journal is `lost` if it does not continue the database, or if it is
+ * missing and nothing proves that the database has all of its records. It is `spent` if the fence proves that.
+ */
+export type LeftJournal = Backlog | 'none' | 'spent' | 'lost'
 
-export function recoverJournal(context: JournalContext, token: Uint8Array): LeftJournal {
+/** @param hadLog whether the database had a write-ahead log before it was opened. */
+export function recoverJournal(context: JournalContext, token: Uint8Array, hadLog: boolean): LeftJournal {
   const { transactions } = context.counters
   const path = journalPath(context.file)
   const { user_version } = context.database.prepare('PRAGMA user_version').get() as { user_version: number }
@@ -48,14 +52,10 @@ export function recoverJournal(context: JournalContext, token: Uint8Array): Left
     return 'none'
   }
   if (content === undefined || content.length === 0) {
-    if (!isCaughtUp(`${context.file}.fence`, { token, transactions })) {
-      process.emitWarning(
-        `${path} is missing or empty, so the store may lack its last second of writes. ` +
-          "If the journal was left behind, stop and copy the store's files again, together.",
-      )
-    }
-    return 'missing'
+    return isCaughtUp(`${context.file}.fence`, { token, transactions }) ? 'spent' : 'lost'
   }
+  // The log may have held writes that bypassed the journal, and only a fence could tell.
+  if (!hadLog && !existsSync(`${context.file}.fence`)) return 'lost'
   const recovered = new Records(content, token).following(transactions)
   return recovered === undefined ? 'lost' : new Backlog(context, recovered)
 }
@@ -95,6 +95,8 @@ export function startJournal(
   try {
     createJournalFile(path, limits.journalBytesMax)
     setFormat(database, journalFormat)
+    // Put the mark into the main file, so that a copy of that file alone is known to be incomplete.
+    database.exec('PRAGMA wal_checkpoint')
     return attach(new Backlog(context))
   } catch (error) {
     // A store must open on a full disk, so that it can be read and backed up.
