@@ -1,27 +1,13 @@
 /** Locates and opens file storage. Files are stored next to the documents unless a separate URL is given. */
 import { resolve } from 'node:path'
 import type { FileStore } from '@joinery/sync'
+import { formatS3Url, locateBucket, parseS3Url, type S3Url, type Variables } from './files/s3-url.ts'
+import { refuseFilesUrl } from './files/url-refusal.ts'
 import { quoteUrl } from './quote-url.ts'
-import { formatStoreUrl, type PostgresUrl, parseStoreUrl, type StoreUrl, StoreUrlError } from './url.ts'
+import { formatStoreUrl, type PostgresUrl, parseStoreUrl, type StoreUrl } from './url.ts'
 
 export type FilesUrl =
-  | { readonly kind: 'memory' }
-  | { readonly kind: 'folder'; readonly path: string }
-  | PostgresUrl
-  | {
-      readonly kind: 's3'
-      readonly bucket: string
-      readonly prefix: string
-      readonly endpoint?: string
-      readonly region?: string
-    }
-
-const ADVICE =
-  'Use folder:PATH for a directory, postgres://USER@HOST/DATABASE for a database, s3://BUCKET/PREFIX for a bucket, or memory: for temporary storage.'
-
-function refuse(message: string): never {
-  throw Object.assign(new StoreUrlError(message), { advice: ADVICE })
-}
+  { readonly kind: 'memory' } | { readonly kind: 'folder'; readonly path: string } | PostgresUrl | S3Url
 
 /** Returns the default file storage location for a store. */
 export function filesBeside(store: StoreUrl): FilesUrl {
@@ -29,55 +15,25 @@ export function filesBeside(store: StoreUrl): FilesUrl {
 }
 
 /**
- * Parses `folder:PATH`, `s3://BUCKET/PREFIX?endpoint=…&region=…` or `memory:`. Given a store URL, returns that store's
+ * Parses `folder:PATH`, `s3://BUCKET/PREFIX?endpoint=…&region=…&addressing=…` or `memory:`. Given a store URL, returns that store's
  * default file location. Throws `StoreUrlError`.
  */
 export function parseFilesUrl(text: string): FilesUrl {
   const [, scheme, rest = ''] = /^([a-z][a-z0-9+.-]+):(.*)$/is.exec(text) ?? []
   if (scheme === 'memory' && rest === '') return { kind: 'memory' }
   if (scheme === 'folder' && rest !== '') return { kind: 'folder', path: resolve(rest) }
-  if (scheme === 's3') return parseS3(text)
+  if (scheme === 's3') return parseS3Url(text)
   if (scheme !== undefined && scheme !== 'folder' && scheme !== 'memory') return filesBeside(parseStoreUrl(text))
-  return refuse(`${quoteUrl(text)} is not a valid file store URL, such as folder:PATH`)
+  return refuseFilesUrl(`${quoteUrl(text)} is not a valid file store URL, such as folder:PATH`)
 }
 
 /** Formats a location in the syntax of `parseFilesUrl`, without passwords. */
 export function formatFilesUrl(url: FilesUrl): string {
   if (url.kind === 'folder') return `folder:${url.path}`
-  if (url.kind !== 's3') return formatStoreUrl(url)
-  const { bucket, prefix, endpoint, region } = url
-  const query = new URLSearchParams({ ...(endpoint && { endpoint }), ...(region && { region }) })
-  return `s3://${bucket}/${prefix}${query.size > 0 ? `?${query}` : ''}`
+  return url.kind === 's3' ? formatS3Url(url) : formatStoreUrl(url)
 }
 
-/** Allows only characters that need no escaping in URLs and listings. */
-const NAME = /^[\w.-]+$/
-const PREFIX = /^(\/[\w.-]+)*\/?$/
-const ENDPOINT = /^https?:\/\/[^/]+(\/[\w.~-]+)*\/?$/
-
-function parseS3(text: string): FilesUrl {
-  const url = URL.canParse(text) ? new URL(text) : refuse(`${quoteUrl(text)} is not a valid S3 bucket URL`)
-  const { hostname: bucket, pathname, searchParams } = url
-  const { endpoint, region, ...others } = Object.fromEntries(searchParams)
-  const isKnown = NAME.test(bucket) && PREFIX.test(pathname) && Object.keys(others).length === 0
-  if (!isKnown || url.username !== '')
-    refuse('expected s3://BUCKET/PREFIX?endpoint=URL&region=NAME without credentials')
-  if (endpoint !== undefined && !ENDPOINT.test(endpoint)) {
-    refuse(`expected an endpoint such as https://storage.example.com/s3, got ${quoteUrl(endpoint)}`)
-  }
-  const prefix = pathname.replaceAll(/^\/|\/$/g, '')
-  return {
-    kind: 's3',
-    bucket,
-    prefix: prefix && `${prefix}/`,
-    ...(endpoint && { endpoint }),
-    ...(region && { region }),
-  }
-}
-
-type Variables = Readonly<Record<string, string | undefined>>
-
-/** Lazily loads and opens a file store. `variables` holds S3 credentials. Throws `StoreUrlError` or `StoreError`. */
+/** Lazily loads and opens a file store. `variables` holds the settings of S3. Throws `StoreUrlError` or `StoreError`. */
 export async function openFileStore(url: FilesUrl, variables: Variables = process.env): Promise<FileStore> {
   switch (url.kind) {
     case 'memory': {
@@ -94,16 +50,12 @@ export async function openFileStore(url: FilesUrl, variables: Variables = proces
       return await postgresFiles({ url: url.address, ...schema, readOnly: url.readOnly === true })
     }
     case 's3': {
-      const {
-        AWS_ACCESS_KEY_ID: accessKeyId,
-        AWS_SECRET_ACCESS_KEY: secretAccessKey,
-        AWS_SESSION_TOKEN: sessionToken,
-      } = variables
-      if (!accessKeyId || !secretAccessKey) refuse('S3 storage requires AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY')
-      const { s3Files } = await import('./files/s3.ts')
-      const region = url.region ?? variables.AWS_REGION ?? 'us-east-1'
-      const endpoint = url.endpoint ?? `https://s3.${region}.amazonaws.com`
-      return s3Files({ ...url, region, endpoint, accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) })
+      const { root, region } = locateBucket(url, variables)
+      const [{ s3Files }, { openKeySource }] = await Promise.all([
+        import('./files/s3.ts'),
+        import('./files/s3-keys.ts'),
+      ])
+      return s3Files({ root, region, bucket: url.bucket, prefix: url.prefix, keys: await openKeySource(variables) })
     }
   }
 }

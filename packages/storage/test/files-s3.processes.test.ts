@@ -1,16 +1,13 @@
 // Release test: needs SeaweedFS, which the system does not package.
 import { startS3 } from '@joinery/test-servers'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, test } from 'vitest'
 import { openFileStore, parseFilesUrl } from '../src/files.ts'
 import { testFileStore } from '../src/testing-files.ts'
 
 const server = await startS3()
-beforeAll(() => {
-  Object.assign(process.env, server.env)
-})
 afterAll(() => server.remove())
 
-const open = async (place: string) => openFileStore(parseFilesUrl(server.url.replace('/test', `/${place}`)))
+const open = async (place: string) => openFileStore(parseFilesUrl(server.url.replace('/test', `/${place}`)), server.env)
 
 testFileStore({ name: 's3', runner: { describe, test }, open, isShared: true })
 

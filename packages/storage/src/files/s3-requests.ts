@@ -7,16 +7,15 @@ import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import { parseRetryAfter } from '@joinery/sync/internal'
 import { AwsClient } from 'aws4fetch'
 import type {} from './fetch-types.ts'
+import type { KeySource, Keys } from './s3-keys.ts'
 import { elementOf } from './s3-xml.ts'
 
 export interface BucketAccess {
-  /** The URL of the service, such as `https://s3.eu-central-1.amazonaws.com`. It may have a path. */
-  readonly endpoint: string
+  /** The URL of the bucket, such as `https://s3.eu-central-1.amazonaws.com/files`. */
+  readonly root: string
   readonly bucket: string
   readonly region: string
-  readonly accessKeyId: string
-  readonly secretAccessKey: string
-  readonly sessionToken?: string
+  readonly keys: KeySource
 }
 
 /** Returns the body of the response, or undefined if the bucket exists but the object does not. Throws `STORE_IO`. */
@@ -37,7 +36,8 @@ const TEMPORARY_STATUSES = new Set([408, 429, 500, 502, 503, 504])
 const TEMPORARY_CODES = new Set(['RequestTimeout', 'OperationAborted', 'IncompleteBody', 'BadDigest'])
 const MESSAGE_CHARS_MAX = 200
 
-const ADVICE = 'Check the name, endpoint and region of the bucket, and AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.'
+const ADVICE =
+  'Check the name, endpoint and region of the bucket, and AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or the role. If the service requires virtual-hosted addresses, add addressing=virtual to the URL.'
 
 export class BucketError extends StoreError {
   readonly advice: string = ADVICE
@@ -51,17 +51,21 @@ export class BucketError extends StoreError {
 }
 
 /** Returns a function that sends signed requests to a bucket. `closed` aborts active requests and pending retries. */
-export function bucketRequests({ endpoint, bucket, ...access }: BucketAccess, closed: AbortSignal): BucketRequest {
+export function bucketRequests({ root, bucket, region, keys }: BucketAccess, closed: AbortSignal): BucketRequest {
   // Lift the listener limit, because every active request adds a listener to this signal.
   setMaxListeners(0, closed)
-  const client = new AwsClient({ ...access, service: 's3', retries: 0 })
-  const root = `${endpoint.replace(/\/+$/, '')}/${bucket}`
+  // A client caches what it derives from its keys.
+  const clients = new WeakMap<Keys, AwsClient>()
+  const clientFor = (current: Keys) => new AwsClient({ ...current, region, service: 's3', retries: 0 })
   return async (method, target, body) => {
     const content = body && {
       body: new Uint8Array(body),
       headers: { 'Content-MD5': createHash('md5').update(body).digest('base64') },
     }
     const attempt = async (signal: AbortSignal): Promise<Reply> => {
+      const current = await keys()
+      const client = clients.get(current) ?? clientFor(current)
+      clients.set(current, client)
       // The signature is valid for one host, so a redirect cannot be followed.
       const response = await client.fetch(root + target, { method, signal, redirect: 'manual', ...content })
       return { status: response.status, headers: response.headers, body: Buffer.from(await response.arrayBuffer()) }

@@ -13,7 +13,8 @@ const codes: ReadonlyMap<string, StoreErrorCode> = new Map([
 const READ_ONLY = '25006'
 
 const ADVICE = {
-  connection: 'Check that PostgreSQL is running and has free space, and check the address, user and password.',
+  connection:
+    'Check that PostgreSQL is running and has free space, and check the address, the password and the privileges of the user.',
   readOnly:
     'Make the database writable; a managed service may have made it read-only because it is full. joinery backup, export and verify work meanwhile.',
   tls: "Remote hosts need TLS with a trusted certificate by default. Name the database's certificate authority with sslrootcert=FILE in the address, or choose another sslmode.",
