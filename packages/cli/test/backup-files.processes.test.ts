@@ -209,12 +209,13 @@ test('a migration takes files along, and continues after it was killed', async (
   await server.stop()
 })
 
-test('a server reports a schema for files that it may not create, and creates it once it may', async () => {
+test('a server starts only once it may create its schema for files', async () => {
   await sql(postgres.url, 'CREATE ROLE modest LOGIN')
   const place = Object.assign(new URL(`${postgres.url}?schema=later`), { username: 'modest' })
-  const server = await serve(['--store', `sqlite:${join(temporaryDirectory(), 'app.sqlite')}`, '--files', place.href])
-  await expect.poll(server.stderr).toMatch(/no schema \\?"later/)
+  const options = ['--store', `sqlite:${join(temporaryDirectory(), 'app.sqlite')}`, '--files', place.href]
+  await expect(serve(options)).rejects.toThrow('permission denied for database')
   await sql(postgres.url, `GRANT CREATE ON DATABASE ${place.pathname.slice(1)} TO modest`)
+  const server = await serve(options)
   await expectPictures(server, await addPictures(server))
   await server.stop()
 })

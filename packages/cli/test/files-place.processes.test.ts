@@ -250,14 +250,20 @@ test('a restored store owns a new place, and the old one after claim-files', asy
   await expect.poll(() => restored.stderr()).toContain('removing a file')
 })
 
-test('a bucket that refuses the key is reported at the start', async () => {
-  const bucket = createServer((_, response) => response.writeHead(403).end('<Code>InvalidAccessKeyId</Code>'))
+test.each([
+  [403, 'InvalidAccessKeyId'],
+  [404, 'NoSuchBucket'],
+])('a server does not start with a bucket that answers %i %s', async (status, s3Code) => {
+  const bucket = createServer((_, response) => response.writeHead(status).end(`<Code>${s3Code}</Code>`))
   await once(bucket.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void bucket.close().closeAllConnections())
   const files = `s3://files?endpoint=http://127.0.0.1:${(bucket.address() as AddressInfo).port}`
   const key = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' }
-  const server = await serve(['--store', 'memory:', '--files', files], key)
-  await expect.poll(() => server.stderr()).toMatch(/403 InvalidAccessKeyId.*the file storage cannot be used/)
+  const { code, stderr } = await joineryHere(
+    ['serve', '--addr', '127.0.0.1:0', '--store', 'memory:', '--files', files],
+    key,
+  )
+  expect([code, stderr]).toEqual([1, expect.stringContaining(`the bucket "files" returned ${status} ${s3Code}`)])
 })
 
 const served = async (url: string): Promise<number> =>

@@ -3,7 +3,7 @@
 import { type FilesUrl, filesBeside, formatFilesUrl } from '@joinery/storage/files'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { openStore, type StoreUrl, storePath } from '@joinery/storage/url'
-import type { FileStore, Store } from '@joinery/sync'
+import { type FileStore, type Store, StoreError } from '@joinery/sync'
 import { type Backend, type BackendOptions, openBackend } from './backend.ts'
 import { openControl } from './control/open-control.ts'
 import { openServedFiles, rememberFilesPlace, type Variables } from './features/files/open-served.ts'
@@ -27,8 +27,17 @@ export interface OpenServer extends Omit<Backend, 'close'> {
   close(): Promise<void>
 }
 
-/** The number of running servers per store object. */
-const serverCounts = new WeakMap<Store, number>()
+/** A store tells no server of what another one writes through the same object. */
+const served = new WeakSet<Store>()
+
+function claim(store: Store): { close(): void } {
+  if (served.has(store)) {
+    const advice = 'Close the other server first. Servers that share a PostgreSQL database each open their own store.'
+    throw Object.assign(new StoreError('STORE_LOCKED', 'another server already uses this store'), { advice })
+  }
+  served.add(store)
+  return { close: () => void served.delete(store) }
+}
 
 /** Opens the store, file storage, backend and control socket. Leaves nothing open if it throws. */
 export async function openServer(options: OpenServerOptions): Promise<OpenServer> {
@@ -40,12 +49,7 @@ export async function openServer(options: OpenServerOptions): Promise<OpenServer
   let backend: Backend | undefined
   try {
     const store = options.store.open ?? owned.add(await openStore(options.store.url, { journal: true }))
-    const count = (by: number) => serverCounts.set(store, (serverCounts.get(store) ?? 0) + by)
-    if (serverCounts.get(store) && !store.watch) {
-      logger.warn("another server already uses this store: they will miss each other's edits and permission changes")
-    }
-    count(1)
-    owned.add({ close: () => count(-1) })
+    owned.add(claim(store))
     const files = filesUrl ? owned.add(await openServedFiles(filesUrl, variables)) : options.files?.open
     backend = owned.add(await openBackend({ ...options, store, files, network: owned.add(options.network) }))
     const place = filesUrl ? formatFilesUrl(filesUrl) : UNKNOWN_FILES_PLACE

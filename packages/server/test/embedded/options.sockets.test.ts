@@ -59,14 +59,14 @@ test('a misspelt tenant limit is refused, and changes nothing', async () => {
   expect(await tenantLimits.list()).toEqual([])
 })
 
-test('a server warns if another one still uses its store', async () => {
-  const [store, { lines, logger }] = [memoryStore(), recordedLog()]
-  await (await start({ store, logger })).close()
-  await start({ store, logger })
-  expect(lines).toEqual([])
-  await (await start({ store, logger })).close()
-  await start({ store: Promise.resolve(store), logger })
-  expect(lines).toEqual(Array(2).fill(expect.stringContaining('another server already uses this store')))
+test('a server does not start while another one uses its store, which keeps running', async () => {
+  const store = memoryStore()
+  await (await start({ store })).close()
+  const first = await start({ store })
+  for (const again of [store, Promise.resolve(store)]) {
+    await expect(start({ store: again })).rejects.toMatchObject({ code: 'STORE_LOCKED' })
+  }
+  expect((await get(first, '/readyz')).status).toBe(200)
 })
 
 test('a server is not ready once the application has closed its store', async () => {

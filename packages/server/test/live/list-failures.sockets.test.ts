@@ -12,7 +12,14 @@ test.each([
   ['documents', { type: 'gap' }],
 ] as const)('a failure of store.%s is logged, and the read is repeated', async (method, event) => {
   const store = memoryStore()
-  const other = await startPeople({ store })
+  // Each server needs a store object of its own.
+  const sameData = new Proxy(store, {
+    get(_, name) {
+      const member: unknown = Reflect.get(store, name)
+      return typeof member === 'function' ? member.bind(store) : member
+    },
+  })
+  const other = await startPeople({ store: sameData })
   const listeners = new Set<(event: StoreEvent) => void>()
   store.watch = (listener) => {
     listeners.add(listener)

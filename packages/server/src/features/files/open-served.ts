@@ -7,14 +7,16 @@ import { hasFiles } from './saved-files.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 
-/** Creates a missing PostgreSQL schema, which even reads need. A missing bucket is left to the startup check. */
+/** Throws for a bucket or database that cannot be used. Creates a missing PostgreSQL schema, which even reads need. */
 export async function openServedFiles(url: FilesUrl, variables?: Variables): Promise<FileStore> {
   const files = await openFileStore(url, variables)
-  if (url.kind !== 'postgres') return files
-  await files.prepare?.().catch(() => {
-    // Ignore the error so that documents are still served. The startup check logs it, and each upload retries.
-  })
-  return files
+  try {
+    await files.prepare?.()
+    return files
+  } catch (error) {
+    await files.close()
+    throw error
+  }
 }
 
 interface ServedPlace {
