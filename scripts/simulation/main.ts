@@ -64,9 +64,6 @@ async function explain(history: History): Promise<void> {
   console.log(`  To repeat it: npm run sim -- --stack ${save(history)}`)
 }
 
-// Some devices do without `strictRoles` on purpose.
-const { warn } = console
-console.warn = (...parts) => void (`${parts[0]}`.includes('`strictRoles`') || warn(...parts))
 // Browsers have no such limit.
 setMaxListeners(0)
 for (const history of histories()) {

@@ -250,7 +250,6 @@ function clientOf({ device, features }: PageOptions): Client {
       deviceKey: device.key,
       deviceName: name,
       acceptFrom,
-      strictRoles: name !== 'cleo',
       limits,
     })
   }

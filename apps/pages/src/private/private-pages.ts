@@ -8,7 +8,7 @@ import { PrivateList } from './private-list.tsx'
 import { PrivatePage } from './private-page.tsx'
 
 function encrypt(client: Client): void {
-  openEncryption(client, { documents: PRIVATE, strictRoles: true })
+  openEncryption(client, { documents: PRIVATE })
 }
 
 export const privatePages = { openClient: () => openClient(encrypt), PrivateList, PrivatePage }

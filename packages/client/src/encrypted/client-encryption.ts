@@ -18,11 +18,11 @@ import { EncryptedReplica } from './document/replica.ts'
 import { SIGNAL_OVERHEAD_BYTES } from './document/signals.ts'
 import { fileCipher } from './files/file-cipher.ts'
 import { Repairer } from './format-1/repairer.ts'
+import type { Holdings } from './holdings.ts'
 import { deviceKeySource } from './identity/device-key.ts'
 import { Keyring, type KeyringOptions } from './identity/keyring.ts'
 import { defaultEncryptionLimits } from './limits.ts'
 import { loadOnline, prefetchWhenOnline } from './on-demand.ts'
-import type { Holdings } from './restore/stored-documents.ts'
 import { encryptedShelf } from './shelf.ts'
 import type { EncryptionOptions } from './types.ts'
 
@@ -40,6 +40,7 @@ export class ClientEncryption {
   readonly isEncrypted: (id: string) => boolean
   /** Emitted when the status of the current keyring may have changed. */
   readonly changed: Listeners<[]> = new Listeners()
+  readonly #prefix: string
   readonly #parts: ClientParts
   readonly #options: Omit<KeyringOptions, 'context'>
   readonly #keyrings = new WeakMap<Turn, Keyring>()
@@ -49,6 +50,7 @@ export class ClientEncryption {
     this.#parts = partsOf(client)
     const { context, documents } = this.#parts
     this.isEncrypted = selectorOf(options.documents)
+    this.#prefix = typeof options.documents === 'string' ? options.documents : ''
     const open = [...documents.living].find(({ id }) => this.isEncrypted(id))
     if (open) refuse('CLIENT_ARGUMENT', `call openEncryption() before opening "${open.id}"`)
     this.#options = {
@@ -81,7 +83,7 @@ export class ClientEncryption {
   }
 
   holdingsOf(keyring: Keyring): Holdings {
-    return { keyring, parts: this.#parts, isEncrypted: this.isEncrypted, bridgeOf: (each) => encrypted(each).bridge }
+    return { keyring, parts: this.#parts, prefix: this.#prefix, isEncrypted: this.isEncrypted, encrypted }
   }
 
   /** Waits for a change of the person's keys, and then until the open documents use them. */
@@ -103,7 +105,7 @@ export class ClientEncryption {
       const holdings = this.holdingsOf(keyring)
       keyring.checked.add(() =>
         loadOnline().then(
-          (code) => code.followStore(holdings),
+          (code) => code.followStore(holdings).then(() => code.renewKeys(holdings)),
           () => {
             // The next check loads the code again, and whatever else needs it reports the failure.
           },

@@ -14,6 +14,8 @@ export const defaultEncryptionLimits = {
   identityCheckMs: 60_000,
   /** The same interval while the device waits for approval, or after a failure. */
   identityRetryMs: 1_000,
+  /** Interval at which a device checks whether contacts have new keys, for the documents that are closed. */
+  contactCheckMs: 3_600_000,
   /** How long `doc.ready` waits for the server if the device has no copy, and so cannot know the document's key. */
   firstCopyMsMax: 5_000,
   /** Maximum documents that a collection opens at once to read their listed fields. */

@@ -6,6 +6,7 @@ import { lookUp } from './identity/contacts.ts'
 import { approveDevice, createRecoveryCode, recover, removeDevice, requestApproval } from './identity/devices.ts'
 import { signOut } from './identity/sign-out.ts'
 import { listFinder } from './lists/list-finder.ts'
+import { renewKeys } from './members/renewal.ts'
 import { Sharing } from './members/sharing.ts'
 import { followStore } from './restore/stored-documents.ts'
 
@@ -21,6 +22,7 @@ export {
   Pruner,
   recover,
   removeDevice,
+  renewKeys,
   requestApproval,
   Sharing,
   signOut,

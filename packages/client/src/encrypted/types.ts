@@ -24,11 +24,6 @@ export interface EncryptionOptions {
    * could have written that content. By default, such a document appears empty.
    */
   readonly readPlain?: boolean
-  /**
-   * Makes the creator of a document its owner even in a tenant without rules, and removes or demotes a member as soon
-   * as their grant is revoked or lowered. Recommended. By default, both only cause a warning.
-   */
-  readonly strictRoles?: boolean
   /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<EncryptionLimits>
 }

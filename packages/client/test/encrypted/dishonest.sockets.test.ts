@@ -13,6 +13,7 @@ import { nextPin } from '../../src/encrypted/identity/pins.ts'
 import { DocumentKeys } from '../../src/encrypted/keys/document-keys.ts'
 import { Membership } from '../../src/encrypted/keys/membership.ts'
 import { memberOf, nextKeyEntry } from '../../src/encrypted/keys/next-entry.ts'
+import { withoutRenewal } from '../../src/encrypted/members/renewal.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
 import { bridgeOf, compact, keepPrivate, manual, problemsOf, readableWith } from './carriers.ts'
 import { actorOf } from './records.ts'
@@ -422,6 +423,8 @@ describe('a removed device', () => {
       const diary = await ann.open(OTHER)
       await write(diary, 'old')
       const [former, lost] = [bridgeOf(diary).membership!, await addDevice(at, 'ann', ann)]
+      // The thief is faster than the renewal of the diary's key.
+      void withoutRenewal(bridgeOf(diary).keyring, () => new Promise(() => {}))
       await Promise.all([diary.close(), lost.client.close()])
       await ann.keys.removeDevice(ann.keys.status.devices[1]!.id)
       const [self, evesKeys] = [former.self!, bridgeOf(await (await startDevice(at, 'eve')).open()).keyring]

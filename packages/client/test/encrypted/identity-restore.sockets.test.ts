@@ -201,21 +201,6 @@ it('keeps the later of two recovery codes, and replaces the key that the other h
   await laptop.keys.recover(code)
 })
 
-it('says which keys a recovery code from before a reset lacks, until a device brings them', async () => {
-  const { at, laptop } = await start()
-  const code = await laptop.keys.createRecoveryCode()
-  await laptop.keys.resetIdentity()
-  const { fingerprint, missingKeys } = laptop.keys.status
-  expect(missingKeys).toEqual([])
-  await write(await laptop.open(), 'one')
-  const next = await startDevice(at, 'ann')
-  await next.keys.recover(code)
-  expect(next.keys.status.missingKeys).toMatchObject([{ fingerprint, devices: [{ id: idOf(laptop) }] }])
-  await laptop.keys.recover(code)
-  await expectBody(await next.open(), 'one')
-  expect(next.keys.status.missingKeys).toEqual([])
-})
-
 it('returns to an identity that was reset only with its recovery code', async () => {
   const { laptop, backUp, restore } = await start()
   const code = await laptop.keys.createRecoveryCode()

@@ -100,3 +100,42 @@ it('merges offline edits under a later key into a note that was shared meanwhile
     await expectBody(each, 'one two')
   }
 })
+
+/** Ann has lost the device with her first keys, and started over on a laptop. Each identity has a note and a code. */
+async function startAfterReset() {
+  const at = await startPeople()
+  const lost = await startDevice(at, 'ann')
+  await write(await lost.open('private/old'), 'old')
+  const oldCode = await lost.keys.createRecoveryCode()
+  await lost.client.close()
+  const laptop = await startDevice(at, 'ann')
+  await laptop.keys.resetIdentity()
+  const newCode = await laptop.keys.createRecoveryCode()
+  await write(await laptop.open(), 'new')
+  return { at, laptop, oldCode, newCode, fingerprint: laptop.keys.status.fingerprint }
+}
+
+it('unlocks no device with the code of an abandoned identity, which would lock the working ones', async () => {
+  const { at, laptop, oldCode, fingerprint } = await startAfterReset()
+  const phone = await startDevice(at, 'ann')
+  await expect(phone.keys.recover(oldCode)).rejects.toThrow('from before your keys were reset')
+  await laptop.keys.createRecoveryCode()
+  expect([phone.keys.status.state, laptop.keys.status.fingerprint]).toEqual(['locked', fingerprint])
+})
+
+it('adds the keys of an abandoned identity to the current one, for all of its devices', async () => {
+  const { at, laptop, oldCode, newCode, fingerprint } = await startAfterReset()
+  const phone = await startDevice(at, 'ann')
+  await phone.keys.recover(newCode)
+  expect(phone.keys.status.missingKeys).toMatchObject([{ hasRecoveryCode: true }])
+  await phone.keys.recover(oldCode)
+  await phone.keys.recover(oldCode)
+  await laptop.keys.createRecoveryCode()
+  for (const device of [phone, laptop]) {
+    expect(device.keys.status).toMatchObject({ state: 'ready', fingerprint, missingKeys: [] })
+    await expectBody(await device.open('private/old'), 'old')
+    await expectBody(await device.open(), 'new')
+  }
+  await write(await laptop.open('private/old'), ' again')
+  await expectBody(await phone.open('private/old'), 'old again')
+})

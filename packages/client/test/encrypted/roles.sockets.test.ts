@@ -1,6 +1,6 @@
 // Integration test: many key exchanges.
 /** The key log follows the grants: at once where access shrinks, and after a confirmation where it grows. */
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { memberOf, newMemberId } from '../../src/encrypted/keys/next-entry.ts'
 import { postEntry } from '../../src/encrypted/members/post-entry.ts'
@@ -75,28 +75,19 @@ it('lowers a role at once, and raises it only on request', async () => {
   expect([membersOf(anns).ben, anns.toJSON().body, statusOf(anns).problems]).toEqual(['reader', 'one two', []])
 })
 
-it('without `strictRoles`, reports a revoked member, whom a new grant lets in again', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-  onTestFinished(() => warn.mockRestore())
-  const { at, ann, ben, anns, bens } = await startShared({ strictRoles: false })
+it('removes a revoked member, whom a new grant alone does not let in again', async () => {
+  const { at, anns } = await startShared()
   await grant(at, 'ben', 'none')
-  await expect.poll(() => statusOf(anns).members[1]).toMatchObject({ who: 'user:ben', isRevoked: true })
-  await ann.keys.createRecoveryCode()
-  await ann.keys.createRecoveryCode()
-  await write(anns, ' two')
-  expect(warn.mock.calls).toEqual([[expect.stringMatching(/user:ben has lost a grant.*strictRoles/)]])
-  await bens.close()
+  await expectMembers(anns, { ann: 'owner' })
   await grant(at, 'ben', 'writer')
-  await expectBody(await ben.open(), 'one two')
-  await expect.poll(() => statusOf(anns).members[1]).not.toHaveProperty('isRevoked')
+  await expectWaiting(anns, { who: 'user:ben', role: 'writer', needs: 'confirmation' })
 })
 
-it.each([true, false])('with `strictRoles: %s`, closes an unshared document or warns', async (strictRoles) => {
+it.each(['ann', 'backend'])('closes an unshared document that %s creates for Ann', async (caller) => {
   const at = await startPeople()
-  const ann = await startDevice(at, 'ann', { strictRoles })
-  for (const id of [ID, 'private/other']) await write(await ann.open(id), 'one')
-  await expectState(await (await startDevice(at, 'ben')).open(), strictRoles ? 'no-access' : 'waiting-for-key')
-  expect(at.logged.filter((line) => line.includes('strictRoles'))).toHaveLength(strictRoles ? 0 : 1)
+  await write(await (await startDevice(at, caller, { person: 'user:ann' })).open(), 'one')
+  await expectState(await (await startDevice(at, 'ben')).open(), 'no-access')
+  expect((await at.call('ann', 'GET', `${PATH}/access/user:ann`)).json.role).toBe('owner')
 })
 
 it('removes a revoked creator, on a device that never saw their grant', async () => {
@@ -135,19 +126,13 @@ it.each(['a group', 'everybody', 'a rule', 'a rule for a group'])(
   },
 )
 
-it('removes a member from an earlier release only after it has seen their grant', async () => {
-  const { at, ann, anns } = await startShared()
+it('removes a member who lacks a grant, although their entry does not record that they had one', async () => {
+  const { at, anns } = await startShared()
   const { identity } = bridgeOf(await (await startDevice(at, 'cat')).open('private/cat')).keyring
-  // Earlier releases append the entry first, and it does not record the grant.
   const set = [memberOf(identity, { id: newMemberId(), role: 'writer', history: true })]
   await postEntry(bridgeOf(anns), bridgeOf(anns).membership!, { set })
-  await expectUngranted(anns, { who: 'user:cat', granted: 'none' })
-  await grant(at, 'cat', 'writer')
-  await expectUngranted(anns)
-  await anns.close()
-  await grant(at, 'cat', 'none')
-  await ann.restart()
-  await expectMembers(await ann.open(), { ann: 'owner', ben: 'writer' })
+  expect(membersOf(anns)).toHaveProperty('cat')
+  await expectMembers(anns, { ann: 'owner', ben: 'writer' })
 })
 
 it('removes nobody whose grant a restored server has lost, until it is revoked again', async () => {
@@ -186,16 +171,6 @@ it('keeps the edits of a removed member that the owner cannot read', async () =>
   const doc = await (await addDevice(at, 'ann', ann)).open()
   await expectMembers(doc, { ann: 'owner', cat: 'owner' })
   expect([doc.toJSON().body, statusOf(doc).problems]).toEqual(['one two', []])
-})
-
-it('keeps a founder who has no grant', async () => {
-  const at = await startPeople()
-  const founder = await startDevice(at, 'backend', { person: 'user:ann', strictRoles: false })
-  const ben = await startDevice(at, 'ben', trusting)
-  await documentEncryption(await founder.open()).share('user:ben', { role: 'owner' })
-  const bens = await ben.open()
-  await expectUngranted(bens, { who: 'user:ann', granted: 'none' })
-  expect(membersOf(bens)).toEqual({ ann: 'owner', ben: 'owner' })
 })
 
 it('reads the grants only when they may have changed', async () => {
@@ -270,20 +245,3 @@ it.each(['withdrawn', 'revoked', 'completed and removed', 'for another fingerpri
     expect(membersOf(anns)).toEqual({ ann: 'owner', ben: 'writer' })
   },
 )
-
-it('changes the members on a server that refuses `seen`, as release 0.3.0 does', async () => {
-  const statuses: number[] = []
-  const olderServer: typeof fetch = async (url, init) => {
-    if (!`${url}`.endsWith('/keys')) return fetch(url, init)
-    const response = await fetch(url, { ...init, body: `${init?.body}`.replace('"seen":', '"unknown":') })
-    statuses.push(response.status)
-    return response
-  }
-  const at = await startPeople()
-  const [ann] = await Promise.all([startDevice(at, 'ann', {}, () => ({ fetch: olderServer })), startDevice(at, 'ben')])
-  const doc = await ann.open()
-  await write(doc, 'one')
-  await documentEncryption(doc).share('user:ben')
-  expect(membersOf(doc)).toEqual({ ann: 'owner', ben: 'writer' })
-  expect(statuses.slice(-2)).toEqual([400, 200])
-})

@@ -51,7 +51,7 @@ export async function startDevice(
     const limits = { compactionDelayMsMax: 60, identityRetryMs: 50, ...options.limits }
     return {
       client,
-      keys: openEncryption(client, { documents: 'private/', deviceKey, strictRoles: true, ...options, limits }),
+      keys: openEncryption(client, { documents: 'private/', deviceKey, ...options, limits }),
     }
   }
   const device: Device = {

@@ -36,7 +36,7 @@ async function startBrowser(
   async function openTab(own?: TabOptions, onOpen?: (doc: Note) => void) {
     const client = origin.openTab({ auth: user, nodeId: user, ...more, ...own })
     onTab?.(client)
-    const options = { deviceKey, acceptFrom: () => true, strictRoles: true, limits: { identityRetryMs: 50, ...limits } }
+    const options = { deviceKey, acceptFrom: () => true, limits: { identityRetryMs: 50, ...limits } }
     const keys = openEncryption(client, { documents: 'private/', ...options })
     await keys.loaded
     const doc = client.open(ID, schema)

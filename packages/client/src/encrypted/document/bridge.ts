@@ -59,6 +59,8 @@ export class Bridge<S extends FieldSpecs> {
   readonly changed: Listeners<[]> = new Listeners()
   /** The last failure of background work. */
   error: Error | undefined
+  /** The same, including failures to reach the server. */
+  failure: Error | undefined
   /** Set when the device signs out, while the application may still show the document. */
   isConcealed = false
   isClosed = false
@@ -113,7 +115,10 @@ export class Bridge<S extends FieldSpecs> {
     if (refusal?.code === 'schema_mismatch') return 'not-encrypted'
     // Keys of an abandoned identity still read, but the person's other devices could not open what they write.
     if (this.isConcealed || (this.keyring.state === 'locked' && this.inbox.decision)) return 'locked'
-    const isUnsupported = [...this.plaintext.failures.values()].some(({ code }) => code === 'CORE_FORMAT_UNSUPPORTED')
+    // Without a schema, only the key log is used.
+    const isUnsupported =
+      !this.options.schemaless &&
+      [...this.plaintext.failures.values()].some(({ code }) => code === 'CORE_FORMAT_UNSUPPORTED')
     return isUnsupported || this.inbox.count('unsupported') > 0 ? 'unsupported' : this.inbox.state
   }
 
@@ -174,7 +179,8 @@ export class Bridge<S extends FieldSpecs> {
   }
 
   report(error: Error): void {
-    // Being offline is no failure: the work is repeated on the next connection.
+    this.failure = error
+    // The application need not know of being offline: the work is repeated on the next connection.
     if (!isOffline(error)) this.error = error
     this.changed.emit()
   }

@@ -2,7 +2,7 @@
 import { refuse } from '@joinery/http-client/common'
 import { randomBytes } from '@noble/hashes/utils.js'
 import { formatCode } from '../crypto/codes.ts'
-import { isKemKey } from '../crypto/key-pair.ts'
+import { isKemKey, type KeyPair } from '../crypto/key-pair.ts'
 import { isText, parseJson, shape } from '../crypto/shapes.ts'
 import { fail } from '../errors.ts'
 import {
@@ -17,7 +17,7 @@ import {
   recoveryKeyOf,
   unlock,
 } from './identity-log.ts'
-import type { Keyring } from './keyring.ts'
+import type { Device, Keyring } from './keyring.ts'
 import { nextIdentityEntry } from './next-entry.ts'
 
 /** A device's request to join. Its `proof` authenticates the other fields. */
@@ -27,15 +27,22 @@ const REQUEST = 'request:'
 const RECOVERY_CODE_LENGTH = 32
 const isRequest = shape({ name: isText, sign: isText, kem: isKemKey, proof: isText })
 
-function change(
+async function change(
   keyring: Keyring,
   create: (identity: Identity) => IdentityChange | Promise<IdentityChange>,
 ): Promise<void> {
-  return keyring.update(async ({ who, pair }) => {
-    const { identity, rival } = keyring
-    if (rival) fail('ENCRYPTION_STATE', 'the server has lost this device: connect another one, or call recover()')
+  const { keys } = keyring
+  await keyring.update(async ({ who, pair }) => {
+    const identity = changeable(keyring)
     return nextIdentityEntry(who, identity, await create(identity), keyring.authorOf(pair))
   })
+  // A new key of the person calls for new keys of their documents.
+  if (keyring.keys.length > keys.length) keyring.check()
+}
+
+function changeable({ identity, rival }: Keyring): Identity {
+  if (rival) fail('ENCRYPTION_STATE', 'the server has lost this device: connect another one, or call recover()')
+  return identity
 }
 
 export async function createRecoveryCode(keyring: Keyring): Promise<string> {
@@ -50,22 +57,38 @@ export async function createRecoveryCode(keyring: Keyring): Promise<string> {
 
 export async function recover(keyring: Keyring, code: string): Promise<void> {
   const signer = recoveryKeyOf(code)
-  await keyring.update(async ({ who, name, pair }) => {
+  await keyring.update(async (device) => {
+    const { who, name, pair } = device
     // A forked branch may be a removed device's, which must not inherit this device's keys.
-    const rival = keyring.state === 'forked' ? undefined : keyring.rival
-    for (const identity of keyring.listing.identities.map((each) => (each.root === rival?.root ? rival : each))) {
-      const keys = await unlock(identity, signer)
-      if (keys.length === 0) continue
-      const add = await holderOf(pair, 'device', name, identity.root)
-      // After a reset, the device has keys that the code lacks. Replacing the device creates a key that inherits both.
-      const others = keyring.keys.filter((own) => !keys.some(({ sign }) => sign === own.sign))
-      // A device that returns needs a new key too, because its departure applies to the current one.
-      const remove = others.length > 0 || identity.departed.includes(pair.sign) ? pair.sign : undefined
-      return nextIdentityEntry(who, identity, { add, remove }, keyring.authorOf(signer, [...others, ...keys]))
-    }
-    return fail('ENCRYPTION_WRONG_CODE', `this is not the current recovery code of ${who}`)
+    const identity = (keyring.state === 'forked' ? undefined : keyring.rival) ?? keyring.listing.identities.at(-1)
+    const keys = identity ? await unlock(identity, signer) : []
+    if (!identity || keys.length === 0) return inherit(keyring, device, signer)
+    const add = await holderOf(pair, 'device', name, identity.root)
+    // After a reset, the device has keys that the code lacks. Replacing the device creates a key that inherits both.
+    const others = keyring.keys.filter(({ sign }) => !includesKey(keys, sign))
+    // A device that returns needs a new key too, because its departure applies to the current one.
+    const remove = others.length > 0 || identity.departed.includes(pair.sign) ? pair.sign : undefined
+    return nextIdentityEntry(who, identity, { add, remove }, keyring.authorOf(signer, [...others, ...keys]))
   })
   keyring.check()
+}
+
+/**
+ * Returns the entry by which the current identity takes over the keys of an abandoned one, unless it has them. An entry
+ * of the abandoned identity would make that current again, and lock the person's working devices.
+ */
+async function inherit(keyring: Keyring, { who, pair }: Device, code: KeyPair): Promise<string | undefined> {
+  const abandoned = keyring.listing.identities.slice(0, -1)
+  const keys = (await Promise.all(abandoned.map((identity) => unlock(identity, code)))).flat()
+  if (keys.length === 0) fail('ENCRYPTION_WRONG_CODE', `this is not the current recovery code of ${who}`)
+  if (keyring.state !== 'ready')
+    fail(
+      'ENCRYPTION_WRONG_CODE',
+      'this code is from before your keys were reset: unlock this device first, then enter it again',
+    )
+  const missing = keys.filter(({ sign }) => !includesKey(keyring.keys, sign))
+  if (missing.length === 0) return undefined
+  return nextIdentityEntry(who, changeable(keyring), {}, keyring.authorOf(pair, [...missing, ...keyring.keys]))
 }
 
 export async function requestApproval(keyring: Keyring): Promise<string> {

@@ -22,8 +22,7 @@ import type { IdentityStatus } from './types.ts'
 import { upkeepEntries } from './upkeep.ts'
 import { IDENTITY_RECORD, LOCKED_RECORD, Vault } from './vault.ts'
 
-export interface KeyringOptions
-  extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom' | 'readPlain' | 'strictRoles'> {
+export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom' | 'readPlain'> {
   /** The context of one person's turn. */
   readonly context: ClientContext
   readonly deviceKey: DeviceKeySource
@@ -61,6 +60,8 @@ export class Keyring {
   isClosed = false
   /** Set once the device has signed out. The keyring is then closed, and a new one takes its place. */
   isErased = false
+  /** Whether the device had no keys of the person when the keyring was loaded. */
+  isNew = false
   /** Tells the other tabs that the device has signed out. */
   readonly #tabs: TabChannel<undefined> | undefined
   readonly #serial = new Serial()
@@ -144,8 +145,9 @@ export class Keyring {
     return this.#serial.run(() => retryConflicts(attempt))
   }
 
-  reset(): Promise<void> {
-    return this.update((device) => this.#firstEntry(device))
+  async reset(): Promise<void> {
+    await this.update((device) => this.#firstEntry(device))
+    this.check()
   }
 
   /** Removes the device's key and records, and closes the keyring. */
@@ -259,6 +261,7 @@ export class Keyring {
       (await device.vault.read<string[]>(IDENTITY_RECORD)) ?? (await device.vault.read<string[]>(LOCKED_RECORD))
     if (list !== undefined) await this.#adopt(device, { list, identities: await readIdentities(who, list) })
     this.device = device
+    this.isNew = this.keys.length === 0
     this.#storedList = list ?? []
     this.#storage = storage
   }

@@ -62,7 +62,7 @@ export function nextPin(owner: PinOwner, { who, root, key }: Identity): string |
 }
 
 /** Returns each contact's pin. A confirmed one wins, then that of the later key, then the higher number. */
-function pinsOf(owner: PinOwner): Map<string, Pin> {
+export function pinsOf(owner: PinOwner): Map<string, Pin> {
   const [texts, takenOver] = [itemsOf(PREFIX, owner.listing.list), takenOverBySeed(owner)]
   const pins = owner.keys.flatMap(({ seed }) => {
     const opened = texts.flatMap((text) => {

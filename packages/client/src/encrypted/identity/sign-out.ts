@@ -6,15 +6,21 @@ import { unsentIn } from '../../outbox/stored-edits.ts'
 import { forget } from '../../removal/removal.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { fail } from '../errors.ts'
-import { compare, documentsOf, type Holdings } from '../restore/stored-documents.ts'
+import type { Holdings } from '../holdings.ts'
+import { withoutRenewal } from '../members/renewal.ts'
+import { compare, documentsOf } from '../restore/stored-documents.ts'
 import { departureOf } from './departures.ts'
 import { activeHolders, includesKey } from './identity-log.ts'
 import type { Keyring } from './keyring.ts'
 import type { SignOutOptions } from './types.ts'
 import { failInStorage } from './vault.ts'
 
+export function signOut(leaving: Holdings, options: SignOutOptions = {}): Promise<void> {
+  return withoutRenewal(leaving.keyring, () => leave(leaving, options))
+}
+
 /** The departure comes after the documents, so that a device that fails to remove one can still send its edits. */
-export async function signOut(leaving: Holdings, { unsent, lastKeys }: SignOutOptions = {}): Promise<void> {
+async function leave(leaving: Holdings, { unsent, lastKeys }: SignOutOptions): Promise<void> {
   const { keyring } = leaving
   await keyring.update()
   if (lastKeys !== 'drop') requireOtherHolder(keyring)
@@ -65,7 +71,7 @@ async function forgetDocuments(leaving: Holdings, unsent: 'drop' | undefined): P
   // What such a document has left to send is upkeep, such as compaction.
   const withoutEdits = new Set<string>()
   for (const document of living) {
-    await conceal(leaving.bridgeOf(document.replica))
+    await conceal(leaving.encrypted(document.replica).bridge)
     while (!document.isClosed && documents.isOpen(document.id)) {
       const { isReady, id, status } = document
       if (isReady && status.pending + status.refused === 0) withoutEdits.add(id)

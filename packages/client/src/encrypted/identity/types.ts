@@ -44,8 +44,7 @@ export interface IdentityStatus {
   /** Whether the person has created a recovery code. */
   readonly hasRecoveryCode: boolean
   /**
-   * The identities whose documents this device cannot open although it is `ready`, for example those from before a
-   * reset, or those created after the recovery code that unlocked it.
+   * The identities from before a reset whose documents this device cannot open although it is `ready`.
    */
   readonly missingKeys?: readonly MissingKeys[]
   /** Why the keys could not be loaded or checked. The device keeps trying. */
@@ -63,15 +62,18 @@ export interface Encryption {
   /** Creates a recovery code, which replaces any earlier one. It cannot be shown again. */
   createRecoveryCode(): Promise<string>
   /**
-   * Unlocks this device with a recovery code. `status.missingKeys` then lists what the code could not open. Rejects
-   * with `ENCRYPTION_WRONG_CODE`.
+   * Unlocks this device with a recovery code. A code from before `resetIdentity` unlocks no device, but brings the
+   * earlier keys back on one that is `ready`. Rejects with `ENCRYPTION_WRONG_CODE`.
    */
   recover(code: string): Promise<void>
   /** On a locked device, returns the code to pass to `approveDevice` on another. The state then becomes `ready`. */
   requestApproval(): Promise<string>
   /** Gives the person's keys to the device that shows `code`. Rejects with `ENCRYPTION_WRONG_CODE`. */
   approveDevice(code: string): Promise<void>
-  /** Removes a device, and replaces the person's key. For the current device, it is the same as `signOut()`. */
+  /**
+   * Removes a device and replaces the person's key, and then the keys of their documents in the background. For the
+   * current device, it is the same as `signOut()`.
+   */
   removeDevice(id: string): Promise<void>
   /**
    * Closes the encrypted documents, and erases them and the keys from this device, which becomes `locked`. Another

@@ -2,9 +2,9 @@
 import type { FieldSpecs } from '@joinery/core'
 import type { Listeners } from '../../common/listeners.ts'
 import type { Bridge } from '../document/bridge.ts'
+import type { Holdings } from '../holdings.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Review } from '../members/review.ts'
-import type { Holdings } from '../restore/stored-documents.ts'
 
 export interface ListEncryption {
   readonly isEncrypted: (id: string) => boolean

@@ -1,10 +1,9 @@
 /**
  * Reads the grants of a document, and decides which of them prove that a member has lost access. A missing grant does
- * not: a restore may have lost it, an earlier release may be about to make it, or a rule or group may replace it.
+ * not: a restore may have lost it, or a rule or group may replace it.
  */
 import { type FieldSpecs, replicaOf } from '@joinery/core'
 import { SUCCESSOR_MARK } from '@joinery/core/internal'
-import { ClientError } from '@joinery/http-client/common'
 import type { Role } from '@joinery/sync'
 import { includesRole } from '@joinery/sync/internal/device'
 import { documentPath } from '../../requests/document-path.ts'
@@ -68,10 +67,8 @@ export class GrantReader<S extends FieldSpecs> {
     const period = suspended ? undefined : `${storeId}.${repairs}`
     const roles = new Map(list.map(({ who, role }) => [who, role]))
     const lowered = new Map<string, Role>()
-    for (const who of period === undefined ? [] : await this.#loweredSince(period, now, roles)) {
-      const role = await this.#highestRoleOf(who)
-      if (role !== undefined) lowered.set(who, role)
-    }
+    const doubted = period === undefined ? [] : await this.#loweredSince(period, now, roles)
+    for (const who of doubted) lowered.set(who, await this.#highestRoleOf(who))
     this.#last = { revision, grants: { period, roles, lowered, suspended: suspended?.map(({ who }) => who) ?? [] } }
     return this.#last.grants
   }
@@ -85,7 +82,7 @@ export class GrantReader<S extends FieldSpecs> {
     return [...this.#bridge.carrier.doc.version().entries()].filter(([actor]) => replicaOf(actor) === 'server')
   }
 
-  /** Returns the other members who lack the grant for their role, but had it earlier in the period. */
+  /** Returns the other members who lack the grant for their role, unless a restore may have lost it. */
   async #loweredSince(period: string, now: Membership, roles: Grants['roles']): Promise<string[]> {
     const { keyring, options } = this.#bridge
     const others = now.head?.members.filter((member) => member !== now.self) ?? []
@@ -98,21 +95,18 @@ export class GrantReader<S extends FieldSpecs> {
     const witnessed = unrecorded.filter((member) => isGranted(member) || before.has(tenureOf(member, now)))
     const members = witnessed.map((member) => tenureOf(member, now))
     if (members.some((each) => !before.has(each))) await vault?.write(record, { period, members } satisfies Witnessed)
-    const hadGrant = (member: Member): boolean => member.granted === period || witnessed.includes(member)
+    // Entries of release 0.3 name no period. On a server without sign-in, their founders have no grant either.
+    const isUndated = ({ granted }: Member): boolean => granted === undefined && !!options.context.person
+    const hadGrant = (member: Member): boolean =>
+      member.granted === period || isUndated(member) || witnessed.includes(member)
     return others.filter((member) => hadGrant(member) && !isGranted(member)).map(nameOf)
   }
 
-  /** Asks what grants and rules could give a person in any group. Returns undefined if the server cannot tell. */
-  async #highestRoleOf(who: string): Promise<Role | undefined> {
+  /** Asks what grants and rules could give a person in any group. */
+  async #highestRoleOf(who: string): Promise<Role> {
     const { context, id } = this.#bridge.options
     const query = `document=${encodeURIComponent(id)}&who=${encodeURIComponent(who)}&action=read&anyGroup=true`
-    try {
-      return (await request<{ readonly role: Role }>(context, 'GET', `/access/explain?${query}`)).role
-    } catch (error) {
-      // The server is of an earlier release, or lacks the endpoint. The owner then decides.
-      if (error instanceof ClientError && [400, 404].includes(error.problem?.status ?? 0)) return undefined
-      throw error
-    }
+    return (await request<{ readonly role: Role }>(context, 'GET', `/access/explain?${query}`)).role
   }
 }
 

@@ -31,8 +31,6 @@ export interface Situation {
   readonly identities: Identities
   readonly confirmation?: Confirmation | undefined
   readonly membersMax: number
-  /** Whether a lowered grant lowers the role in the key log, which only an owner can raise again. */
-  readonly strictRoles: boolean
 }
 
 export interface Plan {
@@ -78,14 +76,14 @@ function unrecordedSelf(set: readonly Member[], situation: Situation): NamedMemb
 
 /** Returns a present member as they should be, or undefined if they should be removed. */
 function nextMember(member: NamedMember, situation: Situation): NamedMember | undefined {
-  const { grants, identities, confirmation, strictRoles } = situation
+  const { grants, identities, confirmation } = situation
   const { who, id } = member
   if (confirmation?.who === who) {
     if (confirmation.role === 'none') return undefined
     const next = { id, role: confirmation.role, history: member.history || confirmation.history === true }
     return { ...(confirmation.identity ? memberOf(confirmation.identity, next) : member), granted: grants.period }
   }
-  const role = strictRoles ? allowedRole(member.role, who, grants) : member.role
+  const role = weaker(member.role, grants.lowered.get(who) ?? member.role)
   if (role === undefined) return undefined
   const identity = identities.trusted.get(who)
   const granted = includesRole(grantOf(grants, who), role) ? grants.period : member.granted
@@ -115,11 +113,6 @@ function planShares(situation: Situation): { joining: NamedMember[]; pending: Pe
     else if (!isRevoked) pending.push(share)
   }
   return { joining, pending }
-}
-
-/** Returns what remains of a member's role after the revocations that are certain. */
-export function allowedRole(role: MemberRole, who: string, { lowered }: Grants): MemberRole | undefined {
-  return weaker(role, lowered.get(who) ?? role)
 }
 
 export const grantOf = ({ roles }: Grants, who: string): Role => roles.get(who) ?? 'none'

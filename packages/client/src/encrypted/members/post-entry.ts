@@ -1,6 +1,5 @@
 /** Signs an entry of the key log, and has the server append it. */
 import type { FieldSpecs } from '@joinery/core'
-import { ClientError } from '@joinery/http-client/common'
 import { documentPath } from '../../requests/document-path.ts'
 import { request } from '../../requests/request.ts'
 import { KEYS } from '../content/carrier.ts'
@@ -31,12 +30,8 @@ export async function postEntry<S extends FieldSpecs>(
   const kept = keptBy(change, now, [...inbox.envelopes.values()])
   const entry = await nextKeyEntry(now, { ...change, set, kept }, { id: self.id, pair })
   const [previous, hash] = [now.head?.hash ?? '', hashOfRecord(entry)]
-  const post = (body: object) => request(options.context, 'POST', `${documentPath(options.id)}/keys`, body)
-  await post({ previous, hash, entry, seen: now.held.log.size }).catch((error: unknown) => {
-    // A server of release 0.3.0 refuses `seen`.
-    if (!(error instanceof ClientError && error.problem?.code === 'BODY_INVALID')) throw error
-    return post({ previous, hash, entry })
-  })
+  const body = { previous, hash, entry, seen: now.held.log.size }
+  await request(options.context, 'POST', `${documentPath(options.id)}/keys`, body)
   await online(bridge, () => carrier.doc.root[KEYS].has(`${previous}.${hash}`))
   return hash
 }

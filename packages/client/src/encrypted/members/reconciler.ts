@@ -17,8 +17,6 @@ import { type Confirmation, planMembers, type Situation } from './plan.ts'
 import { postEntry } from './post-entry.ts'
 import { EMPTY_REVIEW, type Review, reviewOf } from './review.ts'
 
-const REVOKED_ADVICE = 'call remove() or share(), or pass `strictRoles` to openEncryption()'
-
 export class Reconciler<S extends FieldSpecs> {
   /** Changes of members run one at a time. */
   readonly serial: Serial = new Serial()
@@ -69,7 +67,7 @@ export class Reconciler<S extends FieldSpecs> {
       const exists = bridge.lacksLog || bridge.membership?.head !== undefined
       const now = requireOwner(bridge, await (exists ? saved(bridge) : send(bridge)))
       if (now.head) return
-      if (bridge.keyring.options.strictRoles) await this.#claim()
+      if (!bridge.options.context.person?.startsWith('user:')) await this.#claim()
       await postEntry(bridge, now)
     })
   }
@@ -82,7 +80,7 @@ export class Reconciler<S extends FieldSpecs> {
     return retryConflicts(() => resolveFork(bridge, isWanted))
   }
 
-  /** In a tenant without rules, everybody owns a document until it has a grant. */
+  /** The server makes the creator an owner only if the credential names a user. */
   async #claim(): Promise<void> {
     const { keyring, options } = this.#bridge
     const grants = await readGrants(options.context, options.id)
@@ -106,7 +104,8 @@ export class Reconciler<S extends FieldSpecs> {
         // The next entry must list their edits. An empty entry arrives after those, unlike an acknowledgement.
         if (await this.#append(now, {})) drained = stopped
       } else if (change === undefined) {
-        this.#show(reviewOf(situation, bridge.keyring.device?.who))
+        this.#review = reviewOf(situation, bridge.keyring.device?.who)
+        bridge.changed.emit()
         isInLine = true
       } else if (await this.#append(now, change)) {
         confirmation = undefined
@@ -114,16 +113,6 @@ export class Reconciler<S extends FieldSpecs> {
       }
     }
     while (!isInLine) await retryConflicts(step)
-  }
-
-  #show(review: Review): void {
-    const { options, changed } = this.#bridge
-    for (const [who, { isRevoked }] of review.findings) {
-      if (!isRevoked || this.#review.findings.get(who)?.isRevoked) continue
-      console.warn(`Joinery: ${who} has lost a grant but keeps the key of "${options.id}": ${REVOKED_ADVICE}`)
-    }
-    this.#review = review
-    changed.emit()
   }
 
   /** Appends an entry, and moves the content to its key. Returns false if the log has grown since it was planned. */
@@ -143,8 +132,8 @@ export class Reconciler<S extends FieldSpecs> {
     const isShared = (membership.head?.members.length ?? 0) > 1 || pendingSharesOf(membership).length > 0
     const grants = isShared || confirmation || this.#isWatched ? await this.#grantsOf(membership) : UNKNOWN_GRANTS
     const identities = await readIdentitiesOf(this.#bridge, membership)
-    const { limits, strictRoles = false } = this.#bridge.keyring.options
-    return { membership, grants, identities, confirmation, membersMax: limits.membersMax, strictRoles }
+    const { limits } = this.#bridge.keyring.options
+    return { membership, grants, identities, confirmation, membersMax: limits.membersMax }
   }
 
   #grantsOf(now: Membership): Promise<Grants> {
@@ -171,8 +160,7 @@ export class Reconciler<S extends FieldSpecs> {
   }
 
   get #mayMerge(): boolean {
-    const { state, keyring } = this.#bridge
-    return state === 'forked' && keyring.options.strictRoles === true && this.#isCurrent
+    return this.#bridge.state === 'forked' && this.#isCurrent
   }
 
   get #isOwner(): boolean {

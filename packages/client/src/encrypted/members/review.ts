@@ -3,10 +3,10 @@ import { includesRole } from '@joinery/sync/internal/device'
 import { isPerson } from '../identity/directory.ts'
 import { pendingSharesOf } from '../keys/pending-shares.ts'
 import { UNKNOWN_GRANTS } from './grants.ts'
-import { allowedRole, grantOf, type Situation, weaker } from './plan.ts'
+import { grantOf, type Situation, weaker } from './plan.ts'
 import type { DocumentMember, UngrantedMember, WaitingPerson } from './types.ts'
 
-type Findings = Pick<DocumentMember, 'identityChanged' | 'isRevoked' | 'isSuspended'>
+type Findings = Pick<DocumentMember, 'identityChanged' | 'isSuspended'>
 
 export interface Review {
   readonly waiting: readonly WaitingPerson[]
@@ -25,14 +25,9 @@ export function reviewOf(
   const pending = new Map(pendingSharesOf(membership).map((share) => [share.who, share]))
   const members = new Map(membership.head?.members.map(({ id, role }) => [membership.names.get(id) ?? '', role]))
   const findings = new Map<string, Findings>()
-  for (const [who, role] of members) {
-    const isRevoked = allowedRole(role, who, grants) !== role
+  for (const who of members.keys()) {
     const isSuspended = grants.suspended.includes(who)
-    findings.set(who, {
-      identityChanged: doubtful.has(who),
-      ...(isRevoked && { isRevoked }),
-      ...(isSuspended && { isSuspended }),
-    })
+    findings.set(who, { identityChanged: doubtful.has(who), ...(isSuspended && { isSuspended }) })
   }
   if (grants === UNKNOWN_GRANTS) return { ...EMPTY_REVIEW, findings }
   const [waiting, ungranted]: [WaitingPerson[], UngrantedMember[]] = [[], []]

@@ -11,11 +11,6 @@ export interface DocumentMember extends Contact {
   /** Whether the server now shows another identity for this person. Only the devices of owners check this. */
   readonly identityChanged: boolean
   /**
-   * Set if the person's grant was revoked or lowered, and an owner should call `remove` or `share`. Only the devices of
-   * owners check this. With `strictRoles`, they make that change themselves.
-   */
-  readonly isRevoked?: boolean
-  /**
    * Set while the server shuts the person out after a restore, although nobody has removed them. Reopening the document
    * or `share` lets them in. Only the devices of owners check this.
    */
@@ -49,8 +44,8 @@ export interface DocumentEncryptionStatus {
   /** Who waits for the key or for a higher role, according to the server. Only the devices of owners check this. */
   readonly waiting: readonly WaitingPerson[]
   /**
-   * The members who lack their grant, but still get new keys. They may not have been meant to lose access, as after a
-   * restore. Call `share` or `remove` for each. Only the devices of owners check this.
+   * The members who lack their grant although it may not have been revoked: a restore may have lost it, or a rule or
+   * group may replace it. Call `share` or `remove` for each. Only the devices of owners check this.
    */
   readonly ungranted: readonly UngrantedMember[]
   /** The member who has made themselves an owner, while this device has yet to accept that. */
