@@ -121,7 +121,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   'users-share-a-copy': {
     file: `${client}/connection/device-user.ts`,
-    find: 'person === undefined || person === this.#first',
+    find: 'name === undefined || name === this.#users.first',
     replace: 'true',
   },
   'former-user-stays-subscribed': {
