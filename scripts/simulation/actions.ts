@@ -133,7 +133,7 @@ export const actions: Readonly<Record<string, Action>> = {
   evict: action(4, ['parking'], ({ server }) => server.evict()),
   backUp: action(1, ['restore'], ({ operator, backEnd }) => operator.backUp(backEnd.client.status.pending === 0)),
   restore: action(2, ['restore'], ({ operator, features }, _, { choices }) =>
-    // HTTP requests name versions by number, so they depend on the operator running `mark-restored`.
+    // HTTP requests name versions by number, and a number can be reused before any client has shown a later one.
     operator.restore(features.has('http') ? 'new id' : choose(['new id', 'same id'] as const, choices[1])!),
   ),
   readmit: action(3, ['restore'], async ({ operator, users }) => {

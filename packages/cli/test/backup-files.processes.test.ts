@@ -95,8 +95,8 @@ test('a backup of a running server brings its files to every place', async () =>
   await server.stop()
   const targets = [
     ['--store', `leveldb:${join(directory, 'folder')}`],
-    ['--store', `${postgres.url}?schema=pictures`],
     ['--store', `sqlite:${join(directory, 'bucket.sqlite')}`, '--files', s3.url],
+    ['--store', `${postgres.url}?schema=pictures`],
   ]
   for (const [i, target] of targets.entries()) {
     expect((await done(joineryHere(['restore', file, ...target, '--json'], s3.env))).stdout).toBe(stdout)
@@ -152,7 +152,7 @@ test('what is left out is said, with the way to get it', async () => {
   expect(existsSync(file)).toBe(false)
   const without = await done(joineryHere(['backup', '--no-files', '--store', store, file]))
   expect(without.stderr).toContain('joinery copy-files saves them')
-  expect(JSON.parse(readFileSync(file, 'utf8').split('\n')[0]!)).toMatchObject({ format: 1 })
+  expect(JSON.parse(readFileSync(file, 'utf8').split('\n')[0]!)).not.toHaveProperty('files')
 
   const all = join(directory, 'all.jsonl')
   await done(joineryHere(['backup', '--store', store, all], s3.env))

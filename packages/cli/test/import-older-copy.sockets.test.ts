@@ -51,7 +51,7 @@ async function backups() {
       join(directory, name),
       '--store',
       store,
-      ...(command === 'import' ? ['--existing', 'skip'] : []),
+      ...(command === 'import' ? ['--existing', 'skip'] : ['--as-of-backup']),
     ])
   return { store, run }
 }
@@ -72,7 +72,7 @@ test.each([
   expect(await run('import', 'early')).toMatchObject({ code: 0, stderr: expect.stringMatching(/"plan".*reopen/) })
   const server = await startPeople({ store })
   expect(await secretsFor(server, 'bob')).toEqual({ version: false, file: false })
-  expect((await server.call('bob', 'GET', 'docs/other')).status).toBe(200)
+  expect((await server.call('ann', 'GET', 'docs/other')).status).toBe(200)
   await server.call('backend', 'PUT', 'docs/plan/access/user:ann', { role: 'owner' })
   expect(await secretsFor(server, 'ann')).toEqual({ version: true, file: true })
   expect(await secretsFor(server, 'bob')).toEqual({ version: false, file: false })

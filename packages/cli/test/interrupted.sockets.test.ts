@@ -92,10 +92,9 @@ async function isEmptyOrUnfinished(url: string, left: Content): Promise<void> {
 
 test('a restored store is unfinished until the last step', async () => {
   const archive = await (await written()).backUpDamaged()
-  const command = ['restore', archive, '--withdraw-invitations', '--store']
+  const command = ['restore', archive, '--store']
   const { heads } = await interruptEverywhere(command, isEmptyOrUnfinished)
   expect(heads).toHaveLength(3)
-  expect(heads.join()).not.toContain('expiresAt')
 })
 
 test('a migrated store is unfinished until the last step', async () => {

@@ -26,7 +26,7 @@ test.each([
   ['export, import'],
   ['backup --no-files, restore'],
   ['backup --no-files, import'],
-])('an old copy from when it was open exposes no later file after %s', async (commands) => {
+])('a former owner’s copy exposes no later file after %s', async (commands) => {
   const directory = temporaryDirectory()
   const storeOf = (n: number) => `sqlite:${join(directory, `${n}`)}`
   // Files that the archive lacks stay where they are.
@@ -44,7 +44,8 @@ test.each([
   cat.doc.change(({ note }) => note.set('harmless'))
   await cat.doc.saved()
   await cat.close()
-  await first.call('ann', 'PUT', 'docs/plan/access/user:ann', { role: 'owner' })
+  await first.call('cat', 'PUT', 'docs/plan/access/user:ann', { role: 'owner' })
+  await first.call('ann', 'DELETE', 'docs/plan/access/user:cat')
   expect((await askForFile(first, 'ann', { method: 'PUT', body: 'secret' })).ok).toBe(true)
   await first.call('ann', 'PUT', 'docs/other', { type: 'lww', value: 1 })
   await first.sync.close()
@@ -138,13 +139,14 @@ test('a device brings a document of unknown name back closed, and begins new one
   await draft.ready
   draft.change(({ note }) => note.set('before the server has answered'))
   await draft.saved()
-  for (const id of ['new', 'draft']) expect((await server.call('ben', 'GET', `docs/${id}`)).status).toBe(200)
+  for (const [who, id] of Object.entries({ ben: 'new', cat: 'draft' }))
+    expect((await server.call(who, 'GET', `docs/${id}`)).status).toBe(200)
   await server.sync.close()
 })
 
 test('forget-left-out ends the closing', async () => {
   const { run, storeOf } = await leaveOutUnnamed(DELETE_HEAD)
-  await run('restore', 'damaged', 'restored')
+  await run('restore', 'damaged', 'restored', '--as-of-backup')
   const forget = async () => (await joineryHere(['forget-left-out', '--store', storeOf('restored'), '--json'])).stdout
   expect([await forget(), await forget()].map((line) => JSON.parse(line).wasMarked)).toEqual([true, false])
   await run('import', 'early', 'restored', '--existing', 'skip')

@@ -1,4 +1,4 @@
-/** `joinery access closed` and `reopen`, and what `joinery restore` says about permissions. */
+/** `joinery access closed` and `reopen`. */
 import { join } from 'node:path'
 import { Doc } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
@@ -7,14 +7,13 @@ import { expect, test } from 'vitest'
 import { joineryHere, temporaryDirectory } from './joinery.ts'
 import { serveHere } from './start-here.ts'
 
-const invitations = [{ id: 'link', role: 'reader', uses: 1, expiresAt: '2999-01-01T00:00:00Z', hash: '0'.repeat(64) }]
 const suspended = { 'user:ben': 'writer', 'user:cleo': 'reader', rules: 'none' }
 const documents = {
   'plans/a': { access: { 'user:ann': 'owner', rules: 'none' }, suspended },
   salaries: { access: { 'user:ben': 'reader' }, suspended: {} },
   unowned: { access: { 'user:ben': 'writer', rules: 'none' }, suspended: { rules: 'none' } },
   solo: { access: { 'user:ann': 'owner' }, suspended: {} },
-  shared: { access: { 'user:ann': 'owner' }, invitations },
+  shared: { access: { 'user:ann': 'owner' } },
 }
 
 async function fill(path: string): Promise<void> {
@@ -36,30 +35,10 @@ async function fill(path: string): Promise<void> {
   await store.close()
 }
 
-async function invitationsIn(path: string): Promise<unknown> {
-  const store = await sqliteStore({ path })
-  const head = await store.head({ tenant: 'acme', id: 'shared' })
-  await store.close()
-  return JSON.parse(head?.attributes ?? '{}').invitations
-}
-
-test('a restore keeps invitations unless told otherwise, and closed documents are listed and reopened', async () => {
-  const folder = temporaryDirectory()
-  const [path, file, restored] = [join(folder, 'a'), join(folder, 'backup'), `sqlite:${join(folder, 'b')}`]
+test('closed documents are listed and reopened', async () => {
+  const path = join(temporaryDirectory(), 'store')
   await fill(path)
-  await joineryHere(['backup', '--store', `sqlite:${path}`, file])
-  const { stderr } = await joineryHere(['restore', file, '--store', restored])
-  expect(stderr).toMatch(/invitations restored: 1\.[\s\S]*--withdraw-invitations[\s\S]*as of the backup/)
-  const strict = await joineryHere([
-    'restore',
-    file,
-    '--store',
-    `sqlite:${join(folder, 'c')}`,
-    '--withdraw-invitations',
-  ])
-  expect(strict.stderr).toContain('invitations withdrawn: 1.')
-  expect([await invitationsIn(join(folder, 'b')), await invitationsIn(join(folder, 'c'))]).toEqual([invitations, []])
-  const server = await serveHere(['--store', restored])
+  const server = await serveHere(['--store', `sqlite:${path}`])
   const access = async (...args: string[]) => {
     const finished = await joineryHere(['access', ...args, '--url', server.url, '--tenant', 'acme'])
     return finished.code === 0 ? finished.stdout : `${finished.code} ${finished.stderr}`

@@ -84,6 +84,8 @@ export interface BaseService {
   readonly backlog: Backlog
   /** Identifies the store. Version numbers are valid only within it. */
   readonly storeId: string
+  /** @internal Calls `onChange` when `storeId` has changed. Returns a function that unsubscribes. */
+  onNewStoreId?(onChange: () => void): (() => void) | undefined
   /** The error that blocks writes until the store is reopened, or undefined if the store is healthy. */
   readonly storeLost: StoreError | undefined
   /** The error that blocks writes while the store is full, or undefined if it has space. */

@@ -1,5 +1,8 @@
 /** Server internals that the CLI needs. They are not part of the published API. */
 
+export { UnusableLogError } from './access-log/log-file.ts'
+export { withExistingAccessLog } from './access-log/logged-store.ts'
+export type { RestoredAccess } from './access-log/restored-access.ts'
 export type { Admin, Changes, Inspection } from './admin/admin.ts'
 export { BackupConflictError } from './admin/backup-settings.ts'
 export { importInto, migrateInto, restoreBackups } from './admin/fill.ts'

@@ -1,9 +1,11 @@
 /** Assembles all server components except the network listener. Used by `joinery serve` and `createSyncServer`. */
 
+import { shownFailure } from '@joinery/http'
 import { type FilesUrl, filesBeside, formatFilesUrl } from '@joinery/storage/files'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { openStore, type StoreUrl, storePath } from '@joinery/storage/url'
 import { type FileStore, type Store, StoreError } from '@joinery/sync'
+import { withAccessLog, withoutAccessLog } from './access-log/logged-store.ts'
 import { type Backend, type BackendOptions, openBackend } from './backend.ts'
 import { openControl } from './control/open-control.ts'
 import { openServedFiles, rememberFilesPlace, type Variables } from './features/files/open-served.ts'
@@ -48,14 +50,19 @@ export async function openServer(options: OpenServerOptions): Promise<OpenServer
   const owned = new Resources()
   let backend: Backend | undefined
   try {
-    const store = options.store.open ?? owned.add(await openStore(options.store.url, { journal: true }))
-    owned.add(claim(store))
+    const opened = options.store.open ?? owned.add(await openStore(options.store.url, { journal: true }))
+    owned.add(claim(opened))
+    const path = url && storePath(url)
+    const onWarning = (message: string, cause: unknown) => logger.warn({ failure: shownFailure(cause) }, message)
+    const store = path
+      ? owned.add(await withAccessLog(opened, { path, nowMs, onWarning }))
+      : await withoutAccessLog(opened, nowMs())
     const files = filesUrl ? owned.add(await openServedFiles(filesUrl, variables)) : options.files?.open
     backend = owned.add(await openBackend({ ...options, store, files, network: owned.add(options.network) }))
     const place = filesUrl ? formatFilesUrl(filesUrl) : UNKNOWN_FILES_PLACE
     if (files) await rememberFilesPlace(store, { place, usual: beside && formatFilesUrl(beside), logger, variables })
     backend.service.files?.check?.()
-    owned.add(await openControl(url && storePath(url), { ...backend, store, logger, now: nowMs }))
+    owned.add(await openControl(path, { ...backend, store, logger, now: nowMs }))
     warnOfMissingWrites(store, logger)
     if (url?.kind === 'memory') logger.warn('the store is in memory: all documents are lost when the server stops')
     return { ...backend, store, close: () => owned.close() }

@@ -14,11 +14,13 @@ import {
 import type { Logger } from 'pino'
 import { AccessLease, leasedStore } from './access/lease.ts'
 import { openSignOuts } from './access/sign-outs.ts'
+import { settleAccessState } from './access-log/state.ts'
 import type { AuditLog } from './audit/audit.ts'
 import { AuditBacklog } from './audit/audit-backlog.ts'
 import type { DocumentService, DocumentServiceOptions } from './document-service.ts'
 import type { ServiceLimits } from './documents/limits.ts'
 import { serverActor, serverActors } from './documents/server-actor.ts'
+import { StoreId } from './documents/store-id.ts'
 import { watchedStore } from './documents/watched-store.ts'
 import type { FileLimits } from './features/files/limits.ts'
 import type { HistoryLimits } from './features/history/limits.ts'
@@ -131,23 +133,26 @@ export async function startBackend(options: StartOptions, platform: Platform): P
   }
 }
 
-async function start(options: StartOptions, platform: Platform, started: Resources): Promise<StartedBackend> {
-  const { store, logger, metrics, random, nowMs, policy, limits, sessionLimits, files, network } = options
-  const audit = options.audit && started.add(new AuditBacklog(options.audit, { logger, nowMs }))
-  const log = boundedLog({
-    logger,
-    now: nowMs,
-    limits: defaultServerLimits,
-    onLeftOut: () => metrics?.logLineLeftOut(),
-  })
+function reportersOf({ logger, metrics, nowMs }: StartOptions) {
+  const onLeftOut = () => metrics?.logLineLeftOut()
+  const log = boundedLog({ logger, now: nowMs, limits: defaultServerLimits, onLeftOut })
   const onWarning = (message: string, cause: unknown): void => log.failed(cause, {}, message)
   const onDamaged = (error: DamagedRecordError): void => {
     metrics?.damaged?.(error.record.type)
     onWarning(`${error.message}; run joinery verify for repair instructions`, error)
   }
+  return { onWarning, onDamaged }
+}
+
+async function start(options: StartOptions, platform: Platform, started: Resources): Promise<StartedBackend> {
+  const { store, logger, metrics, random, nowMs, policy, limits, sessionLimits, files, network } = options
+  const audit = options.audit && started.add(new AuditBacklog(options.audit, { logger, nowMs }))
+  const { onWarning, onDamaged } = reportersOf(options)
   const settings = withReplacedSettings(store, nowMs, onDamaged, onWarning)
   const keys = await openKeyRing({ store: settings, random, now: nowMs, audit })
   const actor = await serverActor({ store: settings, clock: new HybridClock(nowMs), epoch: () => random(EPOCH_BYTES) })
+  const access = await settleAccessState(store)
+  const storeId = await StoreId.open(store)
   const signOuts = await openSignOuts({ store: settings, random, nowMs })
   const rules = await openRuleBook({ store: settings, random, onWarning })
   await grantOpenDocuments(store, rules, onDamaged)
@@ -177,7 +182,9 @@ async function start(options: StartOptions, platform: Platform, started: Resourc
     signOuts,
     keys,
     lease,
-    store: lease ? leasedStore(store, lease) : store,
+    store: storeId.shownBy(lease ? leasedStore(store, lease) : store),
+    storeId,
+    replayedAtMs: access?.replayedAtMs,
     ...(metrics && { observer: metrics }),
     actor,
     servers: await serverActors(settings),
@@ -196,6 +203,7 @@ async function start(options: StartOptions, platform: Platform, started: Resourc
   await network?.open(settings)
   const stopRefresh = refreshShared(options, {
     'keys, rules or sign-outs': async () => lease?.renew(),
+    'the id of the store': () => storeId.refresh(),
     limits: () => quotas.refresh(),
     schemas: async () => schemas?.refresh(),
     webhooks: () => webhooks.refresh(),

@@ -5,6 +5,8 @@ import type { Store } from '@joinery/sync'
 import type { DamagedCopy } from './common/damaged-copy.ts'
 import type { StoreUrl } from './url.ts'
 
+export { syncDirectory } from './common/directory.ts'
+
 type EmbeddedUrl = Extract<StoreUrl, { readonly path: string }>
 
 /** Opens an embedded store after checking all its files, whatever their size. */

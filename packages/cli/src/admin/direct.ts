@@ -1,6 +1,6 @@
 /** A store that the command opens itself. */
 import { defaultServerLimits, filesPlace } from '@joinery/server'
-import { endServicePeriod, type StoreDamage, storeAdmin } from '@joinery/server/internal'
+import { endServicePeriod, type StoreDamage, storeAdmin, withExistingAccessLog } from '@joinery/server/internal'
 import { formatFilesUrl } from '@joinery/storage/files'
 import { openCheckedStore, openDamagedStore } from '@joinery/storage/internal/drivers'
 import { formatStoreUrl, openStore, type StoreUrl } from '@joinery/storage/url'
@@ -15,14 +15,25 @@ const REFRESH_S = defaultServerLimits.keysRefreshMs / 1000
 
 export async function openDirectly(
   url: StoreUrl,
-  { open = openExisting, salvages }: Pick<OpenOptions, 'open' | 'salvages'>,
+  { open = openExisting, salvages, access = 'read' }: Partial<Pick<OpenOptions, 'open' | 'salvages' | 'access'>>,
   environment: Environment,
 ): Promise<OpenedAdmin & { readonly store: Store }> {
   const { random, nowMs, stderr } = environment
-  const opened = salvages ? await openDespiteDamage(url) : { store: await open(url, stderr) }
+  const found = salvages ? await openDespiteDamage(url) : { store: await open(url, stderr) }
+  const opened = access === 'read' ? found : { ...found, store: await logged(found.store, url, environment) }
   const admin = storeAdmin({ ...opened, random, nowMs })
   const openFiles = filesOpener(url, admin, environment)
   return { ...admin, ...opened, notices: noticesFor(url), openFiles, close: () => opened.store.close() }
+}
+
+/** Records the command's changes of keys and rules in the store's access log. Closes the store if it throws. */
+async function logged(store: Store, url: StoreUrl, { nowMs, stderr }: Environment): Promise<Store> {
+  if (!('path' in url)) return store
+  const onWarning = (message: string): void => void stderr.write(`Warning: ${message}.\n`)
+  return withExistingAccessLog(store, { path: url.path, nowMs, onWarning }).catch(async (error: unknown) => {
+    await store.close()
+    throw error
+  })
 }
 
 async function openDespiteDamage(url: StoreUrl): Promise<{ store: Store; storeDamage?: StoreDamage }> {
@@ -69,7 +80,6 @@ export async function storeTarget(
   if (typeof flag === 'string') await (await openFiles(flag)).close()
   return {
     tenant,
-    hasAuditLog: true,
     nodeAdvice: nodeRestoreAdvice,
     async open(owned) {
       const store = owned.add(await open(url))

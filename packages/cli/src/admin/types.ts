@@ -48,7 +48,6 @@ export interface OpenedAdmin extends Admin {
 export interface RestoreTarget extends Pick<CheckOptions, 'onItem' | 'onPiece'> {
   /** The only tenant to restore. */
   readonly tenant: string | undefined
-  readonly hasAuditLog: boolean
   open(owned: Resources, signal: AbortSignal): Promise<Target>
   /** Returns the next steps if the restored store is that of a node. */
   nodeAdvice?(store: Store): Promise<string | undefined>

@@ -42,7 +42,7 @@ describe.each([
     const [store, file, copy] = [await damaged(statement, prefix), join(temporaryDirectory(), 'backup'), newStore()]
     const reported = { code: 3, stderr: expect.stringContaining(`Left out the damaged setting "${prefix}`) }
     expect(await on(store, 'backup', file)).toMatchObject(reported)
-    expect(await on(copy, 'restore', file)).toMatchObject(reported)
+    expect(await on(copy, 'restore', file, '--as-of-backup')).toMatchObject(reported)
     const values = await withStore(copy, (opened) => opened.values(prefix))
     expect(values).toMatchObject(replacements.map((text) => ({ value: expect.stringContaining(text) })))
     expect(await (await serveHere(copy)).statusWithoutKey()).toBe(401)

@@ -77,8 +77,8 @@ export function testAdministration(host: Host): void {
     const [file, copy] = [newFile(), newStore()]
     expect((await attempt('backup', newFile(), '--no-files')).stderr).toContain('1 webhook is not included')
     expect(await run('backup', file, '--webhooks')).toBe(totals)
-    expect(linesOf(readFileSync(file, 'utf8'))[0]).toMatchObject({ format: 2 })
-    await runOn(copy, 'restore', file, '--webhooks')
+    expect(linesOf(readFileSync(file, 'utf8'))[0]).toMatchObject({ format: 4, files: true })
+    await runOn(copy, 'restore', file, '--webhooks', '--as-of-backup')
     const server = await serveHere(copy, { tenant, key })
     expect(await server.ok('GET', PICTURE_PATH)).toBe(PICTURE)
     expect(JSON.parse(await server.ok('GET', 'webhooks')).webhooks).toHaveLength(1)

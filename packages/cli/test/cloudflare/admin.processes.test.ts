@@ -210,7 +210,7 @@ test('tenants move to objects and back, with their webhooks and a device that ed
   expect(await attempt(urlOf('acme'), 'restore', all)).toMatchObject(failure(4, 'joinery delete-tenant'))
   expect(await attempt(urlOf('absent'), 'restore', all)).toMatchObject(failure(1, 'no data for tenant'))
   expect(await attempt(urlOf('no-bucket'), 'restore', all)).toMatchObject(failure(2, 'no bucket'))
-  await run(urlOf('no-bucket'), 'restore', all, '--no-files', '--withdraw-invitations')
+  await run(urlOf('no-bucket'), 'restore', all, '--no-files')
 
   const backups = [await backUp(urlOf('no-bucket')), await backUp(urlOf('acme'), '--webhooks')]
   type('c')
@@ -218,7 +218,7 @@ test('tenants move to objects and back, with their webhooks and a device that ed
   current = offline
   await workerd.restart()
   type('d')
-  await run(last, 'restore', ...backups, '--webhooks')
+  await run(last, 'restore', ...backups, '--webhooks', '--as-of-backup')
   const destination = await serve(['--store', last, '--private-webhooks'])
   await arriveAt(destination.url, 'abcd')
   expect(await api('no-bucket', destination.url, otherKey).status('/docs/plan')).toBe(200)

@@ -147,11 +147,13 @@ export interface SnapshotHead {
   readonly version: VersionVector
   /** The root fields that are not empty. */
   readonly fields: readonly FieldName[]
+  /** The time of the latest change, in microseconds. */
+  readonly timeMicros: number
 }
 
 /** Reads metadata in O(actors + fields), plus a full checksum. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. */
 export function openSnapshot(bytes: Uint8Array): SnapshotHead {
-  const { incarnation, ids, counters, reader } = readPreamble(bytes)
+  const { incarnation, ids, counters, timeMicros, reader } = readPreamble(bytes)
   const version = new VersionVector(ids.map((id, i) => [id, counters[i] as number]))
-  return { incarnation, version, fields: readFieldNames(reader) }
+  return { incarnation, version, fields: readFieldNames(reader), timeMicros }
 }

@@ -1,5 +1,6 @@
 /** Restores, imports and migrations. They write to the store itself, so they do not go through a running server. */
 import {
+  type ArchiveHeader,
   type CheckOptions,
   type ImportArchiveOptions,
   type Imported,
@@ -14,8 +15,14 @@ import {
 } from '@joinery/storage/archive'
 import { restoreBackup } from '@joinery/storage/internal'
 import type { DocumentKey, Store } from '@joinery/sync'
+import {
+  type AccessChoice,
+  migrateAccess,
+  type RestoredAccess,
+  requireNamedLogs,
+  restoreAccess,
+} from '../access-log/restored-access.ts'
 import { IdentityImport, type ImportedIdentities } from '../features/encryption/archived-identities.ts'
-import { restoredInvitations } from '../features/sharing/restored-invitations.ts'
 import { adoptWebhooks, type CarriedWebhook, readWebhooks } from '../features/webhooks/carried.ts'
 import type { ImportGuard } from '../recovery/import-guard.ts'
 import { type LeftOut, leftOutValue } from '../recovery/left-out.ts'
@@ -31,7 +38,9 @@ import { readWebhooksPiece } from './webhooks-piece.ts'
 
 type Reporting = 'signal' | 'onHash' | 'onProgress'
 
-interface Restoring extends Pick<RestoreOptions, Reporting> {
+interface Restoring extends Pick<RestoreOptions, Reporting>, AccessChoice {
+  /** The path of the target store, if it is in the file system. */
+  readonly path: string | undefined
   /** Restores only this tenant. */
   readonly tenant: string | undefined
   /** Sees the content while it is validated, and can throw to prevent the restore. */
@@ -39,15 +48,13 @@ interface Restoring extends Pick<RestoreOptions, Reporting> {
   /** Called only after validation, so that an invalid backup creates no store. */
   readonly openTarget: () => Promise<TargetFiles>
   readonly restoresWebhooks: boolean
-  readonly withdrawsInvitations: boolean
   readonly nowMs: () => number
 }
 
 interface Restored extends Totals {
   readonly isResumed: boolean
   readonly target: TargetFiles
-  /** The number of pending invitations. */
-  readonly invitations: number
+  readonly access: RestoredAccess
   /** The number of webhooks, or undefined if the backups were made without them. */
   readonly webhooks: number | undefined
   /** Present if a backup was taken from a damaged store. */
@@ -56,32 +63,42 @@ interface Restored extends Totals {
 
 /** Joins backups into an empty store. */
 export async function restoreBackups(backups: readonly OpenBytes[], options: Restoring): Promise<Restored> {
-  const { tenant, nowMs, withdrawsInvitations: withdraw } = options
+  const { tenant, path, nowMs, accessLog, asOfBackup } = options
   let target!: TargetFiles
   let backupMs: number | undefined
   let webhooks: readonly CarriedWebhook[] | undefined
-  let invitations = 0
+  let access!: RestoredAccess
+  let headers: readonly ArchiveHeader[] = []
   let leftOut: LeftOut | undefined
-  const totals = await restoreBackup(joinBackups(backups, tenant), {
-    ...options,
-    async to({ madeAt }) {
-      backupMs = Date.parse(madeAt)
-      target = await options.openTarget()
-      return target.store
+  const totals = await restoreBackup(
+    joinBackups(backups, tenant, (found) => {
+      headers = found
+    }),
+    {
+      ...options,
+      async to({ madeAt }) {
+        backupMs = Date.parse(madeAt)
+        await requireNamedLogs(headers, options)
+        target = await options.openTarget()
+        return target.store
+      },
+      onPiece(piece) {
+        const found = readWebhooksPiece(piece)?.filter(({ webhook }) => webhook.tenant === (tenant ?? webhook.tenant))
+        if (found) webhooks = [...(webhooks ?? []), ...found]
+        return target.write(piece, tenant === undefined ? {} : { tenant })
+      },
+      async onFilled() {
+        await target.list({}, backupMs)
+        if (options.restoresWebhooks && webhooks) await adoptWebhooks(target.store, webhooks)
+        leftOut = await takeLeftOut(target.store)
+        access = await restoreAccess(
+          { store: target.store, path, nowMs },
+          { backups: headers, tenant, accessLog, asOfBackup },
+        )
+      },
     },
-    onPiece(piece) {
-      const found = readWebhooksPiece(piece)?.filter(({ webhook }) => webhook.tenant === (tenant ?? webhook.tenant))
-      if (found) webhooks = [...(webhooks ?? []), ...found]
-      return target.write(piece, tenant === undefined ? {} : { tenant })
-    },
-    async onFilled() {
-      invitations = await restoredInvitations(target.store, { nowMs: nowMs(), withdraw })
-      await target.list({}, backupMs)
-      if (options.restoresWebhooks && webhooks) await adoptWebhooks(target.store, webhooks)
-      leftOut = await takeLeftOut(target.store)
-    },
-  })
-  return { ...totals, target, invitations, webhooks: webhooks?.length, leftOut }
+  )
+  return { ...totals, target, access, webhooks: webhooks?.length, leftOut }
 }
 
 /** Reads the backup's list of omitted records and deletes it, so that later backups do not inherit it. */
@@ -146,11 +163,16 @@ export async function importInto(
 
 interface Migrating extends Pick<MigrateOptions, Reporting | 'from'> {
   readonly files: SourceFiles
+  /** The path of the target store, if it is in the file system. */
+  readonly path: string | undefined
   readonly nowMs: () => number
 }
 
 /** Copies a store with its files and webhooks into an empty store. */
-export function migrateInto(target: TargetFiles, { from, files, nowMs, ...options }: Migrating): Promise<Migrated> {
+export function migrateInto(
+  target: TargetFiles,
+  { from, files, path, nowMs, ...options }: Migrating,
+): Promise<Migrated> {
   return migrate({
     ...options,
     from: withMissingSettings(from, nowMs),
@@ -161,6 +183,7 @@ export function migrateInto(target: TargetFiles, { from, files, nowMs, ...option
       await adoptWebhooks(target.store, await readWebhooks(from))
       await carryMissingWrites(from, target.store)
       await target.list()
+      await migrateAccess(from, { store: target.store, path, nowMs })
     },
   })
 }

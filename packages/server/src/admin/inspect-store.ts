@@ -1,6 +1,7 @@
 /** Archives, verifies and describes a store, which may be in use. */
 import { countDocuments, encodeArchive, type ReadStoreOptions, readStore } from '@joinery/storage/archive'
 import { type DamagedRecord, DamagedRecordError, requireFinished, type Store } from '@joinery/sync'
+import { readAccessState } from '../access-log/state.ts'
 import { documentShown } from '../api/document-shown.ts'
 import { unlessDamaged } from '../documents/watched-store.ts'
 import { withIdentities } from '../features/encryption/archived-identities.ts'
@@ -88,7 +89,9 @@ async function* archiveOf(
     items = withLeftOut(items, { records, ...(storeDamage ?? { store: await missingWritesNote(store) }) }, atMs)
     if (requiresCredentials) items = requiringCredentials(items)
   }
-  const header = { content, scope, storeId: store.identity.storeId, madeAt: new Date(atMs).toISOString() }
+  const state = content === 'everything' ? await readAccessState(store) : undefined
+  const accessLog = state && (state.log ?? '')
+  const header = { content, scope, storeId: store.identity.storeId, madeAt: new Date(atMs).toISOString(), accessLog }
   yield* encodeArchive(header, items, { formatMax, ...(values && { show: documentShown }) })
   for (const record of records) onDamaged?.(record)
 }

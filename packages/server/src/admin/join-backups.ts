@@ -1,6 +1,6 @@
 /** Presents several backups, or one tenant of them, as a single backup. */
 import { compareUtf8 } from '@joinery/core'
-import { DataError, type OpenBytes, type StoreItem } from '@joinery/storage/archive'
+import { type ArchiveHeader, DataError, type OpenBytes, type StoreItem } from '@joinery/storage/archive'
 import { type Backup, type OpenBackup, openBackup } from '@joinery/storage/internal'
 import { companionTenant, isCompanionTenant } from '@joinery/sync/internal'
 import { settingItems } from '../recovery/left-out.ts'
@@ -16,12 +16,17 @@ import {
 } from './backup-settings.ts'
 
 /** The pieces of files are passed on for all tenants. */
-export function joinBackups(files: readonly OpenBytes[], tenant: string | undefined): OpenBackup {
+export function joinBackups(
+  files: readonly OpenBytes[],
+  tenant: string | undefined,
+  onHeaders: (headers: readonly ArchiveHeader[]) => void,
+): OpenBackup {
   return async (onPiece) => {
     const backups: Backup[] = []
     for (const open of files) backups.push(await openBackup(open, { onPiece }))
     // Sort them, so that a resumed restore does not depend on the order of the arguments.
     backups.sort(({ header: a }, { header: b }) => compareUtf8(a.madeAt + a.storeId, b.madeAt + b.storeId))
+    onHeaders(backups.map(({ header }) => header))
     const oldest = backups[0]!
     if (backups.length === 1 && tenant === undefined) return oldest
     // A partial export lends its header, so that the restore refuses the whole.

@@ -140,9 +140,15 @@ export function assemble(
   const stopEvicting = options.memoryPressure?.subscribe((fraction) => {
     for (const cache of caches) cache.evict(fraction)
   })
+  // The store may have lost changes of the server's actor, so documents are loaded again with another one.
+  const stopRenewing = options.storeId?.watch(() => {
+    registry.renewActor()
+    registry.evict(1)
+  })
   const stop = (): void => {
     for (const end of ends) end()
     stopEvicting?.()
+    stopRenewing?.()
     hooks.stop()
   }
   const resources = { ...context, unobservedStore: watched, scheduler, sessionLimits: sessions, presence, gate }

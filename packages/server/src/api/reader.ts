@@ -86,7 +86,10 @@ export class Reader {
 
   async log(caller: Caller, id: string, options: LogOptions): Promise<LogAnswer> {
     await this.#options.gate.require(reading(caller, id, 'http'))
-    const page = (existing: ExistingDocument): Promise<LogAnswer> => this.#page(existing, options)
+    const page = (existing: ExistingDocument): Promise<LogAnswer> => {
+      this.#options.hooks.losses?.shown(caller, existing.head.key, existing.head, options.since)
+      return this.#page(existing, options)
+    }
     const { waitMs = 0, signal } = options
     if (waitMs === 0) return this.read(caller, id, page)
     const first = await this.read(caller, id, async (existing) => {

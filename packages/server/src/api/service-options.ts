@@ -5,6 +5,7 @@ import type { AccessLease } from '../access/lease.ts'
 import type { SignOuts } from '../access/sign-outs.ts'
 import type { AuditLog } from '../audit/audit.ts'
 import type { ServiceLimits } from '../documents/limits.ts'
+import type { StoreId } from '../documents/store-id.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
 import type { PeerNetwork } from '../peers/network.ts'
 import type { RuleBook } from '../permissions/rule-book.ts'
@@ -33,6 +34,10 @@ export interface BaseServiceOptions {
   readonly policy?: PreviewingPolicy
   /** The tenants' access rules. Defaults to none. */
   readonly rules?: RuleBook
+  /** @internal Renews the id that `store` shows. */
+  readonly storeId?: StoreId | undefined
+  /** @internal The time up to which the access log has made up for a restore. */
+  readonly replayedAtMs?: number | undefined
   /** Revoked tokens. */
   readonly signOuts?: SignOuts
   /** @internal Set when other servers share the store and can change keys, rules and sign-outs. */

@@ -51,7 +51,10 @@ export function createService<Options extends BaseServiceOptions, Api>(
   }
   return {
     ...attachAll(features, parts, options),
-    storeId: store.identity.storeId,
+    get storeId() {
+      return store.identity.storeId
+    },
+    onNewStoreId: (onChange) => options.storeId?.watch(onChange),
     live,
     receipts: { store: parts.store, wallMs: nowMs, keptMs: parts.limits.receiptMsMax },
     signOuts: options.signOuts,

@@ -236,6 +236,7 @@ export class Writer {
     id: string,
     { type, since }: OpsRequest,
   ): ExistingDocument {
+    this.#options.hooks.losses?.shown(caller, { tenant: caller.tenant, id }, loaded?.head, since)
     if (loaded === undefined && since.version === 0) {
       const doc = this.#newDocument(caller, id)
       const head = newHead({ tenant: '', id }, doc, { type, base: 0 })

@@ -102,7 +102,13 @@ export function admitAll(
       const isChange = 'actor' in applied
       // A client can also restore a lost document by sending individual changes instead of a snapshot.
       const isFirst = loaded === undefined && entries.length === 0
-      const lost = isChange ? (isFirst ? lostAuthors : undefined) : applied.map(([actor]) => actor)
+      const authors = isChange ? (isFirst ? lostAuthors : undefined) : applied.map(([actor]) => actor)
+      const isExplained = () =>
+        options.hooks.losses?.hasAccessAt((isChange ? applied : openSnapshot(change)).timeMicros)
+      const lost =
+        authors === undefined || (isExplained() && (loaded !== undefined || !recovery.isGuest(principal)))
+          ? undefined
+          : authors
       const left =
         isFirst && isUnprotected
           ? rights.closeToAll()

@@ -149,7 +149,7 @@ export class DocumentLoader extends PastLoader {
   constructor(store: Store, actor: Actor, servers: readonly ActorId[] = [], makeRoom?: MakeRoom) {
     super(store, actor.clock)
     this.#store = store
-    this.actors = new RunActors(actor, store.identity)
+    this.actors = new RunActors(actor, store)
     this.#servers = servers
     this.#makeRoom = makeRoom
   }

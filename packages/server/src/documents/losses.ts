@@ -1,7 +1,7 @@
 /** The hooks through which a feature deals with documents that the store has lost, wholly or in part. */
-import type { DocumentKey, Opened, SessionRefusal, Subscribe } from '@joinery/sync'
+import type { DocumentHead, DocumentKey, Opened, SessionRefusal, Subscribe } from '@joinery/sync'
 import type { Permission } from '../permissions/permission.ts'
-import type { Caller } from '../types.ts'
+import type { Caller, Since } from '../types.ts'
 import type { FoundDocument } from './loaded-document.ts'
 
 /** The fields of a subscribe request that are needed to open a document. */
@@ -30,4 +30,10 @@ export interface Losses {
   compare(opening: Opening): Promise<Partial<Opened>>
   /** Whether a backup may have omitted a missing document. @param isCopy false if a client creates it. */
   isLeftOut(key: DocumentKey, isCopy: boolean): Promise<boolean>
+  /** Whether the store is known to have all changes of access up to a time, although it has lost edits. */
+  hasAccessAt(timeMicros: number): boolean
+  /** Called with a version that a client names, which may show that the store has gone back. */
+  shown(caller: Caller, key: DocumentKey, head: DocumentHead | undefined, since: Since): void
+  /** Called when the server has itself seen a later version than the store has. */
+  wentBack(): void
 }

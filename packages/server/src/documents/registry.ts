@@ -238,8 +238,9 @@ export class DocumentRegistry {
     loader.actors.renew()
     shared.transfers.of(key).forget(loaded?.head.incarnation ?? live?.incarnation ?? '')
     live?.setBack(head)
-    const advice = new Error('the store was rolled back: stop all servers, run "joinery mark-restored", then restart')
+    const advice = new Error('the store was rolled back, so it gets a new id')
     shared.onWarning?.(`${labelOf(key)} went back from version ${seen} to ${version}`, advice)
+    this.#options.hooks.losses?.wentBack()
     return true
   }
 

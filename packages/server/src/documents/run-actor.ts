@@ -1,10 +1,10 @@
 import { type Actor, actorId, type Doc, replicaOf } from '@joinery/core'
-import type { DocumentHead, DocumentKey, StoreIdentity } from '@joinery/sync'
+import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
 import { documentAttributes } from './attributes.ts'
 import { nameOf } from './document-name.ts'
+import { epochOf, newEpoch } from './store-id.ts'
 import { successorOf } from './successor.ts'
 
-const EPOCH_BYTES = 12
 /** The maximum number of documents remembered as needing the persistent actor. Forgetting one costs an extra load. */
 const STORED_MAX = 10_000
 
@@ -24,22 +24,15 @@ export function requireStoredActor({ actor }: Doc): void {
     throw new StoredActorNeeded('a bounded counter cannot be changed with a temporary actor id')
 }
 
-/** Returns an epoch that sorts after earlier epochs. Sets are ordered by actor, so new elements then come last. */
-function runEpoch(): Uint8Array {
-  const epoch = crypto.getRandomValues(Buffer.alloc(EPOCH_BYTES)).fill(0xff, 0, 2)
-  epoch.writeUIntBE(Date.now(), 2, 6)
-  return epoch
-}
-
 export class RunActors {
   readonly #stored: Actor
-  readonly #isShared: boolean
+  readonly #store: Pick<Store, 'identity'>
   readonly #needStored = new Set<string>()
   #current: Actor | undefined
 
-  constructor(stored: Actor, { seat }: StoreIdentity) {
+  constructor(stored: Actor, store: Pick<Store, 'identity'>) {
     this.#stored = stored
-    this.#isShared = seat !== undefined
+    this.#store = store
     this.renew()
   }
 
@@ -48,10 +41,12 @@ export class RunActors {
     return this.#current
   }
 
-  /** On a shared store, creates a new temporary actor for documents loaded from now on. */
+  /** Sets the actor for documents loaded from now on: a new one on a shared store, or else that of a renewed id. */
   renew(): void {
     const { id, clock } = this.#stored
-    if (this.#isShared) this.#current = { id: actorId(replicaOf(id), runEpoch()), clock }
+    const { seat, storeId } = this.#store.identity
+    const epoch = seat === undefined ? epochOf(storeId) : newEpoch()
+    if (epoch !== undefined) this.#current = { id: actorId(replicaOf(id), epoch), clock }
   }
 
   useStored(key: DocumentKey): void {

@@ -92,6 +92,10 @@ export function liveSessions(options: SessionsOptions): Sessions {
     subscriptionsMax: sessionLimits.subscriptionsMax,
     connect: (tenant) => beforeSession(options.hooks, tenant),
   })
+  const retry = { retryAfterMs: 0, windowMs: limits.reconnectWindowMs }
+  const unwatch = service.onNewStoreId?.(() => {
+    for (const session of sessions.keys()) session.end(1001, 'unavailable', 'the store has a new id', retry)
+  })
   return {
     budgets,
     devices,
@@ -158,7 +162,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
       await reviewSessions(sessions.keys(), service)
     },
     drain() {
-      const retry = { retryAfterMs: 0, windowMs: limits.reconnectWindowMs }
+      unwatch?.()
       for (const session of sessions.keys()) session.end(1001, 'shutting_down', 'server shutting down', retry)
     },
   }
@@ -265,7 +269,9 @@ const UNKNOWN: Sender = { remoteAddress: undefined, request: () => new Request('
 function sessionHost({ service, limits }: SessionsOptions): Omit<SessionHost, 'admit' | 'renew'> {
   const { lists } = service
   return {
-    storeId: service.storeId,
+    get storeId() {
+      return service.storeId
+    },
     ...(lists && { list: (principal, tell) => lists.list(principal()?.tenant ?? '', principal, tell) }),
     async open(principal, request) {
       if (request.query !== undefined) return openList(service, principal, request)

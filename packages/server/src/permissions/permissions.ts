@@ -104,7 +104,7 @@ export class Permissions {
 /** Whether a rule gives what it took to get a grant of this role: a writer who creates a document owns it. */
 const upholds = (rule: TenantRule, role: Role): boolean => includesRole(rule.role, role === 'owner' ? 'writer' : role)
 
-const isForAdministrators = ({ documents, role }: TenantRule): boolean => documents === '*' && role === 'owner'
+export const isForAdministrators = ({ documents, role }: TenantRule): boolean => documents === '*' && role === 'owner'
 
 function decide(
   principal: Principal,

@@ -15,13 +15,15 @@ const MIGRATED_AGAIN = 'joinery:migrated-again'
 
 export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'compare'> {
   readonly #parts: ServiceParts
-  readonly #storeId: string
   readonly #reports: LossReports
 
   constructor(parts: ServiceParts) {
     this.#parts = parts
-    this.#storeId = parts.store.identity.storeId
     this.#reports = new LossReports(parts.onWarning)
+  }
+
+  get #storeId(): string {
+    return this.#parts.store.identity.storeId
   }
 
   /** Warns the operator if the device may hold the only copy of lost data. Nothing is revealed to the device. */
@@ -49,6 +51,7 @@ export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'co
   async compare(opening: Opening): Promise<Partial<Opened>> {
     const { principal, key, from } = opening
     const document = this.#parts.registry.live(key) as LiveDocument
+    if (from.by === 'position') this.#parts.hooks.losses?.shown(principal, key, opening.found?.head, from)
     const condition = await conditionOf(opening, this.#storeId)
     switch (condition.type) {
       case 'intact':

@@ -4,7 +4,6 @@ import { defineSchema, text } from '@joinery/core'
 import { migrate } from '@joinery/storage/archive'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
-import { restoredInvitations } from '../../src/features/sharing/restored-invitations.ts'
 import type { AuditEntry, SyncServerOptions } from '../../src/index.ts'
 import { startPeople } from '../live/people.ts'
 
@@ -46,8 +45,7 @@ async function site() {
       expect((await (role === 'none' ? call(by, 'DELETE', path) : call(by, 'PUT', path, { role }))).status).toBe(200)
     },
     backUp: () => migrate({ from: store, to: backup, nowMs: Date.now() }),
-    async restore(options: SyncServerOptions = {}, prepare?: (store: typeof backup) => Promise<unknown>) {
-      await prepare?.(backup)
+    async restore(options: SyncServerOptions = {}) {
       at = await startPeople({ store: backup, ...options })
       return at
     },
@@ -203,20 +201,6 @@ test('a document comes back only when its closing is on record', async () => {
   at.open('ann')
   await expect.poll(() => at.notesOf('ann')).toBe('draft, secret')
   expect(recorded).toMatchObject([{ event: 'document closed', document: 'plan', grants: { 'user:ann': 'writer' } }])
-})
-
-test.each([
-  [false, 200],
-  [true, 403],
-])('invitations come back unless they are withdrawn (%s)', async (withdraw, status) => {
-  const at = await site()
-  await at.visit('ann', 'draft')
-  const { token } = (await at.call('ann', 'POST', `${PLAN}/invitations`, { role: 'reader' })).json
-  await at.call('ann', 'POST', `${PLAN}/invitations`, { role: 'reader', expiresIn: 60 })
-  await at.backUp()
-  const options = { nowMs: Date.now() + 120_000, withdraw }
-  await at.restore({}, async (store) => expect(await restoredInvitations(store, options)).toBe(1))
-  expect((await at.call('cleo', 'POST', `${PLAN}/access`, { invitation: token })).status).toBe(status)
 })
 
 test.each([

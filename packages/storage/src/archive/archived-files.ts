@@ -48,7 +48,7 @@ async function* withFormat(archive: AsyncIterable<Uint8Array>): AsyncGenerator<U
     const end = begin.indexOf(NEWLINE)
     if (end < 0) continue
     const { sum: _, ...header } = opened({ bytes: begin.subarray(0, end), number: 1, isOpen: false })
-    const declared = header.format === keptVersionsFormat ? { files: true } : { format: archiveWithFilesFormat }
+    const declared = Number(header.format) >= keptVersionsFormat ? { files: true } : { format: archiveWithFilesFormat }
     yield Buffer.from(sealed({ ...header, ...declared }), 'utf8')
     yield begin.subarray(end + 1)
     begin = undefined

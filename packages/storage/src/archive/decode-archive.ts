@@ -5,7 +5,13 @@
 import { type LogEntry, ownValuePrefix, type Receipt, type StoredDocument, type StoredSnapshot } from '@joinery/sync'
 import { misfit } from '../common/stored-document.ts'
 import { type PieceListener, readPieces } from './archived-files.ts'
-import { type ArchiveHeader, archiveWithFilesFormat, documentKind, keptVersionsFormat } from './encode-archive.ts'
+import {
+  type ArchiveHeader,
+  accessLogFormat,
+  archiveWithFilesFormat,
+  documentKind,
+  keptVersionsFormat,
+} from './encode-archive.ts'
 import { DataError } from './errors.ts'
 import { Fields } from './fields.ts'
 import { ContentHash, documentHash, sameTotals, type Totals } from './hash.ts'
@@ -100,10 +106,10 @@ function headerOf(fields: Fields): ArchiveHeader & { readonly format: number; re
     throw new DataError('DATA_FORMAT', 'the file is not a Joinery archive')
   }
   const format = fields.whole('format')
-  if (format > keptVersionsFormat) {
+  if (format > accessLogFormat) {
     throw new DataError(
       'DATA_FORMAT',
-      `the archive has format ${format}, but this version reads only up to ${keptVersionsFormat}`,
+      `the archive has format ${format}, but this version reads only up to ${accessLogFormat}`,
     )
   }
   const content = fields.text('content')
@@ -113,9 +119,10 @@ function headerOf(fields: Fields): ArchiveHeader & { readonly format: number; re
   const scope = fields.has('id') ? { ...tenant, id: fields.text('id') } : tenant
   const header = { format, content, scope, storeId: fields.text('storeId'), madeAt: fields.text('madeAt') } as const
   const hasFiles =
-    format === keptVersionsFormat ? fields.has('files') && fields.flag('files') : format === archiveWithFilesFormat
+    format >= keptVersionsFormat ? fields.has('files') && fields.flag('files') : format === archiveWithFilesFormat
+  const accessLog = format >= accessLogFormat && { accessLog: fields.text('accessLog') }
   fields.end()
-  return { ...header, hasFiles }
+  return { ...header, ...accessLog, hasFiles }
 }
 
 async function* itemsOf(

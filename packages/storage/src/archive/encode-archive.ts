@@ -13,10 +13,12 @@ import { type Line, sealed } from './lines.ts'
  * 2. Files follow the documents (`archived-files.ts`). Archives without files keep format 1 for earlier releases.
  * 3. Kept versions have their own kind of line, and the header says whether files follow. Only exports with kept
  *    versions use it, so that earlier releases can still restore a backup.
+ * 4. Like 3, and the header names the store's access log. Only backups of a sync server's store use it.
  */
 export const archiveFormat = 1
 export const archiveWithFilesFormat = 2
 export const keptVersionsFormat = 3
+export const accessLogFormat = 4
 
 /** The first line of an archive. */
 export interface ArchiveHeader {
@@ -28,6 +30,8 @@ export interface ArchiveHeader {
   readonly storeId: string
   /** When archiving started, in ISO 8601 format. */
   readonly madeAt: string
+  /** In the backup of a sync server's store, the path of its access log, or an empty string if it has none. */
+  readonly accessLog?: string | undefined
 }
 
 export interface EncodeOptions {
@@ -63,21 +67,24 @@ export async function* encodeArchive(
   }
   for await (const item of items) {
     if (format === undefined) {
-      format = formatMax < keptVersionsFormat ? archiveFormat : formatFor(header, item)
+      format = formatFor(header, item, formatMax)
       text = sealed(headerLine(header, format))
     }
     hash.add(item)
     yield* put(linesOf(item, { show, pieceCharsMax, format }))
   }
-  if (format === undefined) text = sealed(headerLine(header, archiveFormat))
+  if (format === undefined) text = sealed(headerLine(header, formatFor(header, undefined, formatMax)))
   yield* put([{ kind: 'end', ...hash.totals() } satisfies Line & Totals])
   if (text !== '') yield Buffer.from(text, 'utf8')
 }
 
 /** Kept versions sort first, so the first item tells whether there are any. */
-function formatFor({ content }: ArchiveHeader, first: StoreItem): number {
-  const hasKeptVersions = first.type === 'document' && isCompanionTenant(first.document.head.key.tenant)
-  return content === 'documents' && hasKeptVersions ? keptVersionsFormat : archiveFormat
+function formatFor({ content, accessLog }: ArchiveHeader, first: StoreItem | undefined, formatMax: number): number {
+  if (accessLog !== undefined) return accessLogFormat
+  const hasKeptVersions = first?.type === 'document' && isCompanionTenant(first.document.head.key.tenant)
+  return content === 'documents' && hasKeptVersions && formatMax >= keptVersionsFormat
+    ? keptVersionsFormat
+    : archiveFormat
 }
 
 /** Returns the kind of line that starts a stored document of this tenant. */
@@ -91,10 +98,19 @@ interface Layout {
   readonly format: number
 }
 
-function headerLine({ content, scope, storeId, madeAt }: ArchiveHeader, format: number): Line {
+function headerLine({ content, scope, storeId, madeAt, accessLog }: ArchiveHeader, format: number): Line {
   const { tenant, id } = scope
   const part = { ...(tenant !== undefined && { tenant }), ...(id !== undefined && { id }) }
-  return { kind: 'archive', joinery: 'archive', format, content, ...part, storeId, madeAt }
+  return {
+    kind: 'archive',
+    joinery: 'archive',
+    format,
+    content,
+    ...part,
+    storeId,
+    madeAt,
+    ...(accessLog !== undefined && { accessLog }),
+  }
 }
 
 function* linesOf(item: StoreItem, layout: Layout): Iterable<Line> {

@@ -42,7 +42,6 @@ export function objectTarget(
   const sizes = new DocumentSizes()
   let needsBucket = false
   return {
-    hasAuditLog: false,
     tenant,
     async onItem(item) {
       if (item.type !== 'document') return

@@ -3,7 +3,7 @@ import { discardIdentity } from '@joinery/storage/internal/drivers'
 import { formatStoreUrl } from '@joinery/storage/url'
 import { openExisting } from '../../admin/existing-store.ts'
 import { lastingStore } from '../../admin/stores.ts'
-import { restoreWarning } from '../../data/restore-warning.ts'
+import { LOST_COUNTERS } from '../../data/restore-report.ts'
 import { nodeRestoreAdvice } from '../../nodes/restore-advice.ts'
 import type { StoreFlags } from '../../options/options.ts'
 import type { Environment } from '../../process/environment.ts'
@@ -22,5 +22,5 @@ export async function markRestored(options: StoreFlags, { stdout, stderr }: Envi
   const [previousStoreId, storeId] = [before.identity.storeId, after.identity.storeId]
   const text = `${formatStoreUrl(url)} now has the id ${storeId} instead of ${previousStoreId}`
   printLine(stdout, options.json ? { storeId, previousStoreId } : text)
-  stderr.write(nodeAdvice ?? restoreWarning(0, false) + NEXT)
+  stderr.write(nodeAdvice ?? LOST_COUNTERS + NEXT)
 }

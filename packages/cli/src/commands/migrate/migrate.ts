@@ -1,4 +1,5 @@
 import { migrateInto, Resources, SourceFiles } from '@joinery/server/internal'
+import { storePath } from '@joinery/storage/url'
 import { requireFinished } from '@joinery/sync'
 import { openDirectly, storeTarget, warnIfIncomplete } from '../../admin/direct.ts'
 import { lastingStore } from '../../admin/stores.ts'
@@ -37,6 +38,7 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
     const migrated = await migrateInto(target, {
       from: source.store,
       files,
+      path: storePath(to),
       nowMs,
       signal,
       onHash: said.onHash,

@@ -1,6 +1,12 @@
 /** `joinery restore`: writes backups into an empty store. */
 
-import { BackupConflictError, type LeftOut, Resources, restoreBackups } from '@joinery/server/internal'
+import {
+  BackupConflictError,
+  type LeftOut,
+  Resources,
+  restoreBackups,
+  UnusableLogError,
+} from '@joinery/server/internal'
 import { restoreTarget } from '../../admin/open-admin.ts'
 import { storeOrObject } from '../../admin/stores.ts'
 import type { FilesFlag, TargetFlags } from '../../admin/types.ts'
@@ -8,7 +14,7 @@ import { fileBytes } from '../../data/archive-file.ts'
 import { printAbsentFiles, reportingTarget } from '../../data/files-report.ts'
 import { leftOutAdvice, printLeftOut } from '../../data/left-out.ts'
 import { type ReportFlags, report } from '../../data/report.ts'
-import { restoreWarning } from '../../data/restore-warning.ts'
+import { restoreReport } from '../../data/restore-report.ts'
 import { restoredWebhooks } from '../../data/webhooks-left-out.ts'
 import { DamagedDataError } from '../../failures/damage.ts'
 import { UsageError } from '../../failures/failure.ts'
@@ -23,7 +29,8 @@ export interface RestoreOptions extends ReportFlags, FilesFlag {
 
 export interface RestoreFlags extends TargetFlags {
   readonly webhooks?: boolean
-  readonly withdrawInvitations?: boolean
+  readonly accessLog?: string
+  readonly asOfBackup?: boolean
 }
 
 export async function restoreStore(
@@ -31,8 +38,9 @@ export async function restoreStore(
   environment: Environment,
 ): Promise<void> {
   const { stdout, stderr, nowMs } = environment
-  const { webhooks: restoresWebhooks = false, withdrawInvitations: withdrawsInvitations = false } = options
-  const destination = await restoreTarget(storeOrObject(options, environment), options, environment)
+  const { webhooks: restoresWebhooks = false, accessLog, asOfBackup } = options
+  const url = storeOrObject(options, environment)
+  const destination = await restoreTarget(url, options, environment)
   const backups = await Promise.all([options.file, ...options.more].map(fileBytes))
   const signal = interruption(environment)
   const shown = progress(environment)
@@ -44,7 +52,9 @@ export async function restoreStore(
       inspect: destination,
       openTarget: async () => reportingTarget(await destination.open(owned, signal), { shown, signal }, environment),
       restoresWebhooks,
-      withdrawsInvitations,
+      path: 'path' in url ? url.path : undefined,
+      accessLog,
+      asOfBackup,
       nowMs,
       signal,
       onHash: said.onHash,
@@ -52,12 +62,18 @@ export async function restoreStore(
     }).finally(shown.end)
     if (restored.isResumed) stderr.write('Continued an interrupted restore.\n')
     const nodeAdvice = await destination.nodeAdvice?.(target.store)
-    stderr.write(nodeAdvice ?? restoreWarning(restored.invitations, withdrawsInvitations, destination.hasAuditLog))
+    stderr.write(nodeAdvice ?? restoreReport(restored.access))
     said.end(restored, target.count)
     if (nodeAdvice === undefined) stderr.write(restoredWebhooks(restored.webhooks, restoresWebhooks))
     printAbsentFiles(target, options.file, environment)
     requireWhole(restored.leftOut, environment)
   } catch (error) {
+    if (error instanceof UnusableLogError) {
+      throw new UsageError(
+        `cannot use --access-log: ${error.message}`,
+        'Name the folder PATH.access of the store that was last in use.',
+      )
+    }
     throw error instanceof BackupConflictError ? new UsageError(error.message, error.advice) : error
   } finally {
     await owned.close()

@@ -17,7 +17,7 @@ const from = z
   .meta({ type: 'integer', minimum: 0, description: 'The index of the first entry to return. Defaults to 0.' })
 
 export function addIdentityRoutes(to: Endpoints, identities: Identities): void {
-  const { storeId } = to.options.service
+  const { service } = to.options
   addEndpoint(to, {
     method: 'get',
     path: IDENTITY,
@@ -31,7 +31,7 @@ export function addIdentityRoutes(to: Endpoints, identities: Identities): void {
     refusals: [],
     async handle({ caller, who, query }) {
       const all = await identities.read(caller, who)
-      return { status: 200, body: { length: all.length, entries: all.slice(query.from), storeId } }
+      return { status: 200, body: { length: all.length, entries: all.slice(query.from), storeId: service.storeId } }
     },
   })
   addEndpoint(to, {
@@ -46,7 +46,7 @@ export function addIdentityRoutes(to: Endpoints, identities: Identities): void {
     refusals: ['PRECONDITION_FAILED', 'LIMIT_EXCEEDED'],
     handle: async ({ caller, who, body }) => ({
       status: 200,
-      body: { length: await identities.append(caller, who, body), storeId },
+      body: { length: await identities.append(caller, who, body), storeId: service.storeId },
     }),
   })
 }

@@ -30,12 +30,18 @@ export interface AccessParts extends OriginParts, Pick<ServiceContext, 'store' |
   readonly onWarning?: ((message: string, cause: unknown) => void) | undefined
 }
 
+type FileAccessOptions = AccessParts &
+  UploadContext & {
+    /** Returns the store id that clients see. */
+    readonly shownId: () => string
+  }
+
 export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
-  readonly #options: AccessParts & UploadContext
+  readonly #options: FileAccessOptions
   readonly #transfers: Transfers
   readonly #suspects = new Suspects()
 
-  constructor(options: AccessParts & UploadContext) {
+  constructor(options: FileAccessOptions) {
     this.#options = options
     this.#transfers = new Transfers(options)
   }
@@ -59,7 +65,7 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
         content,
         requirePermission,
       }).receive()
-      return { storeId: this.#options.store.identity.storeId, hash, size, ...progress, ...bound }
+      return { storeId: this.#options.shownId(), hash, size, ...progress, ...bound }
     } finally {
       slot.release()
     }

@@ -2,6 +2,7 @@
 import type { FileStore } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { KeptVersions } from '../../documents/kept-versions.ts'
+import { withOwnId } from '../../documents/store-id.ts'
 import { type AccessParts, FileAccess } from './document-files.ts'
 import { FileLocks } from './file-locks.ts'
 import { type FileLimits, fileLimits } from './limits.ts'
@@ -26,11 +27,26 @@ export interface FileServiceOptions extends AccessParts {
 export type FileService = Required<DocumentFiles> & Pick<FileMaintenance, 'removed' | 'close'>
 
 export function fileService({ store: files, limits, logger }: FileOptions, options: FileServiceOptions): FileService {
-  const { store, nowMs } = options
+  const { nowMs } = options
+  // The store keeps its files, and its uploads in progress, when a client makes the server renew the id.
+  const store = withOwnId(options.store)
+  const shownId = (): string => options.store.identity.storeId
   const all = { ...fileLimits, ...limits }
-  const shared = { ...options, files, logger, locks: new FileLocks(store, nowMs), usage: new FileUsage(files, nowMs) }
+  const shared = {
+    ...options,
+    store,
+    files,
+    logger,
+    locks: new FileLocks(store, nowMs),
+    usage: new FileUsage(files, nowMs),
+  }
   const maintenance = new FileMaintenance({ ...shared, ...all })
-  const access = new FileAccess({ ...shared, fileLimits: all, makeRoom: (tenant) => maintenance.makeRoom(tenant) })
+  const access = new FileAccess({
+    ...shared,
+    shownId,
+    fileLimits: all,
+    makeRoom: (tenant) => maintenance.makeRoom(tenant),
+  })
   return {
     upload: (caller, id, file) => access.upload(caller, id, file),
     open: (caller, id, hash) => access.open(caller, id, hash),

@@ -1,0 +1,204 @@
+/** Opens the access log beside a store, and records every change of access there before the store has it. */
+import { randomBytes } from 'node:crypto'
+import { mkdir, realpath } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { type Commit, type LogEntry, requireFinished, type Store } from '@joinery/sync'
+import { isCompanionTenant } from '@joinery/sync/internal'
+import { overriding, unlessDamaged } from '../documents/watched-store.ts'
+import { kindOf } from '../values/setting-kinds.ts'
+import {
+  type LogContent,
+  LogWriter,
+  type LogWriterOptions,
+  markContinued,
+  readLog,
+  requireOriginal,
+  UnusableLogError,
+  writeLog,
+} from './log-file.ts'
+import { type AccessRecord, isSameSharing, recordOf, sharingOf } from './records.ts'
+import { replay } from './replay.ts'
+import { type AccessState, LOGGED, readAccessState, writeAccessState } from './state.ts'
+import { withdrawInvitations } from './unknown-access.ts'
+
+export interface LoggedStoreOptions extends Omit<LogWriterOptions, 'path'> {
+  /** The path of the store. */
+  readonly path: string
+}
+
+export const EMPTY_LOG: LogContent = { records: [], continuation: undefined }
+
+/**
+ * Returns the path of a log in the folder beside a store. The folder can have several, so that a new store at the same
+ * path neither replays nor overwrites the log of an earlier one.
+ * @param like a log whose name to keep. Without it, the name is new.
+ */
+export async function logBeside(storePath: string, like?: string): Promise<string> {
+  const folder = `${storePath}.access`
+  await mkdir(folder, { recursive: true, mode: 0o700 })
+  return join(await realpath(folder), like === undefined ? `${randomBytes(12).toString('hex')}.log` : basename(like))
+}
+
+/**
+ * Reads the log that a store or backup names, if it is certain to have the latest changes. Throws `UnusableLogError`.
+ * @param own where the store that needs the log keeps it.
+ * @param usedAtMs when the log's store was last known to be in use. What was made from it earlier was a rehearsal.
+ */
+export async function readCurrentLog(
+  named: string,
+  own: string | undefined,
+  usedAtMs = 0,
+): Promise<LogContent & { readonly path: string }> {
+  await requireOriginal(named)
+  const { records, continuation } = await readLog(named)
+  if (continuation === undefined || continuation.atMs < usedAtMs) return { ...EMPTY_LOG, records, path: named }
+  if (continuation.continuedIn === own && own !== named) return readCurrentLog(own, own)
+  throw new UnusableLogError(`${named} was continued in ${continuation.continuedIn}`)
+}
+
+/**
+ * Prepares a store for a server: applies what its log has and it lacks, as after a crash or if an earlier copy was put
+ * back, or else starts a new log. Closing the result closes the log and the store.
+ */
+export async function withAccessLog(store: Store, options: LoggedStoreOptions): Promise<Store> {
+  const { nowMs, onWarning } = options
+  await requireFinished(store)
+  const state = await readAccessState(store)
+  const hasNewId = state !== undefined && state.storeId !== store.identity.storeId
+  const found = await continuedLog(state, options).catch((error: unknown) => {
+    if (!(error instanceof UnusableLogError)) throw error
+    onWarning(`${error.message}: starting a new access log, so make a new backup`, error)
+    return undefined
+  })
+  if (found === undefined && hasNewId) await withdrawInvitations(store)
+  const log = found?.log ?? (await newLog(state, options))
+  if (log === undefined) return store
+  const [writer, { records }] = found?.opened ?? (await LogWriter.open({ ...options, path: log }, undefined))
+  const replayedAtMs = found && (hasNewId ? nowMs() : state?.replayedAtMs)
+  const noteApplied = async () => writeAccessState(store, { log, applied: await writer.place(), replayedAtMs })
+  try {
+    await replay(store, records, { nowMs, begins: true })
+    await noteApplied()
+  } catch (error) {
+    await writer.close()
+    throw error
+  }
+  const opened = await writer.place()
+  return recording(store, writer, async () => {
+    const place = await writer.place()
+    if (place === undefined || (place.file === opened?.file && place.bytes === opened.bytes)) return
+    // If the store has failed, the next start applies the same records again.
+    await noteApplied().catch((cause: unknown) => onWarning('the end of the access log could not be stored', cause))
+  })
+}
+
+/** Returns undefined if the disk is full, because the server must start so that somebody can make room. */
+async function newLog(state: AccessState | undefined, { path, onWarning }: LoggedStoreOptions) {
+  try {
+    const log = await logBeside(path)
+    await writeLog(log, EMPTY_LOG, state?.log === undefined ? [] : [state.log])
+    return log
+  } catch (error) {
+    if (!['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
+    onWarning('there is no room for the access log: make room, restart the server, and make a new backup', error)
+    return undefined
+  }
+}
+
+/** For a store that is served without knowing its path. A log that it had before will lack its changes. */
+export async function withoutAccessLog(store: Store, atMs: number): Promise<Store> {
+  const state = await readAccessState(store)
+  if (state?.log !== undefined) await markContinued(state.log, { continuedIn: 'a server without an access log', atMs })
+  return store
+}
+
+/** Opens the log that a store names. If the store has been copied to this path, it gets a copy of that log. */
+async function continuedLog(state: AccessState | undefined, options: LoggedStoreOptions) {
+  if (state?.log === undefined) return undefined
+  const log = await logBeside(options.path, state.log)
+  // A store that was moved together with its log needs no copy.
+  if (log !== state.log && (await isOriginal(state.log))) {
+    const current = await readCurrentLog(state.log, log)
+    if (current.path !== log) await writeLog(log, current, [state.log])
+  }
+  return { log, opened: await LogWriter.open({ ...options, path: log }, state.applied) }
+}
+
+function isOriginal(log: string): Promise<boolean> {
+  return requireOriginal(log).then(
+    () => true,
+    (error: unknown) => (error instanceof UnusableLogError ? false : Promise.reject(error)),
+  )
+}
+
+/** Like `withAccessLog`, for a command that changes a store. It applies nothing, and starts no log. */
+export async function withExistingAccessLog(store: Store, options: LoggedStoreOptions): Promise<Store> {
+  try {
+    const found = await continuedLog(await readAccessState(store), options)
+    return found === undefined ? store : recording(store, found.opened[0], async () => {})
+  } catch (error) {
+    // The next server starts a new log, and says so.
+    if (error instanceof UnusableLogError) return store
+    throw error
+  }
+}
+
+function recording(store: Store, writer: LogWriter, beforeClose: () => Promise<void>): Store {
+  /** If the write fails, records what the store has instead, so that no replay carries it out later. */
+  const ahead = async <A>(record: AccessRecord, write: () => Promise<A>, read: () => Promise<AccessRecord>) => {
+    await writer.append(record)
+    try {
+      return await write()
+    } catch (error) {
+      const actual = await read().catch(() => {
+        // If the store cannot even be read, the outcome is unknown, and the next start completes the write.
+      })
+      if (actual) await writer.append(actual)
+      throw error
+    }
+  }
+  const commit = async (given: Commit): Promise<readonly LogEntry[]> => {
+    const { key, kind, incarnation } = given
+    if (kind === 'begin') {
+      const entries = await store.commit(given)
+      // Otherwise a replay would end with the deletion before it, and devices could not bring the document back.
+      await writer.append(recordOf({ key, incarnation, deleted: false, attributes: given.attributes as string }))
+      return entries
+    }
+    const head = await unlessDamaged(store.head(key))
+    if (head?.version !== given.expectedVersion || head.deleted) return store.commit(given)
+    const deleted = kind === 'end'
+    const next = deleted ? { ...head, deleted } : { ...head, attributes: given.attributes as string }
+    if (!deleted && isSameSharing(sharingOf(head), sharingOf(next))) return store.commit(given)
+    const read = async () => recordOf((await store.head(key)) ?? head)
+    return ahead(recordOf(next), () => store.commit(given), read)
+  }
+  const methods: Partial<Store> = {
+    commit: (given) => (mayChangeAccess(given) ? commit(given) : store.commit(given)),
+    setValue(name, value) {
+      const kind = kindOf(name)
+      // A sign-out is removed only when it has expired.
+      if (!kind?.isGuarded || (value === undefined && kind.expiresAtMs)) return store.setValue(name, value)
+      const read = async () => ({ name, value: await store.value(name) })
+      return ahead({ name, value }, () => store.setValue(name, value), read)
+    },
+    async scrub() {
+      await writer.compact()
+      return store.scrub?.()
+    },
+    async close() {
+      await beforeClose()
+      await writer.close().finally(() => store.close())
+    },
+  }
+  return overriding(store, Object.assign(methods, { [LOGGED]: true }))
+}
+
+/**
+ * Every change of access has an entry. A document's first commit is not recorded, because its creator's device knows
+ * all about it until its access changes.
+ */
+function mayChangeAccess({ key, kind, attributes, entries, expectedVersion }: Commit): boolean {
+  const isDescribed = attributes !== undefined && entries.length > 0 && expectedVersion > 0
+  return (kind === 'end' || isDescribed) && !isCompanionTenant(key.tenant)
+}
