@@ -11,9 +11,10 @@ import { type Outcome, runWrite } from '../common/outcome.ts'
 import { type HeadRow, headOf } from '../common/sql-reads.ts'
 import { toBytes, toText } from '../common/text.ts'
 import { isAftermath, isOutdated } from './failure.ts'
+import { newestRow } from './newest-row.ts'
 import { channelOf, encodeNotifications, type Sender } from './notifications.ts'
 import { type OwnerSlot, slotTaken } from './owner-slot.ts'
-import { changes, lockTenants, requireUnchanged } from './statements.ts'
+import { changes, lockTenants, readTenants, requireUnchanged } from './statements.ts'
 import { type FoundTenant, moveEntries, nameOf, PostgresTransaction } from './transaction.ts'
 
 export type Writes = readonly Write<PostgresTransaction>[]
@@ -142,19 +143,15 @@ async function start(client: Client, slot: OwnerSlot, { writes, names, locking }
     // Send both statements in one message. Interpolation is safe because both numbers come from PostgreSQL. Use READ
     // COMMITTED, because a higher isolation level would return heads from before the lock was acquired.
     `BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE seats SET commits = commits + 1
-      WHERE seat = ${slot.number} AND fence = ${slot.fence} RETURNING commits`,
-    locking === 'early'
-      ? lockTenants(names)
-      : {
-          name: 'read_tenants',
-          text: 'SELECT tenant, name, last_position FROM tenants WHERE name = ANY($1::bytea[])',
-          values: [[...names].map(toBytes)],
-        },
+      WHERE ctid = (SELECT row_id FROM ${newestRow('seats.seat', `${slot.number}`)} AS seat)
+      AND fence = ${slot.fence} RETURNING commits`,
+    locking === 'early' ? lockTenants(names) : readTenants(names),
     {
       name: 'read_heads',
       text: `SELECT name, documents.*, documents.xmin::text AS row_version, checksum
-        FROM unnest($1::bytea[], $2::bytea[]) AS wanted(name, id)
-        JOIN tenants USING (name) JOIN documents USING (tenant, id) LEFT JOIN head_checksums USING (tenant, document)`,
+        FROM unnest($1::bytea[], $2::bytea[]) AS wanted(given, id)
+        CROSS JOIN LATERAL ${newestRow('tenants.name', 'given')} AS tenants
+        JOIN documents USING (tenant, id) LEFT JOIN head_checksums USING (tenant, document)`,
       values: [documents.map((key) => toBytes(key.tenant)), documents.map((key) => toBytes(key.id))],
     },
   ])

@@ -5,6 +5,10 @@ import type { QueryName, Select } from '../common/sql-reads.ts'
 import { toBytes } from '../common/text.ts'
 import type { Address } from './address.ts'
 import { retried } from './connection-pool.ts'
+import { newestRow } from './newest-row.ts'
+
+/** The tenant whose name is the first parameter. */
+const TENANT = `${newestRow('tenants.name', '$1')} AS tenants`
 
 const HEADS = 'documents LEFT JOIN head_checksums USING (tenant, document)'
 
@@ -20,30 +24,30 @@ const valuesWhere = (condition: string) => `SELECT name, coalesce(value, '') AS 
 
 /** Read queries, prepared once per connection. Each is a single statement, so it sees a consistent snapshot. */
 const queriesWith = (entryChecksum: string): Readonly<Record<QueryName, string>> => ({
-  head: `SELECT * FROM ${HEADS} WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1) AND id = $2`,
+  head: `SELECT * FROM ${HEADS} WHERE tenant = (SELECT tenant FROM ${TENANT}) AND id = $2`,
   suspectedHead: `SELECT *, ${hasLater('log')} OR ${hasLater('snapshots')} AS is_suspect
-    FROM ${HEADS} WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1) AND id = $2`,
+    FROM ${HEADS} WHERE tenant = (SELECT tenant FROM ${TENANT}) AND id = $2`,
   log: `SELECT log.version, position, documents.incarnation, change, log.attributes, ${entryChecksum} AS checksum
-    FROM tenants JOIN documents USING (tenant) JOIN log USING (tenant, document)
-    WHERE name = $1 AND id = $2 AND log.version > $3 AND ends IS NULL ORDER BY log.version LIMIT $4`,
+    FROM ${TENANT} JOIN documents USING (tenant) JOIN log USING (tenant, document)
+    WHERE id = $2 AND log.version > $3 AND ends IS NULL ORDER BY log.version LIMIT $4`,
   tenantLog: `SELECT log.version, position, coalesce(ends, documents.incarnation) AS incarnation, change, log.attributes, id,
     ${entryChecksum} AS checksum FROM log JOIN documents USING (tenant, document)
-    WHERE log.tenant = (SELECT tenant FROM tenants WHERE name = $1) AND position > $2 ORDER BY position LIMIT $3`,
+    WHERE log.tenant = (SELECT tenant FROM ${TENANT}) AND position > $2 ORDER BY position LIMIT $3`,
   snapshot: `SELECT snapshots.version, documents.incarnation, bytes, snapshots.attributes, checksum
-    FROM tenants JOIN documents USING (tenant) JOIN snapshots USING (tenant, document) WHERE name = $1 AND id = $2`,
+    FROM ${TENANT} JOIN documents USING (tenant) JOIN snapshots USING (tenant, document) WHERE id = $2`,
   // A tombstone always has the lowest version, and is recognized by its `ends` column.
   firstEntry: `SELECT log.version, position, ends, change, log.attributes, ${entryChecksum} AS checksum
-    FROM tenants JOIN documents USING (tenant) JOIN log USING (tenant, document)
-    WHERE name = $1 AND id = $2 ORDER BY log.version LIMIT $3`,
+    FROM ${TENANT} JOIN documents USING (tenant) JOIN log USING (tenant, document)
+    WHERE id = $2 ORDER BY log.version LIMIT $3`,
   tenants: 'SELECT name FROM tenants WHERE name >= $1 ORDER BY name LIMIT $2',
-  livingDocuments: `SELECT * FROM ${HEADS} WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1)
+  livingDocuments: `SELECT * FROM ${HEADS} WHERE tenant = (SELECT tenant FROM ${TENANT})
     AND id >= $2 AND id < $3 AND NOT deleted ORDER BY id LIMIT $4`,
-  documents: `SELECT * FROM ${HEADS} WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1)
+  documents: `SELECT * FROM ${HEADS} WHERE tenant = (SELECT tenant FROM ${TENANT})
     AND id >= $2 AND id < $3 ORDER BY id LIMIT $4`,
-  receipt: `SELECT request_hash, answer, expires_at_ms, checksum FROM tenants JOIN receipts USING (tenant)
-    WHERE name = $1 AND scope = $2 AND key = $3`,
+  receipt: `SELECT request_hash, answer, expires_at_ms, checksum FROM ${TENANT} JOIN receipts USING (tenant)
+    WHERE scope = $2 AND key = $3`,
   receipts: `SELECT scope, key, request_hash, answer, expires_at_ms, checksum FROM receipts
-    WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1) AND (scope, key) >= ($2, $3) ORDER BY scope, key LIMIT $4`,
+    WHERE tenant = (SELECT tenant FROM ${TENANT}) AND (scope, key) >= ($2, $3) ORDER BY scope, key LIMIT $4`,
   value: valuesWhere('name = $1'),
   values: valuesWhere('name >= $1 AND name < $2'),
 })

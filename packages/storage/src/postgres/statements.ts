@@ -12,6 +12,7 @@ import {
   valueChecksum,
 } from '../common/checksums.ts'
 import { toBytes } from '../common/text.ts'
+import { newestRow } from './newest-row.ts'
 import type { PostgresTransaction } from './transaction.ts'
 
 function statement(name: string, text: string, values: unknown[]): QueryConfig {
@@ -29,10 +30,18 @@ function columns<T>(items: readonly T[], width: number, rowOf: (item: T) => read
   return Array.from({ length: width }, (_, column) => rows.map((row) => row[column]))
 }
 
+const selectTenants = (lock: '' | 'FOR UPDATE'): string => `SELECT tenant, name, last_position
+  FROM unnest($1::bytea[]) AS wanted(given), LATERAL ${newestRow('tenants.name', 'given', lock)} AS tenants`
+
+const [READ_TENANTS, LOCK_TENANTS] = [selectTenants(''), selectTenants('FOR UPDATE')]
+
+export function readTenants(names: Iterable<string>): QueryConfig {
+  return statement('read_tenants', READ_TENANTS, [[...names].map(toBytes)])
+}
+
 /** Locks tenants in the order in which all servers do, and returns their rows. */
 export function lockTenants(names: Iterable<string>): QueryConfig {
-  const text = 'SELECT tenant, name, last_position FROM tenants WHERE name = ANY($1::bytea[]) ORDER BY name FOR UPDATE'
-  return statement('lock_tenants', text, [[...names].map(toBytes)])
+  return statement('lock_tenants', LOCK_TENANTS, [[...names].map(toBytes).sort(Buffer.compare)])
 }
 
 /** Fails the transaction if another one has written to any of its documents. Must follow `lockTenants`. */
@@ -59,7 +68,7 @@ export function changes(state: PostgresTransaction, options: StoreOptions): Quer
   return state.changed.length === 0 ? needed : [...needed, storeStatement(state, options)]
 }
 
-/** A document's number. Requires a join with `tenants`, from which a new document takes it. */
+/** A document's number. Requires the row of its tenant, from which a new document takes it. */
 const DOCUMENT = 'CASE WHEN document < 0 THEN last_document - document ELSE document END'
 
 function dropStatements({ changed }: PostgresTransaction): QueryConfig[] {
@@ -96,28 +105,30 @@ function storeStatement(state: PostgresTransaction, { payloads, channel, isOptim
   const [column, value] = isOptimistic ? ['movable_checksum', 'checksum + last_position'] : ['checksum', 'checksum']
   return statement(
     'store',
-    `WITH heads AS (
+    `WITH locked AS (
+        SELECT * FROM unnest($19::bigint[], $20::bigint[], $21::bigint[]) AS added(number, positions, documents),
+          LATERAL ${newestRow('tenants.tenant', 'number')} AS tenants
+      ), heads AS (
         INSERT INTO documents SELECT tenant, ${DOCUMENT}, id, version, incarnation, deleted, attributes, snapshot, compacted
         FROM unnest($1::bigint[], $2::bigint[], $3::bytea[], $4::bigint[], $5::bytea[], $6::boolean[], $7::bytea[],
           $8::bigint[], $9::bigint[]) AS head(tenant, document, id, version, incarnation, deleted, attributes, snapshot, compacted)
-        JOIN tenants USING (tenant)
+        JOIN locked USING (tenant)
         ON CONFLICT (tenant, document) DO UPDATE SET version = excluded.version, incarnation = excluded.incarnation,
           deleted = excluded.deleted, attributes = excluded.attributes,
           snapshot_version = excluded.snapshot_version, compacted_version = excluded.compacted_version
       ), checksums AS (
         INSERT INTO head_checksums SELECT tenant, ${DOCUMENT}, checksum
-        FROM unnest($1::bigint[], $2::bigint[], $10::bigint[]) AS head(tenant, document, checksum) JOIN tenants USING (tenant)
+        FROM unnest($1::bigint[], $2::bigint[], $10::bigint[]) AS head(tenant, document, checksum) JOIN locked USING (tenant)
         ON CONFLICT (tenant, document) DO UPDATE SET checksum = excluded.checksum
       ), entries AS (
         INSERT INTO log (tenant, document, version, position, ends, change, attributes, ${column})
         SELECT tenant, ${DOCUMENT}, version, last_position + position, ends, change, attributes, ${value}
         FROM unnest($11::bigint[], $12::bigint[], $13::bigint[], $14::bigint[], $15::bytea[], $16::bytea[], $17::bytea[],
           $18::bigint[]) AS entry(tenant, document, version, position, ends, change, attributes, checksum)
-        JOIN tenants USING (tenant)
+        JOIN locked USING (tenant)
       ), counters AS (
-        UPDATE tenants SET last_position = last_position + positions, last_document = last_document + documents
-        FROM unnest($19::bigint[], $20::bigint[], $21::bigint[]) AS added(number, positions, documents)
-        WHERE tenant = added.number
+        UPDATE tenants SET last_position = locked.last_position + positions, last_document = locked.last_document + documents
+        FROM locked WHERE tenants.ctid = row_id
       )
       SELECT pg_notify($22, payload) FROM unnest($23::text[]) AS payload`,
     [
@@ -151,7 +162,8 @@ function snapshotStatement({ changed }: PostgresTransaction): QueryConfig {
     'put_snapshots',
     `INSERT INTO snapshots SELECT tenant, ${DOCUMENT}, version, bytes, attributes, checksum
       FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::bytea[], $5::bytea[], $6::bigint[])
-        AS snapshot(tenant, document, version, bytes, attributes, checksum) JOIN tenants USING (tenant)
+        AS snapshot(number, document, version, bytes, attributes, checksum),
+        LATERAL ${newestRow('tenants.tenant', 'number')} AS tenants
       ON CONFLICT (tenant, document) DO UPDATE
       SET version = excluded.version, bytes = excluded.bytes, attributes = excluded.attributes, checksum = excluded.checksum`,
     columns(all, 6, ({ tenant, number, head, snapshot }) => {
