@@ -15,8 +15,8 @@ export function filesBeside(store: StoreUrl): FilesUrl {
 }
 
 /**
- * Parses `folder:PATH`, `s3://BUCKET/PREFIX?endpoint=…&region=…&addressing=…` or `memory:`. Given a store URL, returns that store's
- * default file location. Throws `StoreUrlError`.
+ * Parses `folder:PATH`, `s3://BUCKET/PREFIX?endpoint=…&region=…&addressing=…` or `memory:`. Given a store URL,
+ * returns that store's default file location. Throws `StoreUrlError`.
  */
 export function parseFilesUrl(text: string): FilesUrl {
   const [, scheme, rest = ''] = /^([a-z][a-z0-9+.-]+):(.*)$/is.exec(text) ?? []
@@ -33,7 +33,7 @@ export function formatFilesUrl(url: FilesUrl): string {
   return url.kind === 's3' ? formatS3Url(url) : formatStoreUrl(url)
 }
 
-/** Lazily loads and opens a file store. `variables` holds the settings of S3. Throws `StoreUrlError` or `StoreError`. */
+/** Lazily loads and opens a file store. `variables` holds S3 settings. Throws `StoreUrlError` or `StoreError`. */
 export async function openFileStore(url: FilesUrl, variables: Variables = process.env): Promise<FileStore> {
   switch (url.kind) {
     case 'memory': {

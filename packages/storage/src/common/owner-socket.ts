@@ -70,7 +70,7 @@ async function hasOwner(locked: string): Promise<boolean> {
   }
 }
 
-/** Returns a function that stops listening. The caller has the file lock, so an existing socket is left from a crash. */
+/** Returns a function that stops listening. The caller has the file lock, so an existing socket is stale. */
 async function listenBeside(locked: string): Promise<() => void> {
   const beside = socketBeside(locked)
   const server = createServer((socket) => socket.destroy()).unref()
