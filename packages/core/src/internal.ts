@@ -1,5 +1,6 @@
 /** Internal exports for the other Joinery packages. This entry point is not published. */
 
+export { type Budget, spend, spendOnJson, withBudget } from './budget.ts'
 export { migrationReplica, RESTORE_AUTHOR, SUCCESSOR_MARK } from './causality/reserved-actors.ts'
 export { canonicalJson } from './codec/canonical-json.ts'
 export { checksum32 } from './codec/checksum.ts'

@@ -1,8 +1,8 @@
 /** Converts HTML to rich text, in browsers and Node.js. Requires `parse5` but no editor. */
 import type { RichDocument } from '@joinery/core'
-import { parse } from 'parse5'
 import { documentFor, mixesTasks } from './markdown/dialects.ts'
 import { readHtml } from './markdown/html.ts'
+import { parseHtml } from './markdown/html-tree.ts'
 import { resolveTaskItems, withTaskItems, withTasks } from './markdown/tasks.ts'
 
 /** Options of `fromHtml`. */
@@ -21,7 +21,7 @@ export interface FromHtmlOptions {
  * elements become plain text and scripts are dropped. Throws `CORE_LIMIT_EXCEEDED` if nested too deeply.
  */
 export function fromHtml(html: string, { names = 'basic', tasks }: FromHtmlOptions = {}): RichDocument {
-  const blocks = readHtml(parse(html.replace(/^\uFEFF/, '')))
+  const blocks = readHtml(parseHtml(html.replace(/^\uFEFF/, '')))
   if (mixesTasks(names) && tasks !== false) return documentFor(names, tasks ? withTaskItems(blocks) : blocks)
   const resolved = resolveTaskItems(blocks, tasks ?? names === 'tiptap')
   return documentFor(names, tasks ? withTasks(resolved) : resolved)

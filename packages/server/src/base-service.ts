@@ -1,5 +1,6 @@
 /** The service interface behind all of the server's protocols. Rejected requests throw `ServerError`. */
 
+import type { Budget } from '@joinery/core/internal'
 import type { ReceiptStore } from '@joinery/http'
 import type { Scope } from '@joinery/storage/archive'
 import type { StoreError } from '@joinery/sync'
@@ -72,6 +73,8 @@ export interface BaseService {
   readonly lease?: AccessLease | undefined
   /** @internal Where the HTTP API keeps idempotency keys. */
   readonly receipts: ReceiptStore
+  /** Returns the budget for a request that does work before its write. @internal */
+  readonly newBudget?: () => Budget
   /** Lists the documents that a session may open. Absent if the host does not support this. */
   readonly lists?: DocumentLists
   /** Live document lists that include field values. Absent if the host does not support them. */

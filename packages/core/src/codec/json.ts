@@ -3,6 +3,7 @@
  * doubles. Two values are the same value exactly when their bytes are equal.
  */
 
+import { PLAIN_NODES, SCALAR_NODES, spend } from '../budget.ts'
 import { CoreError, refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import * as JsonKind from './json-kinds.ts'
@@ -42,7 +43,9 @@ export function jsonKind(value: JsonValue): number {
  * with the path of the invalid part, if the value is not JSON.
  */
 export function normalizeJson<T>(value: T, depth = 0): T {
+  spend(typeof value === 'object' ? PLAIN_NODES : SCALAR_NODES)
   if (typeof value === 'string') {
+    spend(0, value.length)
     checkString(value, limits.valueBytesMax, 'valueBytesMax')
     return value
   }

@@ -7,6 +7,7 @@
  *
  * `change` and `apply` take time proportional to the data changed; `snapshot` and `load` are O(document).
  */
+import { withBudget } from '../budget.ts'
 import type { Actor, ActorId } from '../causality/actor.ts'
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import { includes, type VersionVector } from '../causality/version-vector.ts'
@@ -128,6 +129,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     let record: ChangeRecord | undefined
     const effects: Effect[] | undefined = this.#replica.undo && []
     site.inverses = effects
+    site.touched = false
     const { format } = site
     this.#schema?.begin?.(site, this.#isNew, this)
     try {
@@ -137,7 +139,10 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
       if (options.evenIfEmpty) site.mark()
       if (site.last >= site.first) record = writer.write(options)
     } catch (error) {
-      this.#replica.rollBack(this.#replica.history.log.count)
+      // A rollback rebuilds the whole document. It must complete even if the error was an exhausted budget.
+      if (site.touched || site.last >= site.first)
+        withBudget(undefined, () => this.#replica.rollBack(this.#replica.history.log.count))
+      else this.#endEmpty(writer, format)
       throw error
     } finally {
       site.open = false
@@ -150,12 +155,14 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
       if (effects && options.undo !== false) this.#replica.undo?.note(effects)
       if (this.#replica.copies) record = copyOf(record)
       this.#commit(record, patches)
-    } else {
-      site.format = format
-      writer.drop()
-      site.next()
-    }
+    } else this.#endEmpty(writer, format)
     return record
+  }
+
+  #endEmpty(writer: ChangeWriter, format: number): void {
+    this.#site.format = format
+    writer.drop()
+    this.#site.next()
   }
 
   /** Finishes a local change that is already in the log, and notifies subscribers. */

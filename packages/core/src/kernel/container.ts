@@ -5,6 +5,7 @@
  * Merging has two phases, so that corrupt input changes nothing: `read` validates a whole block without changing any
  * state, and returns a function that applies the block and cannot fail.
  */
+import { spend } from '../budget.ts'
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -267,6 +268,8 @@ export abstract class Container extends RetiredMembers implements Encodable {
     let place = this[$.place]
     const { site } = place
     if (!site.open) this[$.requireOpen]()
+    spend(1)
+    site.touched = true
     let child: Container = this
     for (;;) {
       const known = place.stamp === site.stamp

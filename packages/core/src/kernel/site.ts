@@ -5,6 +5,7 @@
  * The member names are published API and must not change.
  */
 
+import { spend } from '../budget.ts'
 import { type Actor, ActorTable } from '../causality/actor.ts'
 import type { CausalContext } from '../causality/causal-context.ts'
 import type { HybridClock } from '../causality/hybrid-clock.ts'
@@ -43,6 +44,8 @@ export class Site {
   shown = 0
   /** Sequence number of the current change. A container with the same stamp was already edited in this change. */
   stamp = 1
+  /** Whether a mutator has run in the current change of a document. @internal */
+  touched = false
   /** Whether mutators may run: in a document only during `change`. */
   declare open: boolean
   declare readonly standalone: boolean
@@ -92,6 +95,7 @@ export class Site {
   /** Allocates `count` consecutive dots and returns the first. */
   dots(count: number): number {
     if (this.last + count > limits.dotCounterMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.dotCounterMax exceeded')
+    spend(0, count)
     const first = this.last + 1
     this.last += count
     return first

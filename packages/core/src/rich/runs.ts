@@ -42,8 +42,14 @@ export function runsOf(text: Text, from: number, to: number, formats: readonly F
   }
   const sorted = [...borders].sort((a, b) => a - b)
   const runs: Run[] = []
-  for (const [i, start] of sorted.slice(0, -1).entries()) {
-    for (const run of runsAt(units.slice(start, sorted[i + 1]), inline, from + start)) addRun(runs, run)
+  const covering = sorted.slice(1).map((): Format[] => [])
+  for (const format of inline) {
+    const first = firstWhere(covering.length, (i) => from + (sorted[i] as number) >= format.from)
+    for (let i = first; i < covering.length && from + (sorted[i] as number) < format.to; i += 1)
+      covering[i]?.push(format)
+  }
+  for (const [i, found] of covering.entries()) {
+    for (const run of runsIn(units.slice(sorted[i], sorted[i + 1]), found)) addRun(runs, run)
   }
   return runs
 }
@@ -54,14 +60,12 @@ function outsidePair(units: string, border: number): number {
   return isSecondHalf(units, at) ? at - 1 : at
 }
 
-/** Splits equally formatted text, which starts at `unit`, into text runs and embed runs. */
-function runsAt(units: string, formats: readonly Format[], unit: number): Run[] {
+/** Splits equally formatted text into text runs and embed runs. */
+function runsIn(units: string, formats: readonly Format[]): Run[] {
   const marks: Record<string, JsonValue> = {}
   let embed: NodeHead | undefined
   const values = new Map<string, Value>()
-  for (const format of formats) {
-    if (format.from <= unit && format.to > unit) values.set(format.name, mergeValues(values.get(format.name), format))
-  }
+  for (const format of formats) values.set(format.name, mergeValues(values.get(format.name), format))
   for (const { name, value } of values.values()) {
     if (name === EMBEDDED) embed = readEmbed(value)
     else if (value !== null) marks[name] = value

@@ -1,5 +1,6 @@
 /** Places the cells of a table in columns, allowing for merged cells. */
 import type { RichNode } from '@joinery/core'
+import { spend } from '@joinery/core/internal'
 import { whole } from './nodes.ts'
 
 const ALIGNMENTS = ['left', 'center', 'right'] as const
@@ -36,9 +37,12 @@ export function gridOf(rows: readonly (readonly RichNode[])[]): Grid {
   for (const [y, cells] of rows.entries()) {
     const above = (placed.at(-1) ?? []).filter((cell) => cell.y + cell.rowspan > y)
     const own = cells.map((cell) => cellOf(cell, rows.length - y))
+    spend(above.length / 8)
     placed.push(placeRow(own, above, y))
   }
   const columns = [...new Set(placed.flat().map(({ x }) => x))].sort((a, b) => a - b)
+  // Short rows are padded.
+  spend((columns.length * rows.length - rows.flat().length) / 2)
   return placed.map((cells, y) => slotsOf(cells, columns, y))
 }
 

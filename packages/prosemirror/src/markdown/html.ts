@@ -1,14 +1,11 @@
 /** Converts HTML, including the output of word processors, to rich text nodes. */
-import { type Attributes, CoreError, type RichMark, type RichNode } from '@joinery/core'
+import type { Attributes, RichMark, RichNode } from '@joinery/core'
 import type { DefaultTreeAdapterTypes as Dom } from 'parse5'
 import { alignmentInStyle, alignmentOf } from './grid.ts'
 import { isChecked, withWordLists } from './html-lists.ts'
 import { attributeOf, isElement, marksOf } from './html-marks.ts'
 import { addTo, container, node } from './nodes.ts'
 import { safeAddress } from './tokenizer.ts'
-
-/** Maximum element nesting. Word processor output has a few dozen levels. */
-const DEPTH_MAX = 500
 
 const HIDDEN = /^(?:head|script|style|template|noscript|iframe|object|svg|annotation|annotation-xml|select|title)$/
 /** Block elements that start a new line but carry no other formatting. */
@@ -21,7 +18,7 @@ const sectionRank = ({ tagName }: Dom.Element): number => Number(tagName === 'tf
 const CODE_LINES = /^(?:div|p|li|tr)$/
 
 /** @param top a document or an element. */
-export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = [], depth = 0): RichNode[] {
+export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = []): RichNode[] {
   const blocks: RichNode[] = []
   let line: RichNode[] = []
   const endLine = (): void => {
@@ -29,16 +26,15 @@ export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = [], d
     if (content.length > 0) blocks.push({ type: 'paragraph', content })
     line = []
   }
-  const visit = ({ childNodes }: Dom.ParentNode, around: readonly RichMark[], at: number): void => {
-    checkDepth(at)
+  const visit = ({ childNodes }: Dom.ParentNode, around: readonly RichMark[]): void => {
     for (const child of withWordLists(childNodes)) {
       if ('value' in child) addText(line, child.value, around)
       else if (!isElement(child) || isHidden(child)) continue
       else if (child.tagName === 'br') addTo(line, { type: 'hard_break' }, [])
       else if (child.tagName === 'img') addImage(line, child, around)
       else {
-        const found = blocksOf(child, around, at + 1)
-        if (found === undefined) visit(child, marksOf(child, around), at + 1)
+        const found = blocksOf(child, around)
+        if (found === undefined) visit(child, marksOf(child, around))
         else {
           endLine()
           for (const block of found) blocks.push(block)
@@ -46,7 +42,7 @@ export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = [], d
       }
     }
   }
-  visit(top, marks, depth)
+  visit(top, marks)
   endLine()
   return blocks
 }
@@ -58,24 +54,20 @@ function isHidden(element: Dom.Element): boolean {
   return HIDDEN.test(tagName) || (isCopy && childNodes.some(({ nodeName }) => nodeName === 'math'))
 }
 
-function checkDepth(depth: number): void {
-  if (depth > DEPTH_MAX) throw new CoreError('CORE_LIMIT_EXCEEDED', 'elements in this HTML are nested too deeply')
-}
-
 /** Converts a block element to blocks. Returns undefined for an inline element. */
-function blocksOf(element: Dom.Element, marks: readonly RichMark[], depth: number): RichNode[] | undefined {
+function blocksOf(element: Dom.Element, marks: readonly RichMark[]): RichNode[] | undefined {
   const { tagName: tag } = element
-  const inside = (): RichNode[] => readHtml(element, marksOf(element, marks), depth)
+  const inside = (): RichNode[] => readHtml(element, marksOf(element, marks))
   if (/^h[1-6]$/.test(tag)) {
     const level = Number(tag.slice(1))
     return [node('heading', level > 1 ? { level } : {}, lineOf(inside()))]
   }
   if (tag === 'p') return orEmpty(inside())
   if (tag === 'blockquote') return [container('blockquote', {}, inside())]
-  if (tag === 'ul' || tag === 'ol' || tag === 'menu') return [listOf(element, marks, depth)]
-  if (tag === 'pre') return [codeOf(element, depth)]
+  if (tag === 'ul' || tag === 'ol' || tag === 'menu') return [listOf(element, marks)]
+  if (tag === 'pre') return [codeOf(element)]
   if (tag === 'hr') return [{ type: 'horizontal_rule' }]
-  if (tag === 'table') return tableOf(element, marks, depth)
+  if (tag === 'table') return tableOf(element, marks)
   return LINES.test(tag) ? inside() : undefined
 }
 
@@ -127,22 +119,22 @@ interface Item {
   readonly checked?: boolean | undefined
 }
 
-function itemOf(element: Dom.Element, marks: readonly RichMark[], depth: number): Item {
-  return { blocks: readHtml(element, marksOf(element, marks), depth), checked: isChecked(element) }
+function itemOf(element: Dom.Element, marks: readonly RichMark[]): Item {
+  return { blocks: readHtml(element, marksOf(element, marks)), checked: isChecked(element) }
 }
 
 const itemNode = ({ blocks, checked }: Item): RichNode =>
   container(checked === undefined ? 'list_item' : 'task_item', checked ? { checked } : {}, blocks)
 
 /** Converts a list. A list between items is nested in the previous item; other stray content becomes an item. */
-function listOf(element: Dom.Element, marks: readonly RichMark[], depth: number): RichNode {
+function listOf(element: Dom.Element, marks: readonly RichMark[]): RichNode {
   const around = marksOf(element, marks)
   const items: Item[] = []
   for (const child of element.childNodes) {
     const tag = isElement(child) ? child.tagName : ''
-    if (tag === 'li') items.push(itemOf(child as Dom.Element, around, depth + 1))
+    if (tag === 'li') items.push(itemOf(child as Dom.Element, around))
     else {
-      const found = readHtml({ ...element, childNodes: [child] }, around, depth)
+      const found = readHtml({ ...element, childNodes: [child] }, around)
       const last = items.at(-1)
       if (last !== undefined && /^[uo]l$/.test(tag)) last.blocks.push(...found)
       else if (found.length > 0) items.push({ blocks: found })
@@ -155,15 +147,15 @@ function listOf(element: Dom.Element, marks: readonly RichMark[], depth: number)
   return node(isOrdered ? 'ordered_list' : 'bullet_list', attrs, content)
 }
 
-function codeOf(element: Dom.Element, depth: number): RichNode {
+function codeOf(element: Dom.Element): RichNode {
   const code = element.childNodes.find((child) => isElement(child) && child.tagName === 'code') as Dom.Element
   const language = /(?:^|\s)lang(?:uage)?-(\S+)/.exec(attributeOf(code ?? element, 'class') ?? '')?.[1]
-  const text = textIn(element, depth).replace(/\n$/, '')
+  const text = textIn(element).replace(/\n$/, '')
   return node('code_block', language ? { params: language } : {}, text === '' ? [] : [{ type: 'text', text }])
 }
 
 /** Extracts code text. Highlighters wrap each line in a block element, with or without a line feed after it. */
-function textIn(top: Dom.ParentNode, depth: number): string {
+function textIn(top: Dom.ParentNode): string {
   const parts: string[] = []
   let isAtStart = true
   let isBehindBlock = false
@@ -172,29 +164,28 @@ function textIn(top: Dom.ParentNode, depth: number): string {
     parts.push(text)
     isAtStart = text.endsWith('\n')
   }
-  const visit = (child: Dom.ChildNode, at: number): void => {
-    checkDepth(at)
+  const visit = (child: Dom.ChildNode): void => {
     if ('value' in child) add(isBehindBlock ? child.value.replace(/^\n/, '') : child.value)
     isBehindBlock = false
     if (!isElement(child)) return
     const isBlock = CODE_LINES.test(child.tagName)
     if (child.tagName === 'br' || (isBlock && !isAtStart)) add('\n')
     const count = parts.length
-    for (const inner of child.childNodes) visit(inner, at + 1)
+    for (const inner of child.childNodes) visit(inner)
     if (isBlock && (!isAtStart || parts.length === count)) add('\n')
     isBehindBlock ||= isBlock
   }
-  for (const child of top.childNodes) visit(child, depth)
+  for (const child of top.childNodes) visit(child)
   return parts.join('')
 }
 
-function tableOf(table: Dom.Element, marks: readonly RichMark[], depth: number): RichNode[] {
+function tableOf(table: Dom.Element, marks: readonly RichMark[]): RichNode[] {
   const rows: RichNode[] = []
   const before: RichNode[] = []
   const visit = (parent: Dom.ParentNode): void => {
     for (const child of parent.childNodes.filter(isElement).sort((a, b) => sectionRank(a) - sectionRank(b))) {
-      if (child.tagName === 'caption') before.push(...readHtml(child, marks, depth))
-      else if (child.tagName === 'tr') rows.push(rowOf(child, marks, depth))
+      if (child.tagName === 'caption') before.push(...readHtml(child, marks))
+      else if (child.tagName === 'tr') rows.push(rowOf(child, marks))
       else visit(child)
     }
   }
@@ -219,14 +210,14 @@ function withoutEmptyRows(rows: readonly RichNode[]): RichNode[] {
   )
 }
 
-function rowOf(row: Dom.Element, marks: readonly RichMark[], depth: number): RichNode {
+function rowOf(row: Dom.Element, marks: readonly RichMark[]): RichNode {
   const cells = row.childNodes.filter(isElement).map((cell) => {
     const spans = ['colspan', 'rowspan'].map((name) => [name, Number(attributeOf(cell, name) ?? 1)] as const)
     const attrs = Object.fromEntries(spans.filter(([, count]) => Number.isInteger(count) && count > 1))
     const type = cell.tagName === 'th' ? 'table_header' : 'table_cell'
     const align =
       alignmentInStyle(attributeOf(cell, 'style') ?? '') ?? alignmentOf(attributeOf(cell, 'align')?.toLowerCase())
-    return container(type, { ...attrs, ...(align && { align }) }, readHtml(cell, marksOf(cell, marks), depth))
+    return container(type, { ...attrs, ...(align && { align }) }, readHtml(cell, marksOf(cell, marks)))
   })
   return node('table_row', {}, cells)
 }

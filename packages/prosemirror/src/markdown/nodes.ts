@@ -1,5 +1,6 @@
 /** Helpers for building editor nodes as JSON. Empty attributes and content are omitted. */
 import type { Attributes, RichMark, RichNode } from '@joinery/core'
+import { spend } from '@joinery/core/internal'
 
 const HOLD_BLOCKS: ReadonlySet<string> = new Set(['blockquote', 'list_item', 'task_item', 'table_header', 'table_cell'])
 
@@ -25,7 +26,10 @@ export function container(type: string, attrs: Attributes, content: readonly Ric
 export function addTo(nodes: RichNode[], added: RichNode, marks: readonly RichMark[]): void {
   const last = nodes.at(-1)
   const sorted = [...marks].sort((a, b) => (a.type < b.type ? -1 : 1))
-  const isSame = JSON.stringify(last?.marks ?? []) === JSON.stringify(sorted)
+  const text = JSON.stringify(sorted)
+  // Every node repeats its marks, and a link's address can be long.
+  spend(1 / 8, text.length)
+  const isSame = JSON.stringify(last?.marks ?? []) === text
   if (added.type === 'text' && last?.type === 'text' && isSame) {
     nodes[nodes.length - 1] = { ...last, text: `${last.text}${added.text}` }
   } else nodes.push({ ...added, ...(sorted.length > 0 && { marks: sorted }) })

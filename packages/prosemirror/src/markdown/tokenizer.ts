@@ -1,11 +1,12 @@
 /** Parses CommonMark plus tables and `~~` strikethrough. Embedded HTML is not parsed. */
 import { CoreError } from '@joinery/core'
-import Markdown, { type MarkdownIt, type Token } from 'markdown-it'
+import { spend } from '@joinery/core/internal'
+import Markdown, { type MarkdownIt, type StateBlock, type StateInline, type Token } from 'markdown-it'
 
-export const tokenizer: MarkdownIt = createTokenizer(100)
+export const tokenizer: MarkdownIt = charging(createTokenizer(100))
 
 /** A tokenizer that links bare URLs. Requires a scheme or `www.`, since `README.md` is a valid domain too. */
-export const linkingTokenizer: MarkdownIt = createTokenizer(100).set({ linkify: true })
+export const linkingTokenizer: MarkdownIt = charging(createTokenizer(100)).set({ linkify: true })
 linkingTokenizer.normalizeLinkText = (url) => url
 linkingTokenizer.linkify.add('//', null).add('www.', {
   validate: (text, at, self) => Math.max(0, self.testSchemaAt(`//${text.slice(at, at + 2048)}`, 'http:', 0) - 2),
@@ -25,6 +26,31 @@ function createTokenizer(maxNesting: number): MarkdownIt {
   const encode = created.normalizeLink
   created.normalizeLink = (url) => (/[\s\p{Cc}]/u.test(url) ? encode(url) : url)
   return created
+}
+
+/** Makes a tokenizer pay for its work. Short rows of a table are padded, so tokens can far outnumber characters. */
+function charging(parser: MarkdownIt): MarkdownIt {
+  const { core, block, inline } = parser
+  core.ruler.before('normalize', 'budget', ({ src }) => spend(src.length / 64))
+  block.State = class extends block.State {
+    override push(...token: Parameters<StateBlock['push']>): Token {
+      spend(1 / 8)
+      return super.push(...token)
+    }
+  }
+  inline.State = class extends inline.State {
+    override push(...token: Parameters<StateInline['push']>): Token {
+      spend(1 / 8)
+      return super.push(...token)
+    }
+  }
+  const tokenizeLines = block.tokenize.bind(block)
+  block.tokenize = (state, from, to) => {
+    // Each level of a quote copies the state of all its lines.
+    if (state.parentType === 'blockquote') spend((to - from) / 32)
+    tokenizeLines(state, from, to)
+  }
+  return parser
 }
 
 /** Parses Markdown. Throws `CORE_LIMIT_EXCEEDED` if nesting is so deep that `markdown-it` would drop text. */

@@ -1,5 +1,6 @@
 /** The port to everything that knows what is inside a document: records, text, rich text, and how requests merge. */
 import type { Doc, JsonValue } from '@joinery/core'
+import type { Budget } from '@joinery/core/internal'
 import type { NewEntry } from '@joinery/sync'
 import type { ServiceContext } from '../documents/context.ts'
 import type { Declared } from '../documents/declared.ts'
@@ -19,6 +20,8 @@ export type ApplyOperations = (moment: Moment) => {
 /** A request whose operations a feature implements. `ops` then only describes them, to the policy. */
 export interface FeatureOpsRequest extends OpsRequest {
   readonly prepare?: (existing: ExistingDocument) => Promise<ApplyOperations>
+  /** What is left of the request's budget, if the feature has used some. */
+  readonly budget?: Budget | undefined
 }
 
 export interface Content {
@@ -28,7 +31,7 @@ export interface Content {
   readonly cache: Pick<RecentlyUsed<unknown>, 'sweep' | 'evict'>
   /** Loads what writing a whole value needs. The result must be called inside a change of `doc`. */
   preparePut(caller: Caller, doc: Doc, request: PutRequest, declared?: Declared): Promise<(moment: Moment) => void>
-  /** Loads what a request's operations need, because applying them is synchronous. */
+  /** Loads what a request's operations need, because applying them is synchronous. Charges the budget at once. */
   prepareOperations(
     caller: Caller,
     existing: ExistingDocument,

@@ -12,6 +12,7 @@ import type { Feature } from '../feature.ts'
 import { measure } from '../metrics/measure.ts'
 import type { OperationName } from '../metrics/observer.ts'
 import { assemble, type Runtime, type ServiceParts } from './assemble.ts'
+import { requestBudget } from './request-budget.ts'
 import type { BaseServiceOptions } from './service-options.ts'
 
 /** Returns the members that the features add to the service. */
@@ -62,6 +63,7 @@ export function createService<Options extends BaseServiceOptions, Api>(
     get storeLost() {
       return storeLost
     },
+    newBudget: () => requestBudget(parts.limits),
     get storeFull() {
       return store.full?.()
     },

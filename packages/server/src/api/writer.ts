@@ -2,6 +2,7 @@
 
 import { type Actor, Doc } from '@joinery/core'
 import { formatOf, upgradeFormat } from '@joinery/core/format-2'
+import { withBudget } from '@joinery/core/internal'
 import { type DocumentHead, documentValue, type NewEntry } from '@joinery/sync'
 import { Arrivals } from '../documents/arrivals.ts'
 import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../documents/attributes.ts'
@@ -26,6 +27,7 @@ import { fieldsOf, operating, putting, reading } from '../policy/requests.ts'
 import type { Caller, DocumentState, DocumentType, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
 import type { ApplyOperations, Content, FeatureOpsRequest } from './content.ts'
 import { entryAttributes, entryOf, type Moment } from './entries.ts'
+import { requestBudget } from './request-budget.ts'
 import { recordChanges } from './value-changes.ts'
 
 export interface WriterOptions extends ServiceContext {
@@ -98,7 +100,7 @@ export class Writer {
     const moment = this.#moment({ message })
     return entryOf(caller, doc, { type: 'put', value }, moment, () => {
       if (format === 2) upgradeInChange(doc)
-      put(moment)
+      withBudget(requestBudget(this.#options.limits), () => put(moment))
     })
   }
 
@@ -204,7 +206,21 @@ export class Writer {
     return this.#options.previews.of({ tenant: caller.tenant, id }, { type, write })
   }
 
-  #prepare(
+  async #prepare(
+    caller: Caller,
+    id: string,
+    existing: ExistingDocument,
+    request: FeatureOpsRequest,
+  ): Promise<ApplyOperations> {
+    // A revert creates nothing that the document has not held before.
+    const isRevert = request.ops.every(({ type }) => type === 'revert')
+    // Copied, because a preview or a conflict repeats the write.
+    const budget = isRevert ? undefined : { ...(request.budget ?? requestBudget(this.#options.limits)) }
+    const apply = await withBudget(budget, () => this.#operations(caller, id, existing, request))
+    return (moment) => withBudget(budget, () => apply(moment))
+  }
+
+  #operations(
     caller: Caller,
     id: string,
     existing: ExistingDocument,

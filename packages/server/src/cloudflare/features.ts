@@ -7,7 +7,6 @@ import { encryptionFeature } from '../features/encryption/feature.ts'
 import { filesFeature } from '../features/files/feature.ts'
 import { historyFeature } from '../features/history/feature.ts'
 import { listsFeature } from '../features/lists/feature.ts'
-import { bodySizeFeature } from '../features/load-guard/feature.ts'
 import { quotasFeature } from '../features/quotas/feature.ts'
 import { sharingFeature } from '../features/sharing/feature.ts'
 import { signallingFeature } from '../features/signalling/feature.ts'
@@ -28,5 +27,4 @@ export const objectFeatures: readonly ObjectFeature[] = [
   quotasFeature,
   signallingFeature,
   deliveryFeature,
-  bodySizeFeature,
 ]

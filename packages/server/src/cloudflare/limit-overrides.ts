@@ -26,6 +26,8 @@ export const objectLimits: SyncObjectOptions = {
     commitIntervalMs: 75,
     residentBytesMax: 12 * MiB,
     pastBytesMax: 2 * MiB,
+    requestNodesMax: 50_000,
+    requestBytesMax: 8 * MiB,
     collectionMatchesMax: 50_000,
   },
   sessionLimits: {

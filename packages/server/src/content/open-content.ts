@@ -1,6 +1,8 @@
 /** Implements the service's `Content` port. */
+import { withBudget } from '@joinery/core/internal'
 import { rootOf } from '@joinery/sync'
 import type { Content, ContentSources } from '../api/content.ts'
+import { requestBudget } from '../api/request-budget.ts'
 import { RecentlyUsed } from '../documents/recently-used.ts'
 import { contextOf, entriesOf } from './entries.ts'
 import { ForwardedEdits } from './format-1/forwarded-edits.ts'
@@ -36,6 +38,9 @@ export function openContent(given: ContentSources, { loadConverters }: Converter
       }
     },
     withRecordIds: (doc, type, value) => withRecordIds(type === 'doc' ? doc.find([]) : rootOf(doc, type), value),
-    richText: async (doc, query) => richTextIn(doc, query, await loadConverters()),
+    async richText(doc, query) {
+      const converters = await loadConverters()
+      return withBudget(requestBudget(limits), () => richTextIn(doc, query, converters))
+    },
   }
 }

@@ -1,5 +1,7 @@
 /** Preloads the data that a request's operations need, because `doc.change()` is synchronous. */
 import type { Doc, JsonValue } from '@joinery/core'
+import { spend, spendOnJson } from '@joinery/core/internal'
+import { mapErrors } from '@joinery/sync/internal'
 import { documentAt } from '../api/earlier-version.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import type { Declared } from '../documents/declared.ts'
@@ -12,6 +14,7 @@ import { hasContent } from './rich-text/content.ts'
 import type { ConverterSource, Converters } from './rich-text/convert.ts'
 import { type AuthorView, authorView } from './since/author-view.ts'
 import type { Branches } from './since/branches.ts'
+import { countEdits } from './since/edits.ts'
 
 export interface Prepared extends AuthorView {
   readonly converters: Converters | undefined
@@ -33,6 +36,7 @@ export async function prepare(
   declared?: Declared,
 ): Promise<Prepared> {
   const { ops, since } = request
+  mapErrors(() => spendOnEdits(ops, since.version > 0 && since.version < existing.head.version))
   return {
     ...(await authorView(sources, existing, since.version, request)),
     converters: await convertersForOperations(sources, ops),
@@ -40,6 +44,12 @@ export async function prepare(
     examples: new Examples(existing.doc, declared),
     earlier: await restoredVersion(sources, existing, request),
   }
+}
+
+/** Each edit is examined several times before it creates anything, and more often if it has to be merged. */
+function spendOnEdits(ops: OpsRequest['ops'], isMerged: boolean): void {
+  spendOnJson(ops)
+  spend(ops.reduce((sum, op) => sum + countEdits(op), 0) * (isMerged ? 8 : 1))
 }
 
 export function convertersForOperations(

@@ -32,6 +32,13 @@ export const serviceLimits = {
   lastFoldsMsMax: 2_000,
   /** Maximum number of operations in one request. Each becomes a change, and all are stored in one commit. */
   requestOpsMax: 1000,
+  /**
+   * Maximum number of nodes that one request may create, including copies and the results of converting rich text. A
+   * node is about one edited container, record field or block. On Node.js, the default is lower for a heap under 1.3 GiB.
+   */
+  requestNodesMax: 160_000,
+  /** Like `requestNodesMax`, for the bytes of text and strings. */
+  requestBytesMax: 33_554_432,
   /** Maximum log entries read to list other nodes' operations in a response. Clients must page through the rest. */
   answerOpsMax: 100,
   /** How long an opaque idempotency key is remembered, in milliseconds. */

@@ -47,6 +47,8 @@ test('a document that is already invalid can still be edited', async () => {
 
 test.each([
   [{ constraints: { pattern: '(?=a)' } }, 'no lookarounds'],
+  [{ constraints: { pattern: '(a{100}){100}' } }, 'repeats too much'],
+  [{ constraints: { pattern: '(a' } }, 'missing closing'],
   [{ constraints: { pattern: '(ab{999}){999}' } }, 'the pattern'],
   [{ constraints: { $ref: 'other.json' } }, "can't resolve reference"],
   [{ constraints: { description: 'x'.repeat(70_000) } }, 'more than 65536 characters'],

@@ -3,7 +3,16 @@
  * The cost of a step depends on the data it touches, not on the size of the document.
  */
 import { isSameJson, Json, type JsonValue, type OrMap, type Path, type Rga, Struct } from '@joinery/core'
-import { isArray, isList, isMap, isObject, type JsonObject, jsonOf } from '@joinery/core/internal'
+import {
+  type Found,
+  isArray,
+  isList,
+  isMap,
+  isObject,
+  type JsonObject,
+  jsonOf,
+  spendOnJson,
+} from '@joinery/core/internal'
 import { OperationError } from './errors.ts'
 import { conflict, Pointers, type SeenLists, type Target } from './json-pointer.ts'
 import { invalid, member, type Operation, text } from './operation.ts'
@@ -70,7 +79,7 @@ class Patcher {
   }
 
   #valueAt(pointer: string): JsonValue {
-    return jsonOf(this.#existing(pointer).found) as JsonValue
+    return read(this.#existing(pointer).found)
   }
 
   #add(pointer: string, value: JsonValue): void {
@@ -115,7 +124,7 @@ class Patcher {
     const isElement = isList(source.parent) || isArray(source.parent)
     if (isElement && parentOf(from) === parentOf(to)) this.#moveInArray(source, to)
     else {
-      const value = jsonOf(source.found) as JsonValue
+      const value = read(source.found)
       this.#remove(source)
       this.#add(to, value)
     }
@@ -133,6 +142,13 @@ class Patcher {
     if (id !== undefined) target.seen?.ids.insert(target.seen.index, id)
     if (plain !== undefined) this.#pointers.written(plain)
   }
+}
+
+/** Steps can read a value any number of times, and each copy can double it. */
+function read(found: Found): JsonValue {
+  const value = jsonOf(found) as JsonValue
+  spendOnJson(value)
+  return value
 }
 
 const parentOf = (pointer: string): string => pointer.slice(0, pointer.lastIndexOf('/'))

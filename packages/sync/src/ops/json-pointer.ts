@@ -2,7 +2,7 @@
  * Resolves JSON Pointers (RFC 6901) in a map, reading only the values along the path. If the client saw an earlier
  * version, indices are translated through the element ids of that version.
  */
-import type { OrMap, Path, Rga } from '@joinery/core'
+import { limits, type OrMap, type Path, type Rga } from '@joinery/core'
 import {
   below,
   type Found,
@@ -13,6 +13,7 @@ import {
   sawAllInsertions,
   sawElement,
   sawValue,
+  spend,
 } from '@joinery/core/internal'
 import { OperationError } from './errors.ts'
 import type { IdList } from './id-list.ts'
@@ -37,6 +38,17 @@ export interface Target {
   readonly plain?: Path
 }
 
+/** Splits a pointer, and decodes its tokens. Throws `LIMIT_EXCEEDED` if it is deeper than any value can be. */
+export function pointerTokens(pointer: string): string[] {
+  const depthMax = limits.containerDepthMax + limits.jsonDepthMax
+  const [, ...tokens] = pointer.split('/', depthMax + 2)
+  if (tokens.length > depthMax) {
+    throw new OperationError('LIMIT_EXCEEDED', `a JSON pointer can have at most ${depthMax} segments`)
+  }
+  spend(tokens.length / 16 + pointer.length / 64)
+  return tokens.map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
+}
+
 /** Whether the current request created a list. Tracked only for lists that are absent from the client's version. */
 const isOwn = new WeakMap<SeenIds, boolean>()
 
@@ -55,17 +67,16 @@ export class Pointers {
   resolve(pointer: string, inserts = false): Target {
     if (pointer !== '' && !pointer.startsWith('/'))
       invalid(`expected a JSON pointer starting with "/", got "${pointer}"`)
-    const tokens = pointer.split('/').slice(1)
+    const tokens = pointerTokens(pointer)
     let at: Target = { path: [], parent: undefined, found: this.#root }
     for (const [i, token] of tokens.entries()) {
       const above = (): string => pointer.split('/', i + 1).join('/')
       if (at.since !== undefined) conflict(`the element at "${above()}" was ${at.since}`)
       const isCreated = inserts && !this.#isStrict && token !== '-' && typeof at.path.at(-1) === 'string'
       if (at.found === undefined && !isCreated) this.missing(above())
-      const name = token.replaceAll('~1', '/').replaceAll('~0', '~')
       const isPlain = isArray(at.found) || isObject(at.found)
       const plain = at.plain ?? (isPlain ? at.path : undefined)
-      const next = this.#step(at, name, inserts && i === tokens.length - 1, above)
+      const next = this.#step(at, token, inserts && i === tokens.length - 1, above)
       at = { ...next, ...(plain && { plain }) }
     }
     return at

@@ -1,8 +1,9 @@
 /** Parses JSON-LD in any form. */
+import { spend } from '../../budget.ts'
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isArray, isObject } from '../../codec/json-shapes.ts'
-import { CoreError } from '../../errors.ts'
+import { CoreError, refuse } from '../../errors.ts'
 import { isExactNumber } from '../../exact-number.ts'
 import { nodeObjects } from './dataset.ts'
 import { type Drop, readNodes } from './flatten.ts'
@@ -22,6 +23,9 @@ interface ProcessorEvent {
   readonly event: { readonly code: string; readonly level: string; readonly details?: unknown }
 }
 
+/** Maximum nesting of objects and arrays. A nested export stays well below it. */
+const DEPTH_MAX = 500
+
 /** Warnings of the processor that lose no statement here. */
 const HARMLESS = new Set([
   'relative @id reference',
@@ -33,13 +37,15 @@ const HARMLESS = new Set([
 
 /**
  * Converts a JSON-LD document, as text or parsed JSON, to a value for `set` and `merge`. Rejects with
- * `CORE_VALUE_INVALID` for an invalid document, and with `CORE_PRECONDITION_FAILED` if `jsonld` is not installed.
+ * `CORE_VALUE_INVALID` for an invalid document, with `CORE_LIMIT_EXCEEDED` if it is nested too deeply, and with
+ * `CORE_PRECONDITION_FAILED` if `jsonld` is not installed.
  */
 export async function parseJsonLd(input: unknown, options: ParseOptions = {}): Promise<LinkedDataJson> {
   const { safe = true, onDrop } = options
   const drop: Drop | undefined = safe ? undefined : (reason, value) => onDrop?.(`${reason}: ${quote(value)}`)
   const json = typeof input === 'string' ? parseText(input.replace(/^\uFEFF/, '')) : input
   if (!isObject(json) && !isArray(json)) invalid('expected a JSON-LD object or array', json)
+  checkSize(json, 1)
   const { result, contexts } = await runProcessor(options, async (processor, common) => {
     const eventHandler = ({ event: { code, level, details } }: ProcessorEvent): void => {
       if (level === 'warning' && !HARMLESS.has(code)) (drop ?? refuseLoss)(code, details)
@@ -53,6 +59,17 @@ export async function parseJsonLd(input: unknown, options: ParseOptions = {}): P
     ...(Object.keys(contexts).length > 0 && { contexts }),
     ...(result.embedded.length > 0 && { embedded: Object.fromEntries(result.embedded) }),
   }
+}
+
+/** The processor is recursive and asynchronous, so its input is checked and paid for beforehand. */
+function checkSize(value: JsonValue, depth: number): void {
+  if (typeof value !== 'object' || value === null) {
+    spend(3)
+    return
+  }
+  if (depth > DEPTH_MAX) refuse('CORE_LIMIT_EXCEEDED', `JSON-LD can be nested at most ${DEPTH_MAX} levels deep`)
+  spend(isArray(value) ? 1 : 6)
+  for (const member of Object.values(value)) checkSize(member, depth + 1)
 }
 
 const refuseLoss: Drop = (reason, value) => invalid(`safe mode refuses to drop data (${reason})`, value)

@@ -1,11 +1,11 @@
 /** Resolves JSON Pointers (RFC 6901) and path steps in containers of any type. */
 import { Container, type JsonValue, Rga, Tree } from '@joinery/core'
 import { childOf, type Found } from '@joinery/core/internal'
+import { pointerTokens } from '@joinery/sync/internal'
 import { type Past, refuse } from './context.ts'
 
 export function tokensOf(pointer: JsonValue | undefined): string[] {
-  const [, ...tokens] = typeof pointer === 'string' ? pointer.split('/') : []
-  return tokens.map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
+  return typeof pointer === 'string' ? pointerTokens(pointer) : []
 }
 
 /** Returns the child container selected by one path segment: a field name, key, index or id. */

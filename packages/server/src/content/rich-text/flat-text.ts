@@ -57,7 +57,11 @@ export class FlatText<B extends Block = Block> {
 }
 
 /** Returns the integers from `from` up to, but not including, `to`. */
-export const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i)
+export function range(from: number, to: number): number[] {
+  const numbers: number[] = []
+  for (let number = from; number < to; number += 1) numbers.push(number)
+  return numbers
+}
 
 /** Returns the indices of a line's characters, excluding its block marker. */
 export const contentOf = ({ start, end }: Line): number[] => range(start + 1, end)

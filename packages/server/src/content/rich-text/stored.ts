@@ -12,7 +12,7 @@ import {
   tags,
   type Wrapper,
 } from '@joinery/core'
-import { childOf, fieldsOf, fromTree, headOfNode, isArray, isObject, tagOf } from '@joinery/core/internal'
+import { childOf, fieldsOf, fromTree, headOfNode, isArray, isObject, spend, tagOf } from '@joinery/core/internal'
 import { TEXT_BLOCKS } from './block-kinds.ts'
 
 const PARTS: Readonly<Record<string, number>> = { text: tags.text, formats: tags.ormap, containers: tags.ormap }
@@ -113,7 +113,14 @@ export function blocksOf(nodes: readonly RichNode[], stored: readonly Block[]): 
       [node],
       () => true,
       (mark) => overlapping.has(mark),
-    ).map((block) => ({ ...block, inside }))
+    ).map((block) => paid({ ...block, inside }))
   }
   return (nodes.length > 0 ? nodes : [{ type: 'paragraph' }]).flatMap((node) => flatten(node, []))
+}
+
+/** Charges the work of merging a block, which visits each of its wrappers, runs and characters several times. */
+function paid(block: Block): Block {
+  const characters = block.runs.reduce((sum, { text }) => sum + text.length, 0)
+  spend(2 + block.inside.length + block.runs.length / 2 + characters / 10)
+  return block
 }

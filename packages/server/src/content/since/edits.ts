@@ -12,6 +12,13 @@ export function editsOf(op: Operation): Operation[] {
   return members.length > 1 ? members.map(([key, member]) => withMembers(op, { value: { [key]: member } })) : [op]
 }
 
+/** Returns the length of `editsOf(op)` without creating the edits. */
+export function countEdits(op: Operation): number {
+  const { type, value, patch } = innermost(op)
+  if (type === 'patch' && isArray(patch)) return patch.length
+  return type === 'merge' && isObject(value) ? Object.keys(value).length : 1
+}
+
 /** Recombines a subset of the edits of `op` into one operation. */
 export function joined(op: Operation, edits: readonly Operation[]): Operation {
   if (edits.length === 1) return edits[0] as Operation

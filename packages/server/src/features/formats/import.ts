@@ -1,5 +1,6 @@
 /** Writes a file into a field, as a request with one operation. */
 import { Doc } from '@joinery/core'
+import { withBudget } from '@joinery/core/internal'
 import {
   type Format,
   type ImportFile,
@@ -45,11 +46,13 @@ export async function importFile(
   const { doc: copy, state } = await readCopy(service, caller, id)
   // The field and the base are needed before the write: for the policy, and to load the base without the lock.
   const field = writableName(copy, format, request.field)
-  const file = await open(copy)
+  const budget = service.newBudget?.()
+  const file = await withBudget(budget, () => open(copy))
   const earlier = await pastFor(file, copy, (version) => readVersion(service, caller, id, version))
   if (request.dryRun) {
     precondition?.(state)
-    return { state, report: finish(runImport(file, copy, earlier && importBranch(copy, earlier)), () => {}) }
+    const rehearse = () => finish(runImport(file, copy, earlier && importBranch(copy, earlier)), () => {})
+    return { state, report: withBudget(budget, rehearse) }
   }
   const op: ImportOperation = { type: 'import', path: [field], format: format.name }
   let report: ImportReport | undefined
@@ -76,6 +79,7 @@ export async function importFile(
     precondition,
     message,
     prepare,
+    budget,
   }
   const { storeId, incarnation, version, type } = await service.ops(caller, id, write)
   return { state: { id, type, storeId, incarnation, version }, report: report as ImportReport }

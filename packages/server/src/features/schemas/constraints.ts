@@ -1,9 +1,9 @@
 /** Validates values against a JSON Schema, in bounded time. Import it only on demand. */
 import { type JsonValue, normalizeJson } from '@joinery/core'
-import { isArray, isObject } from '@joinery/core/internal'
+import { isArray, isObject, spend } from '@joinery/core/internal'
 import { Ajv } from 'ajv'
-import { Ajv2020, type ErrorObject, type Options } from 'ajv/dist/2020.js'
-import { RE2JS } from 're2js'
+import { _, Ajv2020, type CodeKeywordDefinition, type ErrorObject, Name, type Options } from 'ajv/dist/2020.js'
+import { RE2JS, RE2JSSyntaxException } from 're2js'
 import { schemaLimits } from './limits.ts'
 
 export interface Violation {
@@ -25,17 +25,21 @@ const NAMED = ['properties', 'patternProperties', '$defs', 'definitions', 'depen
 /** The number of characters or members that take as long as a step. */
 const UNITS_PER_STEP = 64
 
+const VIOLATIONS_MAX = 50_000
+/** What compiling a subschema costs of a request's budget. */
+const SUBSCHEMA_NODES = 10
+
 class TooComplex extends Error {}
 
 /** Throws if the schema is invalid, or has a pattern that RE2 does not support. */
 export function validatorOf(schema: JsonValue): Validate {
   let left = 0
-  const spend = (units: number): true => {
+  const take = (units: number): true => {
     left -= 1 + units / UNITS_PER_STEP
     if (left < 0) throw new TooComplex()
     return true
   }
-  const { $schema, $async: _, ...counted } = withSteps(schema) as Record<string, JsonValue>
+  const { $schema, $async, ...counted } = withSteps(schema) as Record<string, JsonValue>
   const options: Options = {
     allErrors: true,
     strict: false,
@@ -44,14 +48,21 @@ export function validatorOf(schema: JsonValue): Validate {
     meta: false,
     inlineRefs: false,
     ownProperties: true,
-    code: { optimize: false, regExp: Object.assign((source: string) => patternOf(source, spend), { code: 'RE2' }) },
+    code: { optimize: false, regExp: Object.assign((source: string) => patternOf(source, take), { code: 'RE2' }) },
   }
   const ajv = /draft-0\d/.test(`${$schema}`) ? new Ajv(options) : new Ajv2020(options)
+  const step = (own: number, data: JsonValue, violations: number): void => {
+    if (violations > VIOLATIONS_MAX) throw new TooComplex()
+    // Each failing reference copies the violations so far.
+    take(own + sizeOf(data) + violations / 16)
+  }
   ajv.addKeyword({
     keyword: STEP,
     before: '$ref',
-    validate: (own: number, data: JsonValue) => spend(own + sizeOf(data)),
+    code: ({ gen, schema: own, data }) =>
+      void gen.code(_`${gen.scopeValue('func', { ref: step })}(${own}, ${data}, errors)`),
   })
+  if (ajv instanceof Ajv2020) chargeUnevaluated(ajv)
   // The built-in check compares all pairs of objects.
   ajv.removeKeyword('uniqueItems').addKeyword({
     keyword: 'uniqueItems',
@@ -60,7 +71,7 @@ export function validatorOf(schema: JsonValue): Validate {
     errors: false,
     validate(isUnique: boolean, items: JsonValue[]) {
       const texts = isUnique ? items.map((item) => JSON.stringify(normalizeJson(item))) : []
-      return spend(texts.reduce((sum, { length }) => sum + length, 0)) && new Set(texts).size === texts.length
+      return take(texts.reduce((sum, { length }) => sum + length, 0)) && new Set(texts).size === texts.length
     },
   })
   const validate = ajv.compile(counted)
@@ -77,12 +88,25 @@ export function validatorOf(schema: JsonValue): Validate {
   }
 }
 
+/** Compiling `unevaluatedProperties` takes time quadratic in the number of known properties. */
+function chargeUnevaluated(ajv: Ajv2020): void {
+  const definition = ajv.getKeyword('unevaluatedProperties') as CodeKeywordDefinition
+  ajv.removeKeyword('unevaluatedProperties').addKeyword({
+    ...definition,
+    code(context, ...rest) {
+      const { props } = context.it
+      if (typeof props === 'object' && !(props instanceof Name)) spend(Object.keys(props).length ** 2 / 2)
+      definition.code(context, ...rest)
+    },
+  })
+}
+
 function violationOf({ instancePath: at, keyword, message = 'is invalid', params }: ErrorObject): Violation {
   const allowed = keyword === 'enum' ? `: ${JSON.stringify(params.allowedValues.slice(0, 20)).slice(0, 200)}` : ''
   return { at, keyword, message: message + allowed }
 }
 
-function patternOf(source: string, spend: (units: number) => true): { test(text: string): boolean } {
+function patternOf(source: string, take: (units: number) => true): { test(text: string): boolean } {
   const refuse = (reason: string, cause?: unknown): never => {
     throw new Error(`the pattern ${JSON.stringify(source.slice(0, 80))} ${reason}`, { cause })
   }
@@ -91,11 +115,17 @@ function patternOf(source: string, spend: (units: number) => true): { test(text:
   try {
     pattern = RE2JS.compile(RE2JS.translateRegExp(source))
   } catch (cause) {
-    return refuse('is not valid in RE2, which has no lookarounds or backreferences', cause)
+    if (!(cause instanceof RE2JSSyntaxException)) throw cause
+    if (/repeat count|too large/.test(cause.message))
+      refuse('repeats too much: nested counts may multiply to at most 1000', cause)
+    if (/\(\?<?[=!]|\\[1-9k]/.test(source))
+      refuse('is not valid in RE2, which has no lookarounds or backreferences', cause)
+    return refuse(`is not valid: ${cause.getDescription()}`, cause)
   }
   const size = pattern.programSize()
   if (size > schemaLimits.patternProgramMax) refuse('repeats too much')
-  const test = (text: string): boolean => spend(text.length * size * 8) && pattern.matcher(text).find()
+  spend(size / 2)
+  const test = (text: string): boolean => take(text.length * size * 8) && pattern.matcher(text).find()
   // Ajv tells patterns apart by their string form.
   return Object.assign({ test }, { toString: () => source })
 }
@@ -103,6 +133,7 @@ function patternOf(source: string, spend: (units: number) => true): { test(text:
 function withSteps(schema: JsonValue): JsonValue {
   if (isArray(schema)) return schema.map(withSteps)
   if (!isObject(schema)) return schema
+  spend(SUBSCHEMA_NODES)
   const keywords = Object.entries(schema).map(([keyword, value]) => {
     if (DATA.includes(keyword)) return [keyword, value]
     if (!NAMED.includes(keyword) || !isObject(value)) return [keyword, withSteps(value)]

@@ -1,6 +1,13 @@
 /** A schema in the form in which requests use it. */
-import type { Doc, JsonValue } from '@joinery/core'
-import { hasMigration, incarnationSuffix, isObject, migrationReplica } from '@joinery/core/internal'
+import { CoreError, type Doc, type JsonValue } from '@joinery/core'
+import {
+  type Budget,
+  hasMigration,
+  incarnationSuffix,
+  isObject,
+  migrationReplica,
+  withBudget,
+} from '@joinery/core/internal'
 import type { FieldTypes, SchemaDescription } from '@joinery/core/json-schema'
 import type { ListQuery } from '@joinery/sync'
 import { richTextOf } from '../../content/rich-text/stored.ts'
@@ -25,13 +32,21 @@ export class RegisteredSchema {
   /** The root fields that the constraints depend on. */
   readonly #constrained: FieldTypes
 
-  /** Throws `BODY_INVALID` if the constraints are invalid. */
-  static async of(description: SchemaDescription): Promise<RegisteredSchema> {
+  /** Throws `BODY_INVALID` if the constraints are invalid, or `LIMIT_EXCEEDED` if they are too costly to compile. */
+  static async of(description: SchemaDescription, budget?: Budget): Promise<RegisteredSchema> {
     if (description.constraints === undefined) return new RegisteredSchema(description, undefined)
     const { validatorOf } = await import('./constraints.ts')
     try {
-      return new RegisteredSchema(description, validatorOf(description.constraints as JsonValue))
+      return new RegisteredSchema(
+        description,
+        withBudget(budget, () => validatorOf(description.constraints as JsonValue)),
+      )
     } catch (cause) {
+      if (cause instanceof CoreError) throw new ServerError('LIMIT_EXCEEDED', cause.message, { cause })
+      if (cause instanceof RangeError) {
+        const message = `the constraints of "${description.prefix}" have too many alternatives or chained references`
+        throw new ServerError('LIMIT_EXCEEDED', message, { cause })
+      }
       const message = `the constraints of "${description.prefix}" are invalid: ${(cause as Error).message}`
       throw new ServerError('BODY_INVALID', message, { cause })
     }

@@ -30,8 +30,10 @@ export class SchemaBook {
     const book = new SchemaBook(options)
     await book.refresh()
     if (common === undefined || textOf(common) === book.#compiled.get(ALL)?.text) return book
-    await Promise.all(readDescriptions(common as unknown as JsonValue).map(RegisteredSchema.of))
-    await book.change(ALL, () => common)
+    const ready = await Promise.all(
+      readDescriptions(common as unknown as JsonValue).map((each) => RegisteredSchema.of(each)),
+    )
+    await book.change(ALL, () => common, ready)
     return book
   }
 
@@ -63,22 +65,37 @@ export class SchemaBook {
     return found
   }
 
-  async change(tenant: string, make: (before: SchemaDescription[]) => readonly SchemaDescription[]): Promise<void> {
+  /** @param ready new schemas that are compiled already. */
+  async change(
+    tenant: string,
+    make: (before: SchemaDescription[]) => readonly SchemaDescription[],
+    ready: readonly RegisteredSchema[] = [],
+  ): Promise<void> {
     await this.#values.change(tenant, (before) => textOf(make(before === undefined ? [] : parse(before))))
-    await this.#compile()
+    await this.#compile(ready)
   }
 
-  #compile(): Promise<void> {
+  #compile(ready: readonly RegisteredSchema[] = []): Promise<void> {
     return this.#mutex.run(ALL, async () => {
       const compiled = new Map<string, Compiled>()
       for (const [name, text] of this.#values.all) {
         const known = this.#compiled.get(name)
-        const schemas = known?.text === text ? known.schemas : await Promise.all(parse(text).map(RegisteredSchema.of))
+        const schemas =
+          known?.text === text ? known.schemas : await compileAll(parse(text), [...(known?.schemas ?? []), ...ready])
         compiled.set(name, { text, schemas })
       }
       this.#compiled = compiled
     })
   }
+}
+
+/** Compiles only the schemas that are not among `ready`, so that a push costs no more than what it sends. */
+function compileAll(
+  descriptions: readonly SchemaDescription[],
+  ready: readonly RegisteredSchema[],
+): Promise<RegisteredSchema[]> {
+  const byText = new Map(ready.map((each) => [JSON.stringify(each.description), each]))
+  return Promise.all(descriptions.map((each) => byText.get(JSON.stringify(each)) ?? RegisteredSchema.of(each)))
 }
 
 function textOf(schemas: readonly SchemaDescription[]): string | undefined {

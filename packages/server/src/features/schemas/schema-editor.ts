@@ -1,6 +1,7 @@
 /** Changes the schemas of a tenant. */
 import type { JsonValue } from '@joinery/core'
 import type { ServiceParts } from '../../api/assemble.ts'
+import { requestBudget } from '../../api/request-budget.ts'
 import { ServerError } from '../../errors.ts'
 import { requireNone } from '../../permissions/require.ts'
 import type { Caller } from '../../types.ts'
@@ -27,20 +28,27 @@ export class SchemaEditor {
       (each) => each.prefix,
     )
     const reports: SchemaReport[] = []
+    const compiled: RegisteredSchema[] = []
+    const budget = requestBudget(this.#parts.limits)
     for (const description of descriptions) {
       const { prefix } = description
       await this.#askPolicy(caller, prefix)
-      const schema = await RegisteredSchema.of(description)
+      const schema = await RegisteredSchema.of(description, budget)
+      compiled.push(schema)
       const formerOf = (id: string) => this.#book.of({ tenant, id })
       const isOverridden = (id: string) =>
         prefixes.some((other) => other.length > prefix.length && id.startsWith(other))
       reports.push(await reportOn(this.#parts, { tenant, schema, formerOf, isOverridden }))
     }
     if (isDryRun) return reports
-    await this.#book.change(tenant, (before) => [
-      ...before.filter(({ prefix }) => !descriptions.some((each) => each.prefix === prefix)),
-      ...descriptions,
-    ])
+    await this.#book.change(
+      tenant,
+      (before) => [
+        ...before.filter(({ prefix }) => !descriptions.some((each) => each.prefix === prefix)),
+        ...descriptions,
+      ],
+      compiled,
+    )
     return reports
   }
 
