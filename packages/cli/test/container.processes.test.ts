@@ -112,7 +112,7 @@ test('the image runs a server for other machines, but only with a key', async ()
 test('the services run a server on PostgreSQL, which keeps its documents', async () => {
   const given: Variables = { POSTGRES_PASSWORD: 'hunter2-hunter2' }
   const text = readFileSync(join(FOLDER, 'compose.yaml'), 'utf8')
-  const filled = text.replaceAll(/\$\{(\w+):[?-][^}]*\}/g, (_, name: string) => given[name] ?? '')
+  const filled = text.replaceAll(/\$\{(\w+):[?-][^}]*\}/g, (_, name: string) => JSON.stringify(given[name] ?? ''))
   const { server, db } = (parse(filled) as Services).services
   expect(existsSync(join(FOLDER, server.build.context, server.build.dockerfile))).toBe(true)
   expect(server.ports).toEqual([`127.0.0.1:8080:${settings.get('EXPOSE')}`])
