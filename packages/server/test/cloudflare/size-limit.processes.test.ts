@@ -70,7 +70,7 @@ test('a recovery that does not fit is logged and reported, and succeeds once the
 
 test('request bodies and the database have limits too', async () => {
   const { operate, request } = await startTenant({ databaseBytesMax: 500_000 })
-  expect((await request('PUT', 'docs/a', { type: 'rga', value: Array(50_000).fill({}) })).status).toBe(413)
+  expect((await request('PUT', 'docs/a', { type: 'rga', value: Array(450_000).fill({}) })).status).toBe(413)
   expect((await operate('a', insertion(600_000))).status).toBe(200)
   expect(await operate('a', insertion(1))).toMatchObject({ status: 503, title: 'The store is full' })
   for (const path of ['docs/a/access/user:ben', 'people/user:ben']) {

@@ -92,6 +92,8 @@ export function importWrite(document: StoredDocument, options: ImportOptions): W
   const isKept = options.arrival === 'kept'
   return {
     document: key,
+    // An erasure stores a document again without a name.
+    makesRoom: () => options.ifSameHead === true,
     run(transaction) {
       // Read the head unchecked, as an import may replace a damaged one. Its versions are used only if it is intact.
       const before = transaction.head(key)

@@ -18,6 +18,7 @@ export class ObjectTransaction extends SqliteTransaction {
   readonly #mayUseReserve: (entry: LogEntry) => boolean
   /** The entries of the current write. */
   readonly #entries: Entry<Uint8Array>[] = []
+  #makesRoom = false
 
   constructor(context: OpenedStore, full: StoreError | undefined, mayUseReserve: (entry: LogEntry) => boolean) {
     super(context)
@@ -29,6 +30,7 @@ export class ObjectTransaction extends SqliteTransaction {
   /** Runs a write, and returns its result. */
   apply(write: Write<SqliteTransaction>): unknown {
     try {
+      this.#makesRoom = this.#full !== undefined && write.makesRoom?.(this) === true
       const result = write.run(this)
       if (this.#entries.length > 0) appendEntries(this.#context.sql, this.#entries.splice(0))
       return result
@@ -87,6 +89,6 @@ export class ObjectTransaction extends SqliteTransaction {
   }
 
   #requireSpace(): void {
-    if (this.#full) throw new LateRefusal(this.#full.message, { cause: this.#full })
+    if (this.#full && !this.#makesRoom) throw new LateRefusal(this.#full.message, { cause: this.#full })
   }
 }
