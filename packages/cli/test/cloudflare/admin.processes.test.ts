@@ -357,7 +357,7 @@ test('a tenant goes back to a backup while clients with tokens reconnect', async
     if (init?.method === 'POST') statuses.add(await withoutRole())
     return realFetch(to, init)
   })
-  await run(url, 'restore', file)
+  await run(url, 'restore', file, '--as-of-backup')
   between.mockRestore()
   expect([...statuses.add(await withoutRole())]).toEqual([503, 403])
   expect(await stateOf(admin)).toEqual(state)
