@@ -131,7 +131,7 @@ test('a backup has the files that a restored store serves, although the original
   await fetch(`${server.url}/v1/docs/plan`, { method: 'DELETE', headers })
   await expect.poll(() => readFileSync(recordIn(at('disk')), 'utf8')).toContain('deletedMs')
   const restored = `sqlite:${at('restored.sqlite')}`
-  await joineryHere(['restore', at('monday.jsonl'), '--store', restored])
+  await joineryHere(['restore', at('monday.jsonl'), '--store', restored, '--as-of-backup'])
   await joineryHere(['copy-files', '--from', files, '--to', restored])
   expect(await joineryHere(['backup', '--store', restored, at('stopped.jsonl')])).toMatchObject({ code: 0 })
   const { url } = await serve(['--store', restored])
