@@ -42,7 +42,9 @@ async function startServer() {
   async function check(id: string, request: Request, label: string): Promise<number> {
     const before = await stateOf(id)
     const fromMs = await cpuMs()
-    const { status, text } = await send(id, request)
+    const { status, text } = await send(id, request).catch((cause: unknown) => {
+      throw new Error(`${label}: no answer\n${server.stderr().slice(0, 2000)}`, { cause })
+    })
     expect((await cpuMs()) - fromMs, label).toBeLessThan(CPU_MS_MAX)
     expect(status, `${label}: ${text.slice(0, 300)}`).toBeLessThan(500)
     if (status < 400) return status

@@ -32,9 +32,25 @@ const get = (path: string, query: Record<string, string> = {}): Request => ({
   path: `${path}?${new URLSearchParams(query)}`,
 })
 
-/** Applies a patch to a map that has `start`: directly, against an earlier version, or among typed values. */
-function patching(random: SeededRandom, start: object, patch: readonly object[]): Request[] {
-  const way = random.below(3)
+/** The server has other code for each. */
+const WAYS = ['directly', 'against an earlier version', 'among typed values'] as const
+
+interface Manner {
+  readonly way: (typeof WAYS)[number]
+  readonly random: SeededRandom
+}
+
+type PatchScenario = (size: Parameters<Scenario>[0], manner: Manner) => readonly Request[]
+
+function inEachWay(patches: Record<string, PatchScenario>): Record<string, Scenario> {
+  const variants = Object.entries(patches).flatMap(([name, patch]) =>
+    WAYS.map((way): [string, Scenario] => [`${name}, ${way}`, (size, random) => patch(size, { way, random })]),
+  )
+  return Object.fromEntries(variants)
+}
+
+/** Applies a patch to a map that has `start`. */
+function patching({ way, random }: Manner, start: object, patch: readonly object[]): Request[] {
   const counter = {
     type: 'update',
     key: 'a',
@@ -43,56 +59,62 @@ function patching(random: SeededRandom, start: object, patch: readonly object[])
   }
   return [
     post('ormap', [{ type: 'merge', value: { a: {}, ...start } }]),
-    post('ormap', [way === 0 ? counter : { type: 'set', key: 'other', value: 1 }]),
-    post('ormap', [{ type: 'patch', patch, strict: random.below(2) === 0 }], way === 1 ? 1 : undefined),
+    post('ormap', [way === 'among typed values' ? counter : { type: 'set', key: 'other', value: 1 }]),
+    post(
+      'ormap',
+      [{ type: 'patch', patch, strict: random.below(2) === 0 }],
+      way === 'against an earlier version' ? 1 : undefined,
+    ),
   ]
 }
 
 const patches: Record<string, Scenario> = {
-  'copies that double a value': (size, random) =>
-    patching(
-      random,
-      { a: { text: 'x'.repeat(size(1000)) } },
-      times(size(40), (i) => ({ op: 'copy', from: '/a', path: `/a/v${i}` })),
-    ),
-  'copies of a long string': (size, random) =>
-    patching(
-      random,
-      { a: { text: 'x'.repeat(500_000) } },
-      times(size(30_000), (i) => ({ op: 'copy', from: '/a/text', path: `/a/${i}` })),
-    ),
-  'moves of a large object': (size, random) =>
-    patching(
-      random,
-      { a: { 0: Object.fromEntries(times(2000, (i) => [i, { i }])) } },
-      times(size(30_000), (i) => ({ op: 'move', from: `/a/${i}`, path: `/a/${i + 1}` })),
-    ),
-  'insertions into a long array': (size, random) =>
-    patching(
-      random,
-      { a: { list: times(20_000, (i) => i) } },
-      times(size(35_000), (i) => ({ op: 'add', path: `/a/list/${i % 999}`, value: i })),
-    ),
-  'moves within an array': (size, random) =>
-    patching(
-      random,
-      { a: { list: times(2000, (i) => ({ i })) } },
-      times(size(30_000), (i) => ({ op: 'move', from: '/a/list/0', path: `/a/list/${i % 1999}` })),
-    ),
-  'many tests': (size, random) =>
-    patching(
-      random,
-      { a: { n1: 1 } },
-      times(size(45_000), () => ({ op: 'test', path: '/a/n1', value: 1 })),
-    ),
-  'many new members': (size, random) =>
-    patching(
-      random,
-      {},
-      times(size(40_000), (i) => ({ op: 'add', path: `/a/${i}`, value: {} })),
-    ),
-  'a value with many containers': (size, random) =>
-    patching(random, {}, [{ op: 'add', path: '/a/b', value: times(size(300_000), () => [[]]) }]),
+  ...inEachWay({
+    'copies that double a value': (size, manner) =>
+      patching(
+        manner,
+        { a: { text: 'x'.repeat(size(1000)) } },
+        times(size(40), (i) => ({ op: 'copy', from: '/a', path: `/a/v${i}` })),
+      ),
+    'copies of a long string': (size, manner) =>
+      patching(
+        manner,
+        { a: { text: 'x'.repeat(500_000) } },
+        times(size(30_000), (i) => ({ op: 'copy', from: '/a/text', path: `/a/${i}` })),
+      ),
+    'moves of a large object': (size, manner) =>
+      patching(
+        manner,
+        { a: { 0: Object.fromEntries(times(2000, (i) => [i, { i }])) } },
+        times(size(30_000), (i) => ({ op: 'move', from: `/a/${i}`, path: `/a/${i + 1}` })),
+      ),
+    'insertions into a long array': (size, manner) =>
+      patching(
+        manner,
+        { a: { list: times(20_000, (i) => i) } },
+        times(size(35_000), (i) => ({ op: 'add', path: `/a/list/${i % 999}`, value: i })),
+      ),
+    'moves within an array': (size, manner) =>
+      patching(
+        manner,
+        { a: { list: times(2000, (i) => ({ i })) } },
+        times(size(30_000), (i) => ({ op: 'move', from: '/a/list/0', path: `/a/list/${i % 1999}` })),
+      ),
+    'many tests': (size, manner) =>
+      patching(
+        manner,
+        { a: { n1: 1 } },
+        times(size(45_000), () => ({ op: 'test', path: '/a/n1', value: 1 })),
+      ),
+    'many new members': (size, manner) =>
+      patching(
+        manner,
+        {},
+        times(size(40_000), (i) => ({ op: 'add', path: `/a/${i}`, value: {} })),
+      ),
+    'a value with many containers': (size, manner) =>
+      patching(manner, {}, [{ op: 'add', path: '/a/b', value: times(size(300_000), () => [[]]) }]),
+  }),
   'a merge with many members': (size) => [
     post('ormap', [{ type: 'merge', value: Object.fromEntries(times(size(150_000), (i) => [i, {}])) }]),
   ],
@@ -127,20 +149,22 @@ const patches: Record<string, Scenario> = {
 }
 
 const pointers: Record<string, Scenario> = {
-  'a deep pointer': (size, random) => {
-    const path = (['/a', '/0', '/-', '/~1'][random.below(4)] as string).repeat(size(300_000))
-    return patching(random, {}, [
-      { op: ['add', 'remove', 'test', 'copy'][random.below(4)], path, from: path, value: 1 },
-    ])
-  },
-  'a long segment': (size, random) =>
-    patching(random, {}, [{ op: 'add', path: `/a/${'~0'.repeat(size(900_000))}`, value: 1 }]),
-  'many deep pointers': (size, random) =>
-    patching(
-      random,
-      {},
-      times(size(18_000), (i) => ({ op: 'add', path: `${'/a'.repeat(28)}/${i}`, value: 1 })),
-    ),
+  ...inEachWay({
+    'a deep pointer': (size, manner) => {
+      const path = (['/a', '/0', '/-', '/~1'][manner.random.below(4)] as string).repeat(size(300_000))
+      return patching(manner, {}, [
+        { op: ['add', 'remove', 'test', 'copy'][manner.random.below(4)], path, from: path, value: 1 },
+      ])
+    },
+    'a long segment': (size, manner) =>
+      patching(manner, {}, [{ op: 'add', path: `/a/${'~0'.repeat(size(900_000))}`, value: 1 }]),
+    'many deep pointers': (size, manner) =>
+      patching(
+        manner,
+        {},
+        times(size(18_000), (i) => ({ op: 'add', path: `${'/a'.repeat(28)}/${i}`, value: 1 })),
+      ),
+  }),
   'a deep path': (size) => [post('doc', [{ path: times(size(400_000), () => 'a'), of: 'lww', set: 1 }])],
 }
 

@@ -1,9 +1,11 @@
 /** Tracks the identity of list elements through a JSON Patch, because the patched JSON alone does not reveal it. */
-import { type Container, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
-import { childOf, isArray, isObject, type JsonObject, matchElements, placeOf } from '@joinery/core/internal'
-import type { Lineage, Origins } from './context.ts'
+import { type Container, type JsonValue, limits, OrMap, Rga, Struct, Tree } from '@joinery/core'
+import { childOf, isArray, isObject, type JsonObject, matchElements, placeOf, spend } from '@joinery/core/internal'
+import { type Lineage, type Origins, refuse } from './context.ts'
 import { childAt, tokensOf } from './pointers.ts'
 import { recordIdOf } from './record-ids.ts'
+
+const DEPTH_MAX = limits.containerDepthMax + limits.jsonDepthMax
 
 /** A JSON value and its location before the patch. A value added by the patch has no container. */
 export interface Trace {
@@ -25,9 +27,12 @@ export function follow(root: Trace, { op, path, from, value = null }: JsonObject
   else put(root, path, op === 'move' ? take(root, from) : { json: value })
 }
 
-function copied({ json, container, parts }: Trace): Trace {
-  if (!(parts instanceof Map)) return { json, container, parts: parts?.map(copied) }
-  return { json, container, parts: new Map(Array.from(parts, ([key, part]) => [key, copied(part)])) }
+function copied({ json, container, parts }: Trace, depth = 0): Trace {
+  spend(1 / 8)
+  // Steps are traced before they are validated.
+  if (depth > DEPTH_MAX) refuse('LIMIT_EXCEEDED', `a copied value can be nested at most ${DEPTH_MAX} levels deep`)
+  if (!(parts instanceof Map)) return { json, container, parts: parts?.map((part) => copied(part, depth + 1)) }
+  return { json, container, parts: new Map(Array.from(parts, ([key, part]) => [key, copied(part, depth + 1)])) }
 }
 
 /** Traces a `replace` step. The element keeps its identity unless the new value has an `$id` or a conflicting id. */
@@ -74,11 +79,10 @@ export function traceAt(root: Trace, tokens: readonly string[]): Trace | undefin
 
 export function partsOf(parent: Trace): Trace['parts'] {
   const { json: whole, container } = parent
-  const part = (json: JsonValue, step: string | number): Trace => ({
-    json,
-    container: container && shownAt(container, step, json),
-    home: { parent, step },
-  })
+  const part = (json: JsonValue, step: string | number): Trace => {
+    spend(1 / 32)
+    return { json, container: container && shownAt(container, step, json), home: { parent, step } }
+  }
   if (isArray(whole)) parent.parts ??= whole.map(part)
   else if (isObject(whole)) parent.parts ??= new Map(Object.entries(whole).map(([key, json]) => [key, part(json, key)]))
   return parent.parts
