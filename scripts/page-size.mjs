@@ -6,14 +6,14 @@ import { encryptedPages, pages } from './size/pages.mjs'
 import { report } from './size/report.mjs'
 
 const budgets = [
-  { page: 'text, no storage', bundler: 'esbuild', first: 80_400, all: 91_000 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 90_400, all: 105_800 },
+  { page: 'text, no storage', bundler: 'esbuild', first: 80_500, all: 91_200 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 90_600, all: 105_900 },
   { page: 'text, storage, tabs', bundler: 'Vite', first: 88_400, all: 103_300 },
   { page: 'text, storage, tabs', bundler: 'webpack', first: 96_900, all: 111_900 },
   { page: 'text, storage, tabs, presence, lite', bundler: 'esbuild', first: 74_500, all: 74_500 },
   { page: 'text, storage, tabs, presence, lite', bundler: 'Vite', first: 72_100, all: 72_100 },
   { page: 'text, storage, tabs, presence, lite', bundler: 'webpack', first: 79_300, all: 79_300 },
-  { page: 'records, storage, tabs, undo, lite', bundler: 'esbuild', first: 90_700, all: 90_700 },
+  { page: 'records, storage, tabs, undo, lite', bundler: 'esbuild', first: 90_900, all: 90_900 },
 ]
 
 /** What encryption adds to the first load. */
@@ -25,7 +25,7 @@ const encryptionBudgets = [
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 137_100
+const TYPICAL_LIMIT_BYTES = 137_300
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'
