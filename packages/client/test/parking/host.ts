@@ -25,6 +25,8 @@ export class Host {
   /** Sent with new connections. */
   cookie = randomBytes(8).toString('hex')
   options: SyncServerOptions = {}
+  /** Whether a rule lets everybody write. Must be set before the first client connects. */
+  isShared = false
   starts = 0
   sockets: HibernatingSockets
   readonly #store = memoryStore()
@@ -108,14 +110,16 @@ export class Host {
     return result
   }
 
-  #start(): Promise<SyncServer> {
+  async #start(): Promise<SyncServer> {
     this.starts += 1
-    return createSyncServer({
+    const server = await createSyncServer({
       ...this.options,
       store: this.#store,
       authenticate: ({ headers }, { key = '' }) =>
         !this.revoked.has(key) && !this.revoked.has(headers.get('cookie') ?? '') && identityOf(key),
     })
+    if (this.isShared && this.starts === 1) await server.fetch(sharingRequest())
+    return server
   }
 
   async #stop(): Promise<void> {
@@ -137,4 +141,16 @@ export class Host {
     }, false)
     return wire
   }
+}
+
+/** Lets everybody join the documents of others. */
+function sharingRequest(): Request {
+  const headers = {
+    'X-Tenant-ID': 'acme',
+    'X-Node-ID': 'backend',
+    'X-API-Key': 'backend',
+    'Content-Type': 'application/json',
+  }
+  const body = JSON.stringify({ documents: '*', who: '*', role: 'writer' })
+  return new Request(`${closedUrl}/v1/access/rules`, { method: 'PUT', headers, body })
 }

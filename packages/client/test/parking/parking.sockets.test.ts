@@ -74,6 +74,7 @@ function tabsOf(host: Host): () => Client {
 describe('parking goes unnoticed', () => {
   it('by the status, and by lists', async () => {
     const host = new Host()
+    host.isShared = true
     const [ann, ben] = [host.client('ann'), host.client('ben')]
     const docs = await pair(host, [ann, ben])
     const [list, shared] = [collection(ben, '', { schema, fields: ['title'] }).find(), sharedDocuments(ben)]
@@ -93,6 +94,7 @@ describe('parking goes unnoticed', () => {
 
   it('by open tabs, and by a new tab', async () => {
     const host = new Host()
+    host.isShared = true
     const [openTab, ben] = [tabsOf(host), host.client('ben')]
     const [first, second] = [openTab(), openTab()]
     const others = [await join(second, 'other'), await join(ben, 'other')]
@@ -105,6 +107,7 @@ describe('parking goes unnoticed', () => {
 
   it('by encrypted documents', async () => {
     const host = new Host()
+    host.isShared = true
     const [ann, ben] = ['ann', 'ben'].map((user) => host.client(user, { storage: memoryStore() })) as [Client, Client]
     await Promise.all(
       [ann, ben].map((each) => openEncryption(each, { documents: 'private/', deviceKey: randomBytes(32) }).loaded),
@@ -129,6 +132,7 @@ describe('parking goes unnoticed', () => {
 
   it('by early relay and direct connections', async () => {
     const host = new Host()
+    host.isShared = true
     const { RTCPeerConnection } = new FakeNetwork()
     const clients = [host.client('ann'), host.client('ben')] as const
     const direct = clients.map((client) => connectPages(client, { RTCPeerConnection }))
@@ -146,6 +150,7 @@ describe('parking goes unnoticed', () => {
 
 it('delivers the event that wakes the server to a client that resumes later', async () => {
   const host = new Host()
+  host.isShared = true
   const [ann, ben] = await pair(host)
   const events: unknown[] = []
   documentEvents(ben).subscribe(({ data }) => events.push(data))
@@ -161,6 +166,7 @@ it('delivers the event that wakes the server to a client that resumes later', as
 
 it('does not park a client between `hello` and `subscribe`, or it would miss the next event', async () => {
   const host = new Host()
+  host.isShared = true
   await pair(host)
   await host.sleep()
   const { up, down, frames } = host.wires[1]!
@@ -176,6 +182,7 @@ it('does not park a client between `hello` and `subscribe`, or it would miss the
 
 it('sends batched presence before `park`', async () => {
   const host = new Host()
+  host.isShared = true
   const [ann, ben] = await pair(host)
   await host.pass(1)
   const wire = host.wires[0]!
@@ -189,6 +196,7 @@ it('sends batched presence before `park`', async () => {
 
 it('removes the presence of a client that left while parked', async () => {
   const host = new Host()
+  host.isShared = true
   const leaving = host.client('ben')
   const [ann] = await pair(host, [host.client('ann'), leaving])
   await host.sleep()
@@ -199,6 +207,7 @@ it('removes the presence of a client that left while parked', async () => {
 
 it('replaces a parked connection that has died, and the server closes it', async () => {
   const host = new Host()
+  host.isShared = true
   await pair(host)
   await host.sleep()
   host.wires[0]!.up.isHeld = true
@@ -209,6 +218,7 @@ it('replaces a parked connection that has died, and the server closes it', async
 
 it('does not count keep-alives as activity, even if they cross `park`', async () => {
   const host = new Host()
+  host.isShared = true
   await pair(host)
   const { lastActiveMs } = host.sockets
   await host.pass(50)
@@ -225,6 +235,7 @@ it('does not count keep-alives as activity, even if they cross `park`', async ()
 
 it('resumes with a fresh token, and refuses a revoked one', async () => {
   const host = new Host()
+  host.isShared = true
   let token = 'ann+old'
   const ben = host.client('ben')
   const [anns, bens] = await pair(host, [host.client('ann', { auth: async () => token }), ben])
@@ -239,6 +250,7 @@ it('resumes with a fresh token, and refuses a revoked one', async () => {
 
 it('sends no edit as another user who signed in while parked', async () => {
   const host = new Host()
+  host.isShared = true
   let token = 'ann'
   const [ann, ben] = await pair(host, [host.client('ann', { auth: async () => token }), host.client('ben')])
   await host.sleep()
@@ -250,6 +262,7 @@ it('sends no edit as another user who signed in while parked', async () => {
 
 it.each(['expired', 'too large', 'lost in a restart'])('reconnects if the saved request is %s', async (reason) => {
   const host = new Host()
+  host.isShared = true
   if (reason === 'too large') host.cookie = 'x'.repeat(3_000)
   const doc = await join(host.client('ann'))
   await host.sleep()
@@ -264,6 +277,7 @@ it.each(['expired', 'too large', 'lost in a restart'])('reconnects if the saved 
 
 it('parks nobody while a client of version 8 is connected', async () => {
   const host = new Host()
+  host.isShared = true
   const old = host.client('old', {
     openSocket(url) {
       const socket = host.as('old').openSocket!(url)
@@ -279,6 +293,7 @@ it('parks nobody while a client of version 8 is connected', async () => {
 
 it('stops sending to a client that does not read, and continues when it does', async () => {
   const host = new Host()
+  host.isShared = true
   const [ann, ben] = [host.client('ann'), host.client('ben')]
   const docs: (readonly [Note, Note])[] = []
   for (const id of 'abcd') docs.push([await join(ann, id), await join(ben, id)])
@@ -297,6 +312,7 @@ const seeds = Array.from({ length: process.env.JOINERY_SOAK ? 40 : 2 }, (_, inde
 
 it.each(seeds)('loses and repeats nothing that crosses `park` or `wake`, seed %i', async (seed) => {
   const host = new Host(seed)
+  host.isShared = true
   const [openTab, ben] = [tabsOf(host), host.client('ben')]
   const docs = [await join(openTab()), await join(ben), await join(openTab(), 'other'), await join(ben, 'other')]
   await host.sleep()
