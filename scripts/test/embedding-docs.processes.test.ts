@@ -112,7 +112,7 @@ test.each([
   const sync = await createSyncServer({
     store: 'memory:',
     policy,
-    authenticate: (_, { node }) => ({ tenant: 'home', user: node }),
+    authenticate: (_, { node }) => ({ tenant: 'home', user: node, role: 'writer' }),
   })
   const server = createServer(sync.handler).on('upgrade', sync.upgrade).listen(0, '127.0.0.1')
   onTestFinished(() => sync.close().finally(() => server.close()))

@@ -68,7 +68,7 @@ test.each([
   await second.sync.close()
 })
 
-/** `plan` is open to Ben in the backup `early` and at his last visit. Then it becomes Ann's, and its head is harmed. */
+/** `plan` is Ben's in the backup `early` and at his last visit. Then it becomes Ann's, and its head is harmed. */
 async function leaveOutUnnamed(harm: string) {
   const directory = temporaryDirectory()
   const storeOf = (name: string) => `sqlite:${join(directory, name)}`
@@ -84,7 +84,8 @@ async function leaveOutUnnamed(harm: string) {
   await first.sync.close()
   await run('backup', 'early', 'first')
   const second = await startPeople({ store: storeOf('first') })
-  await second.call('ann', 'PUT', 'docs/plan/access/user:ann', { role: 'owner' })
+  await second.call('ben', 'PUT', 'docs/plan/access/user:ann', { role: 'owner' })
+  await second.call('ann', 'DELETE', 'docs/plan/access/user:ben')
   await second.sync.close()
   const database = new DatabaseSync(join(directory, 'first'))
   database.exec(`PRAGMA foreign_keys = OFF; ${harm} WHERE CAST(id AS TEXT) = 'plan'`)

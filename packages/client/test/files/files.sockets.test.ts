@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import { identityOf, type PeopleServer, startPeople } from '../../../server/test/live/people.ts'
+import { startTeam } from '../../../server/test/live/team.ts'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
 import { memoryFileStorage } from '../../src/files/storage.ts'
 import { type Files, type FilesOptions, type FileValue, openFiles } from '../../src/files.ts'
@@ -20,7 +21,7 @@ const schema = defineSchema({ cover: lww<FileValue>() })
 const quick = { retryMsMin: 10, retryMsMax: 100 }
 
 const start = (options?: Parameters<typeof startPeople>[0]): Promise<PeopleServer> =>
-  startPeople({ files: 'memory:', ...options })
+  startTeam({ files: 'memory:', ...options })
 
 function filesOf(client: Client, options?: FilesOptions): Files {
   const files = openFiles(client, { ...options, limits: { ...quick, ...options?.limits } })
@@ -100,7 +101,7 @@ test('50 MB over a line that breaks arrive whole, and hardly anything is sent tw
 })
 
 test('a refused file says why, until it is sent again or given up', async () => {
-  const at = await start({ fileLimits: { fileBytesMax: 1000 } })
+  const at = await startPeople({ files: 'memory:', fileLimits: { fileBytesMax: 1000 } })
   await at.call('ann', 'PUT', 'docs/plan', { type: 'doc', value: {} })
   for (const [who, role] of Object.entries({ ann: 'owner', bob: 'reader' })) {
     await at.call('ann', 'PUT', `docs/plan/access/user:${who}`, { role })

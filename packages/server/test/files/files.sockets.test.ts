@@ -140,7 +140,7 @@ describe('permissions', () => {
     const { server, put, get } = await start()
     const [byReader, byWriter] = [randomBytes(100), randomBytes(100)]
     for (const [who, role] of Object.entries({ rose: 'owner', skye: 'writer', iris: 'reader' })) {
-      await server.call('rose', 'PUT', `docs/plan/access/user:${who}`, { role })
+      await server.call('backend', 'PUT', `docs/plan/access/user:${who}`, { role })
     }
     expect((await put(byReader, { who: 'iris' })).status).toBe(403)
     expect((await put(byWriter, { who: 'skye' })).status).toBe(200)

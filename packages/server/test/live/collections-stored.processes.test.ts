@@ -9,7 +9,8 @@ import { sqliteStore } from '@joinery/storage/sqlite'
 import type { Store } from '@joinery/sync'
 import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { type PeopleServer, startPeople } from './people.ts'
+import { type PeopleServer } from './people.ts'
+import { startTeam } from './team.ts'
 
 const schema = defineSchema({ title: lww<string>(), size: lww<number>() })
 const find = (client: Client) => collection(client, 'card/', { schema, fields: ['title'] }).find()
@@ -31,7 +32,7 @@ const write = (at: PeopleServer, id: string, field: string, set: string | number
 async function startShared(): Promise<PeopleServer> {
   const store = await postgresStore({ url: postgres.url })
   onTestFinished(() => store.close())
-  return startPeople({ store })
+  return startTeam({ store })
 }
 
 /** The store, and how often the content of a document was read from it. */
@@ -55,7 +56,7 @@ test.each([
   async (_, open) => {
     const ids = Array.from({ length: 20 }, (_each, i) => `card%2F${10 + i}`)
     const stored = await open()
-    const first = await startPeople({ store: stored })
+    const first = await startTeam({ store: stored })
     for (const id of ids.slice(0, 10)) await write(first, id, 'title', id)
     const list = find(first.client('anna'))
     await list.loaded
@@ -69,7 +70,7 @@ test.each([
 
     const counter = counted(await open())
     onTestFinished(() => counter.store.close())
-    const second = await startPeople({ store: counter.store })
+    const second = await startTeam({ store: counter.store })
     const again = find(second.client('ben'))
     await again.loaded
     expect(titles(again)).toEqual(before)
@@ -98,7 +99,7 @@ test('an edit through a server that does not know of the list is in it', async (
 test('nothing that lists showed of a document remains after its deletion', async () => {
   const path = join(folder, 'deleted.db')
   const store = await sqliteStore({ path })
-  const at = await startPeople({ store })
+  const at = await startTeam({ store })
   const list = find(at.client('anna'))
   await list.loaded
   await write(at, 'card%2Fsecret', 'title', 'Surprise party')

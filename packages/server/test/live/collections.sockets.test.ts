@@ -8,6 +8,7 @@ import { describe, expect, test } from 'vitest'
 import { newOrigin } from '../../../client/test/live/origin.ts'
 import { startProxy } from '../../../client/test/support/proxy.ts'
 import { type PeopleServer, startPeople } from './people.ts'
+import { startTeam } from './team.ts'
 import { hello, openRaw, subscribe } from './raw-client.ts'
 
 const card = defineSchema({
@@ -43,7 +44,7 @@ const grant = (at: PeopleServer, id: string, who: string, role: string) =>
 
 describe('a list of documents', () => {
   test('shows fields of documents that are there, and follows edits, new and deleted documents', async () => {
-    const at = await startPeople()
+    const at = await startTeam({}, 'owner')
     const anna = at.client('anna')
     await write(anna, '1', 'Plan')
     await write(anna, '2', 'Build')
@@ -62,7 +63,7 @@ describe('a list of documents', () => {
   })
 
   test('has the ids if no field is asked for, also once another list asks for some', async () => {
-    const at = await startPeople()
+    const at = await startTeam({}, 'owner')
     const [anna, ben] = [at.client('anna'), at.client('ben')]
     await write(anna, '1', 'Plan')
     const list = collection(ben, 'card/', { schema: card, fields: [] }).find()
@@ -91,7 +92,7 @@ describe('a list of documents', () => {
   })
 
   test('has the documents that match, in order, and no more than the limit', async () => {
-    const at = await startPeople()
+    const at = await startTeam({}, 'owner')
     const anna = at.client('anna')
     const edit = async (name: string, change: (root: DocOf<typeof card>['root']) => void) => {
       const doc = cardsOf(anna).open(name)
@@ -124,7 +125,7 @@ describe('a list of documents', () => {
   })
 
   test('shows own edits at once, and what it showed last without a connection', async () => {
-    const at = await startPeople()
+    const at = await startTeam({}, 'owner')
     const line = await startProxy(Number(new URL(at.url).port))
     const medium = memoryMedium()
     const open = () => at.client('ben', { url: line.url, storage: memoryStore({ medium }) })
@@ -158,7 +159,7 @@ describe('a list of documents', () => {
   })
 
   test('keeps a document that was made offline and closed at once', async () => {
-    const at = await startPeople()
+    const at = await startTeam({}, 'owner')
     const line = await startProxy(Number(new URL(at.url).port))
     const seed = defineSeed(card, ({ status }) => status.set('open'))
     try {
@@ -185,7 +186,7 @@ describe('a list of documents', () => {
   })
 
   test('knows offline what other lists have shown since', async () => {
-    const at = await startPeople()
+    const at = await startTeam({}, 'owner')
     const line = await startProxy(Number(new URL(at.url).port))
     try {
       await write(at.client('anna'), '1', 'Plan')
@@ -223,7 +224,7 @@ describe('a list of documents', () => {
   })
 
   test('is the same in all tabs, also after one of them is closed', async () => {
-    const at = await startPeople()
+    const at = await startTeam({}, 'owner')
     const anna = at.client('anna')
     await write(anna, '1', 'Plan')
     const origin = newOrigin(at.url)
@@ -259,7 +260,7 @@ describe('a list of documents', () => {
 
   test('leaves out what the policy hides, and is reviewed on request', async () => {
     const hidden = new Set(['card/2'])
-    const at = await startPeople({
+    const at = await startTeam({
       policy: ({ action, document, principal }) =>
         principal.subject !== 'user:ben' || action !== 'read' || !hidden.has(document),
     })
@@ -274,7 +275,7 @@ describe('a list of documents', () => {
   })
 
   test('with other fields leaves the first list as it is', async () => {
-    const at = await startPeople()
+    const at = await startTeam({}, 'owner')
     const [anna, ben] = [at.client('anna'), at.client('ben')]
     await write(anna, '1', 'Plan')
     const first = collection(ben, 'card/', { schema: card, fields: ['title'] }).find()
@@ -289,7 +290,7 @@ describe('a list of documents', () => {
   })
 
   test('keeps its documents on the device, if asked to', async () => {
-    const at = await startPeople()
+    const at = await startTeam({}, 'owner')
     const line = await startProxy(Number(new URL(at.url).port))
     const medium = memoryMedium()
     const open = (storage = memoryStore({ medium })) => at.client('ben', { url: line.url, storage })
@@ -327,7 +328,7 @@ describe('a list of documents', () => {
   })
 
   test('is the same over HTTP', async () => {
-    const at = await startPeople()
+    const at = await startTeam({}, 'owner')
     for (const [name, status] of [
       ['1', 'open'],
       ['2', 'done'],
@@ -357,7 +358,7 @@ describe('a list of documents', () => {
   })
 
   test('is refused where other lists have too many documents', async () => {
-    const at = await startPeople({ serviceLimits: { collectionMatchesMax: 1 } })
+    const at = await startTeam({ serviceLimits: { collectionMatchesMax: 1 } })
     for (const name of ['1', '2']) await write(at.client('anna'), name, name)
     const cards = cardsOf(at.client('ben'))
     const first = cards.find()
@@ -383,7 +384,7 @@ describe('a list of documents', () => {
     ['show at most 2 different fields', { collectionFieldsMax: 2 }],
     ['at most 0 prefixes', { collectionsTenantMax: 0 }],
   ])('is refused where %s', async (reason, serviceLimits) => {
-    const at = await startPeople({ serviceLimits })
+    const at = await startTeam({ serviceLimits })
     for (const id of ['1', '2']) await at.call('anna', 'PUT', `docs/card%2F${id}`, { type: 'doc', value: {} })
     const list = cardsOf(at.client('ben')).find()
     await list.loaded

@@ -12,7 +12,8 @@ import { sqliteStore } from '@joinery/storage/sqlite'
 import type { Store } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
 import { acceptLoss, type Finding, verifyStore } from '../../src/recovery/verify.ts'
-import { type PeopleServer, startPeople } from './people.ts'
+import { type PeopleServer } from './people.ts'
+import { startTeam } from './team.ts'
 
 const schema = defineSchema({ note: text() })
 const key = { tenant: 'acme', id: 'bill' }
@@ -37,7 +38,7 @@ class World {
 
   serve<T>(task: (server: PeopleServer) => Promise<T>): Promise<T> {
     return this.withStore(async (store) => {
-      const server = await startPeople({ store, sessionLimits: { retryAfterMs: 20 } })
+      const server = await startTeam({ store, sessionLimits: { retryAfterMs: 20 } }, 'owner')
       return task(server).finally(() => server.sync.close())
     })
   }

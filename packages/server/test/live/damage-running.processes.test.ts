@@ -157,7 +157,7 @@ test.each(['value', 'name'])('rules with a damaged %s let nobody in until they a
   expect([await read(server, 'ann'), await read(server, 'eve', 'absent')]).toEqual([403, 403])
   // A lost rule may have restricted fields.
   expect([await read(server, 'ben'), (await add(server, 'b', 'ben')).status]).toEqual(['a', 403])
-  expect(await read(server, 'other:eve')).toBe(column === 'name' ? 403 : 'a')
+  expect(await read(server, 'other:eve', 'absent')).toBe(column === 'name' ? 403 : 404)
 
   // A row with another name is also missing under its own.
   const names = column === 'name' ? ['rules/acmd', 'rules/acme'] : ['rules/acme']

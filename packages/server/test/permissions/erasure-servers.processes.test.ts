@@ -3,7 +3,8 @@ import { defineSchema, list } from '@joinery/core'
 import { postgresStore } from '@joinery/storage/postgres'
 import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { identityOf, startPeople } from '../live/people.ts'
+import { identityOf } from '../live/people.ts'
+import { startTeam } from '../live/team.ts'
 
 let postgres: Database
 
@@ -18,12 +19,13 @@ test('an erasure includes what another server stores until it learns of it', asy
   const start = async () => {
     const store = await postgresStore({ url: postgres.url })
     onTestFinished(() => store.close())
-    return startPeople({ store, authenticate: (_, { key = '' }) => signedIn.has(key) && identityOf(key) })
+    return startTeam({ store, authenticate: (_, { key = '' }) => signedIn.has(key) && identityOf(key) })
   }
   const [one, other] = [await start(), await start()]
+  await other.call('backend', 'PUT', 'docs/plan', { type: 'doc', value: {} })
   const client = other.client('ann')
   const plan = client.open('plan', defineSchema({ items: list<string>() }))
-  await plan.ready
+  await plan.loaded
   const type = () => plan.change(({ items }) => items.push('milk'))
   type()
   await plan.saved()

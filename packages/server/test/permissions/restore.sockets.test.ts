@@ -64,8 +64,7 @@ async function sharedAfterBackup(): ReturnType<typeof site> {
 }
 
 test.each([
-  ['ann', [{ who: 'user:ann', role: 'writer' }]],
-  ['ben', [{ who: 'user:ben', role: 'reader' }]],
+    ['ben', [{ who: 'user:ben', role: 'reader' }]],
   ['backend', []],
 ])('a document that the backup lacks comes back closed and without an owner from %s', async (who, grants) => {
   const at = await sharedAfterBackup()
@@ -146,7 +145,7 @@ test.each([true, false])('a rule that ended after the backup reveals nothing (in
   const suspended = [{ who: 'rules', role: 'none' }]
   expect(await at.access()).toMatchObject({ grants: [{ who: 'user:ann', role: 'owner' }], suspended })
   await removeRule()
-  await at.grant('rules', 'none')
+  await at.grant('rules', 'none', 'ann+design')
   expect([await at.notesOf('ben'), await at.notesOf('cleo+design')]).toEqual([403, 'draft, later'])
 })
 
@@ -163,7 +162,7 @@ test('a document that was made offline is not taken for a lost one', async () =>
   await expect.poll(() => at.notesOf('ben')).toBe('offline')
 })
 
-test('a document that was open at the backup and shared later is closed', async () => {
+test('a document that was shared after the backup is closed', async () => {
   const at = await site()
   await at.visit('ann', 'draft')
   await at.backUp()
@@ -175,11 +174,11 @@ test('a document that was open at the backup and shared later is closed', async 
   expect(await at.notesOf('cleo')).toBe(403)
 })
 
-test.each([true, false])('edits of devices alone close nothing (shared: %s)', async (isShared) => {
+test('edits of devices alone close nothing', async () => {
   const at = await site()
   await at.visit('ann', 'draft')
-  if (isShared) await at.grant('user:ben', 'writer')
-  if (isShared) await at.backUp()
+  await at.grant('user:ben', 'writer')
+  await at.backUp()
   await at.visit('ben', ', more')
   await at.visit('ann', '.')
   await at.restore()
@@ -200,7 +199,7 @@ test('a document comes back only when its closing is on record', async () => {
   await at.restore({ audit: { record } })
   at.open('ann')
   await expect.poll(() => at.notesOf('ann')).toBe('draft, secret')
-  expect(recorded).toMatchObject([{ event: 'document closed', document: 'plan', grants: { 'user:ann': 'writer' } }])
+  expect(recorded).toMatchObject([{ event: 'document closed', document: 'plan', grants: { 'user:ann': 'owner' } }])
 })
 
 test.each([
@@ -240,12 +239,14 @@ test('an erasure removes a suspended role', async () => {
   expect(JSON.stringify(await at.access())).not.toContain('user:ben')
 })
 
-test('a writer by token brings back a missing document, which stays open', async () => {
+test('a writer by token brings back a missing document, which opens to nobody else', async () => {
   const at = await site()
   await at.visit('ann', 'draft')
+  await at.grant('user:ben', 'writer')
   await at.visit('ben', ', more')
   const writer = (user: string) => ({ tenant: 'acme', user, ...(user === 'ben' && { role: 'writer' as const }) })
   await at.restore({ authenticate: (_, { key = '' }) => writer(key) })
   at.open('ben')
-  await expect.poll(() => at.notesOf('cleo')).toBe('draft, more')
+  await expect.poll(() => at.notesOf('ben')).toBe('draft, more')
+  expect(await at.notesOf('cleo')).toBe(403)
 })

@@ -144,10 +144,10 @@ test.each(['new id', 'same id', 'running'] as const)(
   'a deletion in the backup does not end the document that was created after it: %s',
   async (how) => {
     const site = await startSite()
-    await site.create('old')
+    await site.create('old', 'ann')
     await site.remove()
     await site.backUp()
-    await site.create('new')
+    await site.create('new', 'ann')
     await visit(site, 'ann', 'only copy')
     await site.restore(how)
     await expectSetAside(site, ['new', 'only copy'])
@@ -159,7 +159,7 @@ test('a document that is missing from the backup stays deleted if its id is crea
   await visit(site, 'ann', 'unwanted')
   await site.remove()
   await site.restore('new id')
-  expect([await site.remove(), await site.create(''), await site.remove()]).toEqual([404, 201, 200])
+  expect([await site.remove(), await site.create('', 'ann'), await site.remove()]).toEqual([404, 201, 200])
   await expectSetAside(site, ['unwanted'])
 })
 
@@ -167,7 +167,7 @@ test.each([1, 2])('a device is told that its document was deleted, %i deletions 
   const site = await startSite()
   await visit(site, 'ann', 'a')
   await site.remove()
-  if (times === 2) await site.create('b').then(site.remove)
+  if (times === 2) await site.create('b', 'ann').then(site.remove)
   await site.backUp()
   await site.restore('new id')
   const { doc, items } = await site.open('ann')

@@ -5,6 +5,7 @@ import { describeSchemas } from '@joinery/core/json-schema'
 import { expect, test } from 'vitest'
 import { validatorOf } from '../../src/features/schemas/constraints.ts'
 import { startPeople } from '../live/people.ts'
+import { startTeam } from '../live/team.ts'
 import { DOC, issue, openIssue, read, startIssues } from './support.ts'
 
 const constraints = {
@@ -55,7 +56,7 @@ test.each([
   [{ types: { a: 'float' } }, 'no valid "types"'],
   [{ enforce: true }, 'no constraints to enforce'],
 ])('refuses the schema %#', async (members, detail) => {
-  const at = await startPeople()
+  const at = await startTeam()
   const { json } = await at.call('backend', 'PUT', 'schemas', { schemas: [{ prefix: '', types: {}, ...members }] })
   expect(json.detail).toContain(detail)
   expect((await at.call('backend', 'GET', 'schemas')).json.schemas).toEqual([])

@@ -6,6 +6,7 @@ import { describeSchemas } from '@joinery/core/json-schema'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { startPeople } from '../live/people.ts'
+import { startTeam } from '../live/team.ts'
 import { DOC, issue, openIssue, read, startIssues } from './support.ts'
 
 const EMPTY = { title: '', body: '', labels: [], votes: 0, steps: [], people: {}, outline: [], extra: {} }
@@ -152,7 +153,7 @@ test('a push is for administrators, reports hidden values, and survives a restar
 test('a new document needs no migration, and an old one is not shown as empty', async () => {
   const [from, schema] = [defineSchema({ done: lww<boolean>() }), defineSchema({ status: lww<string>() })]
   const migrations = [defineMigration({ name: 'status', from, to: schema }, (root) => root.status.set('migrated'))]
-  const at = await startPeople()
+  const at = await startTeam()
   await at.call('backend', 'PUT', DOC, { type: 'doc', value: { done: { type: 'lww', value: true } } })
   const schemas = describeSchemas({ 'issue/': { schema, migrations } })
   expect((await at.call('backend', 'PUT', 'schemas', { schemas })).json.reports[0].unmigrated).toBe(1)
@@ -165,7 +166,7 @@ test('a new document needs no migration, and an old one is not shown as empty', 
 })
 
 test('without a schema, warns of a write whose type differs from the stored one', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const apply = async (id: string, op: object) =>
     (await at.call('backend', 'POST', `docs/issue%2F${id}/ops`, { type: 'doc', ops: [{ path: ['title'], ...op }] }))
       .json

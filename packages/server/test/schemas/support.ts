@@ -13,7 +13,8 @@ import {
   tree,
 } from '@joinery/core'
 import type { Schemas } from '@joinery/core/json-schema'
-import { type PeopleServer, startPeople } from '../live/people.ts'
+import type { PeopleServer } from '../live/people.ts'
+import { startTeam } from '../live/team.ts'
 
 export const issue = defineSchema({
   title: text(),
@@ -30,7 +31,7 @@ export const issue = defineSchema({
 export const DOC = 'docs/issue%2F1'
 
 export const startIssues = (given: Schemas[string] = { schema: issue, editor: 'tiptap' }): Promise<PeopleServer> =>
-  startPeople({ schemas: { 'issue/': given } })
+  startTeam({ schemas: { 'issue/': given } })
 
 export const read = async (at: PeopleServer) => (await at.call('backend', 'GET', DOC)).json
 

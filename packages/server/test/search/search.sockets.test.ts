@@ -6,10 +6,11 @@ import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startProxy } from '../../../client/test/support/proxy.ts'
 import { startPeople } from '../live/people.ts'
+import { startTeam } from '../live/team.ts'
 import { edit, idsOf, issuesOf, search, write } from './support.ts'
 
 test('takes whatever a person types, and marks the matches by position', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const anna = at.client('anna')
   const titles = [
     'TypeError: cannot read',
@@ -48,7 +49,7 @@ test('ranks a title above a body, and a whole word above a prefix', async () => 
 })
 
 test('shows and filters sets and paths, and searches inside lists', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const [anna, issues] = [at.client('anna'), issuesOf(at.client('ben'))]
   await edit(anna, '1', ({ labels, owner, extra }) => {
     labels.add('bug')
@@ -101,7 +102,7 @@ test('an edit that concerns no open search is found by the next one', async () =
 })
 
 test('asks the policy about each result', async () => {
-  const at = await startPeople({ policy: (asked) => !(asked.action === 'read' && asked.document === 'issue/1') })
+  const at = await startTeam({ policy: (asked) => !(asked.action === 'read' && asked.document === 'issue/1') })
   for (const name of ['1', '2']) {
     await at.call('anna', 'PUT', `docs/issue%2F${name}`, {
       type: 'doc',
@@ -113,7 +114,7 @@ test('asks the policy about each result', async () => {
 
 test('searches the device while offline, and says so', async () => {
   enableDeviceSearch()
-  const at = await startPeople()
+  const at = await startTeam()
   const line = await startProxy(Number(new URL(at.url).port))
   onTestFinished(() => line.close())
   const ben = at.client('ben', { url: line.url, storage: memoryStore({ medium: memoryMedium() }) })
@@ -149,7 +150,7 @@ test('warns once of a searched path that the schema does not have', async () => 
 })
 
 test('warns of documents that lack a migration, and migrates them without anybody opening them', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const [from, schema] = [defineSchema({ done: lww<boolean>() }), defineSchema({ status: lww<string>() })]
   const status = defineMigration({ name: 'status', from, to: schema }, (root, old) =>
     root.status.set(old.done.value ? 'done' : 'open'),
@@ -170,7 +171,7 @@ test('warns of documents that lack a migration, and migrates them without anybod
 })
 
 test('a list omits a value that still has the type from before a migration', async () => {
-  const at = await startPeople()
+  const at = await startTeam()
   const [from, schema] = [defineSchema({ owner: lww<string>() }), defineSchema({ owner: orSet<string>() })]
   const migrations = [defineMigration({ name: 'owners', from, to: schema }, () => {})]
   await at.call('anna', 'PUT', 'docs/issue%2F1', { type: 'doc', value: { owner: { type: 'lww', value: 'ann' } } })
@@ -183,7 +184,7 @@ test('a list omits a value that still has the type from before a migration', asy
 
 test('the results of a search stay when the device goes offline', async () => {
   enableDeviceSearch()
-  const at = await startPeople()
+  const at = await startTeam()
   const line = await startProxy(Number(new URL(at.url).port))
   onTestFinished(() => line.close())
   await write(at.client('anna'), '1', 'Invoice')

@@ -4,7 +4,8 @@ import { defineSchema, lww } from '@joinery/core'
 import { postgresStore } from '@joinery/storage/postgres'
 import { createDatabase } from '@joinery/test-servers'
 import { expect, onTestFinished, test } from 'vitest'
-import { type PeopleServer, startPeople } from '../live/people.ts'
+import { type PeopleServer } from '../live/people.ts'
+import { startTeam } from '../live/team.ts'
 import { printTrace, startCollector } from './collector.ts'
 
 const schema = defineSchema({ title: lww<string>() })
@@ -16,7 +17,7 @@ test('author, both servers and reader record the same trace', async () => {
   const start = async (serviceName: string): Promise<PeopleServer> => {
     const store = await postgresStore({ url: postgres.url })
     onTestFinished(() => store.close())
-    return startPeople({ store, traces: { endpoint, serviceName } })
+    return startTeam({ store, traces: { endpoint, serviceName } })
   }
   const [here, there] = [await start('server-1'), await start('server-2')]
   const clients = [here.client('anna'), there.client('ben')] as const
