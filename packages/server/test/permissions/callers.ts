@@ -37,8 +37,6 @@ export function meets({ role, standings }: Caller, need: Need): boolean {
 
 const ROLES = ['reader', 'commenter', 'writer', 'owner'] as const
 
-export type Site = Awaited<ReturnType<typeof startSite>>
-
 export async function startSite() {
   const [store, secret] = [memoryStore(), randomBytes(32)]
   const ring = await openKeyRing({ store, random: randomBytes, now: Date.now })
