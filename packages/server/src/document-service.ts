@@ -136,9 +136,10 @@ export function createDocumentService(
   options: DocumentServiceOptions,
 ): DocumentService & { readonly live: ReleasedLiveDocuments } {
   const snapshotBuilder = new SnapshotThread(options.onWarning)
-  return createService({ ...options, limits: { ...heapLimits(), ...options.limits } }, builtInFeatures, {
+  return createService(options, builtInFeatures, {
     openContent: (sources) => openContent(sources, { loadConverters }),
     snapshotBuilder,
+    memoryLimits: heapLimits(),
     observe: observedStore,
     Peers: DocumentPeers,
   })

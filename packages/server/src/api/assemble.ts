@@ -10,7 +10,7 @@ import { Committer } from '../documents/commit.ts'
 import { Compactor, type CompactorOptions } from '../documents/compactor.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { Hooks } from '../documents/hooks.ts'
-import { serviceLimits } from '../documents/limits.ts'
+import { type ServiceLimits, serviceLimits } from '../documents/limits.ts'
 import { DocumentLoader, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
 import { followOtherServers } from '../documents/other-servers.ts'
 import { PastStates } from '../documents/past-states.ts'
@@ -72,6 +72,8 @@ interface Parts extends ServiceParts {
 export interface Runtime {
   readonly openContent: (sources: ContentSources) => Content
   readonly snapshotBuilder?: SnapshotBuilder
+  /** The default limits that depend on the runtime's memory. */
+  readonly memoryLimits?: Partial<ServiceLimits>
   /** Required for measurements of the store. */
   readonly observe?: typeof observedStore
   /** Required for the option `network`. */
@@ -80,11 +82,11 @@ export interface Runtime {
 
 export function assemble(
   options: BaseServiceOptions,
-  { openContent, snapshotBuilder, observe, Peers }: Runtime,
+  { openContent, snapshotBuilder, memoryLimits, observe, Peers }: Runtime,
 ): Parts {
   const { actor, newIncarnation, nowMs, observer, onWarning, audit, lease } = options
   const { scheduler = nodeScheduler(nowMs) } = options
-  const limits = { ...serviceLimits, ...options.limits }
+  const limits = { ...serviceLimits, ...memoryLimits, ...options.limits }
   const sessions = { ...sessionLimits, ...options.sessionLimits }
   const watched = watchedStore(options.store, (error) => hooks.notify('afterDamagedRead', error))
   const store = observer && observe ? observe(watched, { observer, nowMs }) : watched
