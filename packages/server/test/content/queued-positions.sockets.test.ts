@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { startPeople } from '../live/people.ts'
 
 async function start(field: JsonValue) {
-  const { url, call } = await startPeople()
+  const { url, call, sync } = await startPeople()
   const line = { requestsLeft: 0, hasBranches: true, losesResponses: false }
   const client = await createHttpClient({
     url,
@@ -36,11 +36,8 @@ async function start(field: JsonValue) {
     client,
     line,
     send,
-    /** Erasing a person with a role compacts the whole history. */
-    async compact() {
-      await call('backend', 'PUT', 'docs/d/access/user:ben', { role: 'reader' })
-      await call('backend', 'DELETE', 'people/user:ben')
-    },
+    /** Compacts the whole history, including held versions. */
+    compact: () => sync.service.compact({ scope: {}, keepVersions: 0 }),
     push: (op: Operation) => client.pushOps('d', 'doc', [op]),
     other: async (...ops: Operation[]) =>
       expect((await call('backend', 'POST', 'docs/d/ops', { type: 'doc', ops })).status).toBe(200),

@@ -10,7 +10,7 @@ test('the actor of each run sorts after the stored one and those of earlier runs
   onTestFinished(() => now.mockRestore())
   const runs = Array.from({ length: 10 }, (_, run) => {
     now.mockReturnValue(1_800_000_000_000 + run)
-    return new RunActors(stored, { storeId: 'store', continuous: true, seat: 0 }).of(head).id
+    return new RunActors(stored, { identity: { storeId: 'store', continuous: true, seat: 0 } }).of(head).id
   })
   expect([...runs, stored.id].sort(compareActorIds)).toEqual([stored.id, ...runs])
 })

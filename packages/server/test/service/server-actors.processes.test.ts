@@ -73,7 +73,7 @@ test.each(people)('no client can write as another server, $name: $subject', asyn
   const { actor } = openChange(change).header
   const imposter = Doc.load([change], { schema, actor: { ...newActor('server'), id: actor } })
   const forged = imposter.change(({ items }) => items.add('poison')) as Uint8Array
-  const eve: Principal = { tenant, node: 'server', ...(subject !== undefined && { subject }) }
+  const eve: Principal = { tenant, node: 'server', ...(subject !== undefined && { subject, role: 'writer' }) }
   const { document } = await there.service.live.open(eve, { id, type: 'doc', actor, from: { by: 'nothing' } })
   const submission = { principal: eve, source: {}, type: 'doc', payload: encodeBundle([forged]), mayRecover: false }
   const verdict = await document.submit(submission)
