@@ -42,7 +42,16 @@ async function startLink(database: string) {
 async function start(store: string, hasPeers: boolean): Promise<Serving> {
   const file = join(temporaryDirectory(), 'secret')
   writeFileSync(file, SECRET, { mode: 0o600 })
-  const tokens = ['--jwt-secret-file', file, '--jwt-issuer', 'https://login.example', '--jwt-audience', 'app', '--jwt-role-claim', 'role']
+  const tokens = [
+    '--jwt-secret-file',
+    file,
+    '--jwt-issuer',
+    'https://login.example',
+    '--jwt-audience',
+    'app',
+    '--jwt-role-claim',
+    'role',
+  ]
   const peers = hasPeers ? ['--peer-addr', `127.0.0.1:${await freePort()}`, '--peer-secret', file] : []
   return serve(['--store', store, ...tokens, ...peers])
 }

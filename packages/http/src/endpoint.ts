@@ -88,12 +88,9 @@ const common: readonly HttpErrorCode[] = [
 const bodyRefusals: readonly HttpErrorCode[] = ['MEDIA_TYPE', 'BODY_TOO_LARGE']
 
 const keyHeader = z.object({
-  'Idempotency-Key': z
-    .string()
-    .optional()
-    .meta({
-      description: 'A unique text, such as a UUID. Repeating the request with it on this node has no further effect.',
-    }),
+  'Idempotency-Key': z.string().optional().meta({
+    description: 'A unique text, such as a UUID. Repeating the request with it on this node has no further effect.',
+  }),
 })
 
 /** The tenant id for all requests: servers that use `addEndpoint` are single-tenant. */

@@ -1,6 +1,7 @@
 /**
  * The order of the steps matters. Files are read before anything is created, because that is the likeliest failure. The
- * copy is then created empty, because files need a document. The content comes last, so that nobody sees a reference to a missing file.
+ * copy is then created empty, because files need a document. The content comes last, so that nobody sees a reference to
+ * a missing file.
  */
 import type { FieldSpecs } from '@joinery/core'
 import { CopiedContent } from '@joinery/core/internal/copy-content'

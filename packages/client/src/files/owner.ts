@@ -108,7 +108,10 @@ export class FileOwner {
     return isOwn
   }
 
-  /** Returns other scopes that certainly belong to this user: from before the server named them, and from earlier releases. */
+  /**
+   * Returns other scopes that certainly belong to this user: from before the server named them, and from earlier
+   * releases.
+   */
   #ownScopes(): string[] {
     const { nodeId, tenant, scope, person } = this.#context
     const scopes = [JSON.stringify([nodeId, `${tenant}\n${person}`])]

@@ -81,7 +81,9 @@ export async function restoreAccess(
   return { type: 'replayed', replayed }
 }
 
-/** An interrupted copy cannot be resumed once it has additional documents. So the first server begins them, if it can. */
+/**
+ * An interrupted copy cannot be resumed once it has additional documents. So the first server begins them, if it can.
+ */
 function replayInto({ store, path, nowMs }: Filled, records: readonly AccessRecord[]): Promise<Replayed> {
   return replay(store, records, { nowMs, begins: path === undefined })
 }

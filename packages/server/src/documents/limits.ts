@@ -34,7 +34,8 @@ export const serviceLimits = {
   requestOpsMax: 1000,
   /**
    * Maximum number of nodes that one request may create, including copies and the results of converting rich text. A
-   * node is about one edited container, record field or block. On Node.js, the default is lower for a heap under 1.3 GiB.
+   * node is about one edited container, record field or block. On Node.js, the default is lower for a heap under 1.3
+   * GiB.
    */
   requestNodesMax: 160_000,
   /** Like `requestNodesMax`, for the bytes of text and strings. */

@@ -1,7 +1,7 @@
 /**
  * Built-in authorization. A principal's role in a document is the strongest of its grants, the tenant's rules and its
- * credential's role, except that an API key never exceeds its role. Checks are synchronous and run under the document's lock, so no change is accepted after a
- * permission is revoked.
+ * credential's role, except that an API key never exceeds its role. Checks are synchronous and run under the document's
+ * lock, so no change is accepted after a permission is revoked.
  */
 import { type DocumentKey, includesRole, type Principal, type Role } from '@joinery/sync'
 import { matchesPattern } from './document-pattern.ts'

@@ -9,7 +9,7 @@ import { sqliteStore } from '@joinery/storage/sqlite'
 import type { Store } from '@joinery/sync'
 import { createDatabase, type Database } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { type PeopleServer } from './people.ts'
+import type { PeopleServer } from './people.ts'
 import { startTeam } from './team.ts'
 
 const schema = defineSchema({ title: lww<string>(), size: lww<number>() })

@@ -8,8 +8,8 @@ import { describe, expect, test } from 'vitest'
 import { newOrigin } from '../../../client/test/live/origin.ts'
 import { startProxy } from '../../../client/test/support/proxy.ts'
 import { type PeopleServer, startPeople } from './people.ts'
-import { startTeam } from './team.ts'
 import { hello, openRaw, subscribe } from './raw-client.ts'
+import { startTeam } from './team.ts'
 
 const card = defineSchema({
   title: text(),

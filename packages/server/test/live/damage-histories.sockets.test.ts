@@ -12,7 +12,7 @@ import { sqliteStore } from '@joinery/storage/sqlite'
 import type { Store } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
 import { acceptLoss, type Finding, verifyStore } from '../../src/recovery/verify.ts'
-import { type PeopleServer } from './people.ts'
+import type { PeopleServer } from './people.ts'
 import { startTeam } from './team.ts'
 
 const schema = defineSchema({ note: text() })

@@ -64,7 +64,7 @@ async function sharedAfterBackup(): ReturnType<typeof site> {
 }
 
 test.each([
-    ['ben', [{ who: 'user:ben', role: 'reader' }]],
+  ['ben', [{ who: 'user:ben', role: 'reader' }]],
   ['backend', []],
 ])('a document that the backup lacks comes back closed and without an owner from %s', async (who, grants) => {
   const at = await sharedAfterBackup()

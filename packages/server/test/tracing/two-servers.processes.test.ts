@@ -4,7 +4,7 @@ import { defineSchema, lww } from '@joinery/core'
 import { postgresStore } from '@joinery/storage/postgres'
 import { createDatabase } from '@joinery/test-servers'
 import { expect, onTestFinished, test } from 'vitest'
-import { type PeopleServer } from '../live/people.ts'
+import type { PeopleServer } from '../live/people.ts'
 import { startTeam } from '../live/team.ts'
 import { printTrace, startCollector } from './collector.ts'
 

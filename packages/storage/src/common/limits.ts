@@ -34,7 +34,8 @@ export type QueueLimits = { readonly [Name in keyof typeof defaultQueueLimits]: 
 export const ownFileLimits = {
   /**
    * Disk space to keep free, capped at an eighth of the disk. Below it, only deletions and compactions are accepted, so
-   * that no flush runs out of space and leaves the stored state unknown. Default 32 MiB, twice what LevelDB writes at a time.
+   * that no flush runs out of space and leaves the stored state unknown. Default 32 MiB, twice what LevelDB writes at a
+   * time.
    */
   freeBytesMin: 33_554_432,
   /**
