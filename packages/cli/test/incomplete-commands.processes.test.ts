@@ -16,7 +16,7 @@ test.each([
   expect((await once(child, 'exit'))[0]).toBe(status)
 })
 
-test('an import warns of rules that its target lacks', async () => {
+test('an import names the rules that its target lacks', async () => {
   const directory = temporaryDirectory()
   const [source, target] = [`sqlite:${join(directory, 'a')}`, `sqlite:${join(directory, 'b')}`]
   const backup = join(directory, 'backup')
@@ -25,7 +25,7 @@ test('an import warns of rules that its target lacks', async () => {
   await fill(source, 2)
   await setRules(source)
   await joineryHere(['backup', '--store', source, backup])
-  expect(await importing()).toContain('the rules of tenant "acme" were not imported')
+  expect(await importing()).toContain('The rules of tenant "acme" were not imported')
   await setRules(target)
   expect(await importing()).not.toContain('rules')
 })
