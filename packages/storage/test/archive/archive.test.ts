@@ -251,7 +251,7 @@ describe('a damaged file', () => {
     }
     const at = (format: unknown) =>
       [changed(first!, (members) => Object.assign(members, { format })), ...rest].join('\n')
-    expect((await refusal(at(4))).code).toBe('DATA_FORMAT')
+    expect((await refusal(at(5))).code).toBe('DATA_FORMAT')
     expect((await refusal(at('1'))).code).toBe('DATA_DAMAGED')
     const other = changed(first!, (members) => Object.assign(members, { content: 'something' }))
     expect((await refusal([other, ...rest].join('\n'))).code).toBe('DATA_DAMAGED')
