@@ -61,7 +61,8 @@ async function fill(store: Store, prefix: string) {
 }
 
 describe.each([
-  ['LevelDB', (disk: Disk) => levelStore({ ...disk, limits: { writeBufferBytesMax: MIB / 2 } })],
+  // With a smaller buffer, background compactions would take room at unpredictable moments.
+  ['LevelDB', (disk: Disk) => levelStore({ ...disk, limits: { writeBufferBytesMax: 64 * MIB } })],
   ['SQLite', (disk: Disk) => sqliteStore({ ...disk, limits: { checkpointPagesMax: 100 } })],
   [
     'SQLite with a journal',
