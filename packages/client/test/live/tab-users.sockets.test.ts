@@ -128,8 +128,9 @@ it('opens the storage after a tab was closed while it recorded who signed in', a
   const setValue = store.setValue.bind(store)
   let isStalled = false
   store.setValue = (name, text) => {
-    isStalled ||= text?.includes('user:ben') === true
-    return text?.includes('user:ben') ? new Promise(() => {}) : setValue(name, text)
+    const recordsBen = name === userName('acme') && text?.includes('user:ben') === true
+    isStalled ||= recordsBen
+    return recordsBen ? new Promise(() => {}) : setValue(name, text)
   }
   await origin.openTab({ user: 'ann', auth: 'ann' }).unsent()
   const { token, signIn } = laterToken()
