@@ -10,10 +10,6 @@ const budgets = [
   { page: 'text, storage, tabs', bundler: 'esbuild', first: 90_600, all: 105_900 },
   { page: 'text, storage, tabs', bundler: 'Vite', first: 88_500, all: 103_300 },
   { page: 'text, storage, tabs', bundler: 'webpack', first: 96_900, all: 111_900 },
-  { page: 'text, storage, tabs, presence, lite', bundler: 'esbuild', first: 74_600, all: 74_600 },
-  { page: 'text, storage, tabs, presence, lite', bundler: 'Vite', first: 72_200, all: 72_200 },
-  { page: 'text, storage, tabs, presence, lite', bundler: 'webpack', first: 79_300, all: 79_300 },
-  { page: 'records, storage, tabs, undo, lite', bundler: 'esbuild', first: 90_900, all: 90_900 },
 ]
 
 /** What encryption adds to the first load. */

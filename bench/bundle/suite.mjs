@@ -96,7 +96,7 @@ ${markdown(table)}
 ## Small pages, split into chunks
 
 First load / all files, from the packed package, each file compressed by itself. A page shows stored content and takes edits after
-its first load. "lite" pages import \`joinery/client/lite\`.
+its first load.
 
 ${markdown(pages)}
 

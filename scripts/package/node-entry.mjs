@@ -1,5 +1,5 @@
 /**
- * What Node imports as `joinery`: the library with format 2 and `joinery/seeds`, and `run`, the command as a function.
+ * What Node imports as `joinery`: the library with format 2, and `run`, the command as a function.
  * Pages get the library alone. The command is loaded by the first call, under a name that bundlers do not follow.
  */
 import { writeFileSync } from 'node:fs'
@@ -11,7 +11,6 @@ export const NODE_ENTRY = './lib/index.js'
 const CODE = `import { enableFormat2 } from './core/dist/format-2.js'
 
 export * from './core/dist/index.js'
-export { defineSeed } from './core/dist/seeds.js'
 
 enableFormat2()
 

@@ -11,11 +11,6 @@ const clients = {
   },
 }
 
-const lite = (feature) => ({
-  imports: `import { browserStorage, createClient, deviceId, ${feature} } from 'joinery/client/lite'`,
-  options: `${OPTIONS}, features: [${feature}]`,
-})
-
 const text = { types: 'text', field: 'text()', edit: 'insert(0, key)' }
 const records = { types: 'list, lww, struct', field: 'list(struct({ key: lww() }))', edit: 'create({ key })' }
 const keyed = { types: 'lww, orMap, struct', field: 'orMap(struct({ key: lww() }))', edit: 'set(key, { key })' }
@@ -32,9 +27,7 @@ const page = ({ types, field, edit }, { imports, options }) => `
 export const pages = {
   'text, no storage': page(text, clients.memory),
   'text, storage, tabs': page(text, clients.stored),
-  'text, storage, tabs, presence, lite': page(text, lite('presence')),
   'records, storage, tabs': page(records, clients.stored),
-  'records, storage, tabs, undo, lite': page(records, lite('undo')),
 }
 
 const encrypted = (/** @type {string} */ plain) => ({

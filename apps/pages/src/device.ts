@@ -1,11 +1,11 @@
 /** This device: its client, and the name under which others see its user. The lists at `/` use the same name. */
 import type { Client } from '@joinery/client'
+import { createClient } from '@joinery/client'
 import { openFiles } from '@joinery/client/files'
-import { createClient, history } from '@joinery/client/lite'
 import { keepOffline } from '@joinery/client/offline'
 import type { CaretUser } from '@joinery/prosemirror'
 import { account } from '../../todo/src/account.ts'
-import { clientOptions, features, nodeIdFor } from '../../todo/src/client-options.ts'
+import { clientOptions, nodeIdFor } from '../../todo/src/client-options.ts'
 import { remembered } from '../../todo/src/settings.ts'
 import { PREFIX, PRIVATE, pageSchema } from './model.ts'
 
@@ -23,7 +23,7 @@ export const nodeId: string = await nodeIdFor('pages')
 
 /** Documents are kept in IndexedDB, which all tabs share. */
 export function openClient(encrypt?: (client: Client) => void): Client {
-  const client = createClient({ ...clientOptions('pages', nodeId), features: [...features, history] })
+  const client = createClient(clientOptions('pages', nodeId))
   encrypt?.(client)
   // Sends pictures of earlier visits, too.
   const files = openFiles(client)

@@ -1,6 +1,6 @@
 /** The pages that a space begins with. Everybody may edit them. They are documents from their first edit on. */
 import type { Seed } from '@joinery/core'
-import { defineSeed } from '@joinery/core/seeds'
+import { defineSeed } from '@joinery/core'
 import { pageSchema } from './model.ts'
 import type { ListedPage } from './tree/outline.ts'
 

@@ -1,10 +1,5 @@
-// Unlike the storage of `client/lite`, this one imports the data that earlier releases left in the browser.
-import { browserStorage } from '@joinery/client/browser'
-import { deviceId, outbox, presence, recovery, removal, renewal, seeds, shortBundles, undo } from '@joinery/client/lite'
+import { browserStorage, deviceId } from '@joinery/client/browser'
 import { account, readToken } from './account.ts'
-
-/** The client features that the example applications have in common. */
-export const features = [outbox, presence, recovery, removal, renewal, seeds, shortBundles, undo]
 
 /** Returns the node id of an application beside the lists. People who share a browser are different devices. */
 export async function nodeIdFor(app: string): Promise<string> {
@@ -20,7 +15,6 @@ export function clientOptions(app: string, nodeId: string) {
     nodeId,
     ...(account && { auth: readToken, user: account.id }),
     storage: browserStorage({ name: account === undefined ? `joinery-${app}` : `joinery-${app}-${account.id}` }),
-    features,
     limits: { connectRetryMsMax: 8000 },
   }
 }

@@ -1,10 +1,9 @@
 /** This device: its identity, its settings and its client. */
 import type { Client } from '@joinery/client'
-import { browserStorage } from '@joinery/client/browser'
+import { createClient } from '@joinery/client'
+import { browserStorage, deviceId as readDeviceId } from '@joinery/client/browser'
 import { openFiles } from '@joinery/client/files'
-import { createClient, deviceId as readDeviceId } from '@joinery/client/lite'
 import { account, readToken } from './account.ts'
-import { features } from './client-options.ts'
 import { COLOURS } from './model/people.ts'
 import type { Person } from './model/schema.ts'
 import { randomId, remembered, settings } from './settings.ts'
@@ -79,7 +78,6 @@ export function openClient(): Client {
     auth: () => (account === undefined ? (settings.get('key') ?? '') : readToken()),
     user: account?.id,
     storage: browserStorage({ name: account === undefined ? 'joinery-todo' : `joinery-todo-${account.id}` }),
-    features,
     // Retries often, since a user is waiting.
     limits: { connectRetryMsMax: 8000 },
   })

@@ -1,6 +1,6 @@
 /** The roles in documents, by the ids of people, and invitation links. */
 import type { Client } from '@joinery/client'
-import { ClientError } from '@joinery/client/lite'
+import { ClientError } from '@joinery/client'
 import { acceptInvitation, createInvitation, grantRole, listGrants, revokeRole } from '@joinery/client/sharing'
 
 export const sharedRoles = ['reader', 'commenter', 'writer', 'owner'] as const

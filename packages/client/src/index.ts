@@ -16,6 +16,7 @@ export { isEqual } from './binding/select.ts'
 export type { Client, ClientStatus, ForgetOptions } from './client/types.ts'
 export { defaultLiveLimits, type LiveLimits } from './common/limits.ts'
 export type { AskKey, ClientOptions } from './connection/client-options.ts'
+export { createClient } from './create-client.ts'
 export type { DocPresence, Presence, PresencePeer, TypedPresence } from './document/presence-types.ts'
 export type {
   DocAccess,
@@ -32,7 +33,6 @@ export type {
   Undo,
   UndoGestures,
 } from './document/types.ts'
-export { createClient } from './full/client.ts'
 export {
   deleteVersion,
   type KeptVersion,

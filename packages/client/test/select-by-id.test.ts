@@ -15,12 +15,9 @@ import {
   text,
   tree,
 } from '@joinery/core'
-import { byRootField, readTools } from '@joinery/core/internal'
-import { byRecord } from '@joinery/core/internal/narrow-reads'
 import { testActor } from '@joinery/testing'
 import fc from 'fast-check'
-import { beforeAll, expect, it } from 'vitest'
-import { narrowReads } from '../src/binding/narrow-reads.ts'
+import { expect, it } from 'vitest'
 import { Readers } from '../src/binding/readers.ts'
 import { selectPath, selectWith, valueAt } from '../src/binding/select.ts'
 
@@ -41,8 +38,6 @@ const schema = defineSchema({
 type Doc = SchemaDoc<typeof schema.fields>
 type Root = RootFields<typeof schema.fields>
 type Cards = Root['cards']
-
-beforeAll(narrowReads)
 
 const KEYS = ['a', 'b', 'c']
 const newDoc = (name: string): Doc => new SchemaDoc({ schema, incarnation: 'i', actor: testActor(name) })
@@ -204,26 +199,6 @@ it('listeners have what running every selector after every change gives', () => 
     }),
     { seed: 39, numRuns: process.env.JOINERY_SOAK ? 300 : 6 },
   )
-})
-
-it('what was read by root field is concerned by changes, before and after the narrow tracker is loaded', () => {
-  const { doc } = filled()
-  const changes: string[][] = []
-  doc.subscribe(({ patches }) =>
-    changes.push(...[byRootField, byRecord(readTools)].map((each) => [...each.changed(doc.root, patches)])),
-  )
-  doc.change(({ pages }) => pages.byId('c')?.name.set('x'))
-  const page = doc.root.pages.byId('c')
-  const concerns = (selector: Path | ((root: Root) => unknown)): boolean[] => {
-    const keys = new Set<string>()
-    byRootField.read(doc.root as Root, selector, keys)
-    return changes.map((changed) => changed.some((key) => keys.has(key)))
-  }
-  const outside = (root: Root): unknown => [root.cards.length, page?.name.value]
-  for (const each of [[], ['pages', 'c'], (root: Root) => root.pages.size, (root: Root) => root.toJSON(), outside]) {
-    expect(concerns(each)).toEqual([true, true])
-  }
-  for (const each of [['cards'], (root: Root) => root.cards.length]) expect(concerns(each)).toEqual([false, false])
 })
 
 type Named = { readonly name: { readonly value: string | undefined; set(name: string): void } } | undefined

@@ -16,12 +16,9 @@ import {
 } from '@joinery/core'
 import { testActor } from '@joinery/testing'
 import fc from 'fast-check'
-import { beforeAll, expect, it } from 'vitest'
-import { narrowReads } from '../src/binding/narrow-reads.ts'
+import { expect, it } from 'vitest'
 import { type Readable, Reader, Readers } from '../src/binding/readers.ts'
 import { selectWith } from '../src/binding/select.ts'
-
-beforeAll(narrowReads)
 
 const schema = defineSchema({
   title: lww<string>(),

@@ -66,9 +66,9 @@ export { batches, firstWhere, pushTo } from './lists.ts'
 export { type PlainValues, plainMap } from './map/plain-map.ts'
 export type { KnownField } from './mistakes.ts'
 export { isPlain } from './reads/is-plain.ts'
+export { changedKeys } from './reads/keys.ts'
 export { lastWriterOf } from './reads/last-writer.ts'
-export { readTools } from './reads/read-tools.ts'
-export { byRootField } from './reads/root-fields.ts'
+export { trackReads } from './reads/track.ts'
 export {
   hasCopy,
   markReinstated,

@@ -1,6 +1,4 @@
 /** One-off document requests that bypass the queue. */
-import { toBase64 } from '@joinery/core/base64'
-import { sendMigration } from './http/documents.ts'
 import type { JsonObject } from './http/exchange.ts'
 import { type DocumentRequestOptions, send } from './http/send.ts'
 import { fetchVersion, type VersionsRequest, versionsRequest } from './http/versions.ts'
@@ -11,6 +9,7 @@ export {
   type HistoryPage,
   type HistoryQuery,
   type IdRange,
+  migrateDocument,
   readHistory,
 } from './http/documents.ts'
 export type { DocumentRequestOptions }
@@ -27,9 +26,4 @@ export function requestVersions(
   options: DocumentRequestOptions,
 ): Promise<JsonObject> {
   return send(versionsRequest(id, request), options)
-}
-
-/** Submits a migration. Also succeeds if the server already has it. Throws the same errors as `send`. */
-export async function migrateDocument(id: string, change: Uint8Array, options: DocumentRequestOptions): Promise<void> {
-  await sendMigration(id, toBase64(change), options)
 }

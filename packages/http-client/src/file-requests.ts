@@ -1,4 +1,4 @@
-/** Transfers files in parts, so that only one part is resent after a dropped connection. Loaded on demand. */
+/** Transfers files in parts, so that only one part is resent after a dropped connection. */
 import { fetchWithinOrigin } from '@joinery/transport/redirects'
 import type { DocumentRequestOptions } from './document-requests.ts'
 import { ClientError } from './errors.ts'

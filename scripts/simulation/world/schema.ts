@@ -2,7 +2,7 @@
 import type { DocOf } from '@joinery/client'
 import type { FileValue } from '@joinery/client/files'
 import * as core from '@joinery/core'
-import { defineSeed } from '@joinery/core/seeds'
+import { defineSeed } from '@joinery/core'
 import { type Features, FIELDS, type Field } from '../history.ts'
 
 export const [ORIGIN, TENANT, DOCUMENT] = ['http://localhost', 'acme', 'board']

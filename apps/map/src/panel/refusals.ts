@@ -1,4 +1,4 @@
-import { refusalText } from '@joinery/client/lite'
+import { refusalText } from '@joinery/client'
 import type { Editor } from '../editor.ts'
 import { button, h } from '../ui/dom.ts'
 

@@ -2,9 +2,8 @@
  * The schemas of the documents. Each list is a document that everyone with the link shares. Each device has a `home`
  * document with its lists. The details of an item are in maps, so that the HTTP API can write them as well.
  */
-import { defineSchema, list, lww, orMap, orSet } from '@joinery/core'
+import { defineSchema, defineSeed, list, lww, orMap, orSet } from '@joinery/core'
 import { enableFormat2 } from '@joinery/core/format-2'
-import { defineSeed } from '@joinery/core/seeds'
 
 enableFormat2()
 

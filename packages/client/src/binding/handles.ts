@@ -1,13 +1,11 @@
 /**
  * Reference-counted document handles. A component may render without mounting, or remount immediately (StrictMode,
  * Suspense, Activity). A handle is therefore opened during render and counted by effects. It closes shortly after its
- * last release, once its edits are stored locally or, without a storage or an outbox, sent.
+ * last release, once its edits are stored locally or, without a storage, sent.
  */
 
 import type { FieldSpecs, Schema, Seed } from '@joinery/core'
-import { clients } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
-import { hookOf } from '../common/features.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
 import { closeOutdated } from './hot-reload.ts'
 
@@ -62,12 +60,6 @@ export function handleOf<S extends FieldSpecs>(
   return handle
 }
 
-/** Whether a client sends the edits of closed documents. */
-function sendsLater(client: Client): boolean {
-  const parts = clients.get(client)
-  return client.status.storage.durable && (!parts || !!hookOf(parts.features, 'unsent'))
-}
-
 function newHandle<S extends FieldSpecs>(
   client: Client,
   opened: Pick<Handle<S>, 'doc' | 'schema' | 'seed' | 'migrations'>,
@@ -83,7 +75,7 @@ function newHandle<S extends FieldSpecs>(
       if (holders > 0 || handle.isClosed) return
       const { durable, pending } = doc.status
       // Postpone closing if it would lose edits, or would block reopening until the storage has space for them.
-      if (durable > 0 || (pending > 0 && !sendsLater(client))) {
+      if (durable > 0 || (pending > 0 && !client.status.storage.durable)) {
         const unlisten = doc.onStatus(() => {
           unlisten()
           endSoon()

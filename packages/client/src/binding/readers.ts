@@ -1,6 +1,6 @@
 /** Tracks the data that each selector reads, so that a change re-runs only the affected selectors. */
 import type { FieldSpecs, Fields, Path, RootFields } from '@joinery/core'
-import { byRootField, readTools } from '@joinery/core/internal'
+import { changedKeys, trackReads } from '@joinery/core/internal'
 import { callSafely } from '../common/listeners.ts'
 import type { LiveDocEvent } from '../local/types.ts'
 
@@ -8,13 +8,6 @@ import type { LiveDocEvent } from '../local/types.ts'
 export interface Readable<S extends FieldSpecs> {
   readonly root: Fields<S>
   subscribe(listener: (event: LiveDocEvent) => void): () => void
-}
-
-let tracker = byRootField
-
-/** Replaces tracking by root field with a finer kind. */
-export function trackWith(create: (tools: typeof readTools) => typeof byRootField): void {
-  tracker = create(readTools)
 }
 
 export class Readers<S extends FieldSpecs> {
@@ -29,7 +22,7 @@ export class Readers<S extends FieldSpecs> {
       this.version += 1
       if (this.#listeners.size === 0) return
       const concerned = new Set<() => void>()
-      for (const key of origin === 'reset' ? this.#listeners.keys() : tracker.changed(doc.root, patches)) {
+      for (const key of origin === 'reset' ? this.#listeners.keys() : changedKeys(doc.root, patches)) {
         for (const listener of this.#listeners.get(key) ?? []) concerned.add(listener)
       }
       for (const listener of concerned) callSafely(listener)
@@ -81,7 +74,7 @@ export class Reader<S extends FieldSpecs, T> {
     if (this.#at === undefined || (this.#listener === undefined && this.#at !== version)) {
       const keys = new Set<string>()
       try {
-        this.#value = this.#share(this.#value, tracker.read(doc.root as RootFields<S>, this.#selector, keys))
+        this.#value = this.#share(this.#value, trackReads(doc.root as RootFields<S>, this.#selector, keys))
       } finally {
         if (this.#listener !== undefined) this.#readers.move(this.#onChange, this.#keys, keys)
         this.#keys = keys

@@ -2,7 +2,6 @@
 
 import type { FieldSpecs, JsonValue } from '@joinery/core'
 import type { LiveDoc } from '../document/types.ts'
-import { narrowReads } from './narrow-reads.ts'
 import { Readers } from './readers.ts'
 
 export interface Selected<T> {
@@ -15,7 +14,6 @@ const readers = new WeakMap<object, Readers<FieldSpecs>>()
 
 /** Returns the `Readers` of a document, cached for its lifetime. */
 export function readersOf<S extends FieldSpecs>(doc: LiveDoc<S, JsonValue>): Readers<S> {
-  if (!readers.has(doc)) void narrowReads()
   const known = readers.get(doc) ?? (new Readers(doc) as unknown as Readers<FieldSpecs>)
   readers.set(doc, known)
   return known as unknown as Readers<S>

@@ -4,7 +4,7 @@ import { checkNames, refuse, systemHost } from '@joinery/http-client/common'
 import { facadeOf } from '@joinery/http-client/internal'
 import type { Listed } from '@joinery/sync'
 import { textBytesMax } from '@joinery/sync/internal/device'
-import { hookOf, missing } from '../common/features.ts'
+import { builtIn, hookOf } from '../common/features.ts'
 import { drawActor, onNetwork } from '../common/host.ts'
 import { defaultLiveLimits } from '../common/limits.ts'
 import { Listeners, Watched } from '../common/listeners.ts'
@@ -159,20 +159,19 @@ export class LiveClient implements Client, ClientParts {
     if (typeof id !== 'string' || id === '' || encodeUtf8(id).length > textBytesMax) {
       refuse('CLIENT_ARGUMENT', `a document id must be a string of 1 to ${textBytesMax} bytes`)
     }
-    if (options.seed && !hookOf(this.features, 'reseed')) missing('seeds')
     return this.documents.open(id, schema, options)
   }
 
   async delete(id: string): Promise<void> {
-    return hookOf(this.features, 'delete')?.(this, id) ?? missing('removal')
+    return builtIn(this.features, 'delete')(this, id)
   }
 
   async forget(id: string, options?: ForgetOptions): Promise<void> {
-    return hookOf(this.features, 'forget')?.(this, id, options) ?? missing('removal')
+    return builtIn(this.features, 'forget')(this, id, options)
   }
 
   async unsent(): Promise<readonly string[]> {
-    return hookOf(this.features, 'unsent')?.(this) ?? missing('outbox')
+    return builtIn(this.features, 'unsent')(this)
   }
 
   get status(): ClientStatus {

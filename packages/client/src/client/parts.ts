@@ -15,7 +15,7 @@ import type { Client, ClientStatus, ForgetOptions } from './types.ts'
 
 /** Each layer of the client declares the hooks that it calls. Hooks are called without `this`. */
 export interface ClientFeature extends ConnectionHooks, ContextHooks, DocumentsHooks, ReplicaHooks {
-  /** Called once a client that lists the feature has been created. */
+  /** Called once the client has been created, for the features that it is created with. */
   start?(parts: ClientParts): void
   delete?(parts: ClientParts, id: string): Promise<void>
   forget?(parts: ClientParts, id: string, options?: ForgetOptions): Promise<void>

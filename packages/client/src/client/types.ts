@@ -60,8 +60,8 @@ export interface ClientStatus {
    */
   readonly pending: number
   /**
-   * Whether `pending` and `refused` include all stored documents. False until the storage has been searched, while a
-   * document cannot be read, and in a client without the `outbox` feature.
+   * Whether `pending` and `refused` include all stored documents. False until the storage has been searched, and while
+   * a document cannot be read.
    */
   readonly counted?: boolean
   /** The number of refused edits, in open and closed documents, and of refused files. */

@@ -1,5 +1,4 @@
 /** Lists of objects whose members are optional hooks. */
-import { refuse } from '@joinery/http-client/common'
 
 /** Returns a hook from the first object that has it. */
 export function hookOf<F, K extends keyof F>(features: Iterable<F>, name: K): F[K] | undefined {
@@ -7,7 +6,7 @@ export function hookOf<F, K extends keyof F>(features: Iterable<F>, name: K): F[
   return undefined
 }
 
-/** Refuses a call that a client of `@joinery/client/lite` cannot serve. */
-export function missing(feature: string): never {
-  return refuse('CLIENT_ARGUMENT', `this needs \`${feature}\` in the \`features\` of createClient()`)
+/** Returns a hook of one of the features that every client has. */
+export function builtIn<F, K extends keyof F>(features: Iterable<F>, name: K): NonNullable<F[K]> {
+  return hookOf(features, name) as NonNullable<F[K]>
 }

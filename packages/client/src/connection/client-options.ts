@@ -47,11 +47,6 @@ export interface ClientOptions {
   readonly host?: Host
   /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<LiveLimits>
-  /**
-   * How changes are grouped into undo steps. `action` (default) groups typing in one text and keeps all other changes
-   * separate. `time` groups all changes until a pause of half a second.
-   */
-  readonly undoGrouping?: 'action' | 'time'
 }
 
 /** Opens the client's connection to the server: a WebSocket, or something that behaves like one. */

@@ -48,7 +48,7 @@ export interface ContextHooks extends Pick<ConnectionHooks, 'offline'> {
 }
 
 export interface ClientContext
-  extends Pick<ClientOptions, 'url' | 'fetch' | 'tenant' | 'nodeId' | 'user' | 'randomBytes' | 'undoGrouping'> {
+  extends Pick<ClientOptions, 'url' | 'fetch' | 'tenant' | 'nodeId' | 'user' | 'randomBytes'> {
   readonly features: Iterable<ContextHooks>
   readonly turn: Turn
   /** The storage scope for this tenant and the current user. */

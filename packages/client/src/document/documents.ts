@@ -1,7 +1,7 @@
 /** A client's documents, one handle per id. */
 import type { FieldSpecs, Migration, Schema, Seed, TypeTable } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
-import { hookOf, missing } from '../common/features.ts'
+import { builtIn } from '../common/features.ts'
 import { Listeners } from '../common/listeners.ts'
 import { type HandleHooks, LiveDocument, type LiveDocumentOptions } from './handle.ts'
 import type { OpenDoc, OpenOptions } from './types.ts'
@@ -68,9 +68,7 @@ export class Documents {
     const { seed, migrations } = options
     const after = this.#acquire(id)
     if (seed && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed has a different schema')
-    const migrating =
-      migrations &&
-      (hookOf(this.#options.features, 'migrating')?.(migrations, schema as Schema) ?? missing('migrations'))
+    const migrating = migrations && builtIn(this.#options.features, 'migrating')(migrations, schema as Schema)
     const { type = 'doc', types = migrating?.types } = options
     const opened =
       this.#documents.get(id) ?? this.#begin({ ...migrating, id, schema: schema as Schema, type, types, seed, after })

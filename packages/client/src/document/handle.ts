@@ -4,7 +4,7 @@ import type { FieldSpecs, Fields, JsonOf, Path, RootFields } from '@joinery/core
 import { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import { facadeOf } from '@joinery/http-client/internal'
-import { hookOf, missing } from '../common/features.ts'
+import { builtIn, hookOf } from '../common/features.ts'
 import { Listeners, Watched } from '../common/listeners.ts'
 import type { Turn } from '../connection/device-user.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
@@ -167,16 +167,16 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   }
 
   select<T>(what: Path | ((root: RootFields<S>) => T), listener: (value: never) => void): () => void {
-    const select = (hookOf(this.parts, 'select') ?? missing('selectors')) as this['select']
+    const select = builtIn(this.parts, 'select') as this['select']
     return select(what, listener)
   }
 
   get undo(): DocUndo {
-    return hookOf(this.parts, 'undo')?.() ?? missing('undo')
+    return builtIn(this.parts, 'undo')()
   }
 
   get presence(): DocPresence {
-    return hookOf(this.parts, 'presence') ?? missing('presence')
+    return builtIn(this.parts, 'presence')
   }
 
   get status(): DocStatus {
@@ -198,7 +198,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   }
 
   async history(query: HistoryQuery = {}): Promise<HistoryPage> {
-    return hookOf(this.parts, 'history')?.(query) ?? missing('history')
+    return builtIn(this.parts, 'history')(query)
   }
 
   close(): Promise<void> {

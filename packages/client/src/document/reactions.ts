@@ -19,7 +19,7 @@ const UNCONFIRMED = 'the server was restored or migrated and may have lost edits
 
 interface RefusedReplica {
   readonly isClosed: boolean
-  readonly recovery: Recovery | undefined
+  readonly recovery: Recovery
   retry(): Promise<void>
   /** Called when the server has nothing more to send. */
   onDrained(): void
@@ -141,8 +141,7 @@ export class Reactions<S extends FieldSpecs> {
         this.#adopt(remote.incarnationThere).catch(ask)
         break
       case 'retime':
-        if (this.#replica.recovery) this.#retime(state).catch(ask)
-        else ask()
+        this.#retime(state).catch(ask)
         break
       case 'begin-again':
         void this.#beginAgain(state, refusal)
@@ -167,7 +166,6 @@ export class Reactions<S extends FieldSpecs> {
     // Keep the old object for an identical refusal, so that listeners are not notified again.
     if (state.refusal?.code !== refusal.code || state.refusal.message !== refusal.message) state.refusal = refusal
     this.#refusedIn = subscription.storeId
-    this.#replica.recovery?.onRefusal()
     copy.waiters.reject(refusedError(refusal))
     this.#replica.onDrained()
     onStatus()
@@ -202,7 +200,7 @@ export class Reactions<S extends FieldSpecs> {
   }
 
   async #retime(state: ReplicaState<S>): Promise<unknown> {
-    if (this.#replica.recovery?.retime()) return
+    if (this.#replica.recovery.retime()) return
     return this.#beginAgain(state, new SessionRefusal('clock_skew', 'the device clock was wrong'))
   }
 
@@ -216,7 +214,7 @@ export class Reactions<S extends FieldSpecs> {
     if (this.#options.schemaless) return this.#ask(state, refusal)
     if (this.#options.isUnread?.()) return this.#tryLater(state)
     if (refusal.code === 'forked' && !this.#options.isOpaque) {
-      await this.#replica.recovery?.unfork(refusal).catch((cause: unknown) => {
+      await this.#replica.recovery.unfork(refusal).catch((cause: unknown) => {
         // All edits are stashed instead.
         refusal.cause = cause
       })

@@ -31,8 +31,6 @@ export interface Recovery {
   discard(which?: Discarded): Promise<void>
   /** Replaces a forked state if some of its edits can be kept. */
   unfork(refusal: SessionRefusal): Promise<void>
-  /** Called when the application is about to learn of a refusal. */
-  onRefusal(): void
 }
 
 export interface ReplicaHooks extends SubscriptionHooks {

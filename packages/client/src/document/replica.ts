@@ -4,7 +4,7 @@ import type { ChangeNote, FieldSpecs, Seed } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import { type AccessState, quotaExceeded, type SessionRefusal } from '@joinery/sync'
-import { hookOf, missing } from '../common/features.ts'
+import { builtIn, hookOf } from '../common/features.ts'
 import { closedError, refusedError } from '../common/refused-error.ts'
 import { mayWrite } from '../local/may-write.ts'
 import { countEdits, countForPeople, unwritten } from '../local/pending-changes.ts'
@@ -32,7 +32,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #reactions: Reactions<S>
   #persistence: Persistence<S> | undefined
   #held: string | undefined
-  readonly recovery: Recovery | undefined
+  readonly recovery: Recovery
   isReady = false
   isClosed = false
   readonly loaded: Promise<void>
@@ -68,7 +68,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       onStatus,
     }
     this.#reactions = new Reactions(options, this.#parts, this)
-    this.recovery = hookOf(features, 'recovery')?.(this.#parts, options.context)
+    this.recovery = builtIn(features, 'recovery')(this.#parts, options.context)
     this.#copy.extension = hookOf(features, 'extend')?.(options, this.#parts)
     this.loaded = this.#load()
   }
@@ -192,7 +192,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   async retry(id?: string): Promise<void> {
     if (id !== undefined) {
       await this.loaded
-      if (await (this.recovery?.retryFirst(id) ?? missing('recovery'))) return
+      if (await this.recovery.retryFirst(id)) return
     }
     this.state.refusal = undefined
     this.#options.onStatus()
@@ -202,7 +202,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   async discard(which?: Discarded): Promise<void> {
     await this.loaded
-    return this.recovery?.discard(which) ?? missing('recovery')
+    return this.recovery.discard(which)
   }
 
   async close(): Promise<void> {
@@ -254,7 +254,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   #subscribe(): void {
-    if (!this.isClosed && !this.recovery?.correctTimes(true)) this.#subscription.begin(this.state)
+    if (!this.isClosed && !this.recovery.correctTimes(true)) this.#subscription.begin(this.state)
     this.#options.onStatus()
   }
 
@@ -274,7 +274,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   onConnection(): void {
     if (!this.isReady || this.isClosed) return
-    this.recovery?.correctTimes()
+    this.recovery.correctTimes()
     this.#reactions.onConnection()
   }
 

@@ -4,13 +4,12 @@ import type { FieldSpecs } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
 import type { AccessState, FollowedEvents, RemoteOptions, SessionRefusal, StoredThere } from '@joinery/sync'
 import { BareRemote, type ShortBundles } from '@joinery/sync/internal'
-import { hookOf } from '../common/features.ts'
+import { builtIn } from '../common/features.ts'
 import { refusedError } from '../common/refused-error.ts'
 import type { Session } from '../connection/connections.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { beginsWithSeed, type LocalChange, nameOf } from '../local/pending-changes.ts'
 import type { RebuiltState, ReplicaState } from '../local/replica-state.ts'
-import { storedVersion } from '../local/replica-state.ts'
 import { forIncarnation } from '../local/restamp.ts'
 import { stateOf } from '../refusals/rebuild.ts'
 import type { StashedEdits } from '../refusals/stashed-edits.ts'
@@ -83,10 +82,7 @@ export class Subscription<S extends FieldSpecs> {
     this.#parts = parts
     this.#session = options.context.session
     this.#next = this.#session
-    this.#restorer = hookOf(parts.features, 'restorer')?.(copy, this.#session) ?? {
-      version: () => storedVersion(copy.state),
-      snapshot: () => undefined,
-    }
+    this.#restorer = builtIn(parts.features, 'restorer')(copy, this.#session)
   }
 
   /** The id of the server's store; empty while disconnected. */
@@ -198,7 +194,7 @@ export class Subscription<S extends FieldSpecs> {
   #follow(options: RemoteOptions, events: FollowedEvents): BareRemote {
     return (
       this.#copy.extension?.follow(options, events) ??
-      new BareRemote(options, events, hookOf(this.#parts.features, 'shortBundles'))
+      new BareRemote(options, events, builtIn(this.#parts.features, 'shortBundles'))
     )
   }
 
@@ -211,7 +207,7 @@ export class Subscription<S extends FieldSpecs> {
     const { features, stashed } = this.#parts
     const all = forIncarnation(this.#copy.state.pending, there.incarnation)
     const { pending: own = all.filter(({ actor, last }) => there.known(actor) < last), doc: repeated } =
-      hookOf(features, 'reseed')?.(this.#copy, stashed, there, base, all) ?? {}
+      builtIn(features, 'reseed')(this.#copy, stashed, there, base, all) ?? {}
     if (repeated) {
       this.#copy.waiters.settle(own[0]?.order)
       // The new actor needs a new subscription.

@@ -2,6 +2,7 @@
 
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
+import { migrateDocument } from '@joinery/http-client/document-requests'
 import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { Listeners } from '../common/listeners.ts'
@@ -9,8 +10,6 @@ import type { Turn } from '../connection/device-user.ts'
 import type { ContentCipher } from '../document/context.ts'
 import { type ClientContext, ofPresentPerson } from '../document/context.ts'
 import { partsOfDocument } from '../document/parts.ts'
-import { migrateDocument } from '../full/on-demand.ts'
-import { recovery } from '../full/recovery.ts'
 import type { DocReplica } from '../local/storage-provider.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 import { carrierSchema } from './content/carrier.ts'
@@ -125,7 +124,6 @@ export class ClientEncryption {
       withCredentials(context, (options) => migrateDocument(id, change, options))
     const loadPruner = async () => (await loadOnline()).Pruner
     Object.assign(limits, { presenceBytesMax: limits.presenceBytesMax - SIGNAL_OVERHEAD_BYTES })
-    attach(recovery)
     attach({
       wrapReplica: (options, open) =>
         isEncrypted(options.id) &&

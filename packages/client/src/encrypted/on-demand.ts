@@ -1,6 +1,6 @@
 /** Loads the code that opening and editing a document do not need. */
 import type { Client } from '../client/types.ts'
-import { loadLater } from '../full/load-later.ts'
+import { loadLater } from '../common/load-later.ts'
 import { loadHpke } from './crypto/key-pair.ts'
 import type * as Online from './online.ts'
 

@@ -1,5 +1,7 @@
 /** Downloads files from the server. Concurrent readers of one file share a download. */
+
 import { ClientError } from '@joinery/http-client/common'
+import { readPart } from '@joinery/http-client/file-requests'
 import { hashOf } from './hash.ts'
 import { RequestQueue } from './request-queue.ts'
 import type { FileValue } from './storage.ts'
@@ -86,7 +88,7 @@ export class Downloads {
     const nextPart = async (): Promise<Blob | undefined> => {
       if (!isWanted()) return undefined
       const to = Math.min(size, received + this.#transfer.partBytes)
-      return await this.#transfer.request(to - received, ({ readPart }, options) =>
+      return await this.#transfer.request(to - received, (options) =>
         readPart({ document, hash, size }, { from: received, to }, options),
       )
     }

@@ -4,7 +4,6 @@
  */
 
 import type { ClientContext } from '../document/context.ts'
-import { readHistory } from '../full/on-demand.ts'
 import { historyOf } from '../history/history.ts'
 import { OWN } from '../local/stored-log.ts'
 import type { KeptFile } from './storage.ts'
@@ -39,12 +38,7 @@ async function authorOf(context: ClientContext, { document, hash }: KeptFile): P
   let author: string | undefined
   let before: number | undefined
   do {
-    const page = await historyOf(
-      context,
-      document,
-      { limit: 1_000, ...(before !== undefined && { before }) },
-      readHistory,
-    )
+    const page = await historyOf(context, document, { limit: 1_000, ...(before !== undefined && { before }) })
     for (const { who, node, patches } of page.entries) {
       if (node === context.nodeId && JSON.stringify(patches).includes(hash)) author = who
     }

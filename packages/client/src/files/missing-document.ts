@@ -2,7 +2,9 @@
  * Delays uploading a file, and reporting it as saved, until its locally edited document has reached the server. A file
  * uploaded earlier would belong to whoever creates the document, and be deleted if nothing references it.
  */
+
 import type { ClientError } from '@joinery/http-client/common'
+import { readPart } from '@joinery/http-client/file-requests'
 import type { ClientParts } from '../client/parts.ts'
 import { isWaiting } from '../outbox/outbox.ts'
 import { storedEntry } from '../outbox/stored-entry.ts'
@@ -46,7 +48,7 @@ async function askServer(transfer: Transfer, file: KeptFile): Promise<ClientErro
 export async function readRefusal(transfer: Transfer, { document, file }: KeptFile): Promise<ClientError | undefined> {
   const range = { from: 0, to: Math.min(1, file.size) }
   try {
-    await transfer.request(0, ({ readPart }, options) => readPart({ ...file, document }, range, options))
+    await transfer.request(0, (options) => readPart({ ...file, document }, range, options))
     return undefined
   } catch (error) {
     const refusal = refusalOf(error)

@@ -1,6 +1,6 @@
 /** Uploads one file in parts, resuming from the bytes that the server already has. */
 import { ClientError } from '@joinery/http-client/common'
-import type { Received } from '@joinery/http-client/file-requests'
+import { type Received, sendPart } from '@joinery/http-client/file-requests'
 import type { FileLedger } from './ledger.ts'
 import type { Origin } from './origin.ts'
 import type { FileOwner } from './owner.ts'
@@ -54,7 +54,7 @@ function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending
   let hasConditions = true
   let bound = origin
   const request = (part?: Part): Promise<Received> =>
-    transfer.request(part?.content.size ?? 0, async ({ sendPart }, options) => {
+    transfer.request(part?.content.size ?? 0, async (options) => {
       if ((await owner.scope()) !== kept.scope) throw new ClientError('CLIENT_OFFLINE', 'another user is signed in')
       // Look up the incarnation again: the document may have synced since this attempt began.
       const incarnation = bound === undefined ? (await ledger.get(kept))?.incarnation : undefined

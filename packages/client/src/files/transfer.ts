@@ -2,12 +2,10 @@
 
 import { ClientError } from '@joinery/http-client/common'
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
-import type * as FileRequests from '@joinery/http-client/file-requests'
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import type { ClientParts } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { claimsOf } from '../connection/token-claims.ts'
-import { loadLater } from '../full/load-later.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 import type { FileLimits } from './limits.ts'
 import { PartSize } from './part-size.ts'
@@ -67,12 +65,8 @@ export class Transfer {
   }
 
   /** Sends one request that transfers `bytes` bytes, and adapts the part size to its duration. */
-  async request<A>(
-    bytes: number,
-    send: (requests: typeof FileRequests, options: DocumentRequestOptions) => Promise<A>,
-  ): Promise<A> {
+  async request<A>(bytes: number, send: (options: DocumentRequestOptions) => Promise<A>): Promise<A> {
     this.requireOnline()
-    const requests = await loadLater(() => import('@joinery/http-client/file-requests'))
     const { host } = this.#parts.context
     const { partTimeoutMs } = this.#limits
     const startedMs = host.nowMs()
@@ -82,7 +76,7 @@ export class Transfer {
         if (claimsOf(options.apiKey).sub !== this.#sessionSubject()) {
           throw new ClientError('CLIENT_OFFLINE', 'another user is signing in')
         }
-        return send(requests, { ...options, requestTimeoutMs: partTimeoutMs })
+        return send({ ...options, requestTimeoutMs: partTimeoutMs })
       })
       this.#partSize.succeeded(bytes, host.nowMs() - startedMs)
       return answer

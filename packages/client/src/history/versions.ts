@@ -9,10 +9,10 @@ import {
   versionsRequest,
   type WireRequest,
 } from '@joinery/http-client/internal'
+import { send as sendRequest } from '@joinery/http-client/internal/send'
 import { contentCipherOf } from '../document/context.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { OpenDoc } from '../document/types.ts'
-import { send as sendRequest } from '../full/on-demand.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 
 /**

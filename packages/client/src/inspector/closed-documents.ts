@@ -2,7 +2,6 @@
 
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
-import { hookOf } from '../common/features.ts'
 import type { Documents } from '../document/documents.ts'
 import { outboxOf } from '../outbox/outbox.ts'
 import { unsent } from '../outbox/stored-edits.ts'
@@ -24,9 +23,7 @@ export class ClosedDocuments {
     this.#onChange = onChange
     this.#signal = signal
     const parts = partsOf(client)
-    // Inspecting must not attach an outbox to a client that has none.
-    const sent = hookOf(parts.features, 'unsent') ? [outboxOf(parts).settled] : []
-    for (const event of [documents.ended, documents.removed, ...sent]) {
+    for (const event of [documents.ended, documents.removed, outboxOf(parts).settled]) {
       const unsubscribe = event.add(() => this.refresh())
       signal.addEventListener('abort', unsubscribe)
     }

@@ -4,7 +4,7 @@
  */
 import type { FieldSpecs, JsonValue, TypeTable } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
-import { ClientError } from '@joinery/http-client/internal/errors'
+import { ClientError } from '@joinery/http-client/common'
 import type { DocReplica } from '../local/storage-provider.ts'
 
 /** Receives errors that a migration throws while converting deleted tree nodes. */

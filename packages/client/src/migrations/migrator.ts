@@ -1,14 +1,11 @@
-/**
- * Runs an open document's outstanding migrations whenever it is online and writable. This module is loaded on demand,
- * so functions shared with the main bundle are passed in rather than imported.
- */
+/** Runs an open document's outstanding migrations whenever it is online and writable. */
 import type { FieldSpecs, Migration } from '@joinery/core'
-import type { planOf } from '@joinery/core/internal'
-import { ClientError } from '@joinery/http-client/internal/errors'
+import { planOf } from '@joinery/core/internal'
+import { ClientError } from '@joinery/http-client/common'
 import type { ClientContext } from '../document/context.ts'
-import type { mayWrite } from '../local/may-write.ts'
-import type { showsOnlySeed } from '../local/replica-state.ts'
-import type { connectWaitMs } from '../local/retry.ts'
+import { mayWrite } from '../local/may-write.ts'
+import { showsOnlySeed } from '../local/replica-state.ts'
+import { connectWaitMs } from '../local/retry.ts'
 import type { DocReplica } from '../local/storage-provider.ts'
 import { type MigrateOptions, migrate, type Step } from './migrate.ts'
 
@@ -20,13 +17,6 @@ export interface MigratorOptions<S extends FieldSpecs> extends MigrateOptions<S>
   readonly onStatus: () => void
 }
 
-export interface MigratorTools {
-  readonly connectWaitMs: typeof connectWaitMs
-  readonly mayWrite: typeof mayWrite
-  readonly planOf: typeof planOf
-  readonly showsOnlySeed: typeof showsOnlySeed
-}
-
 export class Migrator<S extends FieldSpecs> {
   /** Set if a migration step has thrown. `loaded` then rejects. */
   error: ClientError | undefined
@@ -35,7 +25,6 @@ export class Migrator<S extends FieldSpecs> {
   /** Set if a step threw while converting deleted records, which stay unmigrated. */
   #unconverted: ClientError | undefined
   readonly #options: MigratorOptions<S>
-  readonly #tools: MigratorTools
   /** The document's incarnation id, if the document was empty at the last check. */
   #blank: string | undefined
   /** The incarnation created on this device. Has no suffix if the document was first opened without migrations. */
@@ -48,11 +37,10 @@ export class Migrator<S extends FieldSpecs> {
   #isClosed = false
   #wake = (): void => {}
 
-  /** @param blank the document's incarnation, if it was empty when the migrations were set. */
-  constructor(options: MigratorOptions<S>, tools: MigratorTools, blank: string | undefined) {
+  constructor(options: MigratorOptions<S>) {
+    const { doc } = options.replica
     this.#options = options
-    this.#tools = tools
-    this.#blank = blank
+    this.#blank = showsOnlySeed(doc) ? doc.incarnation : undefined
   }
 
   /** A non-fatal migration error. The document remains usable. */
@@ -75,7 +63,7 @@ export class Migrator<S extends FieldSpecs> {
   /** Whether `loaded` must wait for migrations while the client is online. */
   get isWaiting(): boolean {
     const { replica } = this.#options
-    if (!replica.isLive && this.#tools.showsOnlySeed(replica.doc)) return true
+    if (!replica.isLive && showsOnlySeed(replica.doc)) return true
     const step = this.#next()
     if (step === undefined || !this.#maySend()) return false
     // After a failure, stop waiting if the step is only bookkeeping, or if a proxy responded instead of the server.
@@ -98,7 +86,7 @@ export class Migrator<S extends FieldSpecs> {
   #maySend(): boolean {
     const { access } = this.#options.replica
     const isRefused = this.#refusedUnder !== undefined && this.#refusedUnder.access === access
-    const isAllowed = access === undefined || this.#tools.mayWrite(access)
+    const isAllowed = access === undefined || mayWrite(access)
     return !this.#isClosed && !isRefused && this.error === undefined && isAllowed
   }
 
@@ -106,13 +94,13 @@ export class Migrator<S extends FieldSpecs> {
     const { migrations, replica } = this.#options
     const { doc } = replica
     if (doc.incarnation === this.#done) return undefined
-    if (this.#tools.showsOnlySeed(doc)) {
+    if (showsOnlySeed(doc)) {
       this.#blank = doc.incarnation
       return undefined
     }
     if (doc.incarnation === this.#blank && replica.pending > 0) this.#created = this.#blank
     this.#blank = undefined
-    const steps = stepsOf(migrations, doc.incarnation, doc.incarnation === this.#created, this.#tools)
+    const steps = stepsOf(migrations, doc.incarnation, doc.incarnation === this.#created)
     const step = steps.find((each) => !each.isDone(doc))
     if (step === undefined) this.#done = doc.incarnation
     return step
@@ -124,7 +112,7 @@ export class Migrator<S extends FieldSpecs> {
     for (let failures = 0; (await this.#attempt(step)) === 'again' && !this.#isClosed; failures += 1) {
       onStatus()
       await new Promise<void>((resolve) => {
-        const cancel = context.host.setTimer(this.#tools.connectWaitMs(context, failures), resolve)
+        const cancel = context.host.setTimer(connectWaitMs(context, failures), resolve)
         void this.#changed().then(cancel).then(resolve)
       })
     }
@@ -166,12 +154,7 @@ function isExpected({ code, problem }: ClientError, { name }: Step): boolean {
  * Returns the steps to run, in order: the migrations added since the document was created, then their markers.
  * @param isNew whether the document was created on this device, even if its incarnation has no suffix.
  */
-function stepsOf(
-  migrations: readonly Migration[],
-  incarnation: string,
-  isNew: boolean,
-  { planOf }: MigratorTools,
-): Step[] {
+function stepsOf(migrations: readonly Migration[], incarnation: string, isNew: boolean): Step[] {
   const first = migrations.findLastIndex((migration) => incarnation.includes(planOf(migration)?.suffix ?? '\0')) + 1
   const later = migrations.slice(first)
   const steps = later.map((migration): Step => {

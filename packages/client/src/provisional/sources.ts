@@ -4,7 +4,6 @@ import { refuse } from '@joinery/http-client/common'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { ClientContext } from '../document/context.ts'
-import { recovery } from '../full/recovery.ts'
 import { ProvisionalReplica, type Settings } from './replica.ts'
 import type { Source } from './types.ts'
 
@@ -35,7 +34,6 @@ export function addSource(
   }
   settingsOf.set(context, settings)
   if (before) return
-  attach(recovery)
   attach({
     takesProvisional: true,
     extend(options, parts) {

@@ -1,19 +1,21 @@
 /** Discards refused edits. */
 
 import type { FieldSpecs } from '@joinery/core'
-import { refuse } from '@joinery/http-client/internal/errors'
+import { refuse } from '@joinery/http-client/common'
 import type { SessionRefusal } from '@joinery/sync'
-import type { StashedEdit } from '../local/records.ts'
+import type { ReplicaParts } from '../document/replica-hooks.ts'
+import { editIdOf, splitSeed } from '../local/pending-changes.ts'
+import { readStashed, type StashedEdit } from '../local/records.ts'
 import type { RebuiltState } from '../local/replica-state.ts'
 import type { Discarded } from '../local/storage-provider.ts'
+import { storedState } from '../refusals/rebuild.ts'
 import type { StashedEdits } from '../refusals/stashed-edits.ts'
 import { withoutEdit } from './settle-edit.ts'
-import type { Refused } from './settle-tools.ts'
 
 /** @param which defaults to all stashed edits and the first refused pending one. */
-export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: Discarded): Promise<void> {
+export async function discard<S extends FieldSpecs>(refused: ReplicaParts<S>, which?: Discarded): Promise<void> {
   const { copy, stashed, subscription, onStatus } = refused
-  if (typeof which === 'object') return void (await subscription.replace(refused.tools.storedState(copy)))
+  if (typeof which === 'object') return void (await subscription.replace(storedState(copy)))
   const { refusal } = copy.state
   const id = which === 'all' ? undefined : which
   const index = id === undefined ? 0 : placeOf(refused, id)
@@ -37,7 +39,7 @@ export function removeStashed<S extends FieldSpecs>(stashed: StashedEdits<S>, id
 
 /** Removes stashed edits from the storage. */
 function unstash<S extends FieldSpecs>(
-  { copy, tools }: Refused<S>,
+  { copy }: ReplicaParts<S>,
   edits: readonly StashedEdit[],
 ): Promise<void> | undefined {
   const ids = new Set(edits.map(({ id }) => id))
@@ -46,7 +48,7 @@ function unstash<S extends FieldSpecs>(
     apply,
     async write({ store, stashedPrefix }) {
       for (const { name, value } of await store.values(stashedPrefix)) {
-        const kept = apply(tools.readStashed(value))
+        const kept = apply(readStashed(value))
         await store.setValue(name, kept[0] && JSON.stringify(kept))
       }
     },
@@ -54,28 +56,28 @@ function unstash<S extends FieldSpecs>(
 }
 
 function tryWithout<S extends FieldSpecs>(
-  { copy, tools }: Refused<S>,
+  { copy }: ReplicaParts<S>,
   index: number,
   id: string | undefined,
 ): RebuiltState<S> | undefined {
   // If the document itself is refused, so are all its edits.
   const isWhole = !copy.state.remote?.followable || copy.access?.role === 'none'
-  if (id === 'all' || (id === undefined && isWhole)) return tools.storedState(copy)
-  return withoutEdit(copy, index, tools)
+  if (id === 'all' || (id === undefined && isWhole)) return storedState(copy)
+  return withoutEdit(copy, index)
 }
 
 function stashOthers<S extends FieldSpecs>(
-  { copy, stashed, tools }: Refused<S>,
+  { copy, stashed }: ReplicaParts<S>,
   index: number,
   refusal: SessionRefusal,
 ): RebuiltState<S> {
   const edits = stashed.take(refusal)
   const dropped = edits[index]?.id
   removeStashed(stashed, dropped)
-  return { ...tools.storedState(copy), stashed: edits.filter((edit) => edit.id !== dropped) }
+  return { ...storedState(copy), stashed: edits.filter((edit) => edit.id !== dropped) }
 }
 
 /** Returns the index of a pending edit, or -1 if there is none with this id. */
-export function placeOf<S extends FieldSpecs>({ copy, tools }: Pick<Refused<S>, 'copy' | 'tools'>, id: string): number {
-  return tools.splitSeed(copy.state.pending)[1].findIndex((edit) => tools.editIdOf(edit) === id)
+export function placeOf<S extends FieldSpecs>({ copy }: Pick<ReplicaParts<S>, 'copy'>, id: string): number {
+  return splitSeed(copy.state.pending)[1].findIndex((edit) => editIdOf(edit) === id)
 }

@@ -20,7 +20,7 @@ interface Rebase<S extends FieldSpecs> {
   readonly passes: readonly (readonly Step[])[]
   /** The document to change. Without one, no edit is complete. */
   readonly target: BareDoc<S> | undefined
-  readonly tools: SeriesTools
+  readonly tools?: SeriesTools
   readonly rules: RepeatOptions
 }
 

@@ -1,26 +1,25 @@
-/** Discards or retries refused edits. Loaded on demand when the server first refuses one. */
+/** Sends some pending edits without the others, which the server refuses. */
 
 import type { FieldSpecs } from '@joinery/core'
-import { refuse } from '@joinery/http-client/internal/errors'
+import { refuse } from '@joinery/http-client/common'
 import type { SessionRefusal } from '@joinery/sync'
 import type { ClientContext } from '../document/context.ts'
-import { discard, placeOf, removeStashed } from './discard.ts'
+import type { ReplicaParts } from '../document/replica-hooks.ts'
+import { editIdOf, splitSeed } from '../local/pending-changes.ts'
+import { placeOf, removeStashed } from './discard.ts'
 import { withEditFirst, withOnly } from './settle-edit.ts'
-import type { Refused } from './settle-tools.ts'
-
-export { discard }
 
 /**
  * Sends one edit ahead of the others and resolves once the server has stored it. Returns false if the edit is already
  * first or depends on earlier ones, in which case all must be resent.
  */
-export async function retryFirst<S extends FieldSpecs>(refused: Refused<S>, id: string): Promise<boolean> {
-  const { copy, subscription, onStatus, tools } = refused
+export async function retryFirst<S extends FieldSpecs>(refused: ReplicaParts<S>, id: string): Promise<boolean> {
+  const { copy, subscription, onStatus } = refused
   const index = placeOf(refused, id)
   if (index < 0) refuse('CLIENT_ARGUMENT', `no edit with the id "${id}" can be retried`)
-  const rebuilt = index === 0 ? undefined : withEditFirst(copy, index, tools)
+  const rebuilt = index === 0 ? undefined : withEditFirst(copy, index)
   if (rebuilt === undefined) return false
-  const first = tools.splitSeed(rebuilt.pending)[1][0]
+  const first = splitSeed(rebuilt.pending)[1][0]
   const replaced = subscription.replace(rebuilt)
   onStatus()
   await Promise.all([replaced, copy.waiters.until(first?.order)])
@@ -32,7 +31,7 @@ export async function retryFirst<S extends FieldSpecs>(refused: Refused<S>, id: 
  * the edits that only this storage has.
  */
 export async function unfork<S extends FieldSpecs>(
-  { copy, stashed, subscription, tools }: Refused<S>,
+  { copy, stashed, subscription }: ReplicaParts<S>,
   context: ClientContext,
   refusal: SessionRefusal,
 ): Promise<void> {
@@ -44,10 +43,10 @@ export async function unfork<S extends FieldSpecs>(
   const kept = state.pending.filter(
     ({ actor }) => actor === state.actor.id || own.some((each) => each?.actor === actor),
   )
-  const rebuilt = kept[0] && kept[0] !== state.pending[0] && withOnly(copy, new Set(kept), tools)
+  const rebuilt = kept[0] && kept[0] !== state.pending[0] && withOnly(copy, new Set(kept))
   if (!rebuilt) return
   const edits = stashed.take(refusal)
-  const repeated = kept.flatMap((edit) => removeStashed(stashed, tools.editIdOf(edit)))
+  const repeated = kept.flatMap((edit) => removeStashed(stashed, editIdOf(edit)))
   await subscription.replace({
     ...rebuilt,
     position: undefined,

@@ -1,5 +1,5 @@
 /** Implements `client.delete` and `client.forget`, and removes idle documents from the device. */
-import type { deleteDocument } from '@joinery/http-client/document-requests'
+import { deleteDocument } from '@joinery/http-client/document-requests'
 import type { ClientFeature, ClientParts } from '../client/parts.ts'
 import type { ForgetOptions } from '../client/types.ts'
 import { ofPresentPerson } from '../document/context.ts'
@@ -7,18 +7,16 @@ import { storageError } from '../local/storage-error.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 import { forgetDocument, idleDocuments } from './forget.ts'
 
-export function removalWith(send: typeof deleteDocument): ClientFeature {
-  return {
-    start: (parts) =>
-      void forgetIdle(parts).catch(() => {
-        // Ignore errors: the next startup retries the cleanup, and opening a document reports storage read errors.
-      }),
-    forget,
-    async delete({ context, documents }, id) {
-      await withCredentials(context, (options) => send(id, options))
-      documents.removed.emit(id, true)
-    },
-  }
+export const removal: ClientFeature = {
+  start: (parts) =>
+    void forgetIdle(parts).catch(() => {
+      // Ignore errors: the next startup retries the cleanup, and opening a document reports storage read errors.
+    }),
+  forget,
+  async delete({ context, documents }, id) {
+    await withCredentials(context, (options) => deleteDocument(id, options))
+    documents.removed.emit(id, true)
+  },
 }
 
 export async function forget(parts: ClientParts, id: string, options?: ForgetOptions): Promise<void> {

@@ -12,16 +12,15 @@ export async function withCredentials<A>(
   const { subject, auth } = identity
   const offline = hookOf(features, 'offline')
   if (offline) throw offline
+  // A new client has no key yet.
+  if (!identity.key && typeof auth === 'function') identity.key = await auth()
   const attempt = (): Promise<A> =>
     send({
       url,
       tenant,
       nodeId,
       host,
-      // `send` may load code first, during which a new client gets its key.
-      get apiKey() {
-        return identity.key || undefined
-      },
+      apiKey: identity.key || undefined,
       fetch: subject ? onlyAs(subject, fetch) : fetch,
       requestTimeoutMs: limits.deleteTimeoutMs,
     })

@@ -119,8 +119,7 @@ export class UndoHistory {
 
   /** Creates an undo manager from saved steps, ignoring them if they are unusable. */
   #open(doc: Undoable, steps: JsonValue | undefined): GestureUndoManager {
-    const manner = () =>
-      this.#document.context.undoGrouping === 'time' && this.#manner === typedIn ? undefined : this.#manner
+    const manner = () => this.#manner
     const isProvisional = (time: number) =>
       !!this.#document.replica.state?.pending.some(({ timeMicros }) => timeMicros === time)
     const options = { manner, isProvisional }

@@ -6,7 +6,7 @@ import { expectBody, startDevice, startPeople } from '../encrypted/support.ts'
 import type { visit } from './encrypted-page.ts'
 
 it.each(['firefox', 'webkit'] as const)(
-  '%s keeps its keys and shares with Node.js, also with the lazy client',
+  '%s keeps its keys and shares with Node.js',
   async (name) => {
     const pages = await servePage(new URL('encrypted-page.ts', import.meta.url), { splitting: true })
     onTestFinished(() => pages.close())
@@ -14,18 +14,17 @@ it.each(['firefox', 'webkit'] as const)(
     const ben = await startDevice(at, 'ben', { acceptFrom: () => true })
     const engine = await startEngine(name)
     onTestFinished(() => engine.remove())
-    const append = async (word: string, isLazy: boolean) => {
+    const append = async (word: string) => {
       await engine.goto(pages.url)
       return engine.evaluate((its) => (globalThis as unknown as { visit: typeof visit }).visit(its), {
         url: at.url,
         word,
-        isLazy,
       })
     }
-    expect(await append('a', true)).toBe('a')
-    expect(await append('b', false)).toBe('ab')
+    expect(await append('a')).toBe('a')
+    expect(await append('b')).toBe('ab')
     await engine.restart()
-    expect(await append('c', true)).toBe('abc')
+    expect(await append('c')).toBe('abc')
     await expectBody(await ben.open(), 'abc')
   },
   120_000,

@@ -3,20 +3,16 @@ import { defineSchema, text } from '@joinery/core'
 import { browserStorage } from '../../src/browser.ts'
 import { documentEncryption, openEncryption } from '../../src/encrypted.ts'
 import { createClient } from '../../src/index.ts'
-import * as lazy from '../../src/lazy.ts'
 
 interface Visit {
   readonly url: string
   readonly word: string
-  readonly isLazy: boolean
 }
 
 /** Ann appends a word and shares the document with Ben. Returns its text. */
-export async function visit({ url, word, isLazy }: Visit): Promise<string> {
+export async function visit({ url, word }: Visit): Promise<string> {
   const options = { url, tenant: 'acme', nodeId: 'browser', auth: 'ann' }
-  const client = isLazy
-    ? lazy.createClient({ ...options, storage: lazy.browserStorage({ name: 'app' }) })
-    : createClient({ ...options, storage: browserStorage({ name: 'app' }) })
+  const client = createClient({ ...options, storage: browserStorage({ name: 'app' }) })
   openEncryption(client, { documents: 'private/' })
   const doc = client.open('private/note', defineSchema({ body: text() }))
   await doc.ready

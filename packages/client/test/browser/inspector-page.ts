@@ -2,7 +2,6 @@
 import { defineSchema, list, lww, orMap, richText, struct, text, tree } from '@joinery/core'
 import { browserStorage } from '../../src/browser.ts'
 import { createClient } from '../../src/index.ts'
-import * as lazy from '../../src/lazy.ts'
 
 const card = struct({ name: lww<string>() })
 
@@ -13,13 +12,10 @@ export const schema = defineSchema({
   pages: orMap(richText()),
 })
 
-export async function start(url: string, kind: 'lazy' | 'eager') {
+export async function start(url: string) {
   const { inspect } = await import('../../src/inspector.ts')
   const options = { url, tenant: 'acme', nodeId: 'device', auth: 'ann', limits: { connectRetryMsMax: 250 } }
-  const client =
-    kind === 'lazy'
-      ? lazy.createClient({ ...options, storage: lazy.browserStorage({ name: 'app' }) })
-      : createClient({ ...options, storage: browserStorage({ name: 'app' }) })
+  const client = createClient({ ...options, storage: browserStorage({ name: 'app' }) })
   const inspector = inspect(client)
   const doc = client.open('board', schema)
   await doc.ready

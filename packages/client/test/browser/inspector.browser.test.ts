@@ -43,7 +43,7 @@ async function openTab(context: BrowserContext, ...options: Parameters<typeof st
   }
 }
 
-async function setUp(kind: 'lazy' | 'eager' = 'lazy') {
+async function setUp() {
   const server = await startPeople({ allowOrigins: [new URL(pages.url).origin] })
   const remote = server.client('backend').open('board', schema)
   await remote.loaded
@@ -58,7 +58,7 @@ async function setUp(kind: 'lazy' | 'eager' = 'lazy') {
     await context.close()
     expect(errors).toEqual([])
   })
-  const open = () => openTab(context, server.url, kind)
+  const open = () => openTab(context, server.url)
   const tab = await open()
   await tab.shows('board live')
   return { remote, grant, open, tab }
@@ -83,8 +83,8 @@ test('shows live values as text, and keeps the focus while they change', async (
   expect(await tab.panel.locator(':focus').textContent()).toBe('Joinery: online')
 })
 
-test.each(['lazy', 'eager'] as const)('takes all tabs of a %s client offline, also later ones', async (kind) => {
-  const { remote, open, tab: first } = await setUp(kind)
+test('takes all tabs offline, also later ones', async () => {
+  const { remote, open, tab: first } = await setUp()
   const second = await open()
   await second.shows('board live')
   await second.offline.check()

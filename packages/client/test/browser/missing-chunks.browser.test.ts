@@ -51,14 +51,6 @@ it('shares the storage with a newer tab', async () => {
   expect((await stored('beside')).items).toEqual(['stale', 'fresh'])
 })
 
-it('rejects a call that needs a chunk, and continues to sync', async () => {
-  const tab = await startedWithoutChunks('rejected')
-  await expect(tab.discard()).rejects.toThrow('failed to load part of the application')
-  await tab.edit(['kept'])
-  expect(await tab.saved()).toBeUndefined()
-  expect((await stored('rejected')).items).toEqual(['kept'])
-})
-
 it.each([
   [false, 'CLIENT_OFFLINE'],
   [true, 'CLIENT_STORAGE'],

@@ -8,7 +8,7 @@ import { expectBody, schema, startShared, write } from './support.ts'
 
 const chunks = vi.hoisted(() => ({ areAvailable: true }))
 
-vi.mock('../../src/full/load-later.ts', () => ({
+vi.mock('../../src/common/load-later.ts', () => ({
   loadLater: async (load: () => Promise<unknown>) => {
     if (chunks.areAvailable) return load()
     throw new ClientError('CLIENT_OFFLINE', 'failed to load part of the application')

@@ -1,7 +1,6 @@
 /** The ids that seeds make, also when the seeds of two releases meet in one document. */
 
 import { defineSchema, defineSeed, list, lww, richText, type Seed, struct, text, tree } from '@joinery/core'
-import { defineSeed as defineRepeatingSeed } from '@joinery/core/seeds'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { startServer, type TestServer } from '../../../server/test/live/harness.ts'
@@ -16,8 +15,8 @@ const schema = defineSchema({
 })
 type Board = OpenDoc<typeof schema.fields>
 
-const seedOf = (titles: readonly string[], define = defineSeed): Seed<typeof schema.fields> =>
-  define(schema, ({ cards, labels, favourite }) => {
+const seedOf = (titles: readonly string[]): Seed<typeof schema.fields> =>
+  defineSeed(schema, ({ cards, labels, favourite }) => {
     for (const title of titles) {
       const { body } = cards.create({ title })
       body.insert(0, title)
@@ -65,12 +64,6 @@ it('the id of a list element that a seed has stored finds the element on every d
 
 it.each([
   ['another seed keeps its own nodes', newSeed, ['Done,Salad,Soup', 'Ideas', 'Next,Bread', 'To do!'], oldSeed],
-  [
-    'an unrelated seed that repeats edits is added once',
-    seedOf(['Ideas', 'Next'], defineRepeatingSeed),
-    ['Done,Salad,Soup', 'Ideas', 'Next,Bread', 'To do!'],
-    seedOf(['To do', 'Done'], defineRepeatingSeed),
-  ],
   ['the same seed is there once', oldSeed, ['Done,Bread,Salad,Soup', 'To do!'], oldSeed],
 ])('two devices begin a board offline that exists: %s', async (_, seed, columns, own) => {
   line.cut()

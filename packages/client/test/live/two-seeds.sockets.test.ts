@@ -1,8 +1,8 @@
 /** A device begins a document offline that the server has with the seed of another release. */
 import {
   defineMigration,
-  defineSeed as definePlainSeed,
   defineSchema,
+  defineSeed,
   json,
   list,
   lww,
@@ -14,7 +14,6 @@ import {
   tree,
   twoPhaseSet,
 } from '@joinery/core'
-import { defineSeed } from '@joinery/core/seeds'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startServer, type TestServer } from '../../../server/test/live/harness.ts'
@@ -24,8 +23,8 @@ import { client } from './support.ts'
 const shape = struct({ x: lww<number>(), y: lww<number>(), likes: pnCounter(), label: text(), props: json() })
 const schema = defineSchema({ map: orMap(shape), list: list(shape), tree: tree(shape), page: json() })
 
-const seedOf = (x: number, define = defineSeed): Seed<typeof schema.fields> =>
-  define(schema, (root) => {
+const seedOf = (x: number): Seed<typeof schema.fields> =>
+  defineSeed(schema, (root) => {
     const values = { x, likes: 3, label: 'Hello', props: { pos: [10, 20] } }
     root.list.create(values)
     for (const id of ['title', 'hint']) {
@@ -65,15 +64,10 @@ async function begin(x: number) {
   return doc
 }
 
-describe.each([
-  ['joinery', definePlainSeed],
-  ['joinery/seeds', defineSeed],
-])('with a seed of %s', (_, define) => {
+describe('edits that were made on another seed', () => {
   it.each([1, 2, 3])('edits of seeded values add nothing else of their seed (%d)', async (x) => {
     const ben = await begin(x)
-    const devices = ['ann', 'cem'].map((node) =>
-      client(line.url, node).open('canvas', schema, { seed: seedOf(9, define) }),
-    )
+    const devices = ['ann', 'cem'].map((node) => client(line.url, node).open('canvas', schema, { seed: seedOf(9) }))
     for (const doc of devices) {
       await doc.ready
       doc.change((root) => root.map.get('title')?.x.set(5))
@@ -98,7 +92,7 @@ describe.each([
 
   it.each([1, 2, 3, 4])('a converted seed is not migrated again (%d)', async (x) => {
     await begin(x)
-    const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(x * 10, define), migrations: [tenfold] })
+    const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(x * 10), migrations: [tenfold] })
     await ann.ready
     ann.change((root) => root.map.get('title')?.y.set(2))
     line.restore()
@@ -111,7 +105,7 @@ describe.each([
 
   it.each(['map', 'tree'] as const)('an edited record that the %s lacks arrives whole', async (field) => {
     const ben = await begin(1)
-    const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(9, define) })
+    const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(9) })
     await ann.ready
     ann.change((root) => root[field].get('hint')?.y.set(2))
     line.restore()

@@ -3,17 +3,15 @@ import { defineSchema, list, lww } from '@joinery/core'
 import { systemHost } from '@joinery/http-client/common'
 import { expect, it } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
-import type { ClientOptions } from '../../src/index.ts'
 import { client } from './support.ts'
 
 const schema = defineSchema({ items: list<string>(), seen: lww<number>() })
 
-/** Returns the items after each undo. */
-async function stepsWith(options: Partial<ClientOptions>): Promise<string[]> {
+it('every action is a step of its own, unless it is grouped', async () => {
   const { server } = await startServer()
   let nowMs = Date.now()
   const host = { ...systemHost, nowMs: () => nowMs }
-  const doc = client(`http://127.0.0.1:${server.port}`, 'phone', { ...options, host }).open('plan', schema)
+  const doc = client(`http://127.0.0.1:${server.port}`, 'phone', { host }).open('plan', schema)
   await doc.loaded
   const { undo } = doc
   const add = (item: string, afterMs: number) => {
@@ -32,13 +30,5 @@ async function stepsWith(options: Partial<ClientOptions>): Promise<string[]> {
   const steps: string[] = []
   while (undo.undo()) steps.push(doc.root.items.toJSON().join(''))
   expect(doc.root.seen.value).toBe(1)
-  return steps
-}
-
-it('by default every action is a step', async () => {
-  expect(await stepsWith({})).toEqual(['abcd', 'abc', 'ab', 'a', ''])
-})
-
-it('by time, all changes until a pause of half a second are a step', async () => {
-  expect(await stepsWith({ undoGrouping: 'time' })).toEqual(['abcd', 'abc', ''])
+  expect(steps).toEqual(['abcd', 'abc', 'ab', 'a', ''])
 })

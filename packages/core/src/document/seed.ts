@@ -10,9 +10,7 @@ import { BareDoc } from './bare-doc.ts'
 import { type Change, openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent, NOWHERE, unnamedActor } from './content-actor.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
-import { RESEED } from './reseeder.ts'
 import type { FieldSpecs, Fields, Schema } from './schema.ts'
-import { addSeed } from './separate-seed.ts'
 
 /** Initial content of documents. */
 export interface Seed<S extends FieldSpecs = FieldSpecs> {
@@ -24,11 +22,8 @@ export interface Seed<S extends FieldSpecs = FieldSpecs> {
   change(incarnation: string): Uint8Array
 }
 
-/**
- * Defines the initial content of documents. `fill` must be deterministic: no random ids, no clock. Throws
- * `CORE_PRECONDITION_FAILED` if two runs differ or write nothing, and `CORE_LIMIT_EXCEEDED` for an oversized seed.
- */
-export function defineSeed<S extends FieldSpecs, R>(
+/** Runs `fill`, and names its change by its content. `defineSeed` adds what a client needs when seeds differ. */
+export function makeSeed<S extends FieldSpecs, R>(
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
@@ -38,7 +33,7 @@ export function defineSeed<S extends FieldSpecs, R>(
   if (contentActor(makeUnnamed(schema, fill)) !== actor) {
     refuse('CORE_PRECONDITION_FAILED', 'a seed must be deterministic: avoid random ids and the clock')
   }
-  return { schema, actor, change: (incarnation) => changeBy(actor, change, incarnation), [RESEED]: addSeed } as Seed<S>
+  return { schema, actor, change: (incarnation) => changeBy(actor, change, incarnation) }
 }
 
 function makeUnnamed<S extends FieldSpecs, R>(schema: Schema<S>, fill: (root: Fields<S>) => R & NoPromise<R>): Change {

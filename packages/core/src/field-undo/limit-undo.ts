@@ -5,7 +5,7 @@
  */
 import type { Step } from '../document/undo-steps.ts'
 import * as $ from '../kernel/members.ts'
-import { recordOf, type StoredRecord } from '../reads/root-fields.ts'
+import { recordOf, type StoredRecord } from '../reads/records.ts'
 import { type Scope, scopeOf, type UndoField } from './scope.ts'
 
 /** A document of the client SDK, or the `root` of a `Doc` with its undo manager. */

@@ -6,7 +6,7 @@ import { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { addressOf } from '../kernel/shared-edit-marks.ts'
 import type { Address } from '../kernel/shared-edits.ts'
-import { recordOf, type StoredRecord } from '../reads/root-fields.ts'
+import { recordOf, type StoredRecord } from '../reads/records.ts'
 import type { RichText } from '../rich/rich-text.ts'
 
 /** The name of a root field, or a function that returns a nested field or record, or undefined while there is none. */

@@ -2,10 +2,13 @@
  * Dependency keys for the parts of a document that selectors read and patches change. Unlike a path, a key identifies
  * list elements and tree nodes by id. A key collision only makes a selector run more often.
  */
+
+import { findContainer } from '../document/find.ts'
+import { placeOf, tagOf } from '../engine-access.ts'
 import type { Container } from '../kernel/container.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
-import type { ReadTools } from './read-tools.ts'
-import type { StoredRecord } from './root-fields.ts'
+import * as tags from '../kernel/tags.ts'
+import { recordOf, type StoredRecord } from './records.ts'
 
 /** Key suffix that matches any change inside a value. */
 export const CONTENT = ''
@@ -17,54 +20,44 @@ export const MEMBERS = '//'
 /** A container, or a plain value inside one. */
 export type Part = readonly [container: Container, step?: string | number | undefined]
 
-export class Keys {
-  readonly #tools: ReadTools
+/** Returns the dependency key of a container or plain value, followed by the keys of its ancestors. */
+export function keysOf(...[container, step]: Part): string[] {
+  const { parent, step: own } = placeOf(container)
+  const keys = parent === undefined ? [''] : keysOf(parent, own)
+  return step === undefined ? keys : [`${keys[0]}/${step}`, ...keys]
+}
 
-  constructor(tools: ReadTools) {
-    this.#tools = tools
-  }
+/** Resolves a path to a container or plain value, stopping at the first step that does not exist. */
+export function partAt(root: object, path: Path, next?: string | number): Part {
+  const [struct, spec] = recordOf(root) as StoredRecord
+  const found = findContainer(struct, path, spec)
+  if (found === undefined) return partAt(root, path.slice(0, -1), path.at(-1))
+  const { parent } = placeOf(found)
+  return next === 'children' && parent !== undefined && tagOf(parent) === tags.tree ? [parent] : [found, next]
+}
 
-  /** Returns the dependency key of a container or plain value, followed by the keys of its ancestors. */
-  of(...[container, step]: Part): string[] {
-    const { parent, step: own } = this.#tools.placeOf(container)
-    const keys = parent === undefined ? [''] : this.of(parent, own)
-    return step === undefined ? keys : [`${keys[0]}/${step}`, ...keys]
+/**
+ * Returns the keys that patches invalidate. An index in a path may be stale if a later patch shifted it. That is
+ * safe: the later patch invalidates the collection's `SHAPE` key, and so every selector that read from the
+ * collection.
+ */
+export function changedKeys(root: object, patches: readonly Patch[]): Set<string> {
+  // Always invalidate the root: some changes, such as purging a deleted node, emit no patches.
+  const changed = new Set([CONTENT])
+  for (const { path } of patches) {
+    const part = partAt(root, path)
+    const keys = keysOf(...part)
+    changed.add(keys[0] + SHAPE).add(keys[1] + MEMBERS)
+    for (const key of keys) changed.add(key + CONTENT)
+    addMisfits(part[0], changed)
   }
+  return changed
+}
 
-  /** Resolves a path to a container or plain value, stopping at the first step that does not exist. */
-  partAt(root: object, path: Path, next?: string | number): Part {
-    const { findContainer, placeOf, recordOf, tagOf, tags } = this.#tools
-    const [struct, spec] = recordOf(root) as StoredRecord
-    const found = findContainer(struct, path, spec)
-    if (found === undefined) return this.partAt(root, path.slice(0, -1), path.at(-1))
-    const { parent } = placeOf(found)
-    return next === 'children' && parent !== undefined && tagOf(parent) === tags.tree ? [parent] : [found, next]
-  }
-
-  /**
-   * Returns the keys that patches invalidate. An index in a path may be stale if a later patch shifted it. That is
-   * safe: the later patch invalidates the collection's `SHAPE` key, and so every selector that read from the
-   * collection.
-   */
-  changed(root: object, patches: readonly Patch[]): Set<string> {
-    // Always invalidate the root: some changes, such as purging a deleted node, emit no patches.
-    const changed = new Set([CONTENT])
-    for (const { path } of patches) {
-      const part = this.partAt(root, path)
-      const keys = this.of(...part)
-      changed.add(keys[0] + SHAPE).add(keys[1] + MEMBERS)
-      for (const key of keys) changed.add(key + CONTENT)
-      this.#addMisfits(part[0], changed)
-    }
-    return changed
-  }
-
-  /** Invalidates each enclosing collection whose changed element is not a record. Only records track their reads. */
-  #addMisfits(container: Container, changed: Set<string>): void {
-    const { placeOf, tagOf, tags } = this.#tools
-    const { parent } = placeOf(container)
-    if (parent === undefined) return
-    if (tagOf(container) !== tags.struct && tagOf(parent) !== tags.struct) changed.add(this.of(parent)[0] + MEMBERS)
-    this.#addMisfits(parent, changed)
-  }
+/** Invalidates each enclosing collection whose changed element is not a record. Only records track their reads. */
+function addMisfits(container: Container, changed: Set<string>): void {
+  const { parent } = placeOf(container)
+  if (parent === undefined) return
+  if (tagOf(container) !== tags.struct && tagOf(parent) !== tags.struct) changed.add(keysOf(parent)[0] + MEMBERS)
+  addMisfits(parent, changed)
 }

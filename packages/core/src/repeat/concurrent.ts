@@ -1,9 +1,6 @@
 /** Refines a series for a target with changes that the author of the edits had not seen. */
 import { type ActorId, replicaOf } from '../causality/actor.ts'
-import { openChange } from '../document/change.ts'
-import { writtenFields } from '../document/change-fields.ts'
 import { editedPlace } from '../document/edited-place.ts'
-import { CoreError } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
 import { blockFormat } from '../kernel/frame.ts'
 import type { Patch } from '../kernel/patch.ts'
@@ -38,9 +35,6 @@ export function concurrentTools(
   isSeen?: (actor: ActorId) => boolean,
 ): SeriesTools {
   return {
-    CoreError,
-    openChange,
-    writtenFields,
     continues,
     // In format 1, undo makes a copy anyway.
     undoneLater: ({ edit, patches }, before, after) =>

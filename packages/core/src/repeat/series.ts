@@ -1,11 +1,11 @@
 /** Walks through a history, and applies the difference that each edit made there to another document. */
 import type { ActorId } from '../causality/actor.ts'
 import type { BareDoc } from '../document/bare-doc.ts'
-import type { Change, openChange } from '../document/change.ts'
-import type { writtenFields } from '../document/change-fields.ts'
+import { type Change, openChange } from '../document/change.ts'
+import { writtenFields } from '../document/change-fields.ts'
 import type { ChangeOptions } from '../document/doc-types.ts'
 import type { FieldSpecs } from '../document/schema.ts'
-import type { CoreError } from '../errors.ts'
+import { CoreError } from '../errors.ts'
 import type { Patch } from '../kernel/patch.ts'
 import type { Difference, RepeatedEdits } from './edits.ts'
 import { stepsIn } from './steps.ts'
@@ -13,11 +13,8 @@ import type { Deleted } from './undone.ts'
 
 type Version = Pick<BareDoc, 'find' | 'known'>
 
-/** Passed in, because pages load this module on demand. `concurrent.ts` has the optional members. */
+/** The refinements for a target with concurrent changes. See `concurrent.ts`. */
 export interface SeriesTools {
-  readonly CoreError: typeof CoreError
-  readonly openChange: typeof openChange
-  readonly writtenFields: typeof writtenFields
   /** Whether two edits are repeated as one change. Default: if they type in the same text. */
   readonly continues?: (last: Made, next: Made) => boolean
   /** Returns what an edit deletes, and a later one restores. */
@@ -30,7 +27,7 @@ export interface SeriesTools {
 export interface SeriesOptions<S extends FieldSpecs> {
   /** Loads the document as it was before the first edit. */
   readonly load: () => BareDoc<S>
-  readonly tools: SeriesTools
+  readonly tools?: SeriesTools | undefined
   readonly again: RepeatedEdits
   /** The document to change. Without one, every edit fails. */
   readonly target: BareDoc<S> | undefined
@@ -106,7 +103,7 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
   }
 
   repeat(edit: E): void {
-    const { openChange, writtenFields, continues = isInOneText, undoneLater } = this.#options.tools
+    const { continues = isInOneText, undoneLater } = this.#options.tools ?? {}
     const change = openChange(edit.bytes)
     const fields = writtenFields(change).map(({ name }) => name)
     const patches = applyTo(this.#ahead, edit.bytes)
@@ -126,14 +123,14 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
 
   /** Applies an edit's own operations to the target, as `bytes`. Returns false if the target rejects them. */
   keep(edit: E, bytes: Uint8Array): boolean {
-    const { target, again, tools } = this.#options
+    const { target, again } = this.#options
     const patches = this.#step(edit.bytes)
     let shown: readonly Patch[] | undefined
     try {
       shown = target && applyTo(target, bytes)
       this.changes.push({ bytes, edit })
     } catch (error) {
-      if (!(error instanceof tools.CoreError)) throw error
+      if (!(error instanceof CoreError)) throw error
     }
     // A counter change carries a total that includes earlier increments.
     const isCounted = patches.some((patch) => this.#counters.has(pathOf(patch)))
@@ -170,7 +167,7 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
   #differenceOf(run: readonly Made<E>[]): Difference {
     const [before, after] = [this.#before, this.#after]
     const fields = new Set(run.flatMap((made) => made.fields))
-    const scope = this.#options.tools.refine?.(run, before, after) ?? {
+    const scope = this.#options.tools?.refine?.(run, before, after) ?? {
       steps: stepsIn(
         after,
         run.flatMap((made) => made.patches),
@@ -184,7 +181,7 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
     const { timeMicros, message } = (run.at(-1) as Made<E>).change.header
     // Keep the original timestamp, which decides conflicts.
     this.#lastMicros = Math.max(timeMicros, this.#lastMicros + 1)
-    const observed = tools.observed?.(this.#before, target.actor.id)
+    const observed = tools?.observed?.(this.#before, target.actor.id)
     const options = {
       timeMicros: this.#lastMicros,
       ...(observed && { observed }),
@@ -197,7 +194,7 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
       return again.isComplete ? 'complete' : 'partial'
     } catch (error) {
       // The edit has become invalid, as when a bounded counter would go below zero.
-      if (error instanceof tools.CoreError) return 'failed'
+      if (error instanceof CoreError) return 'failed'
       throw error
     }
   }

@@ -2,18 +2,19 @@ import type { NoPromise } from '../document/no-promise.ts'
 import type { Reseeder } from '../document/reseeder.ts'
 import { RESEED } from '../document/reseeder.ts'
 import type { FieldSpecs, Fields, Schema } from '../document/schema.ts'
-import { defineSeed as definePlainSeed, type Seed } from '../document/seed.ts'
+import { makeSeed, type Seed } from '../document/seed.ts'
 import { reseed, wouldUpgrade } from './reseed.ts'
 
 const reseeder: Reseeder = /* @__PURE__ */ Object.assign(reseed, { wouldUpgrade })
 
 /**
- * Defines the initial content of documents, like `defineSeed` of `joinery` and with the same bytes. If a device edits a
- * document that the server turns out to have with another seed, its edits are repeated on the stored content.
+ * Defines the initial content of documents. If a device edits a document that the server turns out to have with another
+ * seed, its edits are repeated on the stored content. `fill` must be deterministic: no random ids, no clock. Throws
+ * `CORE_PRECONDITION_FAILED` if two runs differ or write nothing, and `CORE_LIMIT_EXCEEDED` for an oversized seed.
  */
 export function defineSeed<S extends FieldSpecs, R>(
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
-  return Object.assign(definePlainSeed<S, R>(schema, fill), { [RESEED]: reseeder })
+  return Object.assign(makeSeed<S, R>(schema, fill), { [RESEED]: reseeder })
 }

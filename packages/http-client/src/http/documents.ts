@@ -1,5 +1,6 @@
-/** The document requests that browsers load on demand. An import from core would split their main bundle. */
+/** Requests that delete a document, migrate it, or read its history. */
 import type { JsonValue, Patch } from '@joinery/core'
+import { toBase64 } from '@joinery/core/base64'
 import { ClientError } from '../errors.ts'
 import { type DocumentRequestOptions, send } from './send.ts'
 
@@ -8,12 +9,12 @@ export async function deleteDocument(id: string, options: DocumentRequestOptions
   await send({ method: 'DELETE', path: `/docs/${encodeURIComponent(id)}` }, options)
 }
 
-/** Like `migrateDocument`, for a change in base64. */
-export async function sendMigration(id: string, change: string, options: DocumentRequestOptions): Promise<void> {
+/** Submits a migration. Also succeeds if the server already has it. Throws the same errors as `send`. */
+export async function migrateDocument(id: string, change: Uint8Array, options: DocumentRequestOptions): Promise<void> {
   const path = `/docs/${encodeURIComponent(id)}/migrations`
   // A large migration takes longer to upload and apply, so allow one full timeout per MiB.
-  const requestTimeoutMs = Math.min(2 ** 31 - 1, options.requestTimeoutMs * Math.ceil((change.length * 0.75) / 2 ** 20))
-  const body = JSON.stringify({ change })
+  const requestTimeoutMs = Math.min(2 ** 31 - 1, options.requestTimeoutMs * Math.ceil(change.length / 2 ** 20))
+  const body = JSON.stringify({ change: toBase64(change) })
   await send({ method: 'POST', path, body }, { ...options, requestTimeoutMs })
 }
 

@@ -1,6 +1,7 @@
 /** Sends a single HTTP request and parses its response. */
 
 import type { JsonValue } from '@joinery/core'
+import { encodeUtf8 } from '@joinery/core'
 import { fetchWithinOrigin } from '@joinery/transport/redirects'
 import { ClientError, type Problem } from '../errors.ts'
 import type { Fetch, FetchAnswer, Host } from '../host.ts'
@@ -63,9 +64,7 @@ export function callerHeaders({
 
 /** Encodes a header value as UTF-8 with one character per byte, because `fetch` treats headers as Latin-1. */
 function headerOf(value: string): string {
-  // Not `encodeUtf8`: this module loads on demand, and importing that would split it out of the main bundle.
-  const escaped = encodeURIComponent(value.replace(/\p{Cs}/gu, '\ufffd'))
-  return escaped.replace(/%(..)/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
+  return Array.from(encodeUtf8(value), (byte) => String.fromCharCode(byte)).join('')
 }
 
 /** Parses a response. Throws `CLIENT_REFUSED`, `CLIENT_OFFLINE` or `CLIENT_BAD_ANSWER`. */

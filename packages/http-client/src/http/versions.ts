@@ -1,4 +1,4 @@
-/** Builds version requests. `send` is not imported here, because browsers load it on demand. */
+/** Builds version requests. */
 import { fromBase64 } from '@joinery/core/base64'
 import type { JsonObject, WireRequest } from './exchange.ts'
 

@@ -1,7 +1,18 @@
 import { restoreVersion } from '@joinery/client'
-import { Doc, defineSchema, type Fields, list, lww, orMap, pnCounter, type Seed, struct, text } from '@joinery/core'
+import {
+  Doc,
+  defineSchema,
+  defineSeed,
+  type Fields,
+  list,
+  lww,
+  orMap,
+  pnCounter,
+  type Seed,
+  struct,
+  text,
+} from '@joinery/core'
 import { formatOf, purge, upgradeFormat } from '@joinery/core/format-2'
-import { defineSeed } from '@joinery/core/seeds'
 import { newActor } from '@joinery/core/system'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { CopyWatch } from '../../src/content/format-1/copy-watch.ts'

@@ -1,4 +1,5 @@
-import { browserStorage, createClient, deviceId, outbox, presence, recovery, renewal, undo } from 'joinery/client/lite'
+import { createClient } from 'joinery/client'
+import { browserStorage, deviceId } from 'joinery/client/browser'
 import { fetchToken } from './sign-in.ts'
 import { tenant } from './tenant.ts'
 
@@ -12,8 +13,6 @@ export const client = createClient({
   auth: fetchToken,
   nodeId: await deviceId(),
   storage: browserStorage({ name: 'my-app' }),
-  // The page carries only these. Add others as you need them, such as `seeds`, `migrations`, `history` or `removal`.
-  features: [outbox, presence, recovery, renewal, undo],
 })
 
 inspector?.inspect(client)

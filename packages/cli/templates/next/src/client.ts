@@ -1,4 +1,5 @@
-import { browserStorage, createClient, deviceId, outbox, presence, recovery, undo } from 'joinery/client/lite'
+import { createClient } from 'joinery/client'
+import { browserStorage, deviceId } from 'joinery/client/browser'
 
 // The server also loads this module, but never calls `openClient`.
 const isBrowser = typeof window !== 'undefined'
@@ -15,8 +16,6 @@ export function openClient() {
     tenant: 'my-app',
     nodeId,
     storage: browserStorage({ name: 'my-app' }),
-    // The page carries only these. Add others as you need them, such as `seeds`, `migrations`, `history` or `removal`.
-    features: [outbox, presence, recovery, undo],
   })
   inspector?.inspect(client)
   return client

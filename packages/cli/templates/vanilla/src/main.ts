@@ -1,5 +1,5 @@
 import './style.css'
-import { bindText } from 'joinery/client/lite'
+import { bindText } from 'joinery/client/browser'
 import { client } from './client.ts'
 import { addItem, schema } from './list.ts'
 import { me, type Person } from './person.ts'

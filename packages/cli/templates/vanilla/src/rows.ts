@@ -1,6 +1,6 @@
 /** Renders the items. Rows are reused, so that the user can keep typing while others add and remove items. */
 import type { LiveDoc } from 'joinery/client'
-import { bindText } from 'joinery/client/lite'
+import { bindText } from 'joinery/client/browser'
 import { type Item, itemOf, itemsOf, removeItem, type schema } from './list.ts'
 
 type ListDoc = LiveDoc<(typeof schema)['fields']>

@@ -1,5 +1,5 @@
 /** Decides when to import: at the start, and whenever a tab of an earlier release closes. */
-import { loadLater } from '../../full/load-later.ts'
+import { loadLater } from '../../common/load-later.ts'
 import { hasEarlierData, type StoreInPage } from '../page-storage.ts'
 import { importTools } from './tools.ts'
 

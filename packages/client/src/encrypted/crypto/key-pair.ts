@@ -1,6 +1,6 @@
 /** Public-key operations: Ed25519 signatures, and HPKE (RFC 9180) with X-Wing. Public keys are base64url strings. */
 import { ed25519 } from '@noble/curves/ed25519.js'
-import { loadLater } from '../../full/load-later.ts'
+import { loadLater } from '../../common/load-later.ts'
 import { EncryptionError } from '../errors.ts'
 import { toBytes, toText } from './base64url.ts'
 import type * as Hpke from './hpke.ts'

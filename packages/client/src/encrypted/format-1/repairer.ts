@@ -1,7 +1,7 @@
 /** Repeats the edits of a deleted list record in its restored copy, as the server does in plain documents. */
 import type { FieldSpecs, SchemaDoc } from '@joinery/core'
 import { formatOf, watchCopies } from '@joinery/core/internal'
-import { loadLater } from '../../full/load-later.ts'
+import { loadLater } from '../../common/load-later.ts'
 import type { Bridge, Repairs } from '../document/bridge.ts'
 import { isOffline } from '../request-failures.ts'
 import { Serial } from '../waiting.ts'

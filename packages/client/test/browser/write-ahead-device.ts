@@ -1,18 +1,18 @@
-/** Tabs of `lazy-page.ts`, and a server with people. */
+/** Tabs of `write-ahead-page.ts`, and a server with people. */
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../../scripts/browser/chromium.ts'
 import { type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
 import { startPeople } from '../../../server/test/live/people.ts'
 import { startProxy } from '../support/proxy.ts'
-import type { App, AppOptions } from './lazy-page.ts'
-import { nextSchema } from './lazy-schema.ts'
+import type { App, AppOptions } from './write-ahead-page.ts'
+import { nextSchema } from './write-ahead-schema.ts'
 
 let browser: TestBrowser
 let pages: PageServer
 
 beforeAll(async () => {
-  pages = await servePage(new URL('lazy-page.ts', import.meta.url), { splitting: true })
+  pages = await servePage(new URL('write-ahead-page.ts', import.meta.url), { splitting: true })
   browser = await startBrowser()
 })
 

@@ -3,12 +3,15 @@
  * in proxies that distinguish reading one element or the order from reading everything.
  */
 
+import { childOf, placeOf, tagOf } from '../engine-access.ts'
 import type { Container } from '../kernel/container.ts'
-import type { Spec } from '../kernel/spec.ts'
+import type { Path } from '../kernel/patch.ts'
+import { recordSpecs, type Spec } from '../kernel/spec.ts'
+import * as tags from '../kernel/tags.ts'
 import type { Rga } from '../types/rga.ts'
-import { CONTENT, Keys, MEMBERS, type Part, SHAPE } from './keys.ts'
-import type { ReadTools } from './read-tools.ts'
-import type { ReadTracker } from './root-fields.ts'
+import { isPlain } from './is-plain.ts'
+import { CONTENT, keysOf, MEMBERS, type Part, partAt, SHAPE } from './keys.ts'
+import { observe, recordOf, rootKeyOf } from './records.ts'
 
 /** Above this many keys, it is cheaper to track whole root fields. */
 const KEYS_MAX = 128
@@ -19,27 +22,23 @@ const ORDER = /^(length|size|keys|idAt|indexOf)$/
 /** Collection methods that return elements without reading their fields. */
 const ELEMENTS = /^(values|entries|at|slice|map|filter|find|findIndex|forEach|some|every|children|parent|pathTo)$/
 
-export function byRecord(tools: ReadTools): ReadTracker {
-  const names = new Keys(tools)
-  return {
-    read(root, selector, keys) {
-      const reads = new Reads(tools, names, keys)
-      if (typeof selector !== 'function') return reads.notePath(...names.partAt(root, selector)) as never
-      return tools.observe(
-        root,
-        () => reads.unwrap(selector(root)) as never,
-        keys,
-        (record, field, handle, spec) => (field ? reads.handOut(handle, field, spec) : reads.note(CONTENT, record)),
-      )
-    },
-    changed: (root, patches) => names.changed(root, patches),
-  }
+/**
+ * Runs a selector and returns its result. For a path, only records the dependency and returns nothing.
+ * @param keys receives the keys that the selector reads, even if it throws.
+ */
+export function trackReads<R extends object, T>(root: R, selector: Path | ((root: R) => T), keys: Set<string>): T {
+  const reads = new Reads(keys)
+  if (typeof selector !== 'function') return reads.notePath(...partAt(root, selector)) as never
+  return observe(
+    root,
+    () => reads.unwrap(selector(root)) as never,
+    keys,
+    (record, field, handle, spec) => (field ? reads.handOut(handle, field, spec) : reads.note(CONTENT, record)),
+  )
 }
 
 /** Collects the dependencies of one run of a selector. */
 class Reads {
-  readonly #tools: ReadTools
-  readonly #names: Keys
   readonly #keys: Set<string>
   readonly #views = new Map<Container, object>()
   readonly #collections = new Map<unknown, Container>()
@@ -48,19 +47,17 @@ class Reads {
   /** Collections that the selector used for more than looking up single elements. */
   readonly #listed = new Set<Container>()
 
-  constructor(tools: ReadTools, names: Keys, keys: Set<string>) {
-    this.#tools = tools
-    this.#names = names
+  constructor(keys: Set<string>) {
     this.#keys = keys
   }
 
   /** Records a dependency on a value's `CONTENT`, `SHAPE` or `MEMBERS`, and on the shape of all its ancestors. */
   note(aspect: string, ...[container, step]: Part): void {
     if (this.#keys.size > KEYS_MAX) {
-      this.#keys.add(this.#tools.rootKeyOf(container))
+      this.#keys.add(rootKeyOf(container))
       return
     }
-    const way = this.#names.of(container, step)
+    const way = keysOf(container, step)
     this.#keys.add(way[0] + aspect)
     for (const key of way) this.#keys.add(key + SHAPE)
   }
@@ -68,15 +65,14 @@ class Reads {
   /** Adds a dependency on a value. Includes enclosing records with required fields, since an edit can hide them. */
   notePath(...[container, step]: Part): void {
     this.note(CONTENT, container, step)
-    for (let at: Container | undefined = container; at !== undefined; at = this.#tools.placeOf(at).parent) {
-      const map = this.#tools.placeOf(at).parent as { readonly values?: object } | undefined
+    for (let at: Container | undefined = container; at !== undefined; at = placeOf(at).parent) {
+      const map = placeOf(at).parent as { readonly values?: object } | undefined
       if ('required' in Object(map?.values)) this.note(CONTENT, at)
     }
   }
 
   /** Records a read and returns the handle for the selector, wrapped in a proxy if it is a collection. */
   handOut(handle: unknown, container: Container, spec: Spec | undefined): unknown {
-    const { recordOf, tagOf, tags } = this.#tools
     const isCollection = handle === container && [tags.rga, tags.tree, tags.ormap].includes(tagOf(container))
     this.note(isCollection || (this.#isRecordSpec(spec) && recordOf(handle)) ? SHAPE : CONTENT, container)
     this.#held.add(container)
@@ -84,7 +80,6 @@ class Reads {
   }
 
   #viewOf(collection: Container, elements: Spec | undefined): object {
-    const { tagOf, tags } = this.#tools
     // A map hides records that lack a required field, so an edit inside a record can change the map's keys.
     const spec = tagOf(collection) === tags.ormap && 'required' in (elements ?? {}) ? undefined : elements
     const view = new Proxy(collection, { get: (_, name) => this.#member(collection, name, spec) })
@@ -99,7 +94,7 @@ class Reads {
     const method = typeof member === 'function' && (member.bind(collection) as (id: string) => unknown)
     if (method && ONE.test(name)) {
       return (id: string) => {
-        const isListId = name === 'byId' && this.#tools.tagOf(collection) === this.#tools.tags.rga
+        const isListId = name === 'byId' && tagOf(collection) === tags.rga
         const step = isListId ? ((collection as Rga).indexOf(id) ?? -1) : id
         return this.#element(collection, step, method(id), elements)
       }
@@ -113,7 +108,7 @@ class Reads {
 
   #element(collection: Container, step: string | number, result: unknown, spec: Spec | undefined): unknown {
     if (!this.#listed.has(collection)) this.#held.delete(collection)
-    const element = this.#tools.childOf(collection, step)
+    const element = childOf(collection, step)
     if (element !== undefined) return this.handOut(result, element, spec)
     this.note(CONTENT, collection, step)
     return result
@@ -123,9 +118,9 @@ class Reads {
   unwrap(value: unknown): unknown {
     if (Object(value) !== value) return value
     const collection = this.#collections.get(value)
-    const live = collection ?? this.#tools.recordOf(value)?.[0]
+    const live = collection ?? recordOf(value)?.[0]
     if (live !== undefined) this.note(CONTENT, live)
-    else if (Array.isArray(value) || this.#tools.isPlain(value)) this.#unwrapMembers(value)
+    else if (Array.isArray(value) || isPlain(value)) this.#unwrapMembers(value)
     else if (!isHandle(value)) {
       for (const container of this.#held) this.note(CONTENT, container)
       this.#held.clear()
@@ -134,7 +129,7 @@ class Reads {
   }
 
   #isRecordSpec(spec: Spec | undefined): boolean {
-    return spec !== undefined && this.#tools.recordSpecs.has(spec)
+    return spec !== undefined && recordSpecs.has(spec)
   }
 
   #unwrapMembers(value: object): void {

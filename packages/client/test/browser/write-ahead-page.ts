@@ -1,10 +1,10 @@
-/** An application on `@joinery/client/lazy`, for tests to call. */
+/** An application, for tests to call. */
 
+import { browserStorage, deviceId } from '../../src/browser.ts'
 import { partsOfDocument } from '../../src/document/parts.ts'
-import type { Client, ClientError, OpenDoc } from '../../src/index.ts'
-import { browserStorage, createClient, deviceId } from '../../src/lazy.ts'
+import { type Client, type ClientError, createClient, type OpenDoc } from '../../src/index.ts'
 import { collection } from '../../src/lists/collection.ts'
-import { addTitle, nextSchema, schema } from './lazy-schema.ts'
+import { addTitle, nextSchema, schema } from './write-ahead-schema.ts'
 
 export interface AppOptions {
   readonly url: string

@@ -1,4 +1,4 @@
-/** Lazy loading for code that is only needed while online. */
+/** Loads code that most visits do not need. */
 import { ClientError } from '@joinery/http-client/common'
 
 /** Runs a dynamic import. Rejects with `CLIENT_OFFLINE` if it fails. */

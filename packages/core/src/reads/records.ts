@@ -1,19 +1,8 @@
-/** Tracks which root fields a selector reads. `narrow.ts` tracks individual records, with compatible keys. */
+/** Observes the reads of a document's records. */
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import type { Patch, Path } from '../kernel/patch.ts'
 import type { Spec } from '../kernel/spec.ts'
 import type { Struct } from '../types/struct.ts'
-
-export interface ReadTracker {
-  /**
-   * Runs a selector and returns its result. For a path, only records the dependency and returns nothing.
-   * @param keys receives the keys that the selector reads, even if it throws.
-   */
-  read<R extends object, T>(root: R, selector: Path | ((root: R) => T), keys: Set<string>): T
-  /** Returns the keys that patches invalidate. */
-  changed(root: object, patches: readonly Patch[]): Iterable<string>
-}
 
 /** Called when a whole record or one field is read. For a field, a returned value replaces the handle. */
 export type OnRead = (record: Container, field?: Container, handle?: unknown, spec?: Spec) => unknown
@@ -52,18 +41,4 @@ export function observe<T>(root: object, run: () => T, keys: Set<string>, onRead
 export function rootKeyOf(container: Container, key: string = ANYTHING): string {
   const { parent, step } = container[$.place]
   return parent === undefined ? key : rootKeyOf(parent, `/${step}`)
-}
-
-export const byRootField: ReadTracker = {
-  read(root, selector, keys) {
-    if (typeof selector !== 'function')
-      return void keys.add(selector.length > 0 ? `/${selector[0]}` : ANYTHING) as never
-    return observe(
-      root,
-      () => selector(root),
-      keys,
-      (record, field = record) => void keys.add(rootKeyOf(field)),
-    )
-  },
-  changed: (_, patches) => [ANYTHING, ...patches.map(({ path }) => `/${path[0]}`)],
 }

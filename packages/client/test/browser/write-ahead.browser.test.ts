@@ -1,8 +1,8 @@
 // Release test: opens many pages in a browser.
-/** An application on `client/lazy`, mostly with edits that only `localStorage` has. */
+/** An application, mostly with edits that only `localStorage` has. */
 import { expect, it } from 'vitest'
-import { usedDevice } from './lazy-device.ts'
-import { schema } from './lazy-schema.ts'
+import { usedDevice } from './write-ahead-device.ts'
+import { schema } from './write-ahead-schema.ts'
 
 const synced = { connection: 'live', pending: 0, durable: 0, refused: 0, writtenAhead: 0 }
 
