@@ -2,13 +2,11 @@
 import { join } from 'node:path'
 import { publint } from 'publint'
 import { formatMessage } from 'publint/utils'
-import { writeAliases } from './package/aliases.mjs'
 import { writeWebPackage } from './package/web.mjs'
 import { withPackedProject } from './size/packed.mjs'
 
 await withPackedProject(async (project) => {
-  const others = [...writeAliases(project), writeWebPackage(join(project, 'web'))]
-  for (const pkgDir of [join(project, 'node_modules/joinery'), ...others]) {
+  for (const pkgDir of [join(project, 'node_modules/joinery'), writeWebPackage(join(project, 'web'))]) {
     const { messages, pkg } = await publint({ pkgDir, strict: true, pack: false })
     const problems = messages.filter(({ type }) => type !== 'suggestion')
     if (problems.length > 0) process.exitCode = 1

@@ -71,7 +71,7 @@ const bundles = [
 
 const at = (name) => `${name}@${versionOf(name)}`
 const installed = () => {
-  const [whole, web] = pack((name) => name === 'web')
+  const [whole, web] = pack()
   const what = [whole]
   return [
     { subject: 'joinery', has: 'library, client, hooks, sync server with SQLite and LevelDB, catalog, cluster', what },

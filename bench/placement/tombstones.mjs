@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { lww } from '@joinery/core'
 import { clusterKeys, nodeScheduler, startNode, tombstonesOf } from '@joinery/node'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'
-import { memoryNetwork } from '@joinery/transport/memory'
+import { memoryNetwork } from '../../packages/transport/test/support/memory-network.ts'
 import { memory } from './stage.mjs'
 
 const WRITERS = 256

@@ -16,7 +16,7 @@ import { nodeControlClient, writeIdentity } from '@joinery/node'
 import { freePort } from '@joinery/test-servers'
 import { seededRandom } from '@joinery/testing'
 import { generateIdentity } from '@joinery/transport/nodes'
-import { openFaultProxy } from '@joinery/transport/testing'
+import { openFaultProxy } from '../../packages/transport/test/support/fault-proxy.ts'
 
 const SCRIPT = fileURLToPath(new URL('../../packages/node/test/processes/node.mjs', import.meta.url))
 const DELAY_MS = { min: 20, max: 120 }

@@ -1,14 +1,12 @@
 /** The bytes on disk that a snapshot adds to each store, beside the length of Loro's. */
 import { mkdtempSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { openStore } from '@joinery/storage/url'
 import { startPostgres } from '@joinery/test-servers'
 import pg from 'pg'
 import { call } from '../client/stage.mjs'
-import { published } from '../lib/published.mjs'
 import { documents } from './documents.mjs'
 import { COPIES, fill } from './fill.mjs'
-
-const { openStore } = await published('joinery/storage/url')
 
 function bytesIn(folder) {
   const files = readdirSync(folder, { recursive: true }).map((name) => statSync(join(folder, name)))

@@ -7,7 +7,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync,
 import { dirname, join, relative } from 'node:path'
 import { bundleCommand, bundleSqliteWorker } from './bundle.mjs'
 import { declarationsOf } from './declarations.mjs'
-import { builtModule, entries, writeFrozenEntries } from './entries.mjs'
+import { builtModule, entries } from './entries.mjs'
 import { NODE_ENTRY, writeNodeEntry } from './node-entry.mjs'
 import { nameInJoinery, packages, root } from './packages.mjs'
 
@@ -58,17 +58,9 @@ function withSources(from) {
   return JSON.stringify(map)
 }
 
-/**
- * Lets declarations compile without `@types/ws`. As a dependency, it would add Node's globals to browser projects.
- * @param {string} declarations
- */
-function withOptionalWsTypes(declarations) {
-  return declarations.replace(/^.* from 'ws';$/gm, '// @ts-ignore: untyped unless @types/ws is installed\n$&')
-}
-
 /** @param {string} from @param {string} to */
 function put(from, to) {
-  if (from.endsWith('.d.ts')) writeFileSync(to, withPaths(withOptionalWsTypes(readFileSync(from, 'utf8')), to))
+  if (from.endsWith('.d.ts')) writeFileSync(to, withPaths(readFileSync(from, 'utf8'), to))
   else if (from.endsWith('.js')) writeFileSync(to, withPaths(readFileSync(from, 'utf8'), to))
   else if (from.endsWith('.js.map')) writeFileSync(to, withSources(from))
   else copyFileSync(from, to)
@@ -107,7 +99,6 @@ for (const { name, folder, manifest } of packages()) {
   writeFileSync(join(to, 'package.json'), JSON.stringify({ type: 'module', version, sideEffects }))
 }
 writeNodeEntry()
-writeFrozenEntries()
 removeUnreachableDeclarations()
 await bundleCommand(join(root, 'lib/cli/dist'))
 await bundleSqliteWorker()

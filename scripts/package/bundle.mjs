@@ -11,7 +11,7 @@ import { build } from 'rolldown'
 import { root } from './packages.mjs'
 import { startChunks } from './start-chunks.mjs'
 
-/** What the command starts with, and what `joinery/cli` exports. */
+/** What the command starts with, and what `run` of `joinery` loads. */
 const ENTRIES = ['main.ts', 'index.ts'].map((file) => join(root, 'packages/cli/src', file))
 
 /** The server looks for these files beside its own code. A thread shares no modules, so each is bundled by itself. */

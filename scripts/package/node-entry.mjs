@@ -15,12 +15,12 @@ export * from './core/dist/index.js'
 enableFormat2()
 
 export async function run(args, environment) {
-  const command = ['joinery', 'cli'].join('/')
+  const command = ['.', 'cli/dist/index.js'].join('/')
   return (await import(/* webpackIgnore: true */ /* @vite-ignore */ command)).run(args, environment)
 }
 `
 
-/** Not imported from `joinery/cli`, whose types need those of Node: a user of the library may not have them. */
+/** Not imported from the command, whose types need those of Node: a user of the library may not have them. */
 const TYPES = `export * from './core/dist/index.js'
 
 export interface Output {
@@ -40,7 +40,7 @@ export interface Environment {
   readonly version: string
 }
 
-/** Runs the command \`joinery\` and resolves to its exit status, as \`run\` of \`joinery/cli\` does. */
+/** Runs the command \`joinery\` and resolves to its exit status. */
 export declare function run(args: readonly string[], environment: Environment): Promise<number>
 `
 

@@ -1,24 +1,17 @@
-/** Packs what is built: `release/` then has a tarball of `joinery`, and one of each `@joinery/…` package. */
+/** Packs what is built: `release/` then has a tarball of `joinery`, and one of `@joinery/web`. */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { writeAliases } from './aliases.mjs'
 import { root } from './packages.mjs'
 import { writeWebPackage } from './web.mjs'
 
-/**
- * @param {(name: string) => boolean} [wanted] which packages beside `joinery`
- * @returns {string[]} the tarballs, that of `joinery` first
- */
-export function pack(wanted = () => true) {
+/** @returns {string[]} the tarballs of `joinery` and `@joinery/web` */
+export function pack() {
   const release = join(root, 'release')
   rmSync(release, { recursive: true, force: true })
   mkdirSync(release)
-  const into = join(release, 'packages')
-  const others = writeAliases(into).filter((folder) => wanted(basename(folder)))
-  if (wanted('web')) others.push(writeWebPackage(join(into, 'web')))
-  return [root, ...others].map((folder) => packFolder(folder, release))
+  return [root, writeWebPackage(join(release, 'packages/web'))].map((folder) => packFolder(folder, release))
 }
 
 /** @param {string} folder @param {string} destination @returns {string} the tarball */

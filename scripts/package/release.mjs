@@ -38,7 +38,6 @@ requireDescribed(version)
 if (!dryRun) requirePushed()
 run('npm', 'run', '--silent', 'check')
 
-// `joinery` comes first: the others depend on it.
 const tarballs = pack()
 for (const tarball of tarballs) {
   run('npm', 'exec', '--yes', `--package=${TYPES_CHECK}`, '--', 'attw', '--profile', 'esm-only', '--quiet', tarball)

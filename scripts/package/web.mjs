@@ -18,7 +18,6 @@ const FURTHER_ENTRIES = [
   'joinery/storage/key-value',
   'joinery/storage/memory',
   'joinery/sync',
-  'joinery/transport/websocket',
 ]
 
 const DESCRIPTION =
@@ -63,7 +62,7 @@ function reachedFrom(entryPoints) {
  * @param {ReturnType<typeof reachedFrom>} reached
  */
 function filesOf({ entries, modules }) {
-  const maps = modules.filter((path) => !path.includes('/frozen/')).map((path) => `${path}.map`)
+  const maps = modules.map((path) => `${path}.map`)
   const files = [...modules, ...maps, ...declarationsOf(entries)]
   return [...files, ...new Set(files.map((path) => join(...path.split('/', 2), 'package.json')))]
 }

@@ -5,7 +5,6 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
-import { writeAliases } from '../package/aliases.mjs'
 import { archivePackage } from '../package/archive.mjs'
 import { root } from '../package/packages.mjs'
 import { createProject, npmInstall } from '../vitest/npm.ts'
@@ -23,9 +22,7 @@ const node = async (program: string): Promise<string> => {
 
 beforeAll(async () => {
   createProject(app)
-  writeAliases(folder)
-  const packages = [root, join(folder, 'core'), join(folder, 'testing')]
-  await npmInstall(app, ...packages.map((each) => archivePackage(each, folder)))
+  await npmInstall(app, archivePackage(root, folder))
 }, INSTALL_MS)
 
 test('everything that came with it runs on the oldest Node that is promised', () => {
@@ -43,20 +40,18 @@ test('everything that came with it runs on the oldest Node that is promised', ()
   expect(manifests.filter((path) => oldestNodeOf(path) > promised)).toEqual([])
 })
 
-test('it brings what the first release installed, and leaves out what only some need', () => {
+test('it brings the drivers, and leaves out what only some need', () => {
   const installed = readdirSync(join(app, 'node_modules'))
-  expect(installed).toEqual(expect.arrayContaining(['pg', '@nats-io', 'fast-check']))
-  for (const name of ['libp2p', 'react']) expect(installed).not.toContain(name)
+  expect(installed).toEqual(expect.arrayContaining(['pg', '@nats-io']))
+  for (const name of ['fast-check', 'libp2p', 'react']) expect(installed).not.toContain(name)
 })
 
-test('whichever names are imported, there is one copy of each module', async () => {
+test('whichever entry points are imported, there is one copy of each module', async () => {
   const program = `
     import * as all from 'joinery'
-    import * as core from '@joinery/core'
     import { Text } from 'joinery/types/text'
-    import { Text as Same } from '@joinery/core/types/text'
-    console.log(all.Doc === core.Doc, all.Text === Text, Text === Same)`
-  expect(await node(program)).toBe('true true true')
+    console.log(all.Text === Text)`
+  expect(await node(program)).toBe('true')
 })
 
 test('its server keeps two clients in sync', async () => {

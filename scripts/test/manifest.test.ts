@@ -15,9 +15,9 @@ test('joinery exports and asks for what its packages do: otherwise run node scri
   expect(Object.keys(exports).length).toBeGreaterThan(40)
 })
 
-test('the reference lists exactly the documented entry points', () => {
+test('the reference lists exactly the entry points', () => {
   const page = readFileSync(join(root, 'docs/reference/imports.md'), 'utf8')
-  const documented = entries.filter(({ frozen }) => !frozen).map(({ specifier }) => specifier)
+  const documented = entries.map(({ specifier }) => specifier)
   expect([...new Set(page.match(/(?<=`)joinery[\w/-]*(?=`)/g))].sort()).toEqual(documented)
 })
 

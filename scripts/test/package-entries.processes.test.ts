@@ -5,7 +5,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { type BuildOptions, build, buildSync, type Platform } from 'esbuild'
+import { type BuildOptions, build, type Platform } from 'esbuild'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { entries } from '../package/entries.mjs'
 import { readManifest, root } from '../package/packages.mjs'
@@ -72,21 +72,6 @@ test('what the packages export only for each other cannot be imported', () => {
   expect(node(program)).toBe(`${'ERR_PACKAGE_PATH_NOT_EXPORTED\n'.repeat(5)}false true\n`)
 })
 
-test('the modules behind frozen entry points still have every listed value', () => {
-  const frozen = entries.filter((entry) => entry.frozen)
-  // Linking checks the values, without running the test suites among these modules.
-  const entryPoints = frozen.map(({ file }) => join(root, file))
-  buildSync({
-    entryPoints,
-    bundle: true,
-    splitting: true,
-    format: 'esm',
-    packages: 'external',
-    outdir: app,
-    write: false,
-  })
-})
-
 test('every entry point type-checks in a strict project with only the types of Node and React', () => {
   const cwd = linkedProject([...Object.keys(readManifest(root).peerDependencies), '@types/node', '@types/react'])
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }))
@@ -132,8 +117,9 @@ test.each(['browser', 'node'] as const)('a bundle for %s has nothing of the comm
 
 /** The modules of which a bundle has code, by their paths in `lib/` or `packages/`. */
 async function bundledModules(contents: string, resolveDir: string, platform: Platform): Promise<string[]> {
-  const options = { bundle: true, write: false, metafile: true, format: 'esm', external: ['ws'] } satisfies BuildOptions
-  const { metafile } = await build({ ...options, stdin: { contents, resolveDir }, platform })
+  const options = { bundle: true, write: false, metafile: true, format: 'esm' } satisfies BuildOptions
+  const external = Object.keys({ ...readManifest(root).dependencies, ...readManifest(root).optionalDependencies })
+  const { metafile } = await build({ ...options, external, stdin: { contents, resolveDir }, platform })
   return Object.values(metafile.outputs)
     .flatMap(({ inputs }) => Object.entries(inputs))
     .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
@@ -153,8 +139,8 @@ test('a page gets the same modules from it as from the packages, whose size is c
 })
 
 test('a bundle keeps the modules that turn off the native parts of ws', async () => {
-  const modules = await bundledModules("export { WebSocket } from 'joinery/transport/ws'", app, 'node')
-  expect(modules).toEqual(['transport/dist/plain-ws.js', 'transport/dist/ws.js'])
+  const modules = await bundledModules("export { createSyncServer } from 'joinery/server'", app, 'node')
+  expect(modules).toEqual(expect.arrayContaining(['transport/dist/plain-ws.js', 'transport/dist/ws.js']))
 })
 
 test('a Worker needs only portable dependencies', async () => {

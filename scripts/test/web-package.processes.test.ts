@@ -1,5 +1,5 @@
 // Release test: installs the package.
-/** `@joinery/web`, installed under the name `joinery` beside the alias `@joinery/core`. */
+/** `@joinery/web`, installed under the name `joinery`. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,7 +7,6 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startServer } from '../../packages/client/test/support/server-process.ts'
-import { writeAliases } from '../package/aliases.mjs'
 import { archivePackage } from '../package/archive.mjs'
 import { readManifest, root } from '../package/packages.mjs'
 import { writeWebPackage } from '../package/web.mjs'
@@ -21,9 +20,8 @@ const node = (program: string) => run(process.execPath, '--input-type=module', '
 
 beforeAll(async () => {
   createProject(app)
-  writeAliases(folder)
   const web = archivePackage(writeWebPackage(join(folder, 'web')), folder)
-  await npmInstall(app, `joinery@file:${web}`, archivePackage(join(folder, 'core'), folder))
+  await npmInstall(app, `joinery@file:${web}`)
   // Provides the optional peers.
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
 })
@@ -31,11 +29,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 test('installs no other package', () => {
-  expect(readdirSync(modules)).toEqual(['.package-lock.json', '@joinery', 'joinery'])
-})
-
-test('shares its core with packages that depend on joinery', () => {
-  expect(node("console.log((await import('joinery')).Text === (await import('@joinery/core')).Text)")).toBe('true')
+  expect(readdirSync(modules)).toEqual(['.package-lock.json', 'joinery'])
 })
 
 test('has the code and the types of every entry point', () => {

@@ -1,4 +1,4 @@
-/** Reads the published declarations of the documented entry points with TypeDoc. */
+/** Reads the published declarations of the entry points with TypeDoc. */
 import { join } from 'node:path'
 import { Application, Converter, ReflectionKind, TSConfigReader } from 'typedoc'
 import { load as markdown } from 'typedoc-plugin-markdown'
@@ -6,11 +6,7 @@ import { load as missingExports } from 'typedoc-plugin-missing-exports'
 import { entries } from '../../scripts/package/entries.mjs'
 import { root } from '../../scripts/package/packages.mjs'
 
-const specifiers = new Map(
-  entries
-    .filter(({ frozen }) => !frozen)
-    .map(({ file, specifier }) => [join(root, file.replace(/js$/, 'd.ts')), specifier]),
-)
+const specifiers = new Map(entries.map(({ file, specifier }) => [join(root, file.replace(/js$/, 'd.ts')), specifier]))
 
 const options = {
   entryPoints: [...specifiers.keys()],

@@ -2,10 +2,10 @@
 /** The page of a catalog in a real Chromium, with two nodes behind it. */
 import { type Catalog, serveCatalog } from '@joinery/catalog'
 import type { RunningHost } from '@joinery/http'
-import { memoryNetwork } from '@joinery/transport/memory'
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { catalog, everyDelta, scheduler, until, wired } from '../../../packages/catalog/test/catalogs.ts'
+import { memoryNetwork } from '../../../packages/transport/test/support/memory-network.ts'
 import { accessible, closing, live, type Opening, openPage, picture, serving, shows } from './pages.ts'
 
 interface Stage {

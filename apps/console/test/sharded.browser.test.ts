@@ -3,10 +3,10 @@
 import { catalogSharding, serveCatalog } from '@joinery/catalog'
 import { clusterSharding, serveCluster } from '@joinery/cluster'
 import type { Sharding } from '@joinery/node'
-import { memoryNetwork } from '@joinery/transport/memory'
 import { expect, it } from 'vitest'
 import { catalog, scheduler, until } from '../../../packages/catalog/test/catalogs.ts'
 import { testNetwork } from '../../../packages/cluster/test/clusters.ts'
+import { memoryNetwork } from '../../../packages/transport/test/support/memory-network.ts'
 import { closing, openPage, serving, shows } from './pages.ts'
 
 const IDS = Array.from({ length: 30 }, (_, i) => `web-${i}`)

@@ -4,10 +4,10 @@ import type { SchemaDoc } from '@joinery/core'
 import { clusterKeys } from '@joinery/node'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
-import { memoryNetwork } from '@joinery/transport/memory'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { cleanUpAfterEach } from '../../../scripts/vitest/cleanup.ts'
 import { until } from '../../../scripts/vitest/until.ts'
+import { memoryNetwork } from '../../transport/test/support/memory-network.ts'
 import { type Catalog, type CatalogOptions, type Delta, startCatalog } from '../src/index.ts'
 
 export { until }

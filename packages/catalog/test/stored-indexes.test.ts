@@ -1,9 +1,9 @@
 /** A catalog that opens stored indexes answers like one that reads its documents, whatever became of the indexes. */
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
-import { memoryNetwork } from '@joinery/transport/memory'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { memoryNetwork } from '../../transport/test/support/memory-network.ts'
 import { type Catalog, catalogLoaded, type EntryKey } from '../src/index.ts'
 import { conflictsLoaded } from '../src/internals.ts'
 import { catalog, closing, codeOf, everyDelta, scheduler, until, wired } from './catalogs.ts'

@@ -14,9 +14,9 @@ import { levelStore } from '@joinery/storage/leveldb'
 import { freePorts } from '@joinery/test-servers'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { nodeScheduler } from '@joinery/transport/scheduler'
-import { type FaultProxy, makeTrouble, openFaultProxy, type Trouble } from '@joinery/transport/testing'
 import { afterEach, expect, test } from 'vitest'
 import { pace } from '../../../scripts/vitest/pace.ts'
+import { type FaultProxy, makeTrouble, openFaultProxy, type Trouble } from '../../transport/test/support/fault-proxy.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
 const WRITERS = 12

@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto'
 import { clusterKeys, type JoineryNode, startNode } from '@joinery/node'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
-import { memoryNetwork } from '@joinery/transport/memory'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { cleanUpAfterEach } from '../../../scripts/vitest/cleanup.ts'
 import { until } from '../../../scripts/vitest/until.ts'
+import { memoryNetwork } from '../../transport/test/support/memory-network.ts'
 import { type Cluster, type ClusterOptions, createCluster } from '../src/index.ts'
 
 export { until }

@@ -9,7 +9,7 @@ import * as $ from './kernel/members.ts'
 import type { Path } from './kernel/patch.ts'
 import { UNWRITTEN } from './kernel/registers/register.ts'
 import { SELF } from './kernel/site.ts'
-import type { RichText } from './rich/rich-text.ts'
+import type { RichText, StoredParts } from './rich/rich-text.ts'
 import type { LwwRegister } from './types/lww-register.ts'
 import type { OrMap } from './types/or-map.ts'
 import type { Struct } from './types/struct.ts'
@@ -107,4 +107,9 @@ export function keepPresent(container: Container): void {
 /** Returns the path of the plain-text field that stores a rich text's characters. */
 export function textPathOf(rich: RichText): Path {
   return rich.parts.text.path()
+}
+
+/** Returns the containers in which a rich text is stored. */
+export function partsOf(rich: RichText): StoredParts {
+  return rich.parts
 }

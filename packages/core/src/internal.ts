@@ -12,7 +12,16 @@ export { readUint32, writeUint32 } from './codec/numbers.ts'
 export { truncate } from './codec/truncate.ts'
 export { isWellFormed, toWellFormed } from './codec/utf8.ts'
 export { canonicalText } from './codec/value-key.ts'
-export { BareDoc, diffOf, docAt, loadBareDoc, partsAt, readableSnapshot, wholeParts } from './document/bare-doc.ts'
+export {
+  BareDoc,
+  diffOf,
+  docAt,
+  loadBareDoc,
+  partsAt,
+  readableSnapshot,
+  resumeDoc,
+  wholeParts,
+} from './document/bare-doc.ts'
 export { isChange } from './document/change.ts'
 export { writtenFields } from './document/change-fields.ts'
 export { countEntries } from './document/count-entries.ts'
@@ -40,6 +49,7 @@ export {
   keepPresent,
   lastEditTime,
   migratedTag,
+  partsOf,
   placeOf,
   removedValuesIn,
   tagOf,

@@ -3,11 +3,11 @@ import { randomBytes } from 'node:crypto'
 import type { Doc } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { applyToDocument, documentValue, type Operation, type Store } from '@joinery/sync'
-import { memoryNetwork } from '@joinery/transport/memory'
 import type { NodeTransport } from '@joinery/transport/nodes'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { cleanUpAfterEach, directoryForTest } from '../../../scripts/vitest/cleanup.ts'
 import { until } from '../../../scripts/vitest/until.ts'
+import { memoryNetwork } from '../../transport/test/support/memory-network.ts'
 import { clusterKeys, type JoineryNode, type NodeOptions, startNode } from '../src/index.ts'
 
 export { until }

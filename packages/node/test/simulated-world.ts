@@ -3,8 +3,8 @@ import { setImmediate } from 'node:timers/promises'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Scheduler, Store } from '@joinery/sync'
 import { Schedule, type SeededRandom, seededRandom } from '@joinery/testing'
-import { type MemoryNetwork, memoryNetwork } from '@joinery/transport/memory'
 import type { NodeTransport } from '@joinery/transport/nodes'
+import { type MemoryNetwork, memoryNetwork } from '../../transport/test/support/memory-network.ts'
 import { clusterKeys, type JoineryNode, type NodeOptions, placementOf } from '../src/index.ts'
 
 const TICK_MS = 10

@@ -1,6 +1,6 @@
 /** Remote users' carets and selections in a rich text. */
 import { type CaretPlace, type CaretPresence, type CaretUser, caretSender, caretsOf } from '@joinery/core/carets'
-import { fieldHash } from '@joinery/core/internal'
+import { fieldHash, partsOf } from '@joinery/core/internal'
 import { type EditorState, Plugin, PluginKey, TextSelection } from 'prosemirror-state'
 import { Decoration, DecorationSet, type EditorView } from 'prosemirror-view'
 import { attached } from './editor/attachment.ts'
@@ -69,7 +69,7 @@ function placeOf(view: EditorView): CaretPlace | undefined {
   return {
     anchor: text.cursorAt(from, 'former'),
     head: text.cursorAt(to, 'former'),
-    caretField: fieldHash(text.parts.text),
+    caretField: fieldHash(partsOf(text).text),
   }
 }
 
@@ -82,7 +82,7 @@ function decorations(view: EditorView, presence: CaretPresence): Decoration[] {
     // During IME composition, the view can contain edits that the binding has not seen yet.
     return position === undefined || position > view.state.doc.content.size ? undefined : position
   }
-  const carets = caretsOf(presence, positionOf, fieldHash(text.parts.text))
+  const carets = caretsOf(presence, positionOf, fieldHash(partsOf(text).text))
   return carets.flatMap(({ session, anchor, head, ...user }) => {
     const key = `${session} ${user.name} ${user.color}`
     const side = 10 * widgetSide(view.state.doc, head)

@@ -1,13 +1,13 @@
 /** Syncs the top node's attributes. Each is stored separately; those unknown to the schema are preserved. */
 import { isSameJson, type RichText } from '@joinery/core'
-import { documentAttributeKey } from '@joinery/core/internal'
+import { documentAttributeKey, partsOf } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { Transform } from 'prosemirror-transform'
 import { storedValue } from './write/stored-form.ts'
 
 export function renderAttributes(tr: Transform, text: RichText): void {
   for (const [name, spec] of Object.entries(tr.doc.type.spec.attrs ?? {})) {
-    const stored = text.parts.containers.getLww(documentAttributeKey(name))
+    const stored = partsOf(text).containers.getLww(documentAttributeKey(name))
     const value = stored === undefined ? spec.default : stored
     if (value !== undefined && !isSameJson(tr.doc.attrs[name], value)) tr.setDocAttribute(name, value)
   }
@@ -17,6 +17,6 @@ export function writeAttributes(before: Node, after: Node, text: RichText): void
   for (const name of Object.keys(after.attrs)) {
     const value = storedValue(after.attrs[name])
     if (!isSameJson(storedValue(before.attrs[name]), value))
-      text.parts.containers.setLww(documentAttributeKey(name), value)
+      partsOf(text).containers.setLww(documentAttributeKey(name), value)
   }
 }

@@ -1,5 +1,7 @@
 /** A ProseMirror plugin that keeps an editor in sync with a document's rich text. */
+
 import type { Path, RichText } from '@joinery/core'
+import { partsOf } from '@joinery/core/internal'
 import { Plugin } from 'prosemirror-state'
 import { Attachment, attached, type Source } from './editor/attachment.ts'
 import { beginComposition, endComposition, ignoreExit } from './editor/composition.ts'
@@ -68,7 +70,7 @@ export function richTextPlugin<R>(
     },
     get mayWrite() {
       const { text } = this
-      return text !== undefined && doc.access?.mayWrite(text.parts.text.path()) !== false
+      return text !== undefined && doc.access?.mayWrite(partsOf(text).text.path()) !== false
     },
     change(mutate, options) {
       if (checkAccess && !this.mayWrite)

@@ -8,7 +8,7 @@ import type { BaseService } from './base-service.ts'
 import { SnapshotThread } from './compaction/snapshot-thread.ts'
 import { openContent } from './content/open-content.ts'
 import { loadConverters } from './content/rich-text/load.ts'
-import type { ReleasedLiveDocuments } from './documents/released-live.ts'
+import type { LiveDocuments } from './documents/live-documents.ts'
 import type { Feature } from './feature.ts'
 import { deliveryFeature } from './features/delivery/feature.ts'
 import { earlyRelayFeature } from './features/early-relay/feature.ts'
@@ -134,7 +134,7 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
 /** Creates the document service, with all built-in features, on top of a store. */
 export function createDocumentService(
   options: DocumentServiceOptions,
-): DocumentService & { readonly live: ReleasedLiveDocuments } {
+): DocumentService & { readonly live: LiveDocuments } {
   const snapshotBuilder = new SnapshotThread(options.onWarning)
   return createService(options, builtInFeatures, {
     openContent: (sources) => openContent(sources, { loadConverters }),

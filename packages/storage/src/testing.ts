@@ -1,5 +1,5 @@
 /**
- * The conformance test suite for `Store` adapters.
+ * The conformance test suites for `Store` and `FileStore` adapters.
  *
  * ```ts
  * import { describe, test } from 'vitest'
@@ -12,13 +12,14 @@
  * })
  * ```
  *
- * It works with `describe` and `test` from vitest, `node:test` or mocha.
+ * They work with `describe` and `test` from vitest, `node:test` or mocha.
  */
-import type { Store } from '@joinery/sync'
+import type { FileStore, Store } from '@joinery/sync'
 import type { CaseContext, StoreCapabilities, StoreCase } from './testing/case.ts'
 import { commitCases } from './testing/commit-cases.ts'
 import { compactionCases } from './testing/compaction-cases.ts'
 import { enumerationCases } from './testing/enumeration-cases.ts'
+import { fileStoreCases } from './testing/file-store-cases.ts'
 import { forgetCases } from './testing/forget-cases.ts'
 import { importCases } from './testing/import-cases.ts'
 import { incarnationCases } from './testing/incarnation-cases.ts'
@@ -151,4 +152,38 @@ function placesOf({ open, supports }: TestStoreOptions): Places {
       return { store, reopen: supports.persistence === true ? reopen : undefined, close: () => store.close() }
     },
   }
+}
+
+/** Options of `testFileStore`. */
+export interface TestFileStoreOptions {
+  /** The adapter's name, used in test titles. */
+  readonly name: string
+  /** The `describe` and `test` functions of your test framework. */
+  readonly runner: TestRunner
+  /** Opens the file store named `place` (letters, digits and hyphens). A new name must give an empty store. */
+  readonly open: (place: string) => Promise<FileStore>
+  /** Whether the same store can be opened several times, with all instances sharing its data. */
+  readonly isShared: boolean
+}
+
+/** Defines the suite for one `FileStore` adapter. */
+export function testFileStore({ name, runner, open, isShared }: TestFileStoreOptions): void {
+  runner.describe(`contract of files: ${name}`, () => {
+    for (const [i, { name: sentence, run }] of fileStoreCases.entries()) {
+      runner.test(sentence, async () => {
+        const opened: FileStore[] = []
+        const openPlace = async (): Promise<FileStore> => {
+          const store = await open(`place-${i}`)
+          opened.push(store)
+          await store.prepare?.()
+          return store
+        }
+        try {
+          await run({ store: await openPlace(), other: isShared ? openPlace : undefined })
+        } finally {
+          await Promise.all(opened.map((store) => store.close()))
+        }
+      })
+    }
+  })
 }

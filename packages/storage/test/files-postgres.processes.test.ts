@@ -3,7 +3,7 @@ import pg from 'pg'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { postgresFiles } from '../src/files/postgres.ts'
 import { postgresStore } from '../src/postgres.ts'
-import { testFileStore } from '../src/testing-files.ts'
+import { testFileStore } from '../src/testing.ts'
 
 const server = await startPostgres()
 afterAll(() => server.remove())

@@ -2,7 +2,7 @@
 import { startS3 } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
 import { openFileStore, parseFilesUrl } from '../src/files.ts'
-import { testFileStore } from '../src/testing-files.ts'
+import { testFileStore } from '../src/testing.ts'
 
 const server = await startS3()
 afterAll(() => server.remove())

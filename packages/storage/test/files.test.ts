@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { folderFiles } from '../src/files/folder.ts'
 import { memoryFiles } from '../src/files/memory.ts'
-import { testFileStore } from '../src/testing-files.ts'
+import { testFileStore } from '../src/testing.ts'
 
 const directory = temporaryDirectory()
 

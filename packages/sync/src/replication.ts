@@ -9,11 +9,7 @@ export { durableRosterOf } from './replication/engine-parts.ts'
 export { ReplicationError, type ReplicationErrorCode } from './replication/errors.ts'
 export { changeDigest, changeRefusal, sealOf } from './replication/forks/quarantine/claim.ts'
 export {
-  /** @deprecated Use isRenamedActor. */
-  isRenamedActor as isHeir,
   isRenamedActor,
-  /** @deprecated Use isRenamedFrom. */
-  isRenamedFrom as isHeirOf,
   isRenamedFrom,
 } from './replication/forks/rename/renamed-actors.ts'
 export { hashKey, hashText } from './replication/hash64.ts'
@@ -30,8 +26,6 @@ export { MessageReader } from './replication/messages/message-reader.ts'
 export {
   type Cause,
   type IncarnationKey,
-  /** @deprecated Use IncarnationKey. */
-  type IncarnationKey as LifeKey,
   MESSAGE_VERSION,
   type MemberNews,
   type MemberState,
@@ -44,15 +38,11 @@ export type { NodeStatus } from './replication/node-status.ts'
 export type {
   ActorChoice,
   IncarnationWrite,
-  /** @deprecated Use IncarnationWrite. */
-  IncarnationWrite as LifeWrite,
   Input,
   NodeOptions,
   Output,
   RosterOptions,
   StoredIncarnation,
-  /** @deprecated Use StoredIncarnation. */
-  StoredIncarnation as StoredLife,
   WriteChange,
 } from './replication/ports.ts'
 export { type Peer, Roster } from './replication/roster.ts'

@@ -1,6 +1,8 @@
 /** The extension's options, and accessors for the document fields that they name. */
+
 import { type Path, RichText, Tree } from '@joinery/core'
 import type { KnownField } from '@joinery/core/internal'
+import { partsOf } from '@joinery/core/internal'
 import type { BoundDocument, CaretPresence, CaretUser, UndoSteps } from '@joinery/prosemirror'
 import type { SuggestionsOptions } from '@joinery/prosemirror/suggestions'
 import type { Editor } from '@tiptap/core'
@@ -81,7 +83,7 @@ export function threadsOf(options: CollaborationOptions): CommentThreads | undef
 
 /** Whether both the editor and the user's role allow editing the text. */
 export const mayEdit = ({ isEditable }: Editor, options: CollaborationOptions): boolean =>
-  isEditable && mayWrite(options, textOf(options)?.parts.text.path())
+  isEditable && mayWrite(options, pathOf(textOf(options)))
 
 /** Whether comments are enabled, and the user's role allows them. */
 export const mayComment = (options: CollaborationOptions): boolean => mayWrite(options, threadsOf(options)?.path())
@@ -92,3 +94,5 @@ const mayWrite = (options: CollaborationOptions, path: Path | undefined): boolea
 function find(options: CollaborationOptions, field: string | (() => unknown)): unknown {
   return typeof field === 'string' ? Reflect.get(documentOf(options).root, field) : field()
 }
+
+const pathOf = (text: RichText | undefined): Path | undefined => text && partsOf(text).text.path()

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { memoryNetwork } from '../src/memory.ts'
+import { memoryNetwork } from './support/memory-network.ts'
 
 test('a closed transport does not take over the connections of its successor', async () => {
   const network = memoryNetwork({ scheduler: { soon: queueMicrotask } })

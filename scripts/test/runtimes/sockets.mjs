@@ -1,7 +1,10 @@
 /** A WebSocket server that runs the action named by the query. */
 import { randomBytes } from 'node:crypto'
 import { createServer } from 'node:http'
-import { acceptWebSockets } from 'joinery/transport/websocket-server'
+
+const lib = import.meta.resolve('joinery/package.json').replace('package.json', 'lib/')
+// No entry point exports this module.
+const { acceptWebSockets } = await import(new URL('transport/dist/websocket-server.js', lib).href)
 
 const actions = {
   goodbye(link) {

@@ -187,8 +187,6 @@ export interface DocAccess<S extends FieldSpecs = FieldSpecs> {
   readonly reason: string
   /** Returns whether `path` is writable or, if `path` is omitted, whether anything is. Only its first step counts. */
   mayWrite<const P extends Path = Path>(path?: P & KnownField<P[0], keyof S>): boolean
-  /** @deprecated The schema has no such field. If that is intended, pass its name as a `string`. */
-  mayWrite<const P extends Path = Path>(path?: P): boolean
   /** Calls `listener` when the permissions change. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
 }

@@ -13,7 +13,7 @@ import {
   type TypeTable,
 } from '@joinery/core'
 import type { FormatChoice } from '@joinery/core/internal'
-import { BareDoc } from '@joinery/core/internal'
+import { BareDoc, resumeDoc } from '@joinery/core/internal'
 import type { RandomBytes } from '@joinery/core/system'
 import type { AccessState, NewEntry, Position } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
@@ -158,7 +158,7 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Without parts, returns a blank document of the given incarnation. */
   load(parts: readonly Uint8Array[], actor: Actor, incarnation?: string): BareDoc<S> {
-    return parts.length > 0 ? this.empty(actor, '').resume(parts) : this.blank(actor, incarnation)
+    return parts.length > 0 ? resumeDoc(this.empty(actor, ''), parts) : this.blank(actor, incarnation)
   }
 
   /** Starts writing to a storage. */

@@ -1,7 +1,7 @@
 /** A read-only stand-in for a document, with the content that a server has preloaded. */
 import type { FieldSpecs, Schema, TypeTable } from '@joinery/core'
 import { fromBase64 } from '@joinery/core/base64'
-import { BareDoc } from '@joinery/core/internal'
+import { BareDoc, resumeDoc } from '@joinery/core/internal'
 import { inertDoc } from '../binding/inert.ts'
 import { drawActor } from '../common/host.ts'
 import type { DocStatus, OpenDoc } from '../document/types.ts'
@@ -14,7 +14,7 @@ export function previewOf<S extends FieldSpecs>(
 ): OpenDoc<S> {
   const actor = drawActor('preview', () => 0)
   const doc = new BareDoc<S>({ schema, actor, incarnation: '', keepUnknownTypes: true, ...(types && { types }) })
-  doc.resume(fromBase64(snapshot))
+  resumeDoc(doc, fromBase64(snapshot))
   const inert = inertDoc(schema)
   const status: DocStatus = { ...inert.status, connection: 'connecting', known: true }
   return { ...inert, root: doc.root, toJSON: () => doc.toJSON(), status }

@@ -12,7 +12,7 @@ doc.access.mayWrite()
 doc.access.mayWrite([])
 doc.access.mayWrite(['title'])
 doc.access.mayWrite(['steps', 0])
-// Released programs can name other fields, so this is only marked as deprecated.
+// @ts-expect-error: the schema has no such field.
 doc.access.mayWrite(['titel'])
 
 doc.access.mayWrite([name])

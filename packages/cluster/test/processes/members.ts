@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url'
 import { writeIdentity } from '@joinery/node'
 import { freePort } from '@joinery/test-servers'
 import { generateIdentity } from '@joinery/transport/nodes'
-import { type FaultProxy, openFaultProxy } from '@joinery/transport/testing'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
+import { type FaultProxy, openFaultProxy } from '../../../transport/test/support/fault-proxy.ts'
 import type { ClusterStats } from '../../src/index.ts'
 
 const SCRIPT = fileURLToPath(new URL('node.mjs', import.meta.url))

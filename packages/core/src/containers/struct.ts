@@ -50,7 +50,7 @@ export class Struct extends LazyContainer implements Parent {
     return parent?.[$.stepName]?.(step) ?? `${step}`
   }
 
-  /** Returns a schema's handle for this struct. @deprecated Not part of the public API. */
+  /** Returns a schema's handle for this struct. @internal */
   view(View: ViewClass): object {
     if (!(this.#view instanceof View)) this.#view = new View(this)
     return this.#view
@@ -153,7 +153,7 @@ export class Struct extends LazyContainer implements Parent {
     return false
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   isBottom(): boolean {
     if (this[$.isUnread]) return false
     if (!this.#read) return true

@@ -48,7 +48,7 @@ export class Text extends Ordered<string> {
   /** The edit buffer, used after `STRING_EDITS_MAX` edits. */
   #edited: UnitBuffer | undefined
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   get observer(): TextObserver | undefined {
     return this.#observer
   }
@@ -113,7 +113,7 @@ export class Text extends Ordered<string> {
     return this[$.shownAt](parseElementId(this[$.place].site, id))
   }
 
-  /** The ids of the code units, and of the copies that undo restored. @deprecated Not part of the public API. */
+  /** The ids of the code units, and of the copies that undo restored. @internal */
   get units(): { readonly sequence: Sequence; readonly copies: Restored } {
     return { sequence: this[$.sequence], copies: this[$.restored] }
   }

@@ -58,7 +58,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     this.#site = this.#replica.site
   }
 
-  /** Loads stored parts into a new document. @deprecated Not part of the public API. */
+  /** Loads stored parts into a new document. @internal */
   resume(parts: Uint8Array | readonly Uint8Array[]): this {
     const site = this.#site
     site.resuming = true
@@ -246,6 +246,12 @@ export function loadBareDoc<S extends FieldSpecs = FieldSpecs>(
   options: DocOptions<S>,
 ): BareDoc<S> {
   return new BareDoc<S>({ ...options, incarnation: '' }).resume(parts)
+}
+
+/** Loads stored parts into a new document, and returns it. */
+export function resumeDoc<D extends Pick<BareDoc, 'actor'>>(doc: D, parts: Uint8Array | readonly Uint8Array[]): D {
+  ;(doc as D & BareDoc).resume(parts)
+  return doc
 }
 
 /** Bases the current change on the older version that its author had observed. */

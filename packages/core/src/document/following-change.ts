@@ -40,7 +40,7 @@ export class RecentChange {
   /** The payload's size in bytes, or 0 if it is too long to serve as the base for delta encoding. */
   payloadSize = 0
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   get payload(): Uint8Array {
     return new Uint8Array(Int32Array.from(this.words).buffer)
   }

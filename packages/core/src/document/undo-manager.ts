@@ -241,7 +241,7 @@ export class UndoManager {
     return isSame && micros >= 0 && micros < this.#groupMicros
   }
 
-  /** Records a change. @deprecated Not part of the public API. */
+  /** Records a change. @internal */
   note(noted: readonly Effect[]): void {
     const isNew = this.#mode === 'new'
     const manner = isNew ? this.#manner?.() : 'joined'

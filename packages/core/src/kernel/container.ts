@@ -14,10 +14,10 @@ import * as limits from '../limits.ts'
 import type { Decoder as DecoderOf, Encoder as EncoderOf } from './codec.ts'
 import type { Apply, Encodable, StandaloneCodec } from './contract.ts'
 import type { CounterState } from './counters/counter-state.ts'
+import { Handle } from './handle.ts'
 import type { Ids, Run } from './lists/runs.ts'
 import * as $ from './members.ts'
 import type { Patch, Path } from './patch.ts'
-import { RetiredMembers } from './retired.ts'
 import { Site } from './site.ts'
 
 /** A container with child containers. */
@@ -145,7 +145,7 @@ export type Decoder = DecoderOf<ContainerSite>
  * The base class of the replicated types. A container is a value in a document, or stands alone and exchanges its own
  * states and deltas.
  */
-export abstract class Container extends RetiredMembers implements Encodable {
+export abstract class Container extends Handle implements Encodable {
   /** @internal */
   declare readonly [$.place]: Place
   /** The number of containers that the site created before this one. @internal */
@@ -165,7 +165,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
   abstract readonly [$.tag]: number
   /** The value as plain JSON. */
   abstract override toJSON(): JsonValue
-  /** Whether there is nothing to encode. @deprecated Not part of the public API. */
+  /** Whether there is nothing to encode. @internal */
   abstract isBottom(): boolean
   /** Writes the changes made since the last delta and clears them. @internal */
   abstract [$.writePending](out: Encoder): void

@@ -65,6 +65,7 @@ function blockAt(text: RichText, position: number | undefined): PlacedBlock | un
   return text.slice(at, at + 1)[0]
 }
 
-export function restoreMarker({ parts: { text } }: RichText, id: string): void {
+export function restoreMarker(rich: RichText, id: string): void {
+  const { text } = rich.parts
   revertIn(text, ['insert', [id, 1, text.resolveCursor(`>${id}`), MARKER]])
 }

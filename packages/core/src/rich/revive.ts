@@ -5,7 +5,8 @@ import type { RichText } from './rich-text.ts'
 import { settleTables } from './tables/settle.ts'
 
 /** Whether a cursor is attached to a deleted character inside a deleted block. */
-export function isInDeletedBlock({ parts }: RichText, cursor: string): boolean {
+export function isInDeletedBlock(rich: RichText, cursor: string): boolean {
+  const { parts } = rich
   const position = parts.text.resolveCursor(cursor)
   if (!cursor.startsWith('<') || parts.text.cursorAt(position, 'former') === cursor) return false
   return RichIndex.of(parts).rare.some(({ name, from, to }) => name === REMOVED && from <= position && position <= to)

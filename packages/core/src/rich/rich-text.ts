@@ -60,7 +60,7 @@ export interface RichTextOptions {
 }
 
 /** The containers from which a `RichText` is constructed. */
-interface StoredParts extends RichParts {
+export interface StoredParts extends RichParts {
   /** Returns a view whose positions are indices in the stored text, which block moves do not affect. */
   storedView(): RichText
 }
@@ -109,7 +109,7 @@ export class RichText extends Handle {
     return this.#positions
   }
 
-  /** The underlying containers. @deprecated Not part of the public API. */
+  /** The underlying containers. @internal */
   get parts(): StoredParts {
     return this.#parts
   }

@@ -1,28 +1,10 @@
-/** Base class of `Tree`: internal accessors for its nodes, and stubs for members of earlier releases. */
+/** Base class of `Tree`: internal accessors for its nodes. */
 import { CausalContainer } from '../kernel/causal-container.ts'
 import * as $ from '../kernel/members.ts'
-import { retired } from '../kernel/retired.ts'
 import type { TreeShape } from '../types/tree-shape.ts'
 import type { TreeEdits } from './edits.ts'
 import type { TreeJson } from './json.ts'
 import type { TreeNodes } from './nodes.ts'
-
-// Register stubs for methods of earlier releases that have been removed.
-for (const name of [
-  'addRecord',
-  'checkDepth',
-  'conceal',
-  'confirmPlaces',
-  'erase',
-  'makeNode',
-  'markDeleted',
-  'moveNode',
-  'nodeJson',
-  'putAnywhere',
-  'recordOf',
-  'settling',
-])
-  retired(name)
 
 export abstract class TreeOperations extends CausalContainer {
   /** @internal */
@@ -45,7 +27,4 @@ export abstract class TreeOperations extends CausalContainer {
   protected [$.isDeletedItself](id: string): boolean {
     return !this.isPresent(id) && this[$.nodes].places.isDeleted(id)
   }
-
-  /** @deprecated Not part of the public API. */
-  declare protected markDeleted: (id: string, isDeleted: boolean) => void
 }

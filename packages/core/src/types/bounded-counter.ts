@@ -102,7 +102,7 @@ export class BoundedCounter extends Counter {
     return held > Number.MAX_SAFE_INTEGER ? Number.MAX_SAFE_INTEGER : Number(held)
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   override isBottom(): boolean {
     return super.isBottom() && this.#transfers.size === 0
   }

@@ -76,7 +76,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     this.#values = values
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   get observer(): KeyObserver | undefined {
     return this.#observer
   }
@@ -97,7 +97,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return this[$.presences].plain
   }
 
-  /** The values that are containers. @deprecated Not part of the public API. */
+  /** The values that are containers. @internal */
   get slots(): Slots {
     return this[$.presences].slots
   }
@@ -149,7 +149,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return this.#values !== undefined && 'required' in this.#values
   }
 
-  /** The write that makes a key present. @deprecated Not part of the public API. */
+  /** The write that makes a key present. @internal */
   presence(key: string): Omit<Write, 'value'> | undefined {
     return this[$.presences].of(key)[0]?.write
   }
@@ -218,7 +218,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return this.plain.mentions(site, actor) || this.slots.mentions(site, actor)
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   isBottom(): boolean {
     if (this[$.isUnread]) return false
     if (!this.#presences) return true

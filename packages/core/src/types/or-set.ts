@@ -209,7 +209,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     for (const row of this.#table.rows()) for (const dot of this.#table.dotsOf(row)) visit(dot, this.#table.elemAt(row))
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   isBottom(): boolean {
     this.#settleDeferred()
     return this.#table.size === 0 && this.#deferred.size === 0
@@ -333,6 +333,3 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     return causalCodec
   }
 }
-
-/** @deprecated Re-exported for compatibility. Import these names from `kernel/sets/additions.ts`. */
-export { type Additions, readAdditions, writeAdditions }

@@ -39,11 +39,6 @@ export class Slot {
     this.child = child
     this.born = born
   }
-
-  /** @deprecated Use `state`. */
-  get cell(): DotWrites {
-    return this.state
-  }
 }
 
 /** A weak reference to the state of an entry that was dropped as empty. Application handles may still use it. */

@@ -193,7 +193,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     )
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   isBottom(): boolean {
     const { site } = this[$.place]
     return this.#places.writes.isBottom(site) && this.#records.isBottom(site) && this.#order.isBottom()

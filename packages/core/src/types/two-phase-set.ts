@@ -64,7 +64,7 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     return this.#removed.has(valueKey(elem))
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   override isBottom(): boolean {
     return super.isBottom() && this.#removed.size === 0
   }

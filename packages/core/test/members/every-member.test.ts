@@ -6,7 +6,7 @@
 import { describe, expect, it } from 'vitest'
 import { type Container, lww, orMap } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
-import { documentOf, membersOf, retiredNames, type Subject, subjects } from './subjects.ts'
+import { documentOf, membersOf, type Subject, subjects } from './subjects.ts'
 
 /** A value under test, with a second replica. */
 interface Pair {
@@ -142,19 +142,6 @@ describe.each(subjects)('every member of $name', (subject) => {
 
   it('keeps replicas equal as a field', () => {
     expect(faultsOf(() => inDocuments(subject, false))).toEqual([])
-  })
-
-  it('refuses the names that earlier releases had for the engine', () => {
-    const pair = inDocuments(subject, false)
-    const before = pair.shown()
-    const offered = membersOf(pair.handle, subject.section)
-    const reachable = retiredNames.filter((name) => name in pair.handle && !offered.includes(name))
-    const accepted: string[] = []
-    pair.edit(() => {
-      accepted.push(...reachable.filter((name) => use(pair.handle, name, [0, 1])))
-    })
-    expect(retiredNames).toEqual(expect.arrayContaining(['reset', 'paste', 'cut', 'write', 'markDeleted']))
-    expect([accepted, pair.shown(), pair.agrees()]).toEqual([[], before, true])
   })
 
   it.runIf(process.env.JOINERY_SOAK && subject.spec.resettable)('keeps replicas equal under the key of a map', () => {

@@ -1,6 +1,5 @@
 /** One value of every type that applications can hold, and the members that it offers. */
 import * as core from '../../src/index.ts'
-import { RetiredMembers } from '../../src/kernel/retired.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { readSource } from '../source-tables.ts'
 
@@ -110,14 +109,9 @@ export const listed = new Map(
     }),
 )
 
-/** Members of the engine that the declarations of a release need. They only read. */
+/** Members of the engine that have ordinary names. They only read. */
 const KEPT = new Set(
   'children inserted isBottom isPresent items observer parts plain presence slots state units values view'.split(' '),
-)
-
-/** The names that refuse every call, unless a type has a public member of that name. */
-export const retiredNames = Object.getOwnPropertyNames(RetiredMembers.prototype).filter(
-  (name) => name !== 'constructor',
 )
 
 /**
@@ -127,7 +121,7 @@ export const retiredNames = Object.getOwnPropertyNames(RetiredMembers.prototype)
 export function membersOf(object: object, section: string): string[] {
   const names = new Set<string>()
   for (let at = object; at !== Object.prototype; at = Object.getPrototypeOf(at)) {
-    if (at !== RetiredMembers.prototype) for (const name of Object.getOwnPropertyNames(at)) names.add(name)
+    for (const name of Object.getOwnPropertyNames(at)) names.add(name)
   }
   names.delete('constructor')
   return [...names].filter((name) => !KEPT.has(name) || listed.get(section)?.includes(name)).sort()

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { freePort } from '@joinery/test-servers'
 import { generateIdentity } from '@joinery/transport/nodes'
-import { type FaultProxy, openFaultProxy } from '@joinery/transport/testing'
+import { type FaultProxy, openFaultProxy } from '../../../transport/test/support/fault-proxy.ts'
 import { type NodeControlClient, nodeControlClient, writeIdentity } from '../../src/index.ts'
 
 const SCRIPT = fileURLToPath(new URL('node.mjs', import.meta.url))

@@ -9,9 +9,9 @@
 import type { JsonValue } from '@joinery/core'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
-import { makeTrouble, type Trouble } from '@joinery/transport/testing'
 import { afterEach, expect, test } from 'vitest'
 import { pace } from '../../../../scripts/vitest/pace.ts'
+import { makeTrouble, type Trouble } from '../../../transport/test/support/fault-proxy.ts'
 import { snapshot, startTestNode, temporaryDirectory, until } from '../nodes.ts'
 import { type Member, newCluster } from './cluster.ts'
 

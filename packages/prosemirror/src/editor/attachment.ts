@@ -1,6 +1,6 @@
 /** Connects one editor view to its rich text, and schedules the exchange of changes between them. */
 import type { RichText } from '@joinery/core'
-import { arrangedView, settleTables } from '@joinery/core/internal'
+import { arrangedView, partsOf, settleTables } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { Transaction } from 'prosemirror-state'
 import { ReplaceStep, Transform } from 'prosemirror-transform'
@@ -120,7 +120,7 @@ export class Attachment {
 
   /** The rich text, addressed by stored indices, which avoids converting positions on each keystroke. */
   get text(): RichText {
-    return this.shown.parts.storedView()
+    return partsOf(this.shown).storedView()
   }
 
   /**

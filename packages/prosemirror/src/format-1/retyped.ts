@@ -3,7 +3,7 @@
  * inserts a space between them, if it is still open. This never runs for format 2.
  */
 import type { RichText } from '@joinery/core'
-import { concurrentTextBehind, formatIn } from '@joinery/core/internal'
+import { concurrentTextBehind, formatIn, partsOf } from '@joinery/core/internal'
 import type { TextChange } from '@joinery/core/internal/diff'
 import { needsSpace } from '@joinery/core/internal/diff'
 
@@ -19,7 +19,7 @@ export class RetypedWords {
 
   /** Call before writing changes to `old`, which begins at `from`. */
   watch(text: RichText, from: number, old: string, changes: readonly TextChange[]): void {
-    if (formatIn(text.parts.text) !== 1 || text.parts.text.slice(from, from + old.length) !== old) return
+    if (formatIn(partsOf(text).text) !== 1 || partsOf(text).text.slice(from, from + old.length) !== old) return
     for (const { at, count, inserted } of changes) {
       const cleared = this.#cleared
       this.#cleared = undefined
@@ -38,11 +38,12 @@ export class RetypedWords {
 
   /** Remembers a word that has replaced another. */
   add(text: RichText, at: number): void {
-    this.#ids = [...this.#ids.slice(1 - REMEMBERED_MAX), text.parts.text.idAt(at)]
+    this.#ids = [...this.#ids.slice(1 - REMEMBERED_MAX), partsOf(text).text.idAt(at)]
   }
 
   /** Returns cursors where concurrently typed words have run together and need a space. Reports each only once. */
-  takeCollisions({ parts: { text } }: RichText): string[] {
+  takeCollisions(rich: RichText): string[] {
+    const { text } = partsOf(rich)
     const found = new Set<number>()
     this.#ids = this.#ids.filter((id) => {
       const start = text.positionOf(id)

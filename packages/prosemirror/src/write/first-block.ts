@@ -4,7 +4,7 @@
  * first block with blocks of its own.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
-import { unrecorded } from '@joinery/core/internal'
+import { partsOf, unrecorded } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { BlockWriter } from '../binding.ts'
 
@@ -19,7 +19,7 @@ export function separatingWriter(text: RichText, doc: Node): BlockWriter {
     if (blank === undefined || blocks[0] === undefined) return text.replace(first, end, blocks, options)
     const shown = first === 0 && end === 1 ? shownAround(doc, blocks[0]) : []
     const asNew = { ...options, match: { origins: [[]] } }
-    unrecorded(text.parts.containers, () => text.replace(0, 1, [{ ...blank, inside: shown }], asNew))
+    unrecorded(partsOf(text).containers, () => text.replace(0, 1, [{ ...blank, inside: shown }], asNew))
     const [{ from, inside }] = text.slice(0, 1) as [PlacedBlock]
     const stored = new Map(shown.map(({ ref }, depth) => [ref, inside[depth]?.ref]))
     const named = blocks.map((block) => ({

@@ -1,6 +1,6 @@
 /** Tracks local edits that need a follow-up fix if they collide with a concurrent edit. */
 import type { RichText } from '@joinery/core'
-import { Joins, restoreMarker } from '@joinery/core/internal'
+import { Joins, partsOf, restoreMarker } from '@joinery/core/internal'
 import type { Schema } from 'prosemirror-model'
 import { RetypedWords } from '../format-1/retyped.ts'
 
@@ -23,7 +23,8 @@ export class Repairs {
   }
 
   /** Forgets all edits after a reset, because the new text may not know their characters. */
-  #follow({ parts: { text } }: RichText): void {
+  #follow(rich: RichText): void {
+    const { text } = partsOf(rich)
     if (text !== (this.#units ?? text)) [this.words, this.joins] = [new RetypedWords(), new Joins()]
     this.#units = text
   }

@@ -11,13 +11,13 @@ import { Compactor, type CompactorOptions } from '../documents/compactor.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { Hooks } from '../documents/hooks.ts'
 import { type ServiceLimits, serviceLimits } from '../documents/limits.ts'
+import { LiveDocuments } from '../documents/live-documents.ts'
 import { DocumentLoader, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
 import { followOtherServers } from '../documents/other-servers.ts'
 import { PastStates } from '../documents/past-states.ts'
 import { Previews } from '../documents/previews.ts'
 import { RecentlyUsed } from '../documents/recently-used.ts'
 import { DocumentRegistry } from '../documents/registry.ts'
-import { ReleasedLiveDocuments } from '../documents/released-live.ts'
 import { TransferCache } from '../documents/transfer-cache.ts'
 import { Turns } from '../documents/turns.ts'
 import { watchedStore } from '../documents/watched-store.ts'
@@ -62,7 +62,7 @@ export interface ServiceParts extends ServiceContext {
 }
 
 interface Parts extends ServiceParts {
-  readonly live: ReleasedLiveDocuments
+  readonly live: LiveDocuments
   readonly peers: DocumentPeers | undefined
   /** Ends background work. */
   readonly stop: () => void
@@ -132,7 +132,7 @@ export function assemble(
   const compactor = compactorOf(context, registry, { snapshotBuilder, pacing })
   const turns = new Turns({ store, nowMs })
   const committer = new Committer({ ...context, registry, turns, compactor, pacing })
-  const live = new ReleasedLiveDocuments({ ...shared, registry, compactor })
+  const live = new LiveDocuments({ ...shared, registry, compactor })
   const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, content })
   const writer = new Writer({ ...context, content, actor, newIncarnation, gate, previews, committer })
   const caches = [registry, pastStates, content.cache, transfers]

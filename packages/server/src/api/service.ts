@@ -7,7 +7,7 @@ import type { StoreError } from '@joinery/sync'
 import { auditUnavailable } from '../audit/audit.ts'
 import type { BaseService } from '../base-service.ts'
 import { foldAll } from '../documents/fold-all.ts'
-import type { ReleasedLiveDocuments } from '../documents/released-live.ts'
+import type { LiveDocuments } from '../documents/live-documents.ts'
 import type { Feature } from '../feature.ts'
 import { measure } from '../metrics/measure.ts'
 import type { OperationName } from '../metrics/observer.ts'
@@ -34,7 +34,7 @@ export function createService<Options extends BaseServiceOptions, Api>(
   options: Options,
   features: readonly Feature<NoInfer<Options>, Api>[],
   runtime: Runtime,
-): Partial<Api> & BaseService & { readonly live: ReleasedLiveDocuments } {
+): Partial<Api> & BaseService & { readonly live: LiveDocuments } {
   const { store, nowMs, observer } = options
   const parts = assemble(options, runtime)
   const { mutex, registry, compactor, committer, live, reader, writer, hooks, peers, stop } = parts

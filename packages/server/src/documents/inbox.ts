@@ -59,8 +59,6 @@ export interface InboxWatcher {
   queued(batch: Batch, queuedBytes: number): void
   /** Called when a batch has been stored or refused, before any session learns the outcome of its commit. */
   answered(submission: Submission, verdict: Verdict): void
-  /** @deprecated Never called. The released types of the service require it. */
-  pauseBefore(batches: readonly Batch[]): Promise<void> | undefined
 }
 
 /** The document that an inbox belongs to. It is retained until all pending changes are stored or refused. */

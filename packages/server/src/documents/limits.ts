@@ -73,8 +73,6 @@ export const serviceLimits = {
 /** The document service's limits. `serviceLimits` describes them and has the defaults. */
 export type ServiceLimits = { readonly [Name in keyof typeof serviceLimits]: number }
 
-/** @deprecated Has no effect: see `serviceLimits.commitIntervalMs`. */
-export const commitGatherMsMax = 5
 /** Maximum size of the changes sent to catch up from a version vector. Beyond it, the client gets a snapshot. */
 export const vectorCatchUpBytesMax = 4_194_304
 /**

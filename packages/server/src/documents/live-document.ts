@@ -140,11 +140,6 @@ export class LiveDocument implements HostedDocument {
       })
   }
 
-  /** @deprecated Always returns an empty array, because the inbox now stores its own batches. */
-  take(): readonly never[] {
-    return []
-  }
-
   /** Broadcasts committed entries to subscribers. The caller must hold the document's lock. */
   publish(head: DocumentHead, stored: readonly LogEntry[], sources?: readonly (object | undefined)[]): void {
     const { version, incarnation, deleted } = head

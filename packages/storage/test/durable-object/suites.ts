@@ -1,7 +1,6 @@
 /** The tests that run inside workerd. Node lists them by name, and the Worker runs each in an object of its own. */
 import { durableObjectStore, type ObjectStorage, r2Files } from '../../src/durable-object.ts'
-import { type TestRunner, testStore } from '../../src/testing.ts'
-import { testFileStore } from '../../src/testing-files.ts'
+import { type TestRunner, testFileStore, testStore } from '../../src/testing.ts'
 import { cases, type Platform } from './cases.ts'
 
 /** Lets a test have several stores in one object, by giving the tables of each another prefix. */

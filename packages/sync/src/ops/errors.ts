@@ -19,7 +19,7 @@ export type OperationErrorCode =
   | 'CLOCK_SKEW'
   /** The history that an index refers to is no longer kept. */
   | 'SINCE_COMPACTED'
-  /** A limit of `@joinery/core` was exceeded. */
+  /** A limit of the library was exceeded. */
   | 'LIMIT_EXCEEDED'
 
 /** Thrown when an operation of the HTTP API is invalid or cannot be applied. */

@@ -2,7 +2,7 @@
  * The storage interface for file content: named blobs ("pieces"), each small enough to fit in memory. Adapters do not
  * interpret pieces, so they need only a few small methods.
  *
- * Every adapter is tested against this contract (`@joinery/storage/testing-files`):
+ * Every adapter is tested against this contract (`@joinery/storage/testing`):
  *
  * - **Atomic.** A piece is stored completely or not at all, even if the process is killed.
  * - **Durable.** `write` resolves only when the piece would survive the process being killed.

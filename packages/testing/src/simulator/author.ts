@@ -14,12 +14,6 @@ export interface AuthorOptions {
   readonly changes?: readonly Uint8Array[]
 }
 
-/** `AuthorOptions` with the former name of `incarnation`. */
-interface EarlierAuthorOptions extends Omit<AuthorOptions, 'incarnation'> {
-  /** @deprecated Use `incarnation`. */
-  readonly life: IncarnationKey
-}
-
 /** Writes changes as one actor, without a node. Copy an `Author` to fork its history, as a malicious node would. */
 export class Author {
   /** The initial and newly written changes, in causal order. */
@@ -27,8 +21,7 @@ export class Author {
   readonly #options: AuthorOptions
   readonly #doc: Doc
 
-  constructor(given: AuthorOptions | EarlierAuthorOptions) {
-    const options = 'incarnation' in given ? given : { ...given, incarnation: given.life }
+  constructor(options: AuthorOptions) {
     const { actor, incarnation, signing, changes = [] } = options
     this.#options = options
     this.changes = [...changes]

@@ -43,12 +43,6 @@ export interface IntruderOptions {
   readonly newActor: () => Actor
 }
 
-/** `IntruderOptions` with the former name of `incarnations`. */
-interface EarlierIntruderOptions extends Omit<IntruderOptions, 'incarnations'> {
-  /** @deprecated Use `incarnations`. */
-  readonly lives: readonly IncarnationKey[]
-}
-
 type Compression = NonNullable<NodeOptions['compression']>
 type Harm = (to: string) => void
 
@@ -69,9 +63,9 @@ export class Intruder {
   /** The number of flood messages sent. Each one triggers a response. */
   flooded = 0
 
-  constructor(options: IntruderOptions | EarlierIntruderOptions) {
+  constructor(options: IntruderOptions) {
     this.name = options.name
-    this.#options = 'incarnations' in options ? options : { ...options, incarnations: options.lives }
+    this.#options = options
     this.#codec = new MessageCodec(options.compression)
     this.#heard = new MessageReader(options.digestKey ?? new Uint8Array(), options.compression)
     const all: Record<string, Harm> = {

@@ -18,8 +18,8 @@ import {
   startLibp2pPeer,
 } from '../../src/libp2p.ts'
 import { nodeScheduler } from '../../src/scheduler.ts'
-import { until } from '../../src/testing/suite-node.ts'
-import { openFaultProxy } from '../../src/testing.ts'
+import { openFaultProxy } from '../support/fault-proxy.ts'
+import { until } from '../support/suite-node.ts'
 
 const TOPIC = 'joinery'
 const realTime = nodeScheduler(() => performance.now())

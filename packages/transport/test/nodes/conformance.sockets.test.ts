@@ -1,5 +1,5 @@
 import { describe, test } from 'vitest'
-import { testNodeTransport } from '../../src/testing.ts'
+import { testNodeTransport } from '../support/transport-suite.ts'
 import { inMemory, keyNetwork, secretNetwork } from './networks.ts'
 
 const runner = { describe, test }

@@ -11,7 +11,7 @@ import { encodeNodeFrame, frameKind } from '../../src/nodes/frames.ts'
 import { encodeHello } from '../../src/nodes/hello.ts'
 import type { NodeTransportLimits } from '../../src/nodes/limits.ts'
 import { generateIdentity, keyAuthentication, secretAuthentication } from '../../src/nodes.ts'
-import { SuiteNode, until } from '../../src/testing/suite-node.ts'
+import { SuiteNode, until } from '../support/suite-node.ts'
 import { Keys, type WireName, wireTransport } from './networks.ts'
 import { helloOf, RawPeer, rawStream } from './raw-peer.ts'
 

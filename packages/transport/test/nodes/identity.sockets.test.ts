@@ -8,7 +8,7 @@ import {
   readIdentity,
   secretAuthentication,
 } from '../../src/nodes.ts'
-import { codeOf } from '../../src/testing/suite-node.ts'
+import { codeOf } from '../support/suite-node.ts'
 import { Keys, wireTransport } from './networks.ts'
 
 const key = generateIdentity().publicKey

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { afterEach, expect, test, vi } from 'vitest'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import type { NodeTransportLimits } from '../../src/nodes/limits.ts'
-import { SuiteNode, until } from '../../src/testing/suite-node.ts'
+import { SuiteNode, until } from '../support/suite-node.ts'
 import { Keys, scheduler, wireTransport } from './networks.ts'
 import { helloOf, RawPeer, rawStream } from './raw-peer.ts'
 

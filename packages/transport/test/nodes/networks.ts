@@ -1,7 +1,6 @@
 /** Networks of the suite: nodes that know each other's keys, or a secret, over real sockets. */
 import { randomBytes } from 'node:crypto'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
-import { memoryNetwork } from '../../src/memory.ts'
 import { nodeWebsocketTransport } from '../../src/node-websocket.ts'
 import type { SecureTransportOptions } from '../../src/nodes/secure-transport.ts'
 import {
@@ -16,7 +15,8 @@ import {
 } from '../../src/nodes.ts'
 import { nodeScheduler } from '../../src/scheduler.ts'
 import { tcpTransport } from '../../src/tcp.ts'
-import type { SuiteNetwork, SuiteTransportOptions } from '../../src/testing.ts'
+import { memoryNetwork } from '../support/memory-network.ts'
+import type { SuiteNetwork, SuiteTransportOptions } from '../support/suite-node.ts'
 
 export const scheduler = nodeScheduler(() => performance.now())
 

@@ -1,7 +1,7 @@
 /** Nodes that support placement rules beside one named `old`, which does not. */
 import { expect, onTestFinished, test } from 'vitest'
 import type { NodeTransport } from '../../src/nodes.ts'
-import { SuiteNode, until } from '../../src/testing/suite-node.ts'
+import { SuiteNode, until } from '../support/suite-node.ts'
 
 function open(name: string, create: (node: string) => NodeTransport): Promise<SuiteNode> {
   const transport = create(name)

@@ -7,7 +7,7 @@ import { encodeNodeFrame, frameKind, NodeFrameReader } from '../../src/nodes/fra
 import { decodeBye, encodeHello, type Hello } from '../../src/nodes/hello.ts'
 import { tcpWire } from '../../src/nodes/tcp-wire.ts'
 import { websocketWire } from '../../src/nodes/websocket-wire.ts'
-import { until } from '../../src/testing/suite-node.ts'
+import { until } from '../support/suite-node.ts'
 import type { WireName } from './networks.ts'
 
 const NOTHING = new Uint8Array(0)

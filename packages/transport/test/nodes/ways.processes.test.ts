@@ -8,8 +8,8 @@ import { afterEach, expect, test } from 'vitest'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import type { NodeTransportLimits } from '../../src/nodes/limits.ts'
 import type { RefusedEnd } from '../../src/nodes/port.ts'
-import { SuiteNode, until } from '../../src/testing/suite-node.ts'
-import { type FaultProxy, openFaultProxy } from '../../src/testing.ts'
+import { type FaultProxy, openFaultProxy } from '../support/fault-proxy.ts'
+import { SuiteNode, until } from '../support/suite-node.ts'
 import { Keys, type NodeSettings, wireTransport } from './networks.ts'
 
 const closing: (() => unknown)[] = []

@@ -5,7 +5,7 @@ import { type ContactLimits, Contacts } from '../../src/gossip/contacts.ts'
 import { nodeScheduler } from '../../src/scheduler.ts'
 import type { Packable } from '../../src/serf/message-pack.ts'
 import { type GossipBridge, type SerfLimits, serfBridge } from '../../src/serf.ts'
-import { until } from '../../src/testing/suite-node.ts'
+import { until } from '../support/suite-node.ts'
 import { fakeAgent } from './fake-agent.ts'
 
 const scheduler = nodeScheduler(() => performance.now())

@@ -6,7 +6,7 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { nodeScheduler } from '../../src/scheduler.ts'
 import type { Packable } from '../../src/serf/message-pack.ts'
 import { SerfConnection, type SerfEvent, type SerfLimits, type SerfMember, serfLimits } from '../../src/serf.ts'
-import { until } from '../../src/testing/suite-node.ts'
+import { until } from '../support/suite-node.ts'
 import { fakeAgent } from './fake-agent.ts'
 
 const scheduler = nodeScheduler(() => performance.now())

@@ -1,6 +1,6 @@
 /** The decrypted document that the application reads and edits. It exists only in memory. */
 import { type ActorId, CoreError, type DocEvent, type FieldSpecs, HybridClock, type Seed } from '@joinery/core'
-import { BareDoc } from '@joinery/core/internal'
+import { BareDoc, resumeDoc } from '@joinery/core/internal'
 import type { ReplicaOptions } from '../../document/context.ts'
 import { INCARNATION, type Part } from '../content/parts.ts'
 import { includesPart, type Known, replay } from '../content/replay.ts'
@@ -34,7 +34,10 @@ export function loadDoc<S extends FieldSpecs>(
     ...(types && { types }),
   })
   onCreated?.(doc)
-  return doc.resume(steps.map(({ bytes }) => bytes))
+  return resumeDoc(
+    doc,
+    steps.map(({ bytes }) => bytes),
+  )
 }
 
 export class Plaintext<S extends FieldSpecs> {

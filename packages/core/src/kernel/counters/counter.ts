@@ -118,7 +118,7 @@ export abstract class Counter extends Container {
     if (net !== 0) noteInverse(this, net > 0 ? 'up' : 'down', Math.abs(net))
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   isBottom(): boolean {
     return this.#states.every((state) => state.isBottom())
   }

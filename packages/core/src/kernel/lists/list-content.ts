@@ -65,9 +65,6 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     return item instanceof Nested ? this[$.child](this[$.dotAt](index), item) : undefined
   }
 
-  /** @deprecated Not part of the public API. */
-  declare protected child: (dot: number, item: Nested) => Container | undefined
-
   /** Returns the container of an element, creating it on first use. @internal */
   protected [$.child](dot: number, { tag }: Nested): Container | undefined {
     const known = this.#children.get(dot)
@@ -139,7 +136,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     return this.#children.mentions(actor)
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   override isBottom(): boolean {
     return super.isBottom() && !this[$.hasMoves] && this.#children.isBottom()
   }

@@ -109,9 +109,6 @@ export abstract class LocalEdits<C> extends ElementIds {
     this[$.forget](dotActor(slot), dotCounter(slot), 1)
   }
 
-  /** @deprecated Not part of the public API. */
-  declare protected cut: (position: number, count: number) => void
-
   /** @internal */
   protected [$.cut](position: number, count: number): void {
     this[$.deleteContent](position, count)
@@ -121,9 +118,6 @@ export abstract class LocalEdits<C> extends ElementIds {
   #tellDelete(index: number, count: number): void {
     emit(this, (path) => ({ type: 'delete', path, index, count }))
   }
-
-  /** @deprecated Not part of the public API. */
-  declare protected forget: (actor: number, counter: number, count: number) => void
 
   /** Queues deleted ids for the next delta. @internal */
   protected [$.forget](actor: number, counter: number, count: number): void {

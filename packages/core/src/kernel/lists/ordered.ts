@@ -123,7 +123,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     this[$.gone] = added(this[$.gone], { actor, counter, count })
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   isBottom(): boolean {
     return !this.#unread && this.#sequence.idCount === 0 && this.#waiting.length === 0 && !this.#deferred
   }
@@ -334,9 +334,6 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   protected [$.lacksParent]({ placement: { parentActor, parentCounter } }: Run): boolean {
     return parentActor >= 0 && !this[$.sequence].has(parentActor, parentCounter)
   }
-
-  /** @deprecated Not part of the public API. */
-  declare protected put: (entry: Entry<C>) => void
 
   /** Integrates a run of new ids, or buffers it if its parent is missing. @internal */
   protected [$.put](entry: Entry<C>): void {

@@ -23,7 +23,7 @@ import { mergeInverses } from '../merge-inverses.ts'
 import { sees } from '../seen.ts'
 import { isSelfIn, isSharedEdit, markSharedEdit, unmarkSharedEdit } from '../shared-edit-marks.ts'
 import { readRegister } from './register-block.ts'
-import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
+import { DotWrites, type Keep, type RegisterState } from './register-state.ts'
 import {
   after,
   type CopiedWrites,
@@ -75,19 +75,10 @@ export abstract class Register extends CausalContainer {
     this.#state = state
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   get state(): RegisterState {
     return this.#state
   }
-
-  /** @deprecated A copy of the register's writes. Use its value instead. */
-  get cell(): RegisterState {
-    const [winner, ...rest] = this.#state.live().map(copyWrite)
-    return Object.assign(new DotWrites(), winner, { rest })
-  }
-
-  /** @deprecated Not part of the public API. */
-  declare protected write: (value: JsonValue, stamp?: Stamp) => void
 
   /** @internal */
   protected [$.write](value: JsonValue, stamp?: Stamp): void {
@@ -263,7 +254,7 @@ export abstract class Register extends CausalContainer {
     if (isUnwritten(this.#state)) this.#writeAll(values, actors.ids.length > selves.size, time)
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   isBottom(): boolean {
     return this.#state.isBottom(this[$.place].site)
   }

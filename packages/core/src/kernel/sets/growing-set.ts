@@ -25,9 +25,6 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
   /** Throws if an element cannot be added. @internal */
   protected [$.requireAddable]?(elem: T): void
 
-  /** @deprecated Not part of the public API. */
-  declare protected insert: (elem: JsonValue, local: boolean) => void
-
   /** Adds an element if it is absent. If `local` is true, also queues it for the next delta. @internal */
   protected [$.insert](elem: T, local: boolean): void {
     const key = valueKey(elem)
@@ -81,7 +78,7 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
     for (const elem of copied as readonly T[]) this.add(elem)
   }
 
-  /** @deprecated Not part of the public API. */
+  /** @internal */
   isBottom(): boolean {
     return this[$.elems].size === 0
   }

@@ -20,6 +20,7 @@ export interface BlockView {
 
 /** The part of `RichText` that tables use. */
 export interface StoredBlocks extends BlockView {
+  /** @internal */
   readonly parts: RichParts
   blocks(): PlacedBlock[]
   replace(first: number, end: number, wanted: readonly Block[], options: MatchedWrite): unknown

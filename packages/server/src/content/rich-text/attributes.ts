@@ -1,6 +1,6 @@
 /** Three-way merging of formatting: applies the changes made by the request's author and keeps everything else. */
 import { type Attributes, isSameJson, type JsonValue, type NodeHead, type RichNode, type RichText } from '@joinery/core'
-import { documentAttributeKey, isObject } from '@joinery/core/internal'
+import { documentAttributeKey, isObject, partsOf } from '@joinery/core/internal'
 
 /** Applies the changes between `shown` and `sent` to `current`. Returns `current` itself if there are none. */
 export function mergeAttributes(shown: Attributes, sent: Attributes, current: Attributes): Attributes {
@@ -31,7 +31,8 @@ export function mergeEmbed(shown: RichNode, sent: RichNode, current: RichNode): 
 }
 
 /** Writes the root node attributes that differ between `shown` and `sent`. */
-export function mergeDocumentAttributes({ parts }: RichText, shown: Attributes = {}, sent: Attributes = {}): void {
+export function mergeDocumentAttributes(text: RichText, shown: Attributes = {}, sent: Attributes = {}): void {
+  const parts = partsOf(text)
   for (const name of Object.keys({ ...shown, ...sent })) {
     const value = sent[name]
     if (value === undefined) parts.containers.remove(documentAttributeKey(name))

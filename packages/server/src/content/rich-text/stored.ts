@@ -12,7 +12,17 @@ import {
   tags,
   type Wrapper,
 } from '@joinery/core'
-import { childOf, fieldsOf, fromTree, headOfNode, isArray, isObject, spend, tagOf } from '@joinery/core/internal'
+import {
+  childOf,
+  fieldsOf,
+  fromTree,
+  headOfNode,
+  isArray,
+  isObject,
+  partsOf,
+  spend,
+  tagOf,
+} from '@joinery/core/internal'
 import { TEXT_BLOCKS } from './block-kinds.ts'
 
 const PARTS: Readonly<Record<string, number>> = { text: tags.text, formats: tags.ormap, containers: tags.ormap }
@@ -60,7 +70,7 @@ export function isStoredForm(value: JsonValue): boolean {
  */
 export function richTextOf(container: Struct, written: readonly Block[] = []): RichText {
   const marks = Object.fromEntries(overlappingIn(written).map((type) => [type, 'overlaps' as const]))
-  return richText({ marks }).handle(container).parts.storedView()
+  return partsOf(richText({ marks }).handle(container)).storedView()
 }
 
 /** Returns the types of the overlapping marks in `blocks`. Such marks are stored as `type/id`. */

@@ -70,8 +70,6 @@ export class Relay implements InboxWatcher {
     }
   }
 
-  pauseBefore(): undefined {}
-
   get #messageBytesMax(): number {
     return this.#parts.sessionLimits.frameBytesMax - frameOverheadBytes
   }

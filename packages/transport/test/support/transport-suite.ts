@@ -9,19 +9,9 @@
  *
  * It works with `describe` and `test` from vitest, `node:test` or mocha.
  */
-import { connectionCases } from './testing/connection-cases.ts'
-import { messageCases } from './testing/message-cases.ts'
-import { Bench, type SuiteNetwork } from './testing/suite-node.ts'
-
-export {
-  type Direction,
-  type FaultProxy,
-  makeTrouble,
-  openFaultProxy,
-  type Trouble,
-  type TroubleOptions,
-} from './testing/fault-proxy.ts'
-export type { SuiteNetwork, SuiteTransportOptions } from './testing/suite-node.ts'
+import { connectionCases } from './connection-cases.ts'
+import { messageCases } from './message-cases.ts'
+import { Bench, type SuiteNetwork } from './suite-node.ts'
 
 /** The part of a test framework that the suite calls. */
 export interface TransportTestRunner {

@@ -1,10 +1,10 @@
-/** Transport between nodes in the same process: for tests, and for several nodes in one program. */
+/** Transport between nodes in the same process, for tests and benchmarks. */
 import type { Scheduler } from '@joinery/sync'
 import type { NodeId } from '@joinery/sync/replication'
-import { TransportError } from './nodes/errors.ts'
-import { addressBytesMax, type NodeTransportLimits, nodeTransportLimits } from './nodes/limits.ts'
-import { type PlacementMode, placementRefusal } from './nodes/placement.ts'
-import type { NodeTransport, NodeTransportEvents, NodeTransportFigures, TransportPeer } from './nodes/port.ts'
+import { TransportError } from '../../src/nodes/errors.ts'
+import { addressBytesMax, type NodeTransportLimits, nodeTransportLimits } from '../../src/nodes/limits.ts'
+import { type PlacementMode, placementRefusal } from '../../src/nodes/placement.ts'
+import type { NodeTransport, NodeTransportEvents, NodeTransportFigures, TransportPeer } from '../../src/nodes/port.ts'
 
 export interface MemoryNetworkOptions {
   readonly scheduler: Pick<Scheduler, 'soon'>

@@ -1,8 +1,8 @@
 /** Test nodes for the conformance suite. Each wraps a transport and records its events. */
 import { deepStrictEqual } from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { NodeTransportLimits } from '../nodes/limits.ts'
-import type { NodeTransport } from '../nodes/port.ts'
+import type { NodeTransportLimits } from '../../src/nodes/limits.ts'
+import type { NodeTransport } from '../../src/nodes/port.ts'
 
 export interface SuiteTransportOptions {
   readonly node: string
