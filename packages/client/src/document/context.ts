@@ -101,6 +101,11 @@ export interface ReplicaOptions<S extends FieldSpecs> extends CopyOptions<S> {
   readonly isOpaque?: true
   /** Keeps the copy from being set aside while it returns true, because its content could not be shown then. */
   readonly isUnread?: () => boolean
+  /**
+   * If stored edits are unsent, the subscription waits for this promise. An update could otherwise remove content that
+   * they need before the caller has read it.
+   */
+  readonly firstRead?: Promise<void>
   /** Keeps edits on the device while it returns false. */
   readonly maySend?: () => boolean
   /** The document's type name on the server. */

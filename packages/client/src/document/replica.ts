@@ -41,6 +41,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#options = options
     this.#copy = new LocalCopy(options)
     this.#stashed = new StashedEdits(this.#copy)
+    this.#copy.onVoided = (edits) => {
+      this.#stashed.takeVoided(edits)
+      options.onStatus()
+    }
     this.#subscription = new Subscription(options, this.#copy, {
       features,
       stashed: this.#stashed,
@@ -166,6 +170,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (refusal && pending.length > 0) throw refusedError(refusal)
     // Also flush edits that were sent before being written, so that `saved()` implies they are stored locally.
     await Promise.all([waiters.until(this.#copy.own.at(-1)?.order), behind?.ahead.size && log?.flush()])
+    await this.#copy.repaired()
     waiters.report(this.#stashed.edits[0])
   }
 
@@ -250,7 +255,9 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#persistence = storage && this.#persist(storage)
     await this.#persistence?.load().catch((error: unknown) => Promise.reject(storageError(error)))
     this.isReady = true
-    this.#subscribe()
+    const { firstRead } = this.#options
+    if (firstRead && this.pending > 0) void firstRead.then(() => this.state.remote ?? this.#subscribe())
+    else this.#subscribe()
   }
 
   #subscribe(): void {

@@ -1,5 +1,6 @@
 /** Visits a person's encrypted documents, whether or not the application has them open. */
-import { defineSchema, type FieldSpecs } from '@joinery/core'
+import type { FieldSpecs } from '@joinery/core'
+import { standInSchema } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
 import type { ClientParts } from '../client/parts.ts'
 import type { DocReplica } from '../local/storage-provider.ts'
@@ -66,7 +67,7 @@ export async function visit<T>(holdings: Holdings, id: string, task: (replica: V
   requireConnection()
   const open = [...parts.documents.living].findLast((each) => each.id === id && parts.documents.isOpen(id))
   const schemaless = { beforeMerge() {} }
-  const options = { id, context, schema: defineSchema({}), type: 'doc', types: undefined, seed: undefined, schemaless }
+  const options = { id, context, schema: standInSchema(), type: 'doc', types: undefined, seed: undefined, schemaless }
   const done = await (open ? attempt(open.replica) : outboxOf(parts).background.run(options, isConnected, attempt))
   return done ? done.result : visit(holdings, id, task)
 }

@@ -2,7 +2,7 @@
  * Offers a restored server the stored documents of a collection. Opening a document does that too, but people open
  * documents from lists, and the server no longer lists those that it has lost.
  */
-import { defineSchema } from '@joinery/core'
+import { standInSchema } from '@joinery/core/internal'
 import type { ClientParts } from '../client/parts.ts'
 import { hookOf } from '../common/features.ts'
 import { type ClientContext, ofPresentPerson } from '../document/context.ts'
@@ -89,7 +89,7 @@ class Pass {
   async #offer({ id, type }: Stored): Promise<void> {
     const [context, { background, entries }] = [this.#context, outboxOf(this.#parts)]
     const shape = {
-      schema: defineSchema({}),
+      schema: standInSchema(),
       type,
       types: undefined,
       seed: undefined,

@@ -13,7 +13,7 @@ import {
   type TypeTable,
 } from '@joinery/core'
 import type { FormatChoice } from '@joinery/core/internal'
-import { BareDoc, resumeDoc } from '@joinery/core/internal'
+import { BareDoc, hasUnknownTypes, needsRepair, resumeDoc } from '@joinery/core/internal'
 import type { RandomBytes } from '@joinery/core/system'
 import type { AccessState, NewEntry, Position } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
@@ -25,7 +25,8 @@ import type { ReplicaExtension } from './extension.ts'
 import type { LogWriter } from './log-writer.ts'
 import { mayWrite } from './may-write.ts'
 import { type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
-import type { DocFacts } from './records.ts'
+import type { DocFacts, StashedEdit } from './records.ts'
+import { makeRepair } from './repairs.ts'
 import { baseSnapshotOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
 import type { Timing } from './retry.ts'
 import { SaveWaiters } from './save-waiters.ts'
@@ -50,6 +51,8 @@ export interface CopyOptions<S extends FieldSpecs> {
   readonly seed: Seed | undefined
   /** Appended to the incarnation id of a locally created document, to mark the migrations that it can skip. */
   readonly incarnationSuffix?: string
+  /** Set if `schema` is only a stand-in. */
+  readonly schemaless?: object
   readonly context: CopyContext
   /** @param gone local changes that the new state no longer contains. */
   readonly onChange: (event: LiveDocEvent, gone?: readonly LocalChange[]) => void
@@ -84,6 +87,10 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Decides when the log is written. Set only in browsers. */
   declare behind?: DeferredWrites | undefined
   declare observer?: CopyObserver<S>
+  /** Gets the edits of content that somebody has deleted permanently. */
+  declare onVoided?: (edits: readonly StashedEdit[]) => void
+  /** The `order` of the last repair. */
+  #repairOrder = 0
   storedAtMs: number | undefined
   /** Whether this device has ever received the server's copy, or learned that there is none. */
   hasSeenServer = false
@@ -112,6 +119,7 @@ export class LocalCopy<S extends FieldSpecs> {
     this.log?.mark({ access })
     // Save now, or a reload would restore the old permissions and accept edits that the server refuses.
     if (isNews) void this.log?.save()
+    this.#repairSoon()
     this.#options.onStatus()
   }
 
@@ -183,6 +191,7 @@ export class LocalCopy<S extends FieldSpecs> {
     for (const change of unwritten(state.pending)) context.writeAhead?.put(this.#scope, id, change)
     this.enter(state)
     this.extension?.resume(parts)
+    this.#repairSoon()
     this.waiters.settle(this.own[0]?.order)
   }
 
@@ -349,6 +358,7 @@ export class LocalCopy<S extends FieldSpecs> {
     log?.mark({ storedAtMs }, stored)
     // Save the record right after the first sync, or the changes could be replayed into a later incarnation as unsent.
     if (isFirst) void log?.save()
+    this.#repairSoon()
     this.#options.onStatus()
   }
 
@@ -358,5 +368,35 @@ export class LocalCopy<S extends FieldSpecs> {
     this.observer?.changed()
     const writer = this.behind ?? this.log
     writer?.receive(payload.slice(), position)
+    this.#repairSoon()
+  }
+
+  get #isRepairDue(): boolean {
+    const { doc, pending } = this.state
+    if (!needsRepair(doc, pending.length === 0) || (this.access && !mayWrite(this.access))) return false
+    // A log with unknown types is not compacted, so a replica with the schema finds the repair due when it loads.
+    return !(this.#options.schemaless && hasUnknownTypes(doc))
+  }
+
+  #repairSoon(): void {
+    if (!this.#isRepairDue) return
+    if (this.log) void this.log.write()
+    else this.repair()
+  }
+
+  /** Called at the start of a write, so that a repair is stored with the purge, and only one tab makes it. */
+  repair(): void {
+    if (!this.#isRepairDue) return
+    const { doc, pending } = this.state
+    const made = this.#made
+    const voided = makeRepair(doc, pending.length === 0)
+    if (this.#made > made) this.#repairOrder = made + 1
+    if (voided.length > 0) this.onVoided?.(voided)
+  }
+
+  /** Resolves when the server has the content that this device had to write again. */
+  async repaired(): Promise<void> {
+    if (this.#isRepairDue) await this.log?.flush()
+    await this.waiters.until(this.own.find(({ order }) => order === this.#repairOrder)?.order)
   }
 }

@@ -26,6 +26,7 @@ interface LogSource {
   /** Called when these changes have become durable. */
   written(state: LoggedState, changes: readonly LocalChange[]): void
   drawName(): string
+  repair(): void
 }
 
 /** A replacement state, split into its base content and its pending changes. */
@@ -164,6 +165,7 @@ export class LogWriter {
   }
 
   async #write(stored: StoredDocument, epoch: string): Promise<void> {
+    this.#copy.repair()
     const { length } = this.#onWritten
     while (this.replacement || this.#stashing.length > 0) {
       if (this.replacement) await this.#replace(stored, epoch, this.replacement)

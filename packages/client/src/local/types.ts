@@ -33,8 +33,11 @@ export interface LiveDocEvent {
 export interface RefusedEdit {
   /** Identifies the edit. Stable across restarts. */
   readonly id: string
-  /** Why the edit was refused; `behind` for an edit that was made on top of a refused one. */
-  readonly code: RefusalCode | 'behind'
+  /**
+   * Why the edit was refused; `behind` for an edit that was made on top of a refused one, and `purged` for the edits of
+   * a value that somebody has deleted permanently.
+   */
+  readonly code: RefusalCode | 'behind' | 'purged'
   /** A human-readable explanation of the refusal. */
   readonly message: string
   /** When the edit was made, in milliseconds since 1970, according to this device's clock. */

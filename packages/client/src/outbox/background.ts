@@ -46,14 +46,19 @@ export class Background {
       replica.abandon()
       stop()
     }
-    const replica = options.context.replica({
+    const replica: DocReplica<FieldSpecs> = options.context.replica({
       ...options,
       context: Object.create(options.context, { onStorageError: { value: onStorageError } }),
       isBackground: true,
       after: undefined,
       onChange: () => {},
       onPeers: () => {},
-      onStatus: () => wake(),
+      // An acknowledged edit leaves the outbox, so the purges that could call for its repair must arrive first.
+      maySend: () => replica.isLive,
+      onStatus: () => {
+        wake()
+        if (replica.isLive) replica.state?.remote?.send()
+      },
     })
     const until = (holds: () => unknown): Promise<void> =>
       new Promise((resolve) => {

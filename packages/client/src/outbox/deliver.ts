@@ -1,6 +1,6 @@
 /** Sends the stored edits of one closed document, through an ordinary replica. */
-import { CoreError, defineSchema, type FieldSpecs, openChange } from '@joinery/core'
-import { FORMAT_2_SUFFIX } from '@joinery/core/internal'
+import { CoreError, type FieldSpecs, openChange } from '@joinery/core'
+import { FORMAT_2_SUFFIX, standInSchema } from '@joinery/core/internal'
 import type { Listeners } from '../common/listeners.ts'
 import type { ReplicaOptions } from '../document/context.ts'
 import { splitSeed } from '../local/pending-changes.ts'
@@ -37,7 +37,7 @@ export async function deliver(
       throw new CoreError('CORE_FORMAT_UNSUPPORTED', 'the server has the document with another seed')
     },
   }
-  const shape = options ?? (type && { schema: defineSchema({}), type, types: undefined, seed: undefined, schemaless })
+  const shape = options ?? (type && { schema: standInSchema(), type, types: undefined, seed: undefined, schemaless })
   if (!shape) return 'needs-handle'
   return background.run({ ...shape, id, context }, isWanted, async (replica, until) => {
     await until(() => replica.isLive || replica.refusal)

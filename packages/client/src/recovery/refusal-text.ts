@@ -10,6 +10,7 @@ const texts: Readonly<Record<string, string>> = {
   clock_skew: 'Your change to * has the wrong time. Check the clock on this device.',
   missing_dependencies: 'Your change to * is waiting for changes from others.',
   incarnation_mismatch: 'Your change to * was made in an earlier version of this document, which was deleted.',
+  purged: 'Your change of * was not saved. Somebody has permanently deleted what you edited.',
   deleted: 'Your change of * was not saved. This document was deleted.',
 }
 

@@ -173,19 +173,6 @@ export class UndoHistory {
     if (this.#document.replica.pending === 0 && !this.#manager?.isStepOpen) this.#manager?.clear()
   }
 
-  /**
-   * Schedules a fix for counters that were doubled because two users restored them by undo. Skipped while edits are
-   * pending: the fix removes one of the two restored amounts, and discarding a pending undo could remove the other.
-   */
-  repair(): void {
-    if (!this.#manager?.needsRepair) return
-    Promise.resolve()
-      .then(() => this.#document.replica.pending === 0 && this.#document.change(() => this.#manager?.repair()))
-      .catch(() => {
-        // Ignore a document that is not writable: the next change retries, and the other user applies the same fix.
-      })
-  }
-
   /** Saves the steps now, if they changed. */
   async flush(): Promise<void> {
     if (!this.#cancel) return

@@ -25,9 +25,7 @@ export const undo: ClientFeature = {
         // If a listener reacts with a change of its own, add that change to the same undo step.
         if (origin === 'local') history.as('joined', run)
         else run()
-        history.repair()
       },
-      touch: () => history.repair(),
       onSwitch: () => history.forget(),
       close() {
         endHide()

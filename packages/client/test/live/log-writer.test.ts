@@ -39,6 +39,7 @@ async function openLog(store: Store, { limits, host = fakeHost(), onError }: Wri
   const copy = {
     state: source,
     drawName: () => 'name',
+    repair() {},
     snapshot: () => ({ change: Buffer.from(source.text), attributes: '' }),
     written(_: unknown, changes: readonly LocalChange[]) {
       for (const change of changes) change.state = 'written'

@@ -175,12 +175,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     this.#replica.boundLog()
   }
 
-  /**
-   * Applies a change, bundle or snapshot. Duplicates are skipped, and changes with missing dependencies are buffered.
-   * Invalid input leaves the document unchanged and throws `CORE_DECODE_*`, `CORE_INCARNATION_MISMATCH`,
-   * `CORE_ACTOR_FORKED`, `CORE_ACTOR_REUSED`, `CORE_BUFFER_FULL` or `CORE_TIME_AHEAD`. Throws `CORE_VALUE_INVALID`
-   * for undefined, so pass `other.changesSince(version) ?? other.snapshot()`.
-   */
+  /** Applies a change, bundle or snapshot, as `SchemaDoc.apply` does, but leaves repairs to the caller. */
   apply(bytes: Uint8Array, options?: ApplyOptions): ApplyResult {
     return this.#replica.apply(plainBytes(bytes), options)
   }

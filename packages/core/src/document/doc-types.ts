@@ -103,6 +103,11 @@ export interface ApplyResult {
   readonly waiting: number
   /** Whether the document has changed. */
   readonly changed: boolean
+  /**
+   * A local change that restores content which was purged while this replica edited it, or corrects a counter that two
+   * replicas have restored. Store and send it like the result of `change`. Subscribers and `changesSince` also get it.
+   */
+  readonly repair?: Uint8Array
 }
 
 /** The event that subscribers get, once per change. */

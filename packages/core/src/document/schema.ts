@@ -270,7 +270,23 @@ export function defineSchema<S extends FieldSpecs>(fields: S): Schema<S>
 export function defineSchema<S extends FieldSpecs>(fields: S, options: SchemaOptions = {}): Schema<S> {
   const choice =
     options.format === 2 && (laterFormat?.choice ?? refuse('CORE_FORMAT_UNSUPPORTED', 'call enableFormat2()'))
-  return Object.assign(recordSpec(fields), choice)
+  const schema = Object.assign(recordSpec(fields), choice)
+  learnTypes(schema)
+  return schema
+}
+
+/** One spec of each type that this program's schemas have, and one of rich text. */
+const definedTypes = /* @__PURE__ */ new Map<number | 'anchored', Spec>()
+
+function learnTypes(spec: Spec): void {
+  const kind = 'anchoring' in spec ? 'anchored' : spec.tag
+  if (!definedTypes.has(kind)) definedTypes.set(kind, spec)
+  for (const inner of spec.inner ?? []) learnTypes(inner)
+}
+
+/** Returns a schema without fields that decodes the types of all schemas so far. It adds no type to a bundle. */
+export function standInSchema(): Schema<FieldSpecs> {
+  return Object.assign(recordSpec<FieldSpecs>({}), { inner: [...definedTypes.values()] })
 }
 
 /**

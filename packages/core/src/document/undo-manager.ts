@@ -13,7 +13,7 @@ import { noteDeleted } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { type Address, SharedEdits } from '../kernel/shared-edits.ts'
 import { SELF } from '../kernel/site.ts'
-import { anchoringIn, type Spec } from '../kernel/spec.ts'
+import type { Spec } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import { type AddressedEffect, addressed, renewed, revert, sparedBy } from './address.ts'
 import type { BareDoc } from './bare-doc.ts'
@@ -53,8 +53,6 @@ export interface GestureUndoManager extends UndoManager {
   beginStep(): void
   endStep(): void
   readonly isStepOpen: boolean
-  readonly needsRepair: boolean
-  repair(): void
 }
 
 /**
@@ -95,7 +93,6 @@ export class UndoManager {
     this.#change = change
     this.#root = root
     this.#schema = schema
-    site.anchoring = anchoringIn(schema)
     site.noteDeleted = noteDeleted as typeof site.noteDeleted
     site.steps = () => [this.#done, this.#undone]
     site.joint ??= new SharedEdits()
@@ -152,27 +149,6 @@ export class UndoManager {
   /** Whether a step started by `beginStep` is open and has not timed out. @internal */
   get isStepOpen(): boolean {
     return this.#gesture?.isIdle(this.#site.clock.wallMicros()) === false
-  }
-
-  /** Whether a received change has made `repair` necessary. The client SDK checks this by itself. @internal */
-  get needsRepair(): boolean {
-    return this.#sharedEdits.repairs.length > 0
-  }
-
-  /**
-   * Writes content again that another replica purged while this one restored or edited it, and removes counter totals
-   * that were restored twice. Call in a separate change, which is not undoable. @internal
-   */
-  repair(): void {
-    const site = this.#site
-    site.inverses = undefined
-    // Like a migration, a repair must not restore concurrently deleted content.
-    site.migration = { deleted: new Set() }
-    try {
-      for (const repair of this.#sharedEdits.repairs.splice(0)) repair()
-    } finally {
-      site.migration = undefined
-    }
   }
 
   /** Clears the undo and redo stacks. */

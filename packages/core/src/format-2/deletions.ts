@@ -3,7 +3,7 @@
  * with a mark is shown while none of its counts is odd, unless it is erased.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
-import { type Decoder, type Encoder, isOwn, noteInverse } from '../kernel/container.ts'
+import { type Decoder, type Encoder, noteInverse } from '../kernel/container.ts'
 import { formatElementId } from '../kernel/lists/element-id.ts'
 import type { Content as SavedContent } from '../kernel/lists/local-edits.ts'
 import type { Moves } from '../kernel/lists/moves.ts'
@@ -160,17 +160,21 @@ export class Deletions {
   /** If this user's undo loses to a purge that had not seen it, has the content inserted again under new ids. */
   #rescue(run: MarkedRun, { context }: Decoder): void {
     const host = this.#host
+    const { site } = host[$.place]
     const { shownBy, mark } = run
     // After loading a snapshot, only the counts tell who undid. A change that saw the undo deletes first.
     const isMissed =
       shownBy === undefined
-        ? !context && [...mark.counts.keys()].some((actor) => host[$.place].site.selves.has(actor))
-        : isOwn(host, shownBy) && !context?.has(shownBy)
+        ? !context && [...mark.counts.keys()].some((actor) => site.isOfDevice(actor))
+        : site.isOfDevice(dotActor(shownBy)) && !context?.has(shownBy)
     if (!isMissed) return
     const order = this.#order()
     for (const { first, count } of elementsIn(order, run).filter(({ isShown }) => isShown)) {
       const saved = host[$.copyContent](indexOf(order, first), count) as SavedContent
-      host[$.place].site.joint?.repairs.push(() => host[$.shows]() && host[$.bringBack]?.(first, count, saved))
+      site.repairs.rescues.push(() => {
+        if (host[$.shows]()) host[$.bringBack]?.(first, count, saved)
+        return []
+      })
     }
   }
 

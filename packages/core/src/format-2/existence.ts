@@ -2,13 +2,16 @@
  * The existence of a map value or tree node. Each write names the time at which its value was created. Writes that name
  * a purged value are stored and merged, but the engine does not see them, so a late edit cannot show half a record.
  */
+import { dotActor, dotCounter } from '../causality/dot.ts'
 import { isReservedActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { type Container, type Decoder, type Encoder, isOwn } from '../kernel/container.ts'
+import type { Container, Decoder, Encoder } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
+import type { Path } from '../kernel/patch.ts'
 import type { RegisterDelta } from '../kernel/registers/register-block.ts'
 import type { DotWrites, Keep } from '../kernel/registers/register-state.ts'
 import type { Stamp, Write } from '../kernel/registers/writes.ts'
+import type { VoidEdit } from '../kernel/repairs.ts'
 import { hasContent } from '../kernel/shared-edit-marks.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import type { Slot } from '../types/slots.ts'
@@ -25,8 +28,8 @@ interface Existence extends DotWrites {
   readonly created: number
   /** Whether the purged value has been edited. */
   readonly hasLateEdits: boolean
-  /** Whether this user has a write, even one that names a purged value. */
-  readonly hasOwnWrite: boolean
+  /** A write by this device, even one that names a purged value. */
+  readonly ownWrite: Write | undefined
   /** Call when the generation has changed. */
   refresh(): void
   /** Call before pasting a purged value. Concurrent copies share their text, so they must be purged together. */
@@ -43,12 +46,21 @@ export const isPresent = (slot: Slot | undefined): boolean => slot !== undefined
 export const hasRemains = (slot: Slot | undefined): boolean =>
   slot?.child !== undefined && (existenceOf(slot).hasLateEdits || hasContent(slot.child))
 
-/** Whether a purge that is about to be merged removes a value that this user has restored or edited last. */
+/** Whether a purge that is about to be merged removes a value that this device has restored or edited last. */
 export const isAtRisk = (slot: Slot, purged: number): boolean =>
-  isPresent(slot) && existenceOf(slot).hasOwnWrite && existenceOf(slot).created <= purged
+  isPresent(slot) && existenceOf(slot).ownWrite !== undefined && existenceOf(slot).created <= purged
 
-/** Whether a value is absent because of a purge that had not seen this user's undo or edit. */
-export const isMissed = (slot: Slot): boolean => !isPresent(slot) && existenceOf(slot).hasOwnWrite
+/** Whether a value is absent because of a purge that had not seen this device's undo or edit. */
+export const isMissed = (slot: Slot | undefined): boolean =>
+  slot !== undefined && !isPresent(slot) && existenceOf(slot).ownWrite !== undefined
+
+/** Describes the edits that a purge has just missed. Stored changes were reported when they arrived. */
+export function missedEdits(slot: Slot, path: Path): VoidEdit[] {
+  const [value, write] = [slot.child as Container, existenceOf(slot).ownWrite as Write]
+  const { actors, resuming } = value[$.place].site
+  const dot = { actor: actors.id(dotActor(write.dot)), counter: dotCounter(write.dot) }
+  return resuming ? [] : [{ dot, timeMicros: write.time, path, value: value.toJSON() }]
+}
 
 /** Seeds and migrations name no time, so that their bytes are the same on all replicas. */
 const namesCreation = ({ format, actors }: Site): boolean => format === 2 && !isReservedActor(actors.id(SELF))
@@ -83,8 +95,9 @@ export function purgeableExistence(Base: typeof DotWrites): unknown {
       return this.#all !== undefined
     }
 
-    get hasOwnWrite(): boolean {
-      return (this.#all ?? this.live()).some(({ dot }) => isOwn(this.#value, dot))
+    get ownWrite(): Write | undefined {
+      const { site } = this.#value[$.place]
+      return (this.#all ?? this.live()).find(({ dot }) => site.isOfDevice(dotActor(dot)))
     }
 
     #show([winner = ABSENT, ...rest]: readonly Write[]): void {

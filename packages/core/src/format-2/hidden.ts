@@ -4,7 +4,7 @@ import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 
 export interface Expiring {
-  /** The time of the deletion; 0 if only ids are stored. */
+  /** The time of the deletion; 0 if it never expires, for example because only ids are stored. */
   readonly seconds: number
 
   /**

@@ -1,5 +1,6 @@
 /** Maps whose removed values keep their content. In a document of format 1 they behave as their base class does. */
 import { type Container, type Inverse, unrecorded } from '../kernel/container.ts'
+import { pasteValue } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
 import { type ContainerCopy, markSharedEdit } from '../kernel/shared-edit-marks.ts'
 import type { OrMap } from '../types/or-map.ts'
@@ -85,6 +86,10 @@ export function revocableMap(Base: typeof OrMap): unknown {
       const [tag, , isShared] = copy
       const slot = this.slots.get(key, tag)
       lock(slot?.child)
+      if (slot?.child && this[$.place].site.repairs.isRescuing) {
+        joinCopy(slot, copy)
+        return
+      }
       if (slot?.child && this[known]) {
         if (this.#expected?.get(tag) === this[generation](key, tag).number) {
           slot.child[$.touch]()
@@ -120,6 +125,15 @@ export function revocableMap(Base: typeof OrMap): unknown {
   }
 }
 
+/** Adds a copy to what devices have written into a purged value, instead of replacing that. */
+function joinCopy(slot: Slot, [, copied, isShared]: ContainerCopy): void {
+  const value = slot.child as Container
+  existenceOf(slot).expectCopy()
+  value[$.touch]()
+  pasteValue(value, copied)
+  if (isShared) markSharedEdit(value)
+}
+
 /** Writes the generations of the values that a removal concerns, and returns those that it hides. */
 function markRemoved(map: MarkedMap, key: string, tag: number | undefined): Required<Removed>[] {
   const removed: Required<Removed>[] = []
@@ -145,13 +159,15 @@ function hiddenValues(map: MarkedMap, only: string | undefined): Hidden[] {
   return (map[known]?.list(only) ?? []).flatMap((name) => {
     const { key, tag } = name
     const slot = slots.get(key, tag)
-    const { seconds, isTombstone } = map[generation](key, tag)
+    const { seconds, isTombstone, created, erased } = map[generation](key, tag)
     if (isPresent(slot) || (isTombstone && !hasRemains(slot))) return []
     const purge = (erases?: boolean): void => {
       map[extension]().markPurged(name, erases)
       unrecorded(map, () => map[$.removeKey](key, tag))
     }
-    return { seconds, bytes: () => key.length + encodedSize(slot?.child), purge }
+    // A late edit does not expire: it waits for its author to write the value again.
+    const isAwaited = isTombstone && created > erased
+    return { seconds: isAwaited ? 0 : seconds, bytes: () => key.length + encodedSize(slot?.child), purge }
   })
 }
 

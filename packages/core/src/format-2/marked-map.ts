@@ -15,7 +15,7 @@ import { hasExtension } from '../kernel/parts.ts'
 import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Slot } from '../types/slots.ts'
-import { existenceOf, generation, isAtRisk, isMissed, isPresent } from './existence.ts'
+import { existenceOf, generation, isAtRisk, isMissed, isPresent, missedEdits } from './existence.ts'
 import { type Extended, extension, known, skippingExtension, withExtension } from './extension.ts'
 import { type Generation, hidesWrites, NEVER_REMOVED } from './generation.ts'
 import { Generations } from './generations.ts'
@@ -82,18 +82,25 @@ export function withGenerations(Base: typeof OrMap): new (place: Place) => Marke
     /** Saves a value that is about to be purged. The returned step has it written again if the purge missed an edit. */
     #rescue(slot: Slot | undefined): Apply[] {
       const { site } = this[$.place]
-      if (!slot?.child || !site.joint || !isAtRisk(slot, this[generation](slot.key, slot.tag).purged)) return []
+      if (!slot?.child || !isAtRisk(slot, this[generation](slot.key, slot.tag).purged)) return []
+      const { key, tag, child } = slot
       const { created } = existenceOf(slot)
-      // A named version lets two users who both do this cancel their doubled counters.
-      const restoration: Inverse = [
-        'restore',
-        slot.key,
-        ...copyOf(slot.child),
-        { by: `rescued ${created}`, time: slot.state.time },
-      ]
-      const isDue = () => isMissed(slot) && created > this[generation](slot.key, slot.tag).erased
-      const repair = () => isDue() && this[$.shows]() && this[$.revert](restoration)
-      return [() => isDue() && site.joint?.repairs.push(repair)]
+      const path = child.path()
+      const copy = site.repairs.rescuing(() => copyOf(child))
+      // A named version lets two replicas that both do this cancel their doubled counters.
+      const restoration: Inverse = ['restore', key, ...copy, { by: `rescued ${created}`, time: slot.state.time }]
+      const plan = (): void => {
+        if (!isMissed(slot)) return
+        const edits = missedEdits(slot, path)
+        site.repairs.rescues.push(() => {
+          const now = this.slots.get(key, tag)
+          if (isPresent(now) || !this[$.shows]()) return []
+          if (created <= this[generation](key, tag).erased) return edits
+          if (isMissed(now)) this[$.revert](restoration)
+          return []
+        })
+      }
+      return [plan]
     }
   }
 }

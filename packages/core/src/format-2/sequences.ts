@@ -60,7 +60,7 @@ function withDeletions(Base: SequenceClass): SequenceClass {
 
     /** An emptied value gets all its saved content, even if another user's copy of it has been purged too. */
     override [$.paste](copied: JsonValue): void {
-      this.#isEmptied = this[$.place].site.format === 2 && this.length === 0
+      this.#isEmptied = this[$.place].site.format === 2 && (this.length === 0 || this[$.place].site.repairs.isRescuing)
       try {
         if (super[$.paste]) super[$.paste]?.(copied)
         else pasteSequence(this, copied)

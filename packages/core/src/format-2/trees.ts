@@ -1,5 +1,6 @@
 /** Trees whose deleted nodes expire. In a document of format 1 they behave as their base class does. */
 
+import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { type Container, type Decoder, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
@@ -13,13 +14,17 @@ import type { Slot } from '../types/slots.ts'
 import type { Struct } from '../types/struct.ts'
 import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
-import { existenceOf, generation, hasRemains, isAtRisk, isMissed } from './existence.ts'
+import { existenceOf, generation, hasRemains, isAtRisk, isMissed, isPresent, missedEdits } from './existence.ts'
 import { type Generation, isTombstone } from './generation.ts'
 import { type Expiring, encodedSize, type Hidden, type Hiding, hidden, tombstones } from './hidden.ts'
 import { hiddenChild, ifUnlocked, lock } from './hidden-undo.ts'
 import { ERASED, nodeOf, PURGED, type PurgeablePlaces } from './node-places.ts'
 
 const placesOf = (tree: Tree) => tree[$.nodes].places as PurgeablePlaces
+
+/** Whether a node has been purged, but not deleted permanently. */
+const mayReturn = (places: PurgeablePlaces, id: string): boolean =>
+  places.isPurged(id) && places.generation(id).number !== ERASED
 
 /** Returns the nodes that an undo record may show again. */
 function shownBy([does, nodes]: Inverse): string[] {
@@ -52,7 +57,7 @@ export function purgeableTree(Base: typeof Tree): unknown {
         const saved = inverse[1] as unknown as CopiedNode[]
         writeAgain(
           this,
-          saved.filter(([id]) => places.isPurged(id) && places.generation(id).number !== ERASED),
+          saved.filter(([id]) => mayReturn(places, id)),
         )
         return
       }
@@ -141,9 +146,13 @@ function writeAgain(tree: Tree, nodes: readonly CopiedNode[]): void {
       nodes.map(([id]) => id),
       PURGED,
     )
-    for (const slot of nodes.flatMap(([id]) => tree[$.nodes].slotOf(id) ?? [])) existenceOf(slot).expectCopy()
-    tree[$.paste]({ slots: [], nodes } as unknown as JsonValue)
+    pasteCopies(tree, nodes)
   })
+}
+
+function pasteCopies(tree: Tree, nodes: readonly CopiedNode[]): void {
+  for (const slot of nodes.flatMap(([id]) => tree[$.nodes].slotOf(id) ?? [])) existenceOf(slot).expectCopy()
+  tree[$.paste]({ slots: [], nodes } as unknown as JsonValue)
 }
 
 /** @param number the generation that the nodes are left with. */
@@ -175,8 +184,10 @@ function hiddenNodes(tree: Tree, only: string | undefined): Hidden[] {
       return found.map(({ id }) => id)
     })
   const edited = purgedNodes(tree).filter((id) => id === (only ?? id) && hasRemains(nodes.slotOf(id)))
+  // A late edit does not expire: it waits for its author to write the node again.
+  const secondsOf = (id: string) => (mayReturn(places, id) ? 0 : places.generation(id).seconds)
   return [...subtrees, ...edited.map((id) => [id])].map((ids) => ({
-    seconds: ids.reduce((latest, id) => Math.max(latest, places.generation(id).seconds), 0),
+    seconds: ids.reduce((latest, id) => Math.max(latest, secondsOf(id)), 0),
     bytes: () => ids.reduce((sum, id) => sum + encodedSize(nodes.slotOf(id)?.child), 0),
     purge: (erases) => erase(tree, ids, Math.max(erases ? ERASED : PURGED, places.generation(ids[0] as string).number)),
   }))
@@ -184,7 +195,7 @@ function hiddenNodes(tree: Tree, only: string | undefined): Hidden[] {
 
 /**
  * Reads ahead in a block. The returned function merges the block with `apply`, updates the nodes whose generations may
- * have changed, and has those written again whose purge missed this user's undo or edit.
+ * have changed, and has those written again whose purge missed this device's undo or edit.
  */
 function readPurges(tree: Tree, input: Decoder): ((apply: Apply) => void) | undefined {
   const [nodes, { writes }] = [tree[$.nodes], placesOf(tree)]
@@ -197,13 +208,10 @@ function readPurges(tree: Tree, input: Decoder): ((apply: Apply) => void) | unde
   if (changed.length === 0) return undefined
   return (apply) => {
     const { site } = tree[$.place]
-    const { joint } = site
     // This block may be the one that upgrades the document.
     site.format = 2
-    const saved = keys.flatMap((key, i) => {
-      const slot = joint && isTombstone(values[i]) && nodes.slotOf(nodeOf(key) ?? '')
-      return slot && isAtRisk(slot, Infinity) ? [{ slot, node: copyNode(tree, nodes.shape.node(slot.key)) }] : []
-    })
+    const purged = keys.flatMap((key, i) => (isTombstone(values[i]) && nodeOf(key)) || [])
+    const plan = rescueOf(tree, new Set(purged))
     nodes.layout.settling(() => {
       apply()
       for (const id of changed) {
@@ -212,10 +220,70 @@ function readPurges(tree: Tree, input: Decoder): ((apply: Apply) => void) | unde
         nodes.layout.noteChanged(id)
       }
     })
-    const missed = () =>
-      saved
-        .filter(({ slot }) => isMissed(slot) && placesOf(tree).generation(slot.key).number !== ERASED)
-        .map(({ node }) => node)
-    if (missed().length > 0) joint?.repairs.push(() => tree[$.shows]() && writeAgain(tree, missed()))
+    plan()
+  }
+}
+
+/** Returns the nodes that this device has edited among those about to be purged, or has placed below one of them. */
+function nodesAtRisk(tree: Tree, purged: ReadonlySet<string>): TreeNode[] {
+  const [nodes, { site }] = [tree[$.nodes], tree[$.place]]
+  const isPlacedHere = ({ id }: TreeNode) =>
+    !purged.has(id) && nodes.places.of(id).some(({ write }) => site.isOfDevice(dotActor(write.dot)))
+  return [...purged].flatMap((id) => {
+    const [node, slot] = [nodes.shown(id), nodes.slotOf(id)]
+    if (node === undefined) return []
+    return [...(slot && isAtRisk(slot, Infinity) ? [node] : []), ...node.children.filter(isPlacedHere)]
+  })
+}
+
+/**
+ * Saves the nodes at risk with their ancestors. Call the result after merging the purge: it has those written again
+ * that would have stayed without the purge.
+ */
+function rescueOf(tree: Tree, purged: ReadonlySet<string>): () => void {
+  const [nodes, places, { site }] = [tree[$.nodes], placesOf(tree), tree[$.place]]
+  const { repairs } = site
+  const saved = new Map<string, CopiedNode>()
+  const atRisk = nodesAtRisk(tree, purged).map((node) => {
+    for (
+      let at = purged.has(node.id) ? node : (node.parent as TreeNode);
+      at.parent && !saved.has(at.id);
+      at = at.parent
+    )
+      saved.set(
+        at.id,
+        repairs.rescuing(() => copyNode(tree, at)),
+      )
+    return { id: node.id, path: nodes.recordFor(node.id).path() }
+  })
+  /** Returns the node itself if it is missing, or else the parent under which it belongs. */
+  const firstNeeded = (id: string) => (isMissed(nodes.slotOf(id)) ? id : nodes.shown(id) && places.of(id)[0]?.parent)
+  const pasteNeeded = (ids: readonly string[]): void => {
+    const needed = new Map<string, CopiedNode>()
+    for (const id of ids) {
+      let copy = saved.get(firstNeeded(id) ?? '')
+      for (; copy && mayReturn(places, copy[0]) && !needed.has(copy[0]); copy = saved.get(copy[1])) {
+        // An ancestor stays deleted, and shows only for the sake of the nodes below it.
+        needed.set(copy[0], (copy as readonly unknown[]).with(6, isMissed(nodes.slotOf(copy[0]))) as never)
+      }
+    }
+    if (needed.size > 0) pasteCopies(tree, [...needed.values()])
+    for (const slot of [...needed.keys()].map((id) => nodes.slotOf(id)).filter(isPresent)) {
+      // The name lets two replicas that both do this cancel their doubled counters.
+      slot?.state.set(site, null, { timeMicros: site.time(), replica: 'rescued' }, 'unseen')
+    }
+  }
+  return () => {
+    const due = atRisk.filter(({ id }) => saved.has(firstNeeded(id) ?? ''))
+    if (due.length === 0) return
+    const missed = due.flatMap(({ id, path }) => {
+      const slot = nodes.slotOf(id) as Slot
+      return isMissed(slot) ? { id, edits: missedEdits(slot, path) } : []
+    })
+    repairs.rescues.push(() => {
+      if (!tree[$.shows]()) return []
+      pasteNeeded(due.map(({ id }) => id))
+      return missed.flatMap(({ id, edits }) => (places.isPurged(id) && !mayReturn(places, id) ? edits : []))
+    })
   }
 }

@@ -19,10 +19,6 @@ export class SharedEdits {
   isProvisional: ((timeMicros: number) => boolean) | undefined
   /** Ids of the map values that other users have restored: see `map/restorations.ts`. @internal */
   readonly restored: Set<string> = new Set()
-  /** True while a value that another user restored is being merged. @internal */
-  isRestorationArriving = false
-  /** Queued edits that correct double counting after two users have restored a counter concurrently. @internal */
-  readonly repairs: (() => void)[] = []
 
   get isEmpty(): boolean {
     return this.#root.size === 0

@@ -6,13 +6,14 @@
  */
 
 import { spend } from '../budget.ts'
-import { type Actor, ActorTable } from '../causality/actor.ts'
+import { type Actor, ActorTable, replicaOf } from '../causality/actor.ts'
 import type { CausalContext } from '../causality/causal-context.ts'
 import type { HybridClock } from '../causality/hybrid-clock.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import type { Copies } from './copies.ts'
 import type { Patch } from './patch.ts'
+import { Repairs } from './repairs.ts'
 import { SELF } from './self.ts'
 import type { SharedEdits } from './shared-edits.ts'
 
@@ -70,12 +71,18 @@ export class Site {
   copies: Copies | undefined
   /** Marks content that other users have edited. Only set if there is an undo manager. See `shared-edits.ts`. */
   joint: SharedEdits | undefined
+  /** The edits that merges have made necessary. @internal */
+  get repairs(): Repairs {
+    this.#repairs ??= new Repairs()
+    return this.#repairs
+  }
   /** The patches of the current change. Only set if there are subscribers. */
   patches: Patch[] | undefined
   /** Tracks reads of records and fields. Set by `observe` while a selector runs. @internal */
   onRead: ((record: object, field?: object, handle?: unknown, spec?: object) => unknown) | undefined
   #mentioned: Set<number> | undefined
   #selves: Set<number> | undefined
+  #repairs: Repairs | undefined
   /** The timestamp of the current change, assigned on first use. */
   #time = UNKNOWN
 
@@ -85,6 +92,11 @@ export class Site {
     this.actors.intern(actor.id)
     this.standalone = standalone
     this.open = standalone
+  }
+
+  /** Whether an actor is the local one, or another one of this device, such as the actor before a restart. @internal */
+  isOfDevice(actor: number): boolean {
+    return this.selves.has(actor) || replicaOf(this.actors.id(actor)) === replicaOf(this.actors.id(SELF))
   }
 
   /** Allocates a dot of the local actor. */

@@ -166,7 +166,8 @@ export abstract class KeyedEdits extends KeyedValues {
     const id = restorationId(this, key, isRegister(tag) ? winnerOf(copied) : version?.by)
     if (site.joint?.restored.has(id) || ![NOTHING, tag].includes(this[$.presences].shown(key))) return
     const slot = this.slots.get(key, tag)
-    if (slot?.isNew && tag === tags.struct) copied = fieldsToRestore(slot.child as Container, copied as [string][])
+    const isReplaced = slot?.isNew && tag === tags.struct && !site.repairs.isRescuing
+    if (isReplaced) copied = fieldsToRestore(slot.child as Container, copied as [string][])
     const values: ContainerCopy[] = [[tag, copied, shared], ...hidden]
     for (const value of values.toReversed()) this[$.pasteKey](key, value)
     if (version) {

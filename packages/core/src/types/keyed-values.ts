@@ -332,10 +332,8 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
         // If a delta replaces no earlier write, the value is new. Skip full states, which do not list replaced writes.
         else if (!input.context && delta.removed.length === 0) slot.isNew = true
       }
-      const joint = isRestored && !site.joint?.isRestorationArriving && site.joint
-      if (joint) joint.isRestorationArriving = true
-      apply?.()
-      if (joint) joint.isRestorationArriving = false
+      if (isRestored && apply) site.repairs.mergeRestoration(apply)
+      else apply?.()
       site.patches = patches
       this[$.tell](slot.key, was, changed && !slot.child)
     }

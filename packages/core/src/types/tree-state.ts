@@ -281,7 +281,9 @@ export abstract class TreeState extends TreeOperations implements Parent {
       const wasPresent = slot.state.dot !== 0
       beforeArrival(slot, input.author)
       slot.state.join(input, delta, 'unseen')
-      apply?.()
+      // Only the existence write of a restoration has a name.
+      if (apply && delta.writes.some(({ by }) => by !== undefined)) input.site.repairs.mergeRestoration(apply)
+      else apply?.()
       if (wasPresent !== (slot.state.dot !== 0)) this[$.nodes].layout.noteChanged(slot.key)
     }
   }

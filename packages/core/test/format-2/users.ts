@@ -51,11 +51,8 @@ export class User<S extends FieldSpecs> {
     this.doc.undoManager({ groupMs: 0, steps })
   }
 
-  /** Makes due repairs, as the SDK does. */
   receive({ doc }: User<S>, by: Transfer = 'changes'): void {
     this.doc.apply((by === 'changes' && doc.changesSince(this.doc.version())) || doc.snapshot())
-    const undo = this.doc.undoManager()
-    if (undo.needsRepair) this.doc.change(() => undo.repair())
   }
 }
 

@@ -67,7 +67,7 @@ describe.each(transfers)('exchanging %s', (by) => {
       expect(get(ann.doc.root)?.toJSON()).toEqual({ ...roof, votes: 8 })
     })
 
-    test('drops a late edit at the next purge', () => {
+    test('drops a late edit of a permanently deleted record at the next purge', () => {
       const { ann, ben } = team(schema, add, by)
       ann.edit((root) => [remove(root), purge(root)])
       ben.edit((root) => get(root)?.notes.append('secret'))

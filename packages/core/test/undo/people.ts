@@ -26,7 +26,6 @@ export class Person<S extends FieldSpecs> {
 
   receive({ doc }: Person<S>): void {
     this.doc.apply(doc.changesSince(this.doc.version()) ?? doc.snapshot())
-    if (this.undo.needsRepair) this.doc.change(() => this.undo.repair())
   }
 }
 

@@ -1,6 +1,6 @@
 /** Creates the parts of the document service, and connects them. */
 
-import { Doc } from '@joinery/core'
+import type { Doc } from '@joinery/core'
 import { Budget, type Scheduler, type SessionLimits, type Store, sessionLimits } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { nodeScheduler } from '@joinery/transport/scheduler'
@@ -12,7 +12,7 @@ import type { ServiceContext } from '../documents/context.ts'
 import { Hooks } from '../documents/hooks.ts'
 import { type ServiceLimits, serviceLimits } from '../documents/limits.ts'
 import { LiveDocuments } from '../documents/live-documents.ts'
-import { DocumentLoader, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
+import { DocumentLoader, type LoadedDocument, residentDoc } from '../documents/loaded-document.ts'
 import { followOtherServers } from '../documents/other-servers.ts'
 import { PastStates } from '../documents/past-states.ts'
 import { Previews } from '../documents/previews.ts'
@@ -106,7 +106,7 @@ export function assemble(
   const transfers = new TransferCache({ ...transferLimits, nowMs: () => scheduler.nowMs() })
   const presence = new Budget(sessions.presenceTotalBytesMax, sessions.presenceTenantBytesMax)
   const shared = { ...context, limits: sessions, scheduler, gate, transfers, presence, lease }
-  const newDocument = (incarnation = newIncarnation()): Doc => new Doc({ actor, incarnation, ...RESIDENT })
+  const newDocument = (incarnation = newIncarnation()): Doc => residentDoc(actor, incarnation)
   const previews = new Previews({
     newDocument,
     registry: { load: (key) => registry.load(key), locked: (key, task) => registry.locked(key, task) },

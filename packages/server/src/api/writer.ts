@@ -1,6 +1,6 @@
 /** The writing half of the document service: whole values, operations, and deletion. */
 
-import { type Actor, Doc } from '@joinery/core'
+import type { Actor, Doc } from '@joinery/core'
 import { formatOf, upgradeFormat } from '@joinery/core/format-2'
 import { withBudget } from '@joinery/core/internal'
 import { type DocumentHead, documentValue, type NewEntry } from '@joinery/sync'
@@ -12,7 +12,7 @@ import type { Declared, EditedFields } from '../documents/declared.ts'
 import { excessError } from '../documents/excess.ts'
 import { branchId, type Holds, withHold } from '../documents/holds.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
-import { type ExistingDocument, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
+import { type ExistingDocument, type LoadedDocument, residentDoc } from '../documents/loaded-document.ts'
 import { newHead } from '../documents/outcome.ts'
 import type { Previews } from '../documents/previews.ts'
 import { requireOpaqueKey, type ShortAnswer } from '../documents/receipts.ts'
@@ -311,7 +311,7 @@ export class Writer {
   #newDocument({ tenant }: Caller, id: string): Doc {
     const { actor, newIncarnation, hooks } = this.#options
     const incarnation = newIncarnation() + (hooks.schemas?.incarnationSuffix({ tenant, id }) ?? '')
-    return new Doc({ actor, incarnation, ...RESIDENT })
+    return residentDoc(actor, incarnation)
   }
 }
 

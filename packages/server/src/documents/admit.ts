@@ -2,7 +2,7 @@
  * Admits the batches of one commit. A batch's changes are applied in order until one is refused. `policy/judge.ts` has
  * already evaluated the policy, and its refusals arrive with the batch.
  */
-import { type ChangeHeader, Doc, isReservedActor, isSnapshot, openChange, openSnapshot } from '@joinery/core'
+import { type ChangeHeader, type Doc, isReservedActor, isSnapshot, openChange, openSnapshot } from '@joinery/core'
 import { type NewEntry, type Scheduler, SessionRefusal, type Submission, type Verdict } from '@joinery/sync'
 import { type AuditEntry, entryBy } from '../audit/audit.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
@@ -23,7 +23,7 @@ import {
 } from './attributes.ts'
 import type { Hooks } from './hooks.ts'
 import { BatchChecks } from './late-refusal.ts'
-import { type LoadedDocument, RESIDENT } from './loaded-document.ts'
+import { type LoadedDocument, residentDoc } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
 import { hasWritten, isServerActor, type RecoveryTurn } from './recovery.ts'
 import type { Room } from './room.ts'
@@ -136,7 +136,7 @@ export function admitAll(
 /** Gives a recovered document a new server actor. The old actor would reject its own lost changes as a fork. */
 function afterLoss(doc: Doc, lossAt: number | undefined): Doc {
   if (lossAt === undefined) return doc
-  return new Doc({ actor: successorOf(doc.actor, lossAt), incarnation: doc.incarnation, ...RESIDENT })
+  return residentDoc(successorOf(doc.actor, lossAt), doc.incarnation)
 }
 
 interface FirstChange {

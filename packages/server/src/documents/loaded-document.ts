@@ -10,6 +10,7 @@ import {
   replicaId,
 } from '@joinery/core'
 import { enableFormat2 } from '@joinery/core/format-2'
+import { deferRepairs } from '@joinery/core/internal'
 import {
   blocksOf,
   type DocumentHead,
@@ -69,10 +70,14 @@ export const EMPTY_BYTES = 2_000
 export const cachedWeight = ({ weight, bytes }: LoadedDocument): number => Math.max(EMPTY_BYTES + weight, bytes)
 
 /**
- * Options for a writable document. It keeps its history until compaction shortens it (`shorten-log.ts`). With the
- * default history limit, a busy document would encode a snapshot in the middle of an edit.
+ * Creates a writable document from stored blocks, or an empty one. It keeps its history until compaction shortens it
+ * (`shorten-log.ts`): with the default limit, a busy document would encode a snapshot in the middle of an edit. Its
+ * repairs are made by commits (`purges.ts`).
  */
-export const RESIDENT = { history: true } as const
+export function residentDoc(actor: Actor, incarnation: string, blocks: readonly Uint8Array[] = []): Doc {
+  const options = { actor, history: true }
+  return deferRepairs(blocks.length === 0 ? new Doc({ incarnation, ...options }) : Doc.load(blocks, options))
+}
 
 /** Reads earlier versions of documents. */
 export class PastLoader {
@@ -175,9 +180,7 @@ export class DocumentLoader extends PastLoader {
     for (const server of this.#servers) arrivals.bind(server, SERVER)
     for (const entry of log) noteArrival(arrivals, entry)
     const blocks = blocksOf(content)
-    const { incarnation } = head
-    const options = { actor: this.actors.of(head), ...RESIDENT }
-    const doc = blocks.length === 0 ? new Doc({ incarnation, ...options }) : Doc.load(blocks, options)
+    const doc = residentDoc(this.actors.of(head), head.incarnation, blocks)
     const bytes = blocks.reduce((sum, block) => sum + block.length, EMPTY_BYTES)
     return { head, doc, arrivals, bytes, weight: totalWeight(blocks), baseBytes: snapshot?.bytes.length }
   }

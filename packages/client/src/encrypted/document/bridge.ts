@@ -1,10 +1,12 @@
 /** Connects the parts that keep a decrypted document and its carrier in step, and starts and closes them. */
 
 import type { FieldSpecs, SchemaDoc } from '@joinery/core'
+import { hasUnknownTypes, needsRepair } from '@joinery/core/internal'
 import { hookOf } from '../../common/features.ts'
 import { Listeners } from '../../common/listeners.ts'
 import type { ClientContext, ReplicaOptions } from '../../document/context.ts'
 import { mayWrite } from '../../local/may-write.ts'
+import { makeRepair } from '../../local/repairs.ts'
 import type { DocReplica } from '../../local/storage-provider.ts'
 import type { LiveDocEvent } from '../../local/types.ts'
 import type { CarrierOptions } from '../../provisional/content.ts'
@@ -64,6 +66,9 @@ export class Bridge<S extends FieldSpecs> {
   /** Set when the device signs out, while the application may still show the document. */
   isConcealed = false
   isClosed = false
+  /** The number of repairs that this replica has made. */
+  repairCount = 0
+  #hasRead = false
   #hadPending = false
   #cancelCompaction: (() => void) | undefined
 
@@ -93,6 +98,7 @@ export class Bridge<S extends FieldSpecs> {
       schema: carrierSchema,
       isOpaque: true,
       isUnread: () => this.inbox.state === 'loading' || this.inbox.state === 'locked',
+      firstRead: this.until(() => this.#hasRead),
       maySend: () => this.dispatch.maySend(),
       type: 'doc',
       types: undefined,
@@ -132,10 +138,27 @@ export class Bridge<S extends FieldSpecs> {
   }
 
   async start(): Promise<void> {
-    if (!this.isClosed) await this.intake.loadActor()
-    this.passes.isStarted = !this.isClosed
-    await this.read()
+    try {
+      if (!this.isClosed) await this.intake.loadActor()
+      this.passes.isStarted = !this.isClosed
+      await this.read()
+    } finally {
+      this.#hasRead = true
+      this.changed.emit()
+    }
     this.#onCarrierStatus()
+  }
+
+  /** Writes content again that was purged while this device edited it. */
+  repair(): void {
+    const { carrier, options, outbox, plaintext } = this
+    const isSettled = outbox.unsaved === 0
+    if (!needsRepair(plaintext.doc, isSettled) || this.state !== 'ready') return
+    if (this.membership?.self?.role === 'reader' || (carrier.access && !mayWrite(carrier.access))) return
+    if (options.schemaless && hasUnknownTypes(plaintext.doc)) return
+    this.repairCount += 1
+    const voided = makeRepair(plaintext.doc, isSettled).map((edit) => this.refusals.seal(edit))
+    if (carrier.stash) this.inBackground(carrier.stash(voided))
   }
 
   /** Resolves when the document shows what the carrier has now. */
@@ -199,6 +222,7 @@ export class Bridge<S extends FieldSpecs> {
     if (this.carrier.isLive) await this.compactor.load().catch((error: Error) => this.report(error))
     await this.read()
     if (!this.canMaintain) return
+    this.repair()
     this.outbox.flush()
     if (!this.refusals.hasWithdrawn) this.compactor.step()
     if (this.unconfirmed?.exists) this.compactSoon()

@@ -23,6 +23,7 @@ interface PassParts<S extends FieldSpecs> {
   readonly changed: Listeners<[]>
   readonly isClosed: boolean
   inBackground(task: Promise<unknown>): void
+  repair(): void
   compactSoon(): void
 }
 
@@ -76,6 +77,7 @@ export class Passes<S extends FieldSpecs> {
     if (carrier.refusedCount > 0 && decision !== inbox.decision) await refusals.openDetached(decision.membership)
     if (doc !== carrier.doc) return false
     this.#bridge.intake.take(reading)
+    this.#bridge.repair()
     await this.#bridge.salvage.run()
     this.#progress = { isLive, contact }
     this.#bridge.compactSoon()

@@ -123,8 +123,11 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   /** Also waits for a due repair or snapshot, and until edits under an earlier key are readable with the new one. */
   async saved(): Promise<void> {
     const { bridge } = this
-    await bridge.flush()
-    await this.#editsSaved()
+    for (let repairs = -1; repairs < bridge.repairCount;) {
+      repairs = bridge.repairCount
+      await bridge.flush()
+      await this.#editsSaved()
+    }
     if (bridge.lacksLog) await this.sharing.check()
     this.#watchLateEdits()
     await (this.#lateEdits instanceof Promise ? this.#lateEdits : this.#moveToCurrentKey())

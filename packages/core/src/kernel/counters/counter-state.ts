@@ -93,7 +93,17 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
   }
 
   /** Called after undo has restored a removed total. @internal */
-  noteRestored?(counter: unknown): void
+  noteRestored?(counter: unknown, total: number): void
+
+  /** Returns each actor's contribution, for `lostOf`. @internal */
+  shares(): [actor: number, counted: number][] {
+    return this.counters().map((actor) => [actor, this.counted(actor)])
+  }
+
+  /** Returns how much of earlier `shares` has been removed since. @internal */
+  lostOf(shares: readonly (readonly [actor: number, counted: number])[]): number {
+    return shares.reduce((sum, [actor, counted]) => sum + Math.max(0, counted - this.counted(actor)), 0)
+  }
 
   visitAuthors(visit: (actor: number) => void): void {
     for (const actor of this.counters()) if (this.counted(actor) > 0) visit(actor)

@@ -100,6 +100,8 @@ export abstract class Counter extends Container {
 
   /** Returns the increment and decrement totals, so that undo can restore both. @internal */
   override [$.copy](): JsonValue {
+    // A purge leaves the increments that it had not seen, which a rescue must not add again.
+    if (this[$.place].site.repairs.isRescuing) return this.#states.map((state) => state.shares())
     return this.#states.map((state) => Math.min(state.total(), Number.MAX_SAFE_INTEGER))
   }
 
@@ -107,11 +109,13 @@ export abstract class Counter extends Container {
   override [$.paste](copied: JsonValue): void {
     let net = 0
     for (const [i, state] of this.#states.entries()) {
-      const by = Math.min((copied as number[])[i] ?? 0, Number.MAX_SAFE_INTEGER - state.own())
-      if (by <= 0 || CounterState.hasOther(state, by)) continue
+      const saved = (copied as (number | [number, number][])[])[i] ?? 0
+      const isTotal = typeof saved === 'number'
+      const by = Math.min(isTotal ? saved : state.lostOf(saved), Number.MAX_SAFE_INTEGER - state.own())
+      if (by <= 0 || (isTotal && CounterState.hasOther(state, by))) continue
       this[$.touch]()
       unrecorded(this, () => this[$.count](state, by))
-      state.noteRestored?.(this)
+      state.noteRestored?.(this, by)
       net += i === 0 ? by : -by
     }
     // Record only the net amount. Reverting both directions would double both totals on each undo and redo.

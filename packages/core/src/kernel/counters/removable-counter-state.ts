@@ -21,8 +21,8 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
   readonly #firsts = new Map<number, number>()
   readonly #cuts = new Map<number, number>()
   readonly #cutPending = new Set<number>()
-  /** The entry that a local undo created to restore a removed total. */
-  #restored: (CutEntry & { readonly counter: Container }) | undefined
+  /** The local entry after an undo or a repair has added a removed total to it. */
+  #restored: (CutEntry & { readonly counter: Container; readonly total: number }) | undefined
 
   #first(actor: number): number {
     return this.#firsts.get(actor) ?? 0
@@ -78,24 +78,28 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
   }
 
   /** @internal */
-  override noteRestored(counter: Container): void {
-    this.#restored = { counter, actor: SELF, first: this.#first(SELF), sum: this.sum(SELF), cut: 0 }
+  override noteRestored(counter: Container, total: number): void {
+    this.#restored = { counter, total, ...this.#entry(SELF) }
+  }
+
+  #entry(actor: number): CutEntry {
+    return { actor, first: this.#first(actor), sum: this.sum(actor), cut: this.#cut(actor) }
   }
 
   /**
-   * Schedules a repair after two users restored the same total concurrently. Both replicas remove the same duplicate
-   * entry. Because `cut` values merge by maximum, the duplicate is subtracted only once.
+   * Schedules a correction if another actor has just added the total that this one has restored. Both replicas remove
+   * the same duplicate. Because `cut` values merge by maximum, it is subtracted only once.
    */
-  #planRepair(theirs: CutEntry): void {
-    const own = this.#restored
-    if (own?.sum !== theirs.sum) return
-    const { site } = this
-    const loser = site.actors.compare(SELF, theirs.actor) > 0 ? SELF : theirs.actor
-    const isIntact = ({ actor, first }: CutEntry): boolean => this.#first(actor) === first && this.#cut(actor) === 0
-    site.joint?.repairs.push(() => {
+  #planCorrection(actor: number, total: number): void {
+    const [own, { site }] = [this.#restored, this]
+    if (own?.total !== total || actor === SELF || !site.repairs.isRestorationArriving) return
+    const theirs = this.#entry(actor)
+    const loser = site.actors.compare(SELF, actor) > 0 ? own : theirs
+    const isIntact = ({ actor, first, cut }: CutEntry) => this.#first(actor) === first && this.#cut(actor) === cut
+    site.repairs.corrections.push(() => {
       if (!isIntact(own) || !isIntact(theirs) || !own.counter[$.shows]()) return
       own.counter[$.touch]()
-      this.#cutTo(loser, own.sum)
+      this.#cutTo(loser.actor, loser.cut + total)
       emitValue(own.counter)
     })
   }
@@ -138,14 +142,16 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     if (present === 0) this.site.mentioned.add(actor)
     if (first > present) {
       this.#set(entry)
-      if (this.site.joint?.isRestorationArriving && actor !== SELF) this.#planRepair(entry)
+      this.#planCorrection(actor, entry.sum)
     } else if (first === present) {
+      const added = entry.sum - this.sum(actor)
       this.#set({
         actor,
         first,
         sum: Math.max(entry.sum, this.sum(actor)),
         cut: Math.max(entry.cut, this.#cut(actor)),
       })
+      this.#planCorrection(actor, added)
     }
   }
 }

@@ -1,5 +1,6 @@
 /** Adds repairs to a commit whose changes edited a rich text concurrently with an HTTP request. */
 import { type ActorId, type ChangeHeader, Doc, isSnapshot, type Struct } from '@joinery/core'
+import { deferRepairs } from '@joinery/core/internal'
 import type { LogEntry } from '@joinery/sync'
 import { isOfServer } from '../../documents/attributes.ts'
 import type { ServiceContext } from '../../documents/context.ts'
@@ -80,7 +81,9 @@ export class LateChanges implements Repairs {
         const seen = Doc.load([...parts, ...entries.flatMap(({ change, isSeen }) => (isSeen ? [change] : []))], {
           actor: past.actor,
         })
-        copy ??= Doc.load([...parts, ...entries.map(({ change }) => change)], { actor: copyActor(doc, doc) })
+        copy ??= deferRepairs(
+          Doc.load([...parts, ...entries.map(({ change }) => change)], { actor: copyActor(doc, doc) }),
+        )
         for (const change of changes.slice(0, start)) copy.apply(change)
         const repair = applyLate(copy, { seen, changes: changes.slice(start, end), texts: [...texts], isServer })
         if (repair !== undefined) repairs.push(repair)

@@ -3,6 +3,7 @@
  * the document merges the changes. Concurrent edits therefore survive in every value that the request does not change.
  */
 import { type Actor, type ChangeOptions, Doc } from '@joinery/core'
+import { deferRepairs } from '@joinery/core/internal'
 import { OperationError } from '@joinery/sync'
 import { applyOwnChange } from '../../documents/revision.ts'
 import { successorOf } from '../../documents/successor.ts'
@@ -34,7 +35,7 @@ export class OfflineCopy {
   }
 
   #load(actor: Actor): Doc {
-    return Doc.load([...partsOf(this.#past), ...this.#changes], { actor })
+    return deferRepairs(Doc.load([...partsOf(this.#past), ...this.#changes], { actor }))
   }
 
   /** Whether a document has exactly this copy's own changes. It does not if their request was refused or previewed. */

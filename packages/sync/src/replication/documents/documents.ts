@@ -1,11 +1,13 @@
 /** A node's documents: metadata (`index`), the in-memory cache (`residents`) and pending writes (`writes`). */
+import type { SchemaDoc } from '@joinery/core'
+import { needsRepair, repair } from '@joinery/core/internal'
 import type { Context } from '../context.ts'
 import type { IncarnationKey } from '../messages/messages.ts'
 import type { StoredIncarnation } from '../ports.ts'
 import { DocumentIndex } from './document-index.ts'
 import type { ForkPolicy } from './fork-policy.ts'
 import { Intake, IntakeResult } from './intake.ts'
-import type { Via } from './parts.ts'
+import type { StagedPart, Via } from './parts.ts'
 import type { DocumentReplica } from './replica.ts'
 import { Residents } from './residents.ts'
 import { isForkedSummary, readDeleted, readEpoch, readSummary } from './summary.ts'
@@ -80,7 +82,7 @@ export class Documents {
     if (document === undefined || tombstone !== undefined) return new IntakeResult()
     if (this.writes.isFull) return new IntakeResult(['REPLICATION_BUSY'])
     const result = new Intake(replica, document, via).take(parts)
-    this.writes.stage(replica, result.news)
+    this.writes.stage(replica, [...result.news, ...repairOf(replica, document)])
     if (via !== undefined && result.news.length > 0) {
       this.#context.emit({ type: 'changed', life: replica.key, headers: result.headers })
     }
@@ -104,4 +106,10 @@ export class Documents {
     if ('via' in how) this.#context.emit({ type: 'changed', life: replica.key, headers: [] })
     this.residents.runTasks(replica)
   }
+}
+
+/** Writes content again that a peer has purged while this node edited it. */
+function repairOf(replica: DocumentReplica, document: SchemaDoc): StagedPart[] {
+  const change = needsRepair(document) && replica.condition !== 'damaged' && repair(document).change
+  return change ? [replica.written(change)] : []
 }

@@ -3,6 +3,7 @@
  * dependencies are buffered, and refused parts have no effect. The result lists the new parts to store and forward.
  */
 import { applyRecords, type ChangeHeader, CoreError, openChange, readChangeRecord, type SchemaDoc } from '@joinery/core'
+import { deferRepairs } from '@joinery/core/internal'
 import { dotsOf } from './blocked-changes.ts'
 import type { ForkFinding, Histories, ReadChange, Verdict } from './histories.ts'
 import type { StagedPart, Via } from './parts.ts'
@@ -44,7 +45,8 @@ export class Intake {
   /** @param via how the parts arrived; absent for locally submitted changes. */
   constructor(replica: DocumentReplica, document: SchemaDoc, via: Via | undefined) {
     this.#replica = replica
-    this.#document = document
+    // The caller makes repairs, because it has to store them.
+    this.#document = deferRepairs(document)
     this.#histories = replica.histories as Histories
     this.#via = via
   }

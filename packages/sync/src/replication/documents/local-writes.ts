@@ -1,5 +1,5 @@
 /** Local edits, submissions and deletions. Each has a ticket, used to report it to the host as durable or refused. */
-import { readChangeRecord, type SchemaDoc } from '@joinery/core'
+import type { SchemaDoc } from '@joinery/core'
 import type { Context } from '../context.ts'
 import { ReplicationError, type ReplicationErrorCode } from '../errors.ts'
 import type { IncarnationKey } from '../messages/messages.ts'
@@ -22,15 +22,9 @@ export class LocalWrites {
 
   edit(key: IncarnationKey, ticket: number, write: WriteChange): void {
     this.#whenWhole(key, ticket, (replica, document) => {
-      const bytes = write(document)?.slice()
-      if (bytes === undefined) this.#admit(ticket)
-      else {
-        const change = readChangeRecord(bytes)
-        const { header, check } = change
-        replica.histories?.written(change)
-        const knows = [{ actor: header.actor, counter: header.first + header.length - 1, check }]
-        this.#documents.writes.stage(replica, [{ bytes, knows, headers: [header], ticket }])
-      }
+      const change = write(document)
+      if (change === undefined) this.#admit(ticket)
+      else this.#documents.writes.stage(replica, [{ ...replica.written(change), ticket }])
     })
   }
 

@@ -2,7 +2,7 @@
  * A node's replica of one incarnation of a document: its durable frontier, its unstored parts and, while loaded, the
  * document itself. Only durable state is reported to peers, so a crash never invalidates what the node has reported.
  */
-import { type ActorId, CoreError, compareActorIds, type SchemaDoc, Writer } from '@joinery/core'
+import { type ActorId, CoreError, compareActorIds, readChangeRecord, type SchemaDoc, Writer } from '@joinery/core'
 import { addHash, type Hash64, type HashKey, hash64, subtractHash, ZERO } from '../hash64.ts'
 import type { FrontierEntry, IncarnationKey } from '../messages/messages.ts'
 import { type BlockedBytes, BlockedChanges } from './blocked-changes.ts'
@@ -101,6 +101,16 @@ export class DocumentReplica {
     this.#durable.clear()
     this.#sum = ZERO
     this.markDurable(document.chain())
+  }
+
+  /** Records a change that this node has just made, and returns the part to stage. */
+  written(made: Uint8Array): StagedPart {
+    const bytes = made.slice()
+    const change = readChangeRecord(bytes)
+    const { header, check } = change
+    this.histories?.written(change)
+    const knows = [{ actor: header.actor, counter: header.first + header.length - 1, check }]
+    return { bytes, knows, headers: [header] }
   }
 
   /** Removes the document from memory. Must not be called while writes are pending. */
