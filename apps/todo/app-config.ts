@@ -21,7 +21,7 @@ export function appConfig(name: string, pages: readonly string[], overrides: Use
       // It ships inside the command.
       outDir: here(`../../packages/cli/dist/${name}`),
       emptyOutDir: true,
-      target: 'es2022',
+      target: 'es2025',
       // The policy of the page allows no data in addresses.
       assetsInlineLimit: 0,
       modulePreload: { polyfill: false },

@@ -15,7 +15,7 @@ export default defineConfig({
     // It ships inside the command.
     outDir: here('../../packages/cli/dist/todo'),
     emptyOutDir: true,
-    target: 'es2022',
+    target: 'es2025',
     // The policy of the page allows no data in addresses.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },

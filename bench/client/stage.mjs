@@ -27,7 +27,7 @@ async function bundled(entry, options) {
 async function servePage(script) {
   const code = await bundled(script, {
     platform: 'browser',
-    target: 'es2022',
+    target: 'es2025',
     minify: true,
     plugins: [publishedPlugin],
   })

@@ -35,7 +35,7 @@ export async function bundle(contents, without) {
     minify: true,
     write: false,
     format: 'esm',
-    target: 'es2024',
+    target: 'es2025',
     conditions: ['workerd', 'worker', 'browser'],
     external: ['cloudflare:*', 'node:*'],
     plugins: without ? [{ name: 'without', setup: (plugin) => leaveOut(plugin, without) }] : [],

@@ -15,7 +15,7 @@ async function bundled(contents, resolveDir) {
     write: false,
     format: 'esm',
     platform: 'browser',
-    target: 'es2022',
+    target: 'es2025',
     outdir: 'out',
     mainFields: ['browser', 'module', 'main'],
     external: ['fs', 'path', 'util', 'node:*', '*.wasm'],

@@ -43,7 +43,7 @@ export async function servePage(
     outdir: '/',
     format: 'esm',
     platform: 'browser',
-    target: 'es2022',
+    target: 'es2025',
     // Packages of the workspace run from source, as they do under vitest.
     conditions: ['@joinery/source'],
     jsx: 'automatic',

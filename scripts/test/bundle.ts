@@ -23,7 +23,7 @@ export async function bundle(checkout: string, contents: string, options: BuildO
     bundle: true,
     write: false,
     format: 'esm',
-    target: 'es2022',
+    target: 'es2025',
     tsconfigRaw: {},
     nodePaths: [join(root, 'node_modules')],
     plugins: [packages],

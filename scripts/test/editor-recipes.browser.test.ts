@@ -40,7 +40,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(app, { recursive: true, force: true }))
 
 test('the recipes compile strictly', async () => {
-  const flags = '--strict --noEmit --skipLibCheck --allowImportingTsExtensions --module preserve --target es2023'
+  const flags = '--strict --noEmit --skipLibCheck --allowImportingTsExtensions --module preserve --target es2025'
   const compiled = run(join(root, 'node_modules/.bin/tsc'), [...flags.split(' '), ...RECIPES], { cwd: app })
   const { stdout } = await compiled.catch((error: { stdout: string }) => error)
   expect(stdout).toBe('')

@@ -46,7 +46,7 @@ beforeAll(async () => {
   }
   for (const [name, text] of Object.entries(sources)) writeFileSync(join(directory, `${name}.ts`), text)
   const compilerOptions = {
-    target: 'es2023',
+    target: 'es2025',
     module: 'nodenext',
     strict: true,
     noUncheckedIndexedAccess: true,

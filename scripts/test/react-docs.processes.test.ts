@@ -66,8 +66,8 @@ test('every program compiles, strictly', async () => {
   }
   writeFileSync(join(directory, 'react-native.d.ts'), reactNative)
   const compilerOptions = {
-    target: 'es2023',
-    lib: ['es2023', 'dom', 'dom.iterable'],
+    target: 'es2025',
+    lib: ['es2025', 'dom', 'dom.iterable'],
     module: 'esnext',
     moduleResolution: 'bundler',
     jsx: 'react-jsx',

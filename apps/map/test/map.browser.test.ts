@@ -132,7 +132,7 @@ test('imports its own export without duplicates, reports bad files, and shows ti
   const ann = await open('Ann')
   await ann.page
     .locator('[type=file]')
-    .setInputFiles({ name: 'plots.json', mimeType: '', buffer: Buffer.from(`\ufeff${plot}`, 'utf16le') })
+    .setInputFiles({ name: 'plots.json', mimeType: '', buffer: Buffer.from(`\ufeff${plot}`) })
   await ann.select('Plot')
   const exported = await ann.export()
   await ann.drop('export.geojson', exported)

@@ -13,7 +13,7 @@ import { headKey, markKey, valueKey } from '../../storage/src/leveldb/keys.ts'
 import { defaultLevelLimits } from '../../storage/src/leveldb/limits.ts'
 import { record } from '../../storage/src/leveldb/record-codec.ts'
 import { decodeStore, encodeStore } from '../../storage/src/leveldb/records.ts'
-import { loadDriver } from '../../storage/src/sqlite/driver.ts'
+import { nodeDriver } from '../../storage/src/sqlite/driver.ts'
 import { sql } from '../../storage/test/postgres-helpers.ts'
 import { begin, withStore } from './data-helpers.ts'
 import { joineryHere, temporaryDirectory } from './joinery.ts'
@@ -33,7 +33,7 @@ const kinds = {
   sqlite() {
     const path = join(temporaryDirectory(), 'data')
     const harm = async (what: Harm) => {
-      const database = (await loadDriver()).open(path)
+      const database = nodeDriver.open(path)
       database.exec({ ...STATEMENTS, position: 'UPDATE store SET last_position = 1' }[what])
       database.close()
     }

@@ -117,9 +117,9 @@ describe('secrets in files', () => {
     expect(read).toThrow(`--nkey: ${file} does not contain a valid secret`)
   })
 
-  it('can have the encoding of PowerShell', () => {
+  it('can have a byte order mark and CRLF', () => {
     const file = join(temporaryDirectory(), 'password')
-    writeFileSync(file, Buffer.from('\uFEFFgeheim\r\n', 'utf16le'))
+    writeFileSync(file, Buffer.from('\uFEFFgeheim\r\n'))
     expect(fromFile('--password-file', file, tokenAuthenticator)('')).toEqual({ auth_token: 'geheim' })
   })
 })

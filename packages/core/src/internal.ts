@@ -9,8 +9,9 @@ export { fnv1a } from './codec/fnv.ts'
 export { isArray, isObject, type JsonObject } from './codec/json-shapes.ts'
 export { formatPath } from './codec/located.ts'
 export { readUint32, writeUint32 } from './codec/numbers.ts'
+export { decodeText } from './codec/text-file.ts'
 export { truncate } from './codec/truncate.ts'
-export { isWellFormed, toWellFormed } from './codec/utf8.ts'
+export { isWellFormed } from './codec/utf8.ts'
 export { canonicalText } from './codec/value-key.ts'
 export {
   BareDoc,

@@ -14,6 +14,6 @@ test('is what other programs read and write', () => {
 })
 
 test('refuses other text', () => {
-  for (const text of ['a b', 'ab-_', '===='])
+  for (const text of ['a.b', 'ab-_', '===='])
     expect(() => fromBase64(text)).toThrow(expect.objectContaining({ code: 'CORE_DECODE_INVALID' }))
 })

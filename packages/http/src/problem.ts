@@ -1,7 +1,6 @@
 /** Formats errors as RFC 9457 problem details. */
 
 import type { JsonValue } from '@joinery/core'
-import { toWellFormed } from '@joinery/core/internal'
 import type { Refusal } from './errors.ts'
 
 export interface Problem {
@@ -18,7 +17,7 @@ export interface Problem {
 export function problemOf(error: Refusal, requestId: string): Problem {
   const { code, title, status, advice, message } = error
   // A message may quote truncated text, which can end in a lone surrogate.
-  const detail = toWellFormed(message)
+  const detail = message.toWellFormed()
   const standard = { type: `urn:joinery:error:${code}`, title, status, detail, code, advice, requestId }
   // Spread twice so that the standard fields come first and cannot be overridden by extra ones.
   return { ...standard, ...error.extra, ...standard }

@@ -1,6 +1,6 @@
 /** Converts JavaScript data to JSON, and records each value that changes its form. */
 import { toBase64 } from '@joinery/core/base64'
-import { isWellFormed, toWellFormed } from '@joinery/core/internal'
+import { isWellFormed } from '@joinery/core/internal'
 import { type Location, listOf, mapOf, plain, type Value } from './value.ts'
 
 /** Keeps an array well below the size limit of one value. */
@@ -37,5 +37,5 @@ export function fromEntries(entries: Iterable<[string, unknown]>, location: Loca
 
 function wellFormed(text: string, location: Location): string {
   if (!isWellFormed(text)) location.lose('a lone surrogate becomes U+FFFD')
-  return toWellFormed(text)
+  return text.toWellFormed()
 }

@@ -1,5 +1,7 @@
 /** Reads and writes key, secret and allow-list files. Secrets that other users can access are refused. */
 import { type BigIntStats, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { CoreError } from '@joinery/core'
+import { decodeText } from '@joinery/core/internal'
 import {
   type AllowList,
   identityPem,
@@ -10,7 +12,6 @@ import {
 } from '@joinery/transport/nodes'
 import { NodeError } from './errors.ts'
 import { keyFileBytesMax } from './limits.ts'
-import { decodeText, EncodingError, secretText } from './text-file.ts'
 
 /** Mask of all permission bits for group and others. */
 const OTHERS = 0o077n
@@ -36,7 +37,7 @@ export function readIdentityFile(path: string): NodeIdentity {
 /** Reads a secret file and returns its content without surrounding whitespace. Throws `NODE_KEY_FILE`. */
 export function readSecretFile(path: string): Uint8Array {
   const bytes = readSecretBytes(path)
-  return Buffer.from(speaking(path, () => secretText(bytes)).trim(), 'utf8')
+  return Buffer.from(speaking(path, () => decodeText(bytes)).trim(), 'utf8')
 }
 
 /**
@@ -45,13 +46,13 @@ export function readSecretFile(path: string): Uint8Array {
  */
 export function allowListFile(path: string, onWarning: (error: NodeError) => void): () => AllowList {
   let seen = stamp(path)
-  let list = speaking(path, () => parseAllowList(listText(readBytes(path))))
+  let list = speaking(path, () => parseAllowList(decodeText(readBytes(path))))
   return () => {
     try {
       const now = stamp(path)
       if (now === seen) return list
       seen = now
-      list = speaking(path, () => parseAllowList(listText(readBytes(path))))
+      list = speaking(path, () => parseAllowList(decodeText(readBytes(path))))
     } catch (error) {
       if (!(error instanceof NodeError)) throw error
       onWarning(error)
@@ -82,16 +83,6 @@ function readSecretBytes(path: string): Buffer {
   return readBytes(path)
 }
 
-/** Decodes an allow list, tolerating any encoding inside comments. */
-function listText(bytes: Buffer): string {
-  try {
-    return decodeText(bytes)
-  } catch {
-    // Retry without the comments. This throws if the rest is also invalid.
-    return decodeText(Buffer.from(bytes.toString('latin1').replaceAll(/#.*/g, ''), 'latin1'))
-  }
-}
-
 function readBytes(path: string): Buffer {
   if (stats(path).size > BigInt(keyFileBytesMax)) {
     throw new NodeError('NODE_KEY_FILE', `the key file ${path} must not be more than ${keyFileBytesMax} bytes`)
@@ -108,7 +99,7 @@ function speaking<T>(path: string, run: () => T): T {
   try {
     return run()
   } catch (cause) {
-    const isSentence = cause instanceof TransportError || cause instanceof EncodingError
+    const isSentence = cause instanceof TransportError || cause instanceof CoreError
     const isOurs = isSentence || typeof (cause as NodeJS.ErrnoException).code === 'string'
     if (!isOurs || cause instanceof NodeError) throw cause
     const why = isSentence ? cause.message : (cause as NodeJS.ErrnoException).code

@@ -79,8 +79,6 @@ const encodings: readonly (readonly [string, (text: string) => Uint8Array])[] = 
   ['with a byte order mark', (text) => Buffer.from(`\ufeff${text}`)],
   ['with CRLF', (text) => Buffer.from(text.replaceAll('\n', '\r\n'))],
   ['with CR', (text) => Buffer.from(text.replaceAll('\n', '\r'))],
-  ['as PowerShell writes it', (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')],
-  ['as UTF-16, big end first', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
 ]
 
 test.each(encodings)('a list, a secret and a key saved %s are the same', (_, save) => {
@@ -96,13 +94,12 @@ test.each(encodings)('a list, a secret and a key saved %s are the same', (_, sav
   expect(readIdentityFile(put('key', identityPem(identity))).publicKey).toBe(identity.publicKey)
 })
 
-test('a list in Latin-1 is refused where a name is in it, and read where a comment is', () => {
+test.each(['latin1', 'utf16le'] as const)('a file in %s is refused by name', (encoding) => {
   const path = join(temporaryDirectory(), 'nodes')
-  const { publicKey } = generateIdentity()
-  writeFileSync(path, `# Büro\nM ${publicKey}\n`, 'latin1')
-  expect([...allowListFile(path, () => {})()]).toEqual([[publicKey, 'M']])
-  writeFileSync(path, `# Büro\nMüller ${publicKey}\n`, 'latin1')
-  expect(refused(() => allowListFile(path, () => {}))).toMatch(/line 2, column 2 is not UTF-8/)
+  writeFileSync(path, `\ufeffMüller ${generateIdentity().publicKey}\n`, { encoding, mode: 0o600 })
+  for (const read of [readSecretFile, readIdentityFile, () => allowListFile(path, () => {})]) {
+    expect(refused(() => read(path))).toContain(`${path}: the file is not UTF-8: save it as UTF-8`)
+  }
 })
 
 test('nodes derive the same keys only from the same name and secret', () => {

@@ -9,7 +9,7 @@ import { compressed, decompressed, HEADER_BYTES, MARKER, PLAIN_BYTES_MAX } from 
 import { zlibCodec } from '../src/common/zlib-codec.ts'
 import { streamCodec } from '../src/indexeddb/stream-codec.ts'
 import { levelStore } from '../src/leveldb.ts'
-import { loadDriver } from '../src/sqlite/driver.ts'
+import { nodeDriver } from '../src/sqlite/driver.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { compressible, writeCompressible } from './golden/golden-content.mjs'
 import { expectGolden } from './store-helpers.ts'
@@ -99,7 +99,7 @@ describe.each([
 })
 
 async function query(path: string, sql: string): Promise<unknown> {
-  const database = (await loadDriver()).open(path)
+  const database = nodeDriver.open(path)
   const rows = database.prepare(sql).all()
   database.close()
   return rows

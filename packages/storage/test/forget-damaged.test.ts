@@ -8,7 +8,7 @@ import { type Database, openDatabase } from '../src/leveldb/database.ts'
 import { headKey, logKey } from '../src/leveldb/keys.ts'
 import { defaultLevelLimits } from '../src/leveldb/limits.ts'
 import { levelStore } from '../src/leveldb.ts'
-import { loadDriver } from '../src/sqlite/driver.ts'
+import { nodeDriver } from '../src/sqlite/driver.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { begin, doc, docAt, snapshotOf, tenantLogOf } from '../src/testing/case.ts'
 
@@ -51,7 +51,7 @@ test('SQLite forgets a document with a corrupt head', async () => {
   await expectForgotten(
     () => sqliteStore({ path }),
     async () => {
-      const database = (await loadDriver()).open(path)
+      const database = nodeDriver.open(path)
       database.exec('UPDATE documents SET version = 1 WHERE document = 1')
       database.close()
     },

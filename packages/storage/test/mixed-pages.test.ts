@@ -8,7 +8,7 @@ import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.
 import { openDamagedStore } from '../src/drivers.ts'
 import { headKey } from '../src/leveldb/keys.ts'
 import { levelStore } from '../src/leveldb.ts'
-import { loadDriver } from '../src/sqlite/driver.ts'
+import { nodeDriver } from '../src/sqlite/driver.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { advance, expectAllNoticed, expectOutdatedHeadsRefused, fill, OUTDATED, pageHarms } from './random-damage.ts'
 
@@ -43,7 +43,7 @@ describe('SQLite', { timeout: 600_000 }, () => {
   }
 
   async function inShell(folder: string, sql: string): Promise<void> {
-    const database = (await loadDriver()).open(fileOf(folder))
+    const database = nodeDriver.open(fileOf(folder))
     database.exec(sql)
     database.close()
   }

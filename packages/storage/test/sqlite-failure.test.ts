@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
-import { loadDriver, type SqliteDatabase, type SqliteDriver, type SqliteStatement } from '../src/sqlite/driver.ts'
+import { nodeDriver, type SqliteDatabase, type SqliteDriver, type SqliteStatement } from '../src/sqlite/driver.ts'
 import { storeFailure } from '../src/sqlite/failure.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { bytesOf, change, changesOf, doc, write } from './store-helpers.ts'
@@ -23,7 +23,6 @@ function isPoison(value: unknown): boolean {
 
 /** The real driver, whose statements fail when `fails` says so. */
 async function faultyDriver(fails: (sql: string, parameters: readonly unknown[]) => boolean): Promise<SqliteDriver> {
-  const real = await loadDriver()
   const ioError = (sql: string) => Object.assign(new Error(`disk I/O error in ${sql}`), { errcode: 10 })
   const guard = (statement: SqliteStatement, sql: string): SqliteStatement => {
     const checked =
@@ -40,7 +39,7 @@ async function faultyDriver(fails: (sql: string, parameters: readonly unknown[])
   }
   return {
     open(path): SqliteDatabase {
-      const database = real.open(path)
+      const database = nodeDriver.open(path)
       return {
         exec: (sql) => database.exec(sql),
         prepare: (sql) => guard(database.prepare(sql), sql),
@@ -158,11 +157,10 @@ describe('a full disk', () => {
   /** SQLite refuses to grow the file any further, which it reports as it does a full disk. */
   async function smallStore(): Promise<{ readonly store: Store; readonly path: string; readonly grow: () => void }> {
     const path = newPath()
-    const real = await loadDriver()
     let database: SqliteDatabase | undefined
     const driver: SqliteDriver = {
       open(file) {
-        database = real.open(file)
+        database = nodeDriver.open(file)
         return database
       },
     }

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, sym
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
-import { loadDriver } from '../src/sqlite/driver.ts'
+import { nodeDriver } from '../src/sqlite/driver.ts'
 import { applicationId, format, journalFormat, migrations } from '../src/sqlite/schema.ts'
 import { statementSql } from '../src/sqlite/statements.ts'
 import { sqliteStore } from '../src/sqlite.ts'
@@ -21,7 +21,7 @@ function newPath(): string {
 async function sqlFile(sql: string): Promise<string> {
   const path = newPath()
   mkdirSync(dirname(path))
-  const database = (await loadDriver()).open(path)
+  const database = nodeDriver.open(path)
   database.exec(sql)
   database.close()
   return path
@@ -189,14 +189,14 @@ describe('the format', () => {
       expect(arrived).toEqual(await store.log(doc, { after: 0, limit: 1 }))
       await store.close()
     }
-    const database = (await loadDriver()).open(path)
+    const database = nodeDriver.open(path)
     expect(database.prepare('PRAGMA user_version').get()).toEqual({ user_version: format })
     database.close()
   })
 
   test('an upgrade that fails half-way leaves the old store as it was', async () => {
     const path = await copied('format-1.sqlite')
-    const sabotage = (await loadDriver()).open(path)
+    const sabotage = nodeDriver.open(path)
     // The last statement of the step finds its name taken.
     sabotage.exec('DROP INDEX log_arrival; CREATE INDEX log_arrival_old ON log (tenant); CREATE TABLE log_arrival (a)')
     sabotage.close()
@@ -210,7 +210,7 @@ describe('statements', () => {
     const store = await sqliteStore({ path })
     await write(store, 1)
     await store.close()
-    const database = (await loadDriver()).open(path)
+    const database = nodeDriver.open(path)
     for (const [name, sql] of Object.entries(statementSql)) {
       if (!/^(SELECT|INSERT|UPDATE|DELETE)/.test(sql)) continue
       const parameters = (sql.match(/\?\d*/g) ?? []).filter((one, i, list) => one === '?' || list.indexOf(one) === i)

@@ -16,13 +16,12 @@ import type { Store } from '@joinery/sync'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { openDamagedCopy } from '../src/sqlite/damaged-copy.ts'
-import { loadDriver, peekInto, type SqliteDatabase } from '../src/sqlite/driver.ts'
+import { nodeDriver, peekInto, type SqliteDatabase } from '../src/sqlite/driver.ts'
 import { type LogFile, type SqliteStoreOptions, sqliteStore } from '../src/sqlite.ts'
 import { diceOf } from '../src/testing/random.ts'
 import { bytesOf, change, changesOf, doc, write } from './store-helpers.ts'
 
 const directory = temporaryDirectory()
-const real = await loadDriver()
 let count = 0
 
 function newPath(): string {
@@ -64,7 +63,7 @@ function warnings() {
 }
 
 function formatOf(path: string): unknown {
-  const database = real.open(path)
+  const database = nodeDriver.open(path)
   const version = peekInto(database)('user_version', 'pragma_user_version')
   database.close()
   return version
@@ -74,7 +73,7 @@ function formatOf(path: string): unknown {
 function fillableDisk() {
   const disk = { isFull: false, database: undefined as SqliteDatabase | undefined, open }
   function open(file: string): SqliteDatabase {
-    const database = real.open(file)
+    const database = nodeDriver.open(file)
     const prepare: SqliteDatabase['prepare'] = (sql) => {
       const statement = database.prepare(sql)
       if (sql !== 'COMMIT') return statement

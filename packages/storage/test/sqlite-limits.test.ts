@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { Commit, Store } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
-import { loadDriver, type SqliteDatabase } from '../src/sqlite/driver.ts'
+import { nodeDriver, type SqliteDatabase } from '../src/sqlite/driver.ts'
 import { defaultSqliteLimits, type SqliteLimits } from '../src/sqlite/limits.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { change, doc, write } from './store-helpers.ts'
@@ -15,11 +15,10 @@ let count = 0
 async function open(limits: Partial<SqliteLimits> = {}) {
   count += 1
   const path = join(directory, `${count}`, 'store.sqlite')
-  const real = await loadDriver()
   let database: SqliteDatabase | undefined
   const driver = {
     open(file: string) {
-      database = real.open(file)
+      database = nodeDriver.open(file)
       return database
     },
   }

@@ -41,7 +41,7 @@ export async function bundleWorker(entry: string | URL): Promise<string> {
     bundle: true,
     write: false,
     format: 'esm',
-    target: 'es2024',
+    target: 'es2025',
     conditions: ['@joinery/source', 'workerd', 'worker', 'browser'],
     external: ['cloudflare:*', 'node:*', ...builtinModules],
     logLevel: 'silent',

@@ -13,17 +13,13 @@ export function assertEqual(actual: unknown, expected: unknown, what: string): v
 
 export function assertBytes(actual: Uint8Array, expected: Uint8Array, what: string): void {
   if (equalBytes(actual, expected)) return
-  throw new Error(`${what}\n  actual:   ${hex(actual)}\n  expected: ${hex(expected)}`)
+  throw new Error(`${what}\n  actual:   ${actual.toHex()}\n  expected: ${expected.toHex()}`)
 }
 
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false
   for (let i = 0; i < a.length; i += 1) if (a[i] !== b[i]) return false
   return true
-}
-
-export function hex(bytes: Uint8Array): string {
-  return [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('')
 }
 
 /** Returns the code of the `CoreError` that `run` throws, or undefined if it succeeds. Rethrows other errors. */

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers'
 import { countFiles } from '@joinery/client/internal/decrypt-files'
 import { type Decrypted, type RecoveredReader, recoveredReader } from '@joinery/client/internal/recovered-reader'
 import type { Doc } from '@joinery/core'
-import { secretText } from '@joinery/node/text-file'
+import { decodeText } from '@joinery/core/internal'
 import { documentShown } from '@joinery/server'
 import { type Admin, isEncrypted, loadStored } from '@joinery/server/internal'
 import { encodeArchive, type Scope, type StoreItem } from '@joinery/storage/archive'
@@ -55,7 +55,7 @@ async function readCode(path: string): Promise<string> {
       throw new UsageError(`cannot read the recovery code file: ${code}`, GIVE_CODE)
     },
   )
-  return secretText(bytes)
+  return decodeText(bytes)
 }
 
 export class Decryption {

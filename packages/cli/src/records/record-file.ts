@@ -1,7 +1,7 @@
 /** Reads records from a file in any supported format: JSON Lines, a JSON array, pretty-printed JSON or CSV. */
 import { createReadStream } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { decodeText, EncodingError } from '@joinery/node/text-file'
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 import { UsageError } from '../failures/failure.ts'
 import { jsonRecords } from './json-records.ts'
 import type { FileRecord, RecordShape, Warn } from './record.ts'
@@ -67,11 +67,12 @@ function textOf(path: string, bytes: Uint8Array): string {
   if (other !== undefined)
     throw new UsageError(`${nameOf(path)} is ${other[1]}, which is not supported`, 'Save the sheet as CSV.')
   try {
-    return decodeText(bytes)
+    // Excel writes UTF-16, always with a byte order mark.
+    return new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true }).decode(bytes)
   } catch (error) {
-    if (!(error instanceof EncodingError)) throw error
+    if (!(error instanceof TypeError)) throw error
     throw new UsageError(
-      `${nameOf(path)}: ${error.message}`,
+      `${nameOf(path)} is not UTF-8 (it may be Windows-1252)`,
       'Nothing was written. In Excel, save the file as "CSV UTF-8"; otherwise use iconv -f windows-1252 -t utf-8 FILE.',
     )
   }

@@ -1,7 +1,7 @@
 /** Reads the TLS certificate and key of a host. */
 import { readFile } from 'node:fs/promises'
+import { decodeText } from '@joinery/core/internal'
 import type { TlsIdentity } from '@joinery/http'
-import { secretText } from '@joinery/node/text-file'
 import { UsageError } from '../failures/failure.ts'
 
 export interface TlsOptions {
@@ -16,7 +16,7 @@ export async function readTls({ tlsCert, tlsKey }: TlsOptions): Promise<TlsIdent
   }
   const read = async (path: string): Promise<Uint8Array> => {
     try {
-      return Buffer.from(secretText(await readFile(path)))
+      return Buffer.from(decodeText(await readFile(path)))
     } catch (error) {
       throw new UsageError(`cannot read ${path}: ${(error as Error).message}`, 'Pass the path to a readable PEM file.')
     }

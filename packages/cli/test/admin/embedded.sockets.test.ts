@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { loadDriver } from '../../../storage/src/sqlite/driver.ts'
+import { nodeDriver } from '../../../storage/src/sqlite/driver.ts'
 import { withStore } from '../data-helpers.ts'
 import { joineryHere, temporaryDirectory } from '../joinery.ts'
 import { newStore, serveHere } from './stores.ts'
@@ -26,7 +26,7 @@ describe.each([
     await server.ok('POST', 'webhooks', { url: server.url, documents: 'none' })
     await on(store, 'limits', 'set', 'acme', '--connections', '0')
     await server.stop()
-    const database = (await loadDriver()).open(store.slice('sqlite:'.length))
+    const database = nodeDriver.open(store.slice('sqlite:'.length))
     database.exec(`${statement} WHERE cast(name AS text) LIKE '${prefix}%'`)
     database.close()
     await start(store)

@@ -4,7 +4,7 @@ import { type RandomBytes, randomEpoch } from '@joinery/core/system'
 
 /** Returns 96 secure random bits in hex. Never seeded, since two devices must not generate the same name. */
 export function randomName(randomBytes?: RandomBytes): string {
-  return Array.from(randomEpoch(randomBytes), (byte) => byte.toString(16).padStart(2, '0')).join('')
+  return randomEpoch(randomBytes).toHex()
 }
 
 /** Creates a new actor for a replica, with a hybrid clock driven by `wallMs`. */

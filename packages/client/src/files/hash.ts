@@ -10,5 +10,5 @@ export async function hashOf(content: Blob | ArrayBuffer): Promise<string> {
   const bytes = new Uint8Array('arrayBuffer' in content ? await content.arrayBuffer() : content)
   const { subtle } = (globalThis as Platform).crypto ?? {}
   const digest = subtle === undefined ? sha256(bytes) : new Uint8Array(await subtle.digest('SHA-256', bytes))
-  return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('')
+  return digest.toHex()
 }

@@ -1,29 +1,10 @@
 /** Checks of the code that differs between platforms, for Node.js and browsers to run. Each returns what is wrong. */
-import { xchacha20poly1305 } from '@noble/ciphers/chacha.js'
 import { equalBytes } from '@noble/ciphers/utils.js'
 import { toBytes, toText } from '../../src/encrypted/crypto/base64url.ts'
 import { KeyPair, verify } from '../../src/encrypted/crypto/key-pair.ts'
-import { decryptFastest } from '../../src/encrypted/crypto/xchacha.ts'
 
 /** Returns bytes at an odd offset, as in an envelope. */
 const series = (length: number): Uint8Array => Uint8Array.from({ length: length + 1 }, (_, i) => i * 251).subarray(1)
-
-export async function cipherFaults(): Promise<string[]> {
-  const faults: string[] = []
-  for (const length of [1, 16_367, 16_368, 70_001]) {
-    const [key, nonce, context, plain] = [series(32), series(24).reverse(), series(7), series(length)]
-    const encrypted = { key, nonce, context, data: xchacha20poly1305(key, nonce, context).encrypt(plain) }
-    for (const [name, bytes] of Object.entries(encrypted)) {
-      for (const at of [0, -1]) {
-        const altered = { ...encrypted, [name]: bytes.with(at, bytes.at(at)! ^ 1) }
-        if (await decryptFastest(altered)) faults.push(`${length} bytes: accepts a change of ${name}[${at}]`)
-      }
-    }
-    const result = await decryptFastest(encrypted)
-    if (result?.constructor !== Uint8Array || !equalBytes(result, plain)) faults.push(`${length} bytes: wrong result`)
-  }
-  return faults
-}
 
 export async function signatureFaults(): Promise<string[]> {
   const pair = new KeyPair(series(32))

@@ -1,6 +1,6 @@
 /**
- * The built client where there is only ECMAScript, timers and what the application passes: React Native has little
- * more.
+ * The built client where there is only ECMAScript, timers, text coders and what the application passes: React Native
+ * has little more.
  */
 import { randomBytes } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
@@ -17,7 +17,6 @@ import { client } from './support.ts'
 
 /** Globals and methods that V8 has and other engines may lack. */
 const YOUNG = ['WeakRef', 'FinalizationRegistry', 'SharedArrayBuffer', 'Atomics', 'WebAssembly', 'console', 'Intl']
-const YOUNG_METHODS = ['isWellFormed', 'toWellFormed']
 
 let server: ServerProcess
 let bundle: string
@@ -44,9 +43,8 @@ afterAll(() => server.stop())
 type Bundle = typeof Sdk & typeof Core & typeof KeyValue
 
 function load(): Bundle {
-  const context = createContext({ setTimeout, clearTimeout })
+  const context = createContext({ setTimeout, clearTimeout, TextDecoder, TextEncoder })
   for (const name of YOUNG) runInContext(`delete globalThis.${name}`, context)
-  for (const name of YOUNG_METHODS) runInContext(`delete String.prototype.${name}`, context)
   runInContext(bundle, context)
   return runInContext('joinery', context) as Bundle
 }

@@ -37,7 +37,7 @@ export function replicaId(name: string): ReplicaId {
 /** Builds an actor id from a replica id and 12 random bytes. */
 export function actorId(replica: ReplicaId, epoch: Uint8Array): ActorId {
   if (epoch.length !== EPOCH_BYTES) refuse('CORE_ID_INVALID', 'invalid epoch')
-  return `${replica}~${sixBits(epoch, ORDERED)}` as ActorId
+  return `${replica}~${sixBits(epoch)}` as ActorId
 }
 
 /** Validates a string as an actor id. Throws `CORE_ID_INVALID`. */

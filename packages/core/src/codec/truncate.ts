@@ -1,6 +1,7 @@
-import { toWellFormed } from './utf8.ts'
-
 /** Truncates to a well-formed string of at most `unitsMax` UTF-16 units, without splitting a surrogate pair. */
 export function truncate(text: string, unitsMax: number): string {
-  return toWellFormed(text.slice(0, unitsMax).replace(/[\ud800-\udbff]$/, ''))
+  return text
+    .slice(0, unitsMax)
+    .replace(/[\ud800-\udbff]$/, '')
+    .toWellFormed()
 }

@@ -1,54 +1,14 @@
-/**
- * Strict UTF-8 encoding and decoding. `core` is compiled without platform types, so `TextEncoder` and `TextDecoder` are
- * declared where they are used: here and in `wtf8.ts`.
- */
+/** Strict UTF-8 encoding and decoding. */
 import { refuse } from '../errors.ts'
+import { platform } from './text-coders.ts'
 import { SHORT_UNITS_MAX } from './writer-sizes.ts'
 
-interface Utf8Decoder {
-  decode(bytes: Uint8Array): string
-}
-
-interface Utf8Encoder {
-  encodeInto(text: string, into: Uint8Array): { read: number; written: number }
-}
-
-declare const TextDecoder: new (label: string, options: { fatal: boolean; ignoreBOM: boolean }) => Utf8Decoder
-declare const TextEncoder: new () => Utf8Encoder
-
-// Jest's jsdom and some engines lack these classes. Fall back to URI escapes: also strict UTF-8, but slower.
-const decoder: Utf8Decoder =
-  typeof TextDecoder === 'undefined'
-    ? { decode: (bytes) => decodeURIComponent(Array.from(bytes, escapeByte).join('')) }
-    : new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-const encoder: Utf8Encoder = typeof TextEncoder === 'undefined' ? { encodeInto: unescapeInto } : new TextEncoder()
-
-function escapeByte(byte: number): string {
-  return `%${(byte + 256).toString(16).slice(1)}`
-}
-
-function unescapeInto(text: string, into: Uint8Array): { read: number; written: number } {
-  const bytes = encodeURIComponent(toWellFormed(text)).match(/%..|./g) ?? []
-  if (bytes.length > into.length) return { read: 0, written: 0 }
-  for (const [i, byte] of bytes.entries()) {
-    into[i] = byte.length === 1 ? byte.charCodeAt(0) : Number.parseInt(byte.slice(1), 16)
-  }
-  return { read: text.length, written: bytes.length }
-}
+const decoder = new platform.TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
+const encoder = new platform.TextEncoder()
 
 /** Whether a value is a string without lone surrogates, and can therefore be encoded as UTF-8. */
 export function isWellFormed(text: unknown): boolean {
-  // The native method is faster, but not available in every engine.
-  return typeof text === 'string' && ((text as Checked).isWellFormed?.() ?? !/\p{Cs}/u.test(text))
-}
-
-interface Checked {
-  isWellFormed?(): boolean
-}
-
-/** Replaces each lone surrogate with U+FFFD. */
-export function toWellFormed(text: string): string {
-  return isWellFormed(text) ? text : text.replace(/\p{Cs}/gu, '\ufffd')
+  return typeof text === 'string' && text.isWellFormed()
 }
 
 /** Writes a well-formed string and returns its size in bytes. The caller must reserve 3 bytes per code unit. */
@@ -68,7 +28,7 @@ export function writeShortAscii(text: string, into: Uint8Array, at: number): boo
   return true
 }
 
-/** Encodes a well-formed string as UTF-8, even on platforms without `TextEncoder`. */
+/** Encodes a well-formed string as UTF-8. */
 export function encodeUtf8(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length * 3)
   return bytes.slice(0, writeUtf8(text, bytes, 0))

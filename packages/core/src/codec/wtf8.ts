@@ -3,6 +3,7 @@
  * (Sapin), and from code units.
  */
 import { refuse } from '../errors.ts'
+import { platform } from './text-coders.ts'
 import { isWellFormed, readUtf8, writeUtf8 } from './utf8.ts'
 
 /** Writes a string, encoding each lone surrogate as three bytes. The caller must reserve 3 bytes per code unit. */
@@ -53,25 +54,17 @@ function readCut(bytes: Uint8Array, from: number, to: number): string {
   return text + readUtf8(bytes, start, to)
 }
 
-declare const TextDecoder: new (
-  label: string,
-  options: { ignoreBOM: boolean },
-) => { decode(units: Uint16Array): string }
-
 /** The number of code units per `String.fromCharCode` call, because engines limit the argument count. */
 const UNITS_PER_CALL = 8192
 /** The minimum length at which `TextDecoder` is faster. */
 const UNITS_DECODED_MIN = 256
-/** A native UTF-16 decoder, if one exists and the machine is little-endian. It turns lone surrogates into U+FFFD. */
-const units16 =
-  typeof TextDecoder !== 'undefined' && new Uint8Array(Uint16Array.of(1).buffer)[0] === 1
-    ? new TextDecoder('utf-16le', { ignoreBOM: true })
-    : undefined
+/** Turns lone surrogates into U+FFFD. Typed arrays are little-endian on all supported machines. */
+const units16 = new platform.TextDecoder('utf-16le', { ignoreBOM: true })
 
 /** Converts UTF-16 code units to a string, preserving lone surrogates. */
 export function textOfUnits(units: Uint16Array, from: number, to: number): string {
   if (to - from === 1) return String.fromCharCode(units[from] as number)
-  if (to - from >= UNITS_DECODED_MIN && units16) {
+  if (to - from >= UNITS_DECODED_MIN) {
     const text = units16.decode(units.subarray(from, to))
     if (!text.includes('\ufffd')) return text
   }

@@ -1,7 +1,7 @@
 import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { Reader } from '../codec/reader.ts'
-import { isWellFormed, toWellFormed } from '../codec/utf8.ts'
+import { isWellFormed } from '../codec/utf8.ts'
 import { readWtf8, writeWtf8 } from '../codec/wtf8.ts'
 import { refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
@@ -184,7 +184,7 @@ export class Text extends Ordered<string> {
   /** Returns the whole text. Lone surrogates left by concurrent edits are replaced with U+FFFD. */
   override toString(): string {
     this.#whole ??= this.slice()
-    return toWellFormed(this.#whole)
+    return this.#whole.toWellFormed()
   }
 
   toJSON(): string {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Reader } from '../../src/codec/reader.ts'
-import { compareUtf8, isWellFormed, readUtf8, takesMore, toWellFormed } from '../../src/codec/utf8.ts'
+import { compareUtf8, isWellFormed, readUtf8, takesMore } from '../../src/codec/utf8.ts'
 import { Writer } from '../../src/codec/writer.ts'
 import { readWtf8, writeWtf8 } from '../../src/codec/wtf8.ts'
 import { refusal } from '../fuzz/harness.ts'
@@ -90,7 +90,7 @@ describe('text with cut pairs', () => {
         expect(readText(reader)).toBe(text)
         reader.finish()
         if (isWellFormed(text)) expect(bytes).toEqual(string(text))
-        else expect(isWellFormed(toWellFormed(text))).toBe(true)
+        else expect(isWellFormed(text.toWellFormed())).toBe(true)
       }),
       { numRuns: 2000 },
     )

@@ -28,8 +28,7 @@ describe('reading', () => {
       'one feature per line': `${text}\r\n\r\n${text}\r\n`,
       'RFC 8142': `\x1e${JSON.stringify(oak, null, 2)}\n\x1e${text}\n`,
       'a byte order mark': `\ufeff${JSON.stringify(collection([oak, oak]))}`,
-      'UTF-16LE': Buffer.from(`\ufeff${text}${text}`, 'utf16le'),
-      'UTF-16BE': Buffer.from(`${text}${text}`, 'utf16le').swap16(),
+      'bytes with a byte order mark': Buffer.from(`\ufeff${text}${text}`),
     }),
   )('accepts %s', (_, file) => {
     expect(roundTrip(file)).toBe(`{"type":"FeatureCollection","features":[\n${text},\n${text}\n]}\n`)
@@ -94,7 +93,8 @@ describe('reading', () => {
     [text.slice(0, -1), 'got the end of the file'],
     [`${text}\n${text.replace('1,2,30', '1')}`, 'line 2, geometry.coordinates: expected a position'],
     [text.replace('80', '1e999'), 'properties.age: Infinity is not JSON'],
-    [Buffer.from(`\n${text}`, 'latin1'), 'line 2: the file is not valid UTF-8'],
+    [Buffer.from(`\n${text}`, 'latin1'), 'the file is not UTF-8: save it as UTF-8'],
+    [Buffer.from(`\ufeff${text}`, 'utf16le'), 'the file is not UTF-8: save it as UTF-8'],
     ['{"type":"Polygon","coordinates":[[[0,0],[1,0],[1,1],[0,1]]]}', 'coordinates[0]: the ring is not closed'],
     [JSON.stringify(point(797494, 5827326)), 'ogr2ogr'],
     [

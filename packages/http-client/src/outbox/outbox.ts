@@ -258,12 +258,7 @@ export class Outbox {
 }
 
 function createWaiter(): Waiter {
-  let resolve: (state: DocumentState) => void = () => undefined
-  let reject: (error: ClientError) => void = () => undefined
-  const promise = new Promise<DocumentState>((onResolve, onReject) => {
-    resolve = onResolve
-    reject = onReject
-  })
+  const { promise, resolve, reject } = Promise.withResolvers<DocumentState>()
   promise.catch(() => {
     // Avoid an unhandled rejection if the application never calls `saved()`.
   })

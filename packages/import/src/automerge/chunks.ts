@@ -6,17 +6,16 @@ const MAGIC = '856f4a83'
 const [CHECKSUM_AT, TYPE_AT, LENGTH_AT] = [4, 8, 9]
 const DEFLATED_CHANGE = 2
 
-const hex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
-
-export const startsWithChunk = (bytes: Uint8Array): boolean => hex(bytes.subarray(0, CHECKSUM_AT)) === MAGIC
+export const startsWithChunk = (bytes: Uint8Array): boolean => bytes.subarray(0, CHECKSUM_AT).toHex() === MAGIC
 
 /** @param hashOfChange returns the hash of a deflated change, which covers its inflated form. */
 export function checkChunks(bytes: Uint8Array, hashOfChange: (chunk: Uint8Array) => string): void {
   for (let start = 0; start < bytes.length;) {
     const chunk = bytes.subarray(start, endOf(bytes, start))
     if (!startsWithChunk(chunk)) throw new Error(`expected a chunk at byte ${start}`)
-    const hash = chunk[TYPE_AT] === DEFLATED_CHANGE ? hashOfChange(chunk) : hex(sha256(chunk.subarray(TYPE_AT)))
-    if (!hash.startsWith(hex(chunk.subarray(CHECKSUM_AT, TYPE_AT)))) throw new Error(`wrong checksum at byte ${start}`)
+    const hash = chunk[TYPE_AT] === DEFLATED_CHANGE ? hashOfChange(chunk) : sha256(chunk.subarray(TYPE_AT)).toHex()
+    if (!hash.startsWith(chunk.subarray(CHECKSUM_AT, TYPE_AT).toHex()))
+      throw new Error(`wrong checksum at byte ${start}`)
     start += chunk.length
   }
 }

@@ -35,10 +35,7 @@ export class Batcher<Item> {
   }
 
   #begin(): Batch<Item> {
-    let settle: Batch<Item>['settle'] = () => {}
-    const sent = new Promise<void>((resolve) => {
-      settle = resolve
-    })
+    const { promise: sent, resolve: settle } = Promise.withResolvers<void>()
     setImmediate(() => this.#sendIfIdle())
     return { items: [], bytes: 0, sent, settle }
   }

@@ -1,5 +1,6 @@
 /** Reads the public keys of an issuer from a URL or a file, in the formats in which sign-in services publish them. */
 import { createPublicKey } from 'node:crypto'
+import { decodeText } from '@joinery/core/internal'
 import { isLoopbackHost } from '@joinery/http'
 import { parseRetryAfter } from '@joinery/sync/internal'
 import type { JWK } from 'jose'
@@ -82,9 +83,7 @@ async function fileText(path: string): Promise<Fetched> {
   try {
     // Not imported, because Workers load this module and read keys only from URLs.
     const bytes = await process.getBuiltinModule('node:fs/promises').readFile(path)
-    // Detect UTF-16, which PowerShell writes, by its byte order mark. The decoder strips the mark.
-    const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8'
-    return { text: new TextDecoder(encoding).decode(bytes) }
+    return { text: decodeText(bytes) }
   } catch (error) {
     throw new WrongKeySet((error as Error).message, { cause: error })
   }

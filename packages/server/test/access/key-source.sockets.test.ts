@@ -61,11 +61,11 @@ function saved(content: Buffer | string): string {
   return join(directory, 'jwks.json')
 }
 
-test.each(['UTF-8', 'UTF-16LE', 'UTF-16BE'])('a file in %s may have a byte order mark', async (encoding) => {
+test('a file may have a byte order mark', async () => {
   const login = await startIssuer()
   const text = `\ufeff${JSON.stringify({ keys: login.keys })}\r\n`
-  const bytes = Buffer.from(text, encoding === 'UTF-8' ? 'utf8' : 'utf16le')
-  const { tokens } = await started(saved(encoding === 'UTF-16BE' ? bytes.swap16() : bytes))
+  const { tokens } = await started(saved(text))
+  await expect(started(saved(Buffer.from(text, 'utf16le')))).rejects.toThrow('not UTF-8')
   expect(await tokens.admit(await login.sign('anna'))).toMatchObject({ subject: 'user:anna' })
 })
 

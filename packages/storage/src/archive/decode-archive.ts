@@ -41,7 +41,7 @@ export async function openArchive(
     // Rethrow errors from the input stream unchanged.
     const isOfLine = error instanceof DataError && error.line !== undefined
     if (!isOfLine || lines.isLikeFirst) throw error
-    throw new DataError('DATA_FORMAT', 'the file is not a Joinery archive', { cause: error })
+    throw new DataError('DATA_FORMAT', 'the file is not a Joinery archive, or was not saved as UTF-8', { cause: error })
   })
   const { format, hasFiles, ...header } = headerOf(first)
   return { header, items: () => itemsOf(lines, format, hasFiles ? onPiece : undefined) }

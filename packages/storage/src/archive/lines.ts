@@ -13,6 +13,7 @@ const SUM_BYTES = 18
 const SUM_DIGITS = 8
 const NEWLINE = 0x0a
 const RETURN = 0x0d
+const BYTE_ORDER_MARK = Buffer.from('\ufeff')
 
 function sumOf(text: string | Uint8Array): string {
   return createHash('sha256').update(text).digest('hex').slice(0, SUM_DIGITS)
@@ -33,7 +34,7 @@ export interface ReadLine {
   readonly isOpen: boolean
 }
 
-/** Splits input at LF or CRLF and skips empty lines. Throws as soon as a line exceeds `lineBytesMax`. */
+/** Splits input at LF or CRLF. Skips empty lines and a byte order mark. Throws once a line exceeds `lineBytesMax`. */
 export async function* splitLines(
   chunks: AsyncIterable<Uint8Array>,
   lineBytesMax: number,
@@ -50,7 +51,8 @@ export async function* splitLines(
   }
   const finish = (isOpen: boolean): ReadLine => {
     const whole = begun.length === 1 ? begun[0]! : Buffer.concat(begun)
-    const line = { bytes: whole.at(-1) === RETURN ? whole.subarray(0, -1) : whole, number, isOpen }
+    const start = number === 1 && BYTE_ORDER_MARK.equals(whole.subarray(0, 3)) ? 3 : 0
+    const line = { bytes: whole.subarray(start, whole.at(-1) === RETURN ? -1 : undefined), number, isOpen }
     begun = []
     begunBytes = 0
     number += 1

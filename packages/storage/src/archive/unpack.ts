@@ -1,17 +1,12 @@
 /** Decompresses gzipped archives. */
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { asUtf8 } from './as-utf8.ts'
 import { DataError } from './errors.ts'
 
 const MAGIC: readonly number[] = [0x1f, 0x8b]
 
-/** Yields an archive as UTF-8, detecting gzip by its magic bytes. Throws `DATA_DAMAGED` or `DATA_TRUNCATED`. */
-export function unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
-  return asUtf8(whetherOrNotPacked(chunks))
-}
-
-async function* whetherOrNotPacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+/** Yields an archive, detecting gzip by its magic bytes. Throws `DATA_DAMAGED` or `DATA_TRUNCATED`. */
+export async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   const all = chunks[Symbol.asyncIterator]()
   const begin: Uint8Array[] = []
   let length = 0

@@ -9,7 +9,5 @@ const idBytes = 16
 
 /** A fresh store id, as 32 hexadecimal digits. */
 export function newStoreId(random: RandomBytes): string {
-  let id = ''
-  for (const byte of random(idBytes)) id += byte.toString(16).padStart(2, '0')
-  return id
+  return random(idBytes).toHex()
 }

@@ -10,7 +10,7 @@ import { type HeadRow, headOf } from '../common/sql-reads.ts'
 import { toText } from '../common/text.ts'
 import { sqliteStore } from '../sqlite.ts'
 import { compareDigests } from './digests.ts'
-import { loadDriver, type SqliteDatabase } from './driver.ts'
+import { nodeDriver, type SqliteDatabase } from './driver.ts'
 import { isRefusedRow, storeFailure } from './failure.ts'
 import { journalPath, readJournalFile } from './journal/file.ts'
 import { Records } from './journal/records.ts'
@@ -24,13 +24,12 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
   return inTemporaryDirectory(async (directory) => {
     const original = existsSync(path) ? await realpath(path) : path
     const [damaged, rebuilt] = [join(directory, 'damaged'), join(directory, 'rebuilt')]
-    const driver = await loadDriver()
     let mark: StoreMark
     let isMixed: boolean
     try {
       await copyFiles(original, damaged)
       await copyIfPresent(journalPath(original), journalPath(rebuilt))
-      const [from, to] = [driver.open(damaged), driver.open(rebuilt)]
+      const [from, to] = [nodeDriver.open(damaged), nodeDriver.open(rebuilt)]
       try {
         mark = rebuild(from, to)
         if (formatOf(from) === journalFormat) {

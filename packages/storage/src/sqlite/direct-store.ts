@@ -11,7 +11,7 @@ import { type Select, sqlReads } from '../common/sql-reads.ts'
 import { withStandIn } from '../common/stand-in.ts'
 import { type Structure, saveCounters, withStructure } from '../common/structure.ts'
 import { zlibCodec } from '../common/zlib-codec.ts'
-import { loadDriver, rollBack } from './driver.ts'
+import { nodeDriver, rollBack } from './driver.ts'
 import { storeFailure } from './failure.ts'
 import { Group } from './group.ts'
 import { endJournal } from './journal/lifecycle.ts'
@@ -37,7 +37,7 @@ export interface DirectStore {
 export async function openDirectStore(options: SqliteStoreOptions): Promise<DirectStore> {
   const { path, random = platformRandom, schedule = setImmediate, openLog = openLogFile, space } = options
   const limits = { ...defaultSqliteLimits, ...options.limits }
-  const driver = options.driver ?? (await loadDriver())
+  const driver = options.driver ?? nodeDriver
   const opened = openStore({ path, driver, random, limits, openLog, wantsJournal: options.journal === true })
   const { journal } = opened
   const full = fullDisk(dirname(opened.file), { ...limits, space, spare: () => readSpareSpace(opened) })

@@ -3,7 +3,7 @@
  *
  * Strings are always bound and read as bytes, because some drivers truncate text at a NUL character.
  */
-import { StoreError } from '@joinery/sync/internal/store'
+import { DatabaseSync } from 'node:sqlite'
 
 export type SqlValue = number | Uint8Array | null
 
@@ -31,16 +31,7 @@ export interface SqliteDriver {
   open(path: string): SqliteDatabase
 }
 
-export async function loadDriver(): Promise<SqliteDriver> {
-  try {
-    const { DatabaseSync } = await import('node:sqlite')
-    return { open: (path) => new DatabaseSync(path) }
-  } catch (cause) {
-    if ((cause as { readonly code?: unknown }).code !== 'ERR_UNKNOWN_BUILTIN_MODULE') throw cause
-    const message = `SQLite stores need node:sqlite, which this Node (${process.version}) lacks: use Node 26 or later`
-    throw new StoreError('STORE_ARGUMENT', message, { cause })
-  }
-}
+export const nodeDriver: SqliteDriver = { open: (path) => new DatabaseSync(path) }
 
 /**
  * Returns the first column of the first row without creating a prepared statement.

@@ -14,7 +14,7 @@ export async function allOf<T>(list: (options: PageOptions) => Promise<Page<T>>,
 }
 
 export function hex(text: string): string {
-  return [...bytesOf(text)].map((byte) => byte.toString(16).padStart(2, '0')).join('')
+  return bytesOf(text).toHex()
 }
 
 export function byBytes(names: readonly string[]): string[] {

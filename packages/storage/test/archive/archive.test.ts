@@ -80,14 +80,17 @@ describe('what is written is read back', () => {
   test.each<[string, (text: string) => Uint8Array]>([
     ['with a byte order mark', (text) => Buffer.from(`\ufeff${text}`)],
     ['with CRLF and blank lines', (text) => Buffer.from(text.replaceAll('\n', '\r\n\r\n'))],
-    ['as PowerShell writes it', (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')],
-    ['as UTF-16, big end first', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
   ])('saved %s', async (_, save) => {
     const store = await filled()
     await store.setValue('of Müller', '\u{1f600}')
     const bytes = await encoded(store)
     const saved = save(Buffer.from(bytes).toString('utf8'))
     for (const size of [1, 7, 100_000]) expect(await decoded(saved, {}, size)).toEqual(await decoded(bytes))
+  })
+
+  test('is refused in UTF-16, with the cause', async () => {
+    const saved = Buffer.from(`\ufeff${Buffer.from(await encoded(await filled()))}`, 'utf16le')
+    await expect(decoded(saved)).rejects.toThrow('not saved as UTF-8')
   })
 
   test('one tenant, one document, nothing', async () => {

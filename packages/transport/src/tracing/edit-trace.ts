@@ -22,14 +22,14 @@ export function traceOf({
 }: Pick<ChangeHeader, 'incarnation' | 'actor' | 'first'>): EditTrace {
   const hash = hashOf([incarnation, actor, first])
   return {
-    traceId: hexOf(hash.subarray(0, TRACE_BYTES)),
-    editSpanId: hexOf(hash.subarray(TRACE_BYTES, TRACE_BYTES + SPAN_BYTES)),
+    traceId: hash.subarray(0, TRACE_BYTES).toHex(),
+    editSpanId: hash.subarray(TRACE_BYTES, TRACE_BYTES + SPAN_BYTES).toHex(),
   }
 }
 
 /** Derives a deterministic id for another span of the trace, so a span sent twice has the same id. */
 export function spanIdOf({ traceId }: EditTrace, name: string, instance: string): string {
-  return hexOf(hashOf([traceId, name, instance]).subarray(0, SPAN_BYTES))
+  return hashOf([traceId, name, instance]).subarray(0, SPAN_BYTES).toHex()
 }
 
 /** Number of hexadecimal digits that a double represents exactly. */
@@ -51,5 +51,3 @@ export function checkRatio(ratio: number | undefined, warn: (message: string) =>
 
 const hashOf = (parts: readonly (string | number)[]): Uint8Array =>
   sha256(new TextEncoder().encode(JSON.stringify(parts)))
-
-const hexOf = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')

@@ -14,10 +14,9 @@ export function requireSize(bytes: number): void {
 export function decodeInput(stored: Buffer): Uint8Array {
   requireSize(stored.length)
   const bytes = stored.toString('hex', 0, 3) === '1f8b08' ? gunzip(stored) : stored
-  const isUtf16 = bytes.toString('hex', 0, 2) === 'fffe'
   // Documents of both libraries contain control characters, so none is mistaken for text.
-  if (!isUtf16 && bytes.some((byte) => byte < 9)) return bytes
-  const text = bytes.toString(isUtf16 ? 'utf16le' : 'utf8').replace(/\s/g, '')
+  if (bytes.some((byte) => byte < 9)) return bytes
+  const text = bytes.toString().replace(/\s/g, '')
   if (text === '') throw unreadable('the data is empty')
   const digits = text.replace(/^[\\0]x/, '')
   if (!/[^\da-f]/i.test(digits) && digits.length % 2 === 0) return Buffer.from(digits, 'hex')

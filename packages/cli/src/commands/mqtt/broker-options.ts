@@ -1,7 +1,7 @@
 /** Options of the broker connection. Messages never quote the URL, which may contain a password. */
 import { createSecureContext } from 'node:tls'
+import { decodeText } from '@joinery/core/internal'
 import type { BrokerOptions } from '@joinery/mqtt/agent'
-import { secretText } from '@joinery/node/text-file'
 import { UsageError } from '../../failures/failure.ts'
 import { defined, set } from '../../options/options.ts'
 import type { Environment } from '../../process/environment.ts'
@@ -18,7 +18,7 @@ export function brokerOptions(flags: MqttFlags, { variables }: Environment): Bro
   const protocol = url?.protocol.slice(0, -1) as keyof typeof PORTS
   if (!url?.hostname || !Object.hasOwn(PORTS, protocol))
     throw new UsageError('--broker is missing or invalid', 'Use an address such as mqtt://127.0.0.1:1883.')
-  const fromFile = optionFile('--password-file', flags.passwordFile, (bytes) => secretText(bytes).trim())
+  const fromFile = optionFile('--password-file', flags.passwordFile, (bytes) => decodeText(bytes).trim())
   const password = fromFile ?? set(variables.MQTT_PASSWORD)
   if (password !== undefined && username === undefined)
     throw new UsageError('a password requires a user name', 'Specify --user, or set MQTT_USER.')
@@ -40,9 +40,9 @@ function tlsOptions({ tlsCa, tlsCert, tlsKey }: MqttFlags, usesTls: boolean): Br
   if (!usesTls && (tlsCa ?? tlsCert ?? tlsKey) !== undefined)
     throw new UsageError('TLS options are set, but --broker does not use TLS', 'Use mqtts:// or wss://.')
   const options = defined({
-    ca: optionFile('--tls-ca', tlsCa, secretText),
-    cert: optionFile('--tls-cert', tlsCert, secretText),
-    key: optionFile('--tls-key', tlsKey, secretText),
+    ca: optionFile('--tls-ca', tlsCa, decodeText),
+    cert: optionFile('--tls-cert', tlsCert, decodeText),
+    key: optionFile('--tls-key', tlsKey, decodeText),
   })
   const advice = 'Specify a matching --tls-cert and --tls-key in PEM format.'
   if (!tlsCert !== !tlsKey) throw new UsageError('the client certificate or its key is missing', advice)

@@ -1,8 +1,9 @@
 /** `joinery mqtt`: runs an agent until it is stopped. */
+
+import { decodeText } from '@joinery/core/internal'
 import { type Refusal, type RunningHost, refusalClass } from '@joinery/http'
 import { type Agent, startAgent } from '@joinery/mqtt/agent'
 import { parseMap } from '@joinery/mqtt/map'
-import { decodeText } from '@joinery/node/text-file'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'
 import { UsageError } from '../../failures/failure.ts'
 import type { Environment } from '../../process/environment.ts'

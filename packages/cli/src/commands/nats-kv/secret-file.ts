@@ -1,6 +1,6 @@
 /** Reads secrets from files on every connect, so that they can be rotated while a command runs. */
 import { readFileSync } from 'node:fs'
-import { secretText } from '@joinery/node/text-file'
+import { decodeText } from '@joinery/core/internal'
 import type { Auth, Authenticator } from '@nats-io/transport-node'
 import { UsageError } from '../../failures/failure.ts'
 
@@ -11,7 +11,7 @@ import { UsageError } from '../../failures/failure.ts'
 export function fromFile(option: string, path: string, make: (text: string) => Authenticator): Authenticator {
   let last: Authenticator
   const answer = (nonce?: string): Auth => {
-    const text = secretOf(secretText(readFileSync(path)))
+    const text = secretOf(decodeText(readFileSync(path)))
     if (text === '') throw new Error('the file is empty')
     const authenticator = make(text)
     const auth = authenticator(nonce)
@@ -44,7 +44,7 @@ function check(option: string, path: string, answer: Authenticator): void {
       throw new UsageError(`${option}: cannot read ${path}: ${message}`, 'Specify the path to a readable file.')
     throw new UsageError(
       `${option}: ${path} does not contain a valid secret`,
-      'Use the file exactly as it was generated, with no extra content.',
+      'Use the file exactly as it was generated, in UTF-8 and with no extra content.',
     )
   }
 }

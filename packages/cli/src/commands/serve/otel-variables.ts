@@ -1,6 +1,6 @@
 /** Reads environment variables as the OpenTelemetry SDK specifies: invalid values are reported and ignored. */
 import { readFileSync } from 'node:fs'
-import { secretText } from '@joinery/node/text-file'
+import { decodeText } from '@joinery/core/internal'
 import { listed, set } from '../../options/options.ts'
 import type { Environment } from '../../process/environment.ts'
 
@@ -59,9 +59,9 @@ export class OtelVariables {
   file(name: string): string | undefined {
     const path = this.text(name)
     try {
-      return path === undefined ? undefined : secretText(readFileSync(path))
+      return path === undefined ? undefined : decodeText(readFileSync(path))
     } catch (error) {
-      this.#warn(`${name} is ignored: the file cannot be read (${(error as NodeJS.ErrnoException).code})`)
+      this.#warn(`${name} is ignored: the file cannot be read (${(error as Error).message})`)
       return undefined
     }
   }

@@ -1,6 +1,6 @@
 /** The `joinery serve` options for authenticating users with JWTs. */
 import { readFile } from 'node:fs/promises'
-import { secretText } from '@joinery/node/text-file'
+import { decodeText } from '@joinery/core/internal'
 import type { TokenOptions } from '@joinery/server'
 import type { Command } from 'commander'
 import { UsageError } from '../../failures/failure.ts'
@@ -85,7 +85,7 @@ export async function readTokenOptions(flags: TokenFlags): Promise<TokenOptions 
 
 async function readSecret(path: string): Promise<string> {
   try {
-    return secretText(await readFile(path)).replace(/\r?\n$/, '')
+    return decodeText(await readFile(path)).replace(/\r?\n$/, '')
   } catch (error) {
     throw new UsageError(`cannot read ${path}: ${(error as Error).message}`, 'Specify the path to a readable file.')
   }

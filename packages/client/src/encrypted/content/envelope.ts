@@ -74,11 +74,9 @@ export async function openEnvelope(
   const ciphertext = bytes.subarray(HEADER_BYTES, -SIGNATURE_BYTES)
   const verifier = await verifierOf(sign)
   // Web Crypto can verify on another thread meanwhile.
-  const [isSigned, body] = await Promise.all([
-    verifier(concatBytes(context, ciphertext), bytes.subarray(-SIGNATURE_BYTES)),
-    decrypt({ key: cipherKeyOf(key), nonce: bytes.subarray(0, NONCE_BYTES), data: ciphertext, context }),
-  ])
-  return isSigned ? body : undefined
+  const isSigned = verifier(concatBytes(context, ciphertext), bytes.subarray(-SIGNATURE_BYTES))
+  const body = decrypt(cipherKeyOf(key), bytes.subarray(0, NONCE_BYTES), ciphertext, context)
+  return (await isSigned) ? body : undefined
 }
 
 const cipherKeys = new WeakMap<Uint8Array, Uint8Array>()

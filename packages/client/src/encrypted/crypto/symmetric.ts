@@ -6,7 +6,6 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { concatBytes, randomBytes } from '@noble/hashes/utils.js'
 import { toBytes, toText } from './base64url.ts'
 import { type Check, parseJson } from './shapes.ts'
-import { decryptFastest, decryptInLibrary, type Encrypted } from './xchacha.ts'
 
 export const KEY_BYTES = 32
 export const NONCE_BYTES = 24
@@ -47,11 +46,22 @@ export function encrypt(key: Uint8Array, nonce: Uint8Array, plain: Uint8Array, c
 }
 
 /** Returns undefined if the data is not authentic. */
-export async function decrypt(encrypted: Encrypted): Promise<Uint8Array | undefined> {
-  return unpad(await decryptFastest(encrypted))
+export function decrypt(
+  key: Uint8Array,
+  nonce: Uint8Array,
+  data: Uint8Array,
+  context: Uint8Array,
+): Uint8Array | undefined {
+  try {
+    // The copy is aligned, so the library can process words instead of bytes.
+    return unpad(xchacha20poly1305(key, nonce, context).decrypt(new Uint8Array(data)))
+  } catch {
+    // The library throws for a wrong tag or length.
+    return undefined
+  }
 }
 
-function unpad(padded: Uint8Array = new Uint8Array()): Uint8Array | undefined {
+function unpad(padded: Uint8Array): Uint8Array | undefined {
   const end = padded.findLastIndex((byte) => byte !== 0)
   return padded[end] === END ? padded.subarray(0, end) : undefined
 }
@@ -68,6 +78,6 @@ export function openJson<T>(secret: Uint8Array, purpose: string, text: string, c
   const bytes = toBytes(text)
   const key = derive(secret, 'json', purpose)
   const [nonce, data] = [bytes.subarray(0, NONCE_BYTES), bytes.subarray(NONCE_BYTES)]
-  const plain = unpad(decryptInLibrary({ key, nonce, data, context: new Uint8Array() }))
+  const plain = decrypt(key, nonce, data, new Uint8Array())
   return plain && parseJson<T>(plain, check)
 }

@@ -2,7 +2,7 @@
 import { type JsonValue, normalizeJson } from '../../codec/json.ts'
 import { isArray, isObject, type JsonObject } from '../../codec/json-shapes.ts'
 import { sha256 } from '../../codec/sha256.ts'
-import { ORDERED, sixBits } from '../../codec/six-bits.ts'
+import { sixBits } from '../../codec/six-bits.ts'
 import { encodeUtf8, isWellFormed } from '../../codec/utf8.ts'
 import { refuse } from '../../errors.ts'
 import type { ListObject, NodeReference, ValueObject } from './types.ts'
@@ -48,7 +48,7 @@ export function isTerm(value: unknown): value is Term {
 
 /** Returns the first `bytes` bytes of a SHA-256 hash as text. */
 export function digest(text: string, bytes = 6): string {
-  return sixBits(sha256(encodeUtf8(text)).subarray(0, bytes), ORDERED)
+  return sixBits(sha256(encodeUtf8(text)).subarray(0, bytes))
 }
 
 /** Returns the start of a value as JSON, for a message. */

@@ -41,7 +41,7 @@ export function withWholeTables(blocks: readonly MergedBlock[], tables: TableGri
     return place ? [{ ...place, block }] : []
   })
   const replaced = new Map<MergedBlock, MergedBlock[]>()
-  for (const [table, own] of groupBy(members, (member) => member.table)) {
+  for (const [table, own] of Map.groupBy(members, (member) => member.table)) {
     const grids = tables.get(table)
     if (grids === undefined) continue
     const [, sent] = grids
@@ -64,13 +64,13 @@ function inTableOf({ block: { inside: path }, depth }: Member, member: Member): 
 
 /** Orders blocks by row and column, filling gaps with empty cells. Text of deleted cells goes after the table. */
 function arrange(members: readonly Member[], layout: Layout): MergedBlock[] {
-  const rows = groupBy(members, ({ row }) => row)
+  const rows = Map.groupBy(members, ({ row }) => row)
   const placed = new Set<MergedBlock>()
   const blocks = layout.rows.flatMap((row) => {
     const own = rows.get(row) ?? []
     const last = own.at(-1)
     if (last === undefined) return []
-    const cells = groupBy(own, ({ cell, block }) => layout.columnOf(cell.ref, block.sources.length === 0))
+    const cells = Map.groupBy(own, ({ cell, block }) => layout.columnOf(cell.ref, block.sources.length === 0))
     return layout.columnsIn(row).flatMap((column) => {
       const cell = cells.get(column)
       for (const { block } of cell ?? []) placed.add(block)
@@ -91,10 +91,4 @@ function asOneCell(members: readonly Member[]): MergedBlock[] {
 function emptyCell({ block, depth, cell }: Member): MergedBlock {
   const inside: Wrapper[] = [...block.inside.slice(0, depth + 2), { type: cell.type, attrs: {}, ref: {} }]
   return { type: 'paragraph', attrs: {}, inside, runs: [], sources: [], unchanged: undefined }
-}
-
-function groupBy(members: readonly Member[], keyOf: (member: Member) => unknown): Map<unknown, Member[]> {
-  const groups = new Map<unknown, Member[]>()
-  for (const member of members) if (!groups.get(keyOf(member))?.push(member)) groups.set(keyOf(member), [member])
-  return groups
 }
