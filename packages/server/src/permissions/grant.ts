@@ -45,6 +45,8 @@ export interface Invitation {
   readonly hash: string
   /** The invitation's creator. Absent if the creator acted for the whole tenant. */
   readonly by?: string | undefined
+  /** Marks of the people whose role was lowered after it was created, and who therefore cannot accept it. */
+  readonly barred?: readonly string[] | undefined
   /** Absent in invitations created by older releases. */
   readonly maker?: InvitationMaker | undefined
 }

@@ -56,6 +56,26 @@ test('a stronger role stays, and uses nothing up', async () => {
   expect(await accept(at, 'ben', token)).toMatchObject({ status: 200, json: { role: 'reader' } })
 })
 
+test.each(['none', 'reader'])('a role that an owner lowers to %s returns only with a new invitation', async (role) => {
+  const at = await withPlan()
+  const links = [await invite(at, { role: 'writer', uses: 5 }), await invite(at)]
+  for (const { token } of links) expect((await accept(at, 'ben', token)).status).toBe(200)
+  const path = `${DOCUMENT}/access/user:ben`
+  await (role === 'none' ? at.call('ann', 'DELETE', path) : at.call('ann', 'PUT', path, { role }))
+  for (const { token } of links) expect(await accept(at, 'ben', token)).toMatchObject(refused)
+  expect((await at.call('ann', 'GET', `${DOCUMENT}/invitations`)).json.invitations[0]).not.toHaveProperty('barred')
+  expect((await accept(at, 'cleo', links[0]!.token)).status).toBe(200)
+  expect(await accept(at, 'ben', (await invite(at)).token)).toMatchObject({ json: { role: 'writer' } })
+})
+
+test('somebody who has left can return with the same link', async () => {
+  const at = await withPlan()
+  const { token } = await invite(at, { role: 'writer', uses: 2 })
+  await accept(at, 'ben', token)
+  expect((await at.call('ben', 'DELETE', `${DOCUMENT}/access/user:ben`)).status).toBe(200)
+  expect((await accept(at, 'ben', token)).status).toBe(200)
+})
+
 test('ends with its time, or when it is taken back', async () => {
   const at = await withPlan()
   const short = await invite(at, { role: 'reader', expiresIn: 1 })

@@ -23,6 +23,7 @@ import { requireNone } from '../../permissions/require.ts'
 import { isWho, ownNameOf, RULES } from '../../permissions/who.ts'
 import { granting, reading } from '../../policy/requests.ts'
 import type { Caller } from '../../types.ts'
+import { barredAbove } from './barring.ts'
 import type { DocumentAccess, GrantAnswer, GrantRequest, GrantsAnswer } from './types.ts'
 
 export interface GrantEditorOptions extends ServiceParts {
@@ -85,10 +86,12 @@ export class GrantEditor implements DocumentAccess {
     const ended = includesRole(role, held) ? undefined : { who, role: held }
     // Delete the invitations of former owners, so that they stay invalid if their creator regains the role.
     const setting = { permissions, keys, tenant, document, grants: withSuspended(access, suspended ?? undefined) }
-    const invitations = invitationsOf(head).filter((invitation) => hasOwningMaker(invitation, setting, ended))
+    const valid = invitationsOf(head).filter((invitation) => hasOwningMaker(invitation, setting, ended))
+    // People who leave by their own choice may return.
+    const invitations = ended && who !== ownNameOf(caller) ? barredAbove(valid, { who, role }) : valid
     return {
       access,
-      ...(invitations.length < invitationsOf(head).length && { invitations }),
+      ...(!isDeepStrictEqual(invitations, invitationsOf(head)) && { invitations }),
       ...withoutSuspended(head, { who, role }),
       // Reopening a document reactivates its invitations, so it does not count as a revocation.
       isRevocation: ended !== undefined && includesRole(grantedTo(before, who), role) && suspended !== null,

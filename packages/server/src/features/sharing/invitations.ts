@@ -21,6 +21,7 @@ import type { TenantRule } from '../../permissions/tenant-rules.ts'
 import { EVERYBODY, ownNameOf } from '../../permissions/who.ts'
 import { granting, reading } from '../../policy/requests.ts'
 import type { Caller, DocumentState, Operation } from '../../types.ts'
+import { isBarred } from './barring.ts'
 import { type GrantEditorOptions, withGrant, withinLimit, withoutSuspended } from './grants.ts'
 import type { DocumentInvitations, GrantAnswer, InvitationRequest, InvitationsAnswer, NewInvitation } from './types.ts'
 
@@ -52,7 +53,7 @@ export class InvitationEditor implements DocumentInvitations {
       const open = this.#open(existing)
       return {
         ...stateOf(existing.head, this.#storeId),
-        invitations: open.map(({ hash: _, maker: _maker, ...shown }) => shown),
+        invitations: open.map(({ hash: _, maker: _maker, barred: _barred, ...shown }) => shown),
       }
     })
   }
@@ -135,6 +136,7 @@ export class InvitationEditor implements DocumentInvitations {
       const role = strongestRole([held, invitation.role])
       accepted = { role }
       if (role === held) return undefined
+      if (isBarred(invitation, who)) invalid()
       const rest = open.flatMap((other) => (other === invitation ? usedOnce(other) : [other]))
       const op = { type: 'access', who, role, by: invitation.by ?? null, invitation: invitation.id }
       const event = { event: 'grant', document: id, who, role } as const
