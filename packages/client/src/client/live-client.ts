@@ -63,7 +63,7 @@ export class LiveClient implements Client, ClientParts {
     const user = new DeviceUser({
       ...options,
       lock: () => this.context.tabs?.lock?.('users'),
-      asked: () => this.connections.asked(),
+      unreachable: () => this.connections.unreachable,
       onTurn: () => {
         for (const document of this.documents.living) document.changeUser()
         for (const feature of features) feature.onConnection?.()

@@ -22,10 +22,6 @@ export const defaultLiveLimits = {
   connectRetryMsMax: 30_000,
   /** Timeout after which a pending `auth` call is reported in the status and retried. A late result is still used. */
   authTimeoutMs: 30_000,
-  /**
-   * How long a client without `user` waits for its first token. It then shows the stored documents of the last user.
-   */
-  firstAuthMsMax: 2_000,
   /** Maximum number of connections to the server. Each carries up to 1,000 documents by default. */
   connectionsMax: 16,
   /** How many closed documents may be reopened at once to send their edits. Each is loaded fully into memory. */

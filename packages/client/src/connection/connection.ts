@@ -43,6 +43,8 @@ export class Connection {
   #cause: unknown
   #endSession: (() => void) | undefined
   #refusedKey: string | undefined
+  /** Whether the latest call of `auth` has returned no key. */
+  #isSignedOut = false
   /** Why this client has no connection. */
   error: ClientError | undefined
 
@@ -54,6 +56,11 @@ export class Connection {
   get state(): 'connecting' | 'online' | 'offline' {
     if (this.#options.session.online) return 'online'
     return this.#failed ? 'offline' : 'connecting'
+  }
+
+  /** Whether an attempt has failed, but neither `auth` nor the server has said that nobody is signed in. */
+  get isUnreachable(): boolean {
+    return this.state === 'offline' && !this.#isSignedOut && this.#refusedKey === undefined
   }
 
   /** Called when the session connects or disconnects. */
@@ -148,6 +155,7 @@ export class Connection {
 
   #setKey(key: string): void {
     const { session, onKey } = this.#options
+    this.#isSignedOut = !key && typeof this.#options.auth === 'function'
     // Some authentication libraries return null while nobody is signed in.
     if (key === null || key === undefined) throw new TypeError('`auth` did not return a string')
     const limit = session.credentialBytesMax

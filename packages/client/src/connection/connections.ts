@@ -59,10 +59,9 @@ export class Connections implements Identity {
   /** The user of whom the other tabs were last told. */
   #announced: string | undefined
   #attempted: (() => void) | undefined
-  #answered: (() => void) | undefined
-  readonly #firstKey: Promise<void> = new Promise((resolve) => {
-    this.#answered = resolve
-  })
+  readonly #unreachable = Promise.withResolvers<void>()
+  /** Resolves when the server or the sign-in service has proved unreachable, or the client is closed. */
+  readonly unreachable: Promise<void> = this.#unreachable.promise
   readonly first: Line
   readonly credentials: Credentials
   readonly auth: ClientOptions['auth']
@@ -76,6 +75,7 @@ export class Connections implements Identity {
   constructor(options: ConnectionsOptions) {
     const onChange = (): void => {
       if (this.first?.connection.state !== 'connecting' || this.credentials.error) this.#attempted?.()
+      if (this.first?.connection.isUnreachable) this.#unreachable.resolve()
       options.onChange()
     }
     this.#options = { ...options, onChange }
@@ -99,13 +99,6 @@ export class Connections implements Identity {
     return (this.lines[next] ?? this.#open()).session
   }
 
-  /** Resolves when `auth` has answered or failed for the first time, or after `firstAuthMsMax`. */
-  asked(): Promise<void> {
-    const { host, limits } = this.#options
-    const cancel = host.setTimer(limits.firstAuthMsMax, () => this.#answered?.())
-    return Promise.race([this.#firstKey, this.firstAttempt]).finally(cancel)
-  }
-
   now(): void {
     this.credentials.again?.()
     for (const { connection } of this.lines) connection.now()
@@ -113,6 +106,7 @@ export class Connections implements Identity {
 
   close(): void {
     this.#attempted?.()
+    this.#unreachable.resolve()
     this.credentials.stop()
     for (const { connection } of this.lines) connection.close()
   }
@@ -133,7 +127,6 @@ export class Connections implements Identity {
   #present(credential: string): void {
     const who = this.#options.subject === undefined ? this.#options.onCredential(credential) : undefined
     if (who && this.subject !== undefined) this.#switchTo(who.person ?? who.token)
-    this.#answered?.()
   }
 
   #switchTo(subject: string | undefined): void {

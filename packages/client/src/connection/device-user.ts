@@ -7,7 +7,7 @@ import { userName } from '../local/records.ts'
 import { type WriteContext, WriteLoop } from '../local/write-loop.ts'
 import { migrateUsers, type UsersFormat1 } from './migrations/users.ts'
 import { type Claims, claimsOf } from './token-claims.ts'
-import { nameOf, note, noUsers, ownerOf, tokenOf, type Users, type Who, whoIs } from './users.ts'
+import { hasPeople, nameOf, note, noUsers, ownerOf, tokenOf, type Users, type Who, whoIs } from './users.ts'
 
 /** The period from one user's sign-in until another user signs in. */
 export interface Turn extends Who {
@@ -20,8 +20,8 @@ export interface DeviceUserOptions extends WriteContext {
   readonly subject: string | undefined
   /** Locks the stored user record against other tabs. Resolves to a function that unlocks it. */
   readonly lock: () => Promise<() => void> | undefined
-  /** Resolves when `auth` has answered or failed for the first time, or is overdue. */
-  readonly asked: () => Promise<void>
+  /** Resolves when nobody can be asked who the user is. */
+  readonly unreachable: () => Promise<void>
   /** Called when a different user signs in. */
   readonly onTurn: () => void
 }
@@ -34,6 +34,9 @@ export class DeviceUser {
   #claims: Claims = {}
   /** Whether the storage is in use and had no recorded user when it was opened. */
   #isUnclaimed = false
+  /** The person whom the server has named last. */
+  #named: string | undefined
+  readonly #identified = Promise.withResolvers<void>()
   turn: Turn
   /** Stores the user record. Without it, the next client would give this user's data to someone else. */
   readonly writes: WriteLoop
@@ -52,15 +55,20 @@ export class DeviceUser {
     return name === undefined || name === this.#users.first ? tenant : `${tenant}\n${name}`
   }
 
-  /** Loads the device's users. If nothing tells who the current user is, assumes that it is the last one. */
+  /** Loads the device's users. Waits to learn who the current one is, and assumes the last one if nobody can tell. */
   async resume(store: Store): Promise<void> {
     const { text, users } = await this.#read(store)
-    if (users && this.turn.person === undefined) await this.#options.asked()
+    if (hasPeople(users) && this.turn.person === undefined)
+      await Promise.race([this.#identified.promise, this.#options.unreachable()])
     this.#store = store
     this.#users = users ?? this.#users
     const { turn } = this
+    const { last } = this.#users
     if (turn.person === undefined)
-      Object.assign(turn, turn.token ? ownerOf(this.#users, this.#claims) : whoIs(this.#users, this.#users.last))
+      Object.assign(
+        turn,
+        turn.token ? ownerOf(this.#users, this.#claims) : whoIs(this.#users, last && (this.#named ?? last)),
+      )
     this.#isUnclaimed = nameOf(this.#users, turn) === undefined
     if (this.#isUnclaimed) return
     note(this.#users, turn)
@@ -74,6 +82,7 @@ export class DeviceUser {
     const who = ownerOf(this.#users, claims)
     if (who.token === undefined) return undefined
     this.#claims = claims
+    this.#identified.resolve()
     if (this.#isUnclaimed) void this.#claim(who).then(() => this.#enter(ownerOf(this.#users, this.#claims)))
     else if (who.token !== this.turn.token) return this.#enter(who) ? who : undefined
     return undefined
@@ -85,6 +94,8 @@ export class DeviceUser {
    */
   is(subject: string, credential: string): Promise<void> | undefined {
     const { turn } = this
+    this.#named = subject
+    this.#identified.resolve()
     const who = { person: subject, token: tokenOf(claimsOf(credential)) }
     const isSameToken = who.token === turn.token
     if (subject === (turn.person ?? '') && (isSameToken || !(turn.person === undefined ? turn : who).token)) return

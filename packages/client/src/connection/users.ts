@@ -29,6 +29,11 @@ export const noUsers = (): Users => ({ format: 2, names: {}, people: {} })
 
 export const tokenOf = ({ sub }: Claims): string | undefined => (typeof sub === 'string' ? TOKEN + sub : undefined)
 
+/** Whether anybody who signs in has used the storage. API keys do not count. */
+export function hasPeople({ names, first = '' }: Users = noUsers()): boolean {
+  return [first, ...Object.keys(names)].some((name) => name.startsWith('user:') || name.startsWith(TOKEN))
+}
+
 /** Returns the name under which a user's data are stored. */
 export function nameOf({ names }: Users, { person, token }: Who): string | undefined {
   return person === undefined ? token : (names[person] ?? person)
@@ -40,8 +45,8 @@ export function whoIs({ people }: Users, name: string | undefined): Who {
 }
 
 /**
- * Returns whose token this is. A person who has data but no known token, because an earlier release or the option
- * `user` stored them, owns the token that has their id. The server may be set to read the id from any claim.
+ * Returns whose token this is. A person who has data but no known token, as when the option `user` stored them,
+ * owns the token that has their id. The server may be set to read the id from any claim.
  */
 export function ownerOf({ names, people }: Users, claims: Claims): Who {
   const token = tokenOf(claims)

@@ -26,6 +26,7 @@ async function start({ claims } = services[0]!) {
     files: 'memory:',
     authenticate(_, { key = '' }) {
       const user = `${claimsOf(key).sub ?? key}`.replace('-7', '')
+      if (user === '') return undefined
       return user === 'backend' ? { tenant: 'acme' } : { tenant: 'acme', user }
     },
   })
@@ -114,15 +115,39 @@ test('a client whose `auth` fails starts with the documents of the last person',
   expect(await write('ben', 'later', 'durable', { auth })).toEqual(['by Ben'])
 })
 
-test('a client whose `auth` is slow starts as the last person, and switches offline when the token arrives', async () => {
-  const { line, write, visit, token } = await start()
-  await write('ann', 'by Ann', 'saved')
-  line.cut()
-  const { promise, resolve } = Promise.withResolvers<string>()
-  const { doc } = await visit('ben', { auth: () => promise, limits: { firstAuthMsMax: 1 } })
-  expect(tagsOf(doc)).toEqual(['by Ann'])
-  resolve(token('ben'))
-  await expect.poll(() => tagsOf(doc)).toEqual([])
+describe('the next person never sees the documents of the last one', () => {
+  /** Returns what Ben sees first, if he starts with these options, and `signIn` then lets him in. */
+  async function firstSight(options: (ben: string) => Partial<ClientOptions>, signIn?: (ben: string) => void) {
+    const { at, line, medium, write, token } = await start()
+    await write('ann', 'by Ann', 'saved')
+    const storage = memoryStore({ medium })
+    const client = at.client('ben', { url: line.url, nodeId: 'kiosk', storage, ...options(token('ben')) })
+    const doc = client.open('diary', schema)
+    const seen = doc.ready.then(() => tagsOf(doc))
+    if (signIn) {
+      await expect.poll(() => client.status.lastError?.code).toBe('CLIENT_UNAUTHENTICATED')
+      signIn(token('ben'))
+      client.connectNow()
+    }
+    return seen
+  }
+
+  test('if `auth` is overdue', async () => {
+    const { promise, resolve } = Promise.withResolvers<string>()
+    expect(await firstSight(() => ({ auth: () => promise, limits: { authTimeoutMs: 50 } }), resolve)).toEqual([])
+  })
+
+  test.each(['', null])('if `auth` returns %j until somebody signs in', async (nobody) => {
+    let key = nobody as string
+    const signIn = (ben: string) => {
+      key = ben
+    }
+    expect(await firstSight(() => ({ auth: () => key }), signIn)).toEqual([])
+  })
+
+  test.each(['ben', 'backend'])('if only the server can tell that the key is that of %s', async (auth) => {
+    expect(await firstSight(() => ({ auth }))).toEqual([])
+  })
 })
 
 test('a file that a newcomer adds offline is uploaded by them alone', async () => {
