@@ -190,6 +190,45 @@ test('a rehearsal that changes access does not affect later backups', async () =
   expect(await accessIn(other())).toEqual(AS_OF_BACKUP)
 })
 
+test.each([false, true])('a restored store takes over later revocations (tried first: %s)', async (isTried) => {
+  const { file, other, revoke, accessIn } = await backedUp()
+  await run('restore', file, '--store', other())
+  if (isTried) await (await startPeople({ store: other() })).sync.close()
+  await revoke()
+  expect(await accessIn(other())).toEqual(CURRENT)
+})
+
+test('the log of a rehearsal stands for the log that it copied', async () => {
+  const { file, other, revoke, accessIn } = await backedUp()
+  await run('restore', file, '--store', other('rehearsal'))
+  await revoke()
+  await run('restore', file, '--store', other(), '--access-log', `${other('rehearsal').slice('sqlite:'.length)}.access`)
+  expect(await accessIn(other())).toEqual(CURRENT)
+})
+
+test('a store does not start after its successor has changed access', async () => {
+  const { at, store, file, other, revoke, accessIn } = await backedUp()
+  const folder = `${other().slice('sqlite:'.length)}.access`
+  await at.sync.close()
+  await run('restore', file, '--store', other())
+  await revoke(await startPeople({ store: other() }))
+  await expect(startPeople({ store })).rejects.toThrow(`--access-log ${folder}`)
+  await run('backup', '--store', store, `${file}.later`)
+  await run('restore', `${file}.later`, '--store', other('third'), '--access-log', folder)
+  await (await startPeople({ store: other('third') })).sync.close()
+  rmSync(folder, { recursive: true })
+  expect(await accessIn(store)).toEqual(AS_OF_BACKUP)
+  expect(await accessIn(other('third'))).toEqual(CURRENT)
+})
+
+test('a rehearsal beside a running server does not keep it from starting again', async () => {
+  const { at, store, file, other, revoke, accessIn } = await backedUp()
+  await run('restore', file, '--store', other('rehearsal'))
+  await revoke(await startPeople({ store: other('rehearsal') }))
+  await at.sync.close()
+  expect(await accessIn(store)).toEqual(AS_OF_BACKUP)
+})
+
 test('an unfinished last line is dropped, and an erasure removes the name from the log', async () => {
   const { at, store, file, other, logIn, revoke, accessIn } = await backedUp()
   await at.sync.close()

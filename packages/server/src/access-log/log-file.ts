@@ -77,7 +77,7 @@ async function* linesOf(path: string, start: number): AsyncGenerator<readonly [c
   }
 }
 
-async function readHeader(path: string): Promise<Header> {
+export async function readHeader(path: string): Promise<Header> {
   for await (const [content] of linesOf(path, 0)) {
     if ((content as Header).accessLog === FORMAT) return content as Header
     break

@@ -6,13 +6,13 @@ import { type Commit, type LogEntry, requireFinished, type Store } from '@joiner
 import { isCompanionTenant } from '@joinery/sync/internal'
 import { overriding, unlessDamaged } from '../documents/watched-store.ts'
 import { kindOf } from '../values/setting-kinds.ts'
+import { isOriginal, readCurrentLog, requireNoSuccessor, sourceOf } from './lineage.ts'
 import {
   type LogContent,
   LogWriter,
   type LogWriterOptions,
   markContinued,
   readLog,
-  requireOriginal,
   UnusableLogError,
   writeLog,
 } from './log-file.ts'
@@ -40,23 +40,6 @@ export async function logBeside(storePath: string, like?: string): Promise<strin
 }
 
 /**
- * Reads the log that a store or backup names, if it is certain to have the latest changes. Throws `UnusableLogError`.
- * @param own where the store that needs the log keeps it.
- * @param usedAtMs when the log's store was last known to be in use. What was made from it earlier was a rehearsal.
- */
-export async function readCurrentLog(
-  named: string,
-  own: string | undefined,
-  usedAtMs = 0,
-): Promise<LogContent & { readonly path: string }> {
-  await requireOriginal(named)
-  const { records, continuation } = await readLog(named)
-  if (continuation === undefined || continuation.atMs < usedAtMs) return { ...EMPTY_LOG, records, path: named }
-  if (continuation.continuedIn === own && own !== named) return readCurrentLog(own, own)
-  throw new UnusableLogError(`${named} was continued in ${continuation.continuedIn}`)
-}
-
-/**
  * Prepares a store for a server: applies what its log has and it lacks, as after a crash or if an earlier copy was put
  * back, or else starts a new log. Closing the result closes the log and the store.
  */
@@ -73,24 +56,29 @@ export async function withAccessLog(store: Store, options: LoggedStoreOptions): 
   if (found === undefined && hasNewId) await withdrawInvitations(store)
   const log = found?.log ?? (await newLog(state, options))
   if (log === undefined) return store
-  const [writer, { records }] = found?.opened ?? (await LogWriter.open({ ...options, path: log }, undefined))
+  const [writer, content] = found?.opened ?? (await LogWriter.open({ ...options, path: log }, undefined))
   const replayedAtMs = found && (hasNewId ? nowMs() : state?.replayedAtMs)
-  const noteApplied = async () => writeAccessState(store, { log, applied: await writer.place(), replayedAtMs })
+  const noteApplied = async (flags?: Pick<AccessState, 'isStopped' | 'isUnused'>) =>
+    writeAccessState(store, { log, applied: await writer.place(), replayedAtMs, ...flags })
   try {
-    await replay(store, records, { nowMs, begins: true })
+    if (state?.isStopped) requireNoSuccessor(content)
+    await replay(store, content.records, { nowMs, begins: true })
     await noteApplied()
   } catch (error) {
     await writer.close()
     throw error
   }
-  const opened = await writer.place()
-  return recording(store, writer, async () => {
-    const place = await writer.place()
-    if (place === undefined || (place.file === opened?.file && place.bytes === opened.bytes)) return
+  return recording(store, writer, async (hasChanged) => {
+    if ((await writer.place()) === undefined) return
+    const flags = { isStopped: true, isUnused: isUnused(state) && !hasChanged }
     // If the store has failed, the next start applies the same records again.
-    await noteApplied().catch((cause: unknown) => onWarning('the end of the access log could not be stored', cause))
+    await noteApplied(flags).catch((cause: unknown) =>
+      onWarning('the end of the access log could not be stored', cause),
+    )
   })
 }
+
+const isUnused = (state: AccessState | undefined): boolean => state !== undefined && (state.isUnused ?? !state.applied)
 
 /** Returns undefined if the disk is full, because the server must start so that somebody can make room. */
 async function newLog(state: AccessState | undefined, { path, onWarning }: LoggedStoreOptions) {
@@ -120,15 +108,12 @@ async function continuedLog(state: AccessState | undefined, options: LoggedStore
   if (log !== state.log && (await isOriginal(state.log))) {
     const current = await readCurrentLog(state.log, log)
     if (current.path !== log) await writeLog(log, current, [state.log])
+  } else if (isUnused(state)) {
+    // The store that this one was filled from may have served people since.
+    const source = await sourceOf(log)
+    if (source !== undefined) await writeLog(log, { ...EMPTY_LOG, records: (await readLog(source)).records }, [source])
   }
   return { log, opened: await LogWriter.open({ ...options, path: log }, state.applied) }
-}
-
-function isOriginal(log: string): Promise<boolean> {
-  return requireOriginal(log).then(
-    () => true,
-    (error: unknown) => (error instanceof UnusableLogError ? false : Promise.reject(error)),
-  )
 }
 
 /** Like `withAccessLog`, for a command that changes a store. It applies nothing, and starts no log. */
@@ -143,7 +128,8 @@ export async function withExistingAccessLog(store: Store, options: LoggedStoreOp
   }
 }
 
-function recording(store: Store, writer: LogWriter, beforeClose: () => Promise<void>): Store {
+function recording(store: Store, writer: LogWriter, beforeClose: (hasChanged: boolean) => Promise<void>): Store {
+  let hasChanged = false
   /** If the write fails, records what the store has instead, so that no replay carries it out later. */
   const ahead = async <A>(record: AccessRecord, write: () => Promise<A>, read: () => Promise<AccessRecord>) => {
     await writer.append(record)
@@ -174,7 +160,10 @@ function recording(store: Store, writer: LogWriter, beforeClose: () => Promise<v
     return ahead(recordOf(next), () => store.commit(given), read)
   }
   const methods: Partial<Store> = {
-    commit: (given) => (mayChangeAccess(given) ? commit(given) : store.commit(given)),
+    commit(given) {
+      hasChanged ||= given.entries.length > 0
+      return mayChangeAccess(given) ? commit(given) : store.commit(given)
+    },
     setValue(name, value) {
       const kind = kindOf(name)
       // A sign-out is removed only when it has expired.
@@ -187,7 +176,7 @@ function recording(store: Store, writer: LogWriter, beforeClose: () => Promise<v
       return store.scrub?.()
     },
     async close() {
-      await beforeClose()
+      await beforeClose(hasChanged)
       await writer.close().finally(() => store.close())
     },
   }

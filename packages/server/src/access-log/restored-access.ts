@@ -3,8 +3,9 @@ import { basename, join } from 'node:path'
 import type { ArchiveHeader } from '@joinery/storage/archive'
 import type { Store } from '@joinery/sync'
 import { tenantOfSetting } from '../admin/backup-settings.ts'
+import { readCurrentLog, sourceOf } from './lineage.ts'
 import { type LogContent, markContinued, readLog, UnusableLogError, writeLog } from './log-file.ts'
-import { EMPTY_LOG, logBeside, readCurrentLog } from './logged-store.ts'
+import { EMPTY_LOG, logBeside } from './logged-store.ts'
 import type { AccessRecord } from './records.ts'
 import { type Replayed, replay } from './replay.ts'
 import { readAccessState, writeAccessState } from './state.ts'
@@ -43,7 +44,8 @@ async function logOf({ accessLog: named, madeAt }: Backup, storePath: string | u
   if (!named) throw new UnusableLogError('the server kept no access log')
   if (accessLog === undefined)
     return readCurrentLog(named, storePath && (await logBeside(storePath, named)), Date.parse(madeAt))
-  const path = join(accessLog, basename(named))
+  const given = join(accessLog, basename(named))
+  const path = (await sourceOf(given)) ?? given
   return { ...(await readLog(path)), path }
 }
 

@@ -16,6 +16,10 @@ export interface AccessState {
   readonly log?: string | undefined
   /** The store has all records before this place. */
   readonly applied?: LogPlace | undefined
+  /** Set while no server has the store, unless the last one crashed. */
+  readonly isStopped?: boolean | undefined
+  /** Whether the servers that have opened the store since it was filled have all stopped without storing a change. */
+  readonly isUnused?: boolean | undefined
   /** When the log last made up for a restore. No change of access before this time is lost. */
   readonly replayedAtMs?: number | undefined
 }

@@ -10,7 +10,7 @@ const ADVICE = {
   changes: "only an owner's device can recover changes made by other users",
   'an incarnation': 'the two incarnations cannot be merged: see doc.refused on the device',
   'a migration': 'the document was migrated again: see doc.refused on the device',
-  'a copy': 'the device has no role in the document: grant one, or add a rule for this id if the document is missing',
+  'a copy': 'unless the person was removed, grant them a role, or add a rule for this id if the document is missing',
 } as const
 
 export interface Loss {
