@@ -157,7 +157,7 @@ test('after a backup and a restore, the code still decrypts and unlocks a new de
   await stop()
   const restored = ['--store', `sqlite:${path('to')}`]
   expect(await joineryHere(['backup', '--store', url, path('backup')])).toMatchObject({ code: 0 })
-  expect(await joineryHere(['restore', ...restored, path('backup')])).toMatchObject({ code: 0 })
+  expect(await joineryHere(['restore', '--as-of-backup', ...restored, path('backup')])).toMatchObject({ code: 0 })
   const { stdout } = await joineryHere([...args, ...restored], { JOINERY_RECOVERY_CODE: code })
   expect(valuesIn(stdout)).toEqual({ [ID]: { body: 'one' } })
   const store = await sqliteStore({ path: path('to') })

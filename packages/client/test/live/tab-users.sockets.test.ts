@@ -133,10 +133,11 @@ it('opens the storage after a tab was closed while it recorded who signed in', a
     return recordsBen ? new Promise(() => {}) : setValue(name, text)
   }
   await origin.openTab({ user: 'ann', auth: 'ann' }).unsent()
-  const { token, signIn } = laterToken()
-  const tab = origin.openTab({ auth: () => token, openStore: async () => store })
+  let auth = (): Promise<string> => Promise.reject(new Error('the sign-in service cannot be reached'))
+  const tab = origin.openTab({ auth: () => auth(), openStore: async () => store })
   await tab.open('doc', schema).ready
-  signIn('ben')
+  auth = async () => 'ben'
+  tab.connectNow()
   await until(() => isStalled)
   await tab.close()
   expect(await origin.openTab({ user: 'cy', auth: 'cy' }).unsent()).toEqual([])
