@@ -14,6 +14,8 @@ export const nodeLimits = {
   logLinesPerSecondMax: 10,
   /** Maximum number of log lines in one burst. */
   logLinesBurstMax: 100,
+  /** Interval between searches for expired deleted content. The first begins at a random time in its second half. */
+  expirySweepMs: 3_600_000,
   /** How long a stopping node waits for its pending writes. */
   stopMsMax: 10_000,
   /** How long a leaving node waits for a peer to receive all of its data, or for its shards to make progress. */

@@ -26,6 +26,7 @@ import { registerDurableStates } from './durable-states.ts'
 import { EngineLoop } from './engine-loop.ts'
 import { engineOptions } from './engine-options.ts'
 import { NodeError } from './errors.ts'
+import { Expiry } from './expiry.ts'
 import { IncarnationStore } from './incarnation-store.ts'
 import { type NodeLimits, nodeLimits } from './limits.ts'
 import { NodeActor } from './node-actor.ts'
@@ -81,6 +82,7 @@ class RunningNode implements JoineryNode {
   #placement: PlacementHost | undefined
   #roster: RosterHost | undefined
   #stored!: StoredDocuments
+  #expiry: Expiry | undefined
   #stopEvicting: (() => void) | undefined
 
   constructor(options: NodeOptions) {
@@ -156,6 +158,7 @@ class RunningNode implements JoineryNode {
     loop.take({ type: 'start', lives: incarnations })
     for (const peer of queued) loop.take({ type: 'peer', ...peer })
     this.#stopEvicting = this.#options.memoryPressure?.subscribe((fraction) => evictDocuments(engine, fraction))
+    this.#expiry = new Expiry(parts, (document) => this.#isOwnToWrite(document))
     void store.lost?.then((reason) => this.#lose(reason))
     // A damaged placement is only restored later, from peers.
     await Promise.race([this.#placement?.loaded, loop.idle()])
@@ -206,6 +209,11 @@ class RunningNode implements JoineryNode {
 
   #route(document: string): Pick<StoredDocuments, 'edit' | 'submit' | 'read' | 'delete'> {
     return this.#placement?.route(document) ?? this.#stored
+  }
+
+  #isOwnToWrite(document: string): boolean {
+    if (this.#running === undefined || this.#departure.isLeaving || this.storeFull !== undefined) return false
+    return this.#route(document) === this.#stored
   }
 
   #requireWriting(document: string): void {
@@ -305,6 +313,7 @@ class RunningNode implements JoineryNode {
     if (leave) loop.take({ type: 'leave' })
     this.#running = undefined
     this.#departure.stop()
+    this.#expiry?.stop()
     await this.#transports.close()
     await this.#inTime(Promise.all([loop.stop(), this.#placement?.stop(), this.#roster?.saver.stop()]))
     this.#outcomes.stop()

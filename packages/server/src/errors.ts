@@ -81,6 +81,11 @@ const ownErrors = {
     title: 'The version comes from another incarnation of the document',
     advice: 'Start over from the snapshot in this response.',
   },
+  CONTENT_PURGED: {
+    status: 409,
+    title: 'The edited content has been deleted permanently',
+    advice: 'Read the document again, and create the record anew if it is still needed.',
+  },
   SINCE_COMPACTED: {
     status: 409,
     title: 'The history no longer goes back to this version',

@@ -22,6 +22,11 @@ export function hasUnknownTypes<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>
   return doc[$.replica].opaque
 }
 
+/** Counts the edits of purged values that a document has merged. They do not show until their author repairs them. */
+export function lateWritesIn<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>): number {
+  return doc[$.replica].site.repairs.lateWrites
+}
+
 /** Writes content again that was purged while this device edited or restored it. */
 export function repair<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>, corrects = true): Repaired {
   const { site } = doc[$.replica]

@@ -96,8 +96,7 @@ export function purgeableExistence(Base: typeof DotWrites): unknown {
     }
 
     get ownWrite(): Write | undefined {
-      const { site } = this.#value[$.place]
-      return (this.#all ?? this.live()).find(({ dot }) => site.isOfDevice(dotActor(dot)))
+      return (this.#all ?? this.live()).find(({ dot }) => this.#value[$.place].site.isOfDevice(dotActor(dot)))
     }
 
     #show([winner = ABSENT, ...rest]: readonly Write[]): void {
@@ -165,6 +164,7 @@ export function purgeableExistence(Base: typeof DotWrites): unknown {
       this.#showAll()
       const isChanged = super.join(input, delta, keep)
       this.refresh()
+      if (isChanged && this.#all && this.dot === 0) input.site.repairs.lateWrites += 1
       return isChanged
     }
 

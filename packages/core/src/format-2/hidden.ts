@@ -4,7 +4,7 @@ import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 
 export interface Expiring {
-  /** The time of the deletion; 0 if it never expires, for example because only ids are stored. */
+  /** The time of the deletion; 0 if only ids are stored. */
   readonly seconds: number
 
   /**
@@ -15,6 +15,8 @@ export interface Expiring {
 }
 
 export interface Hidden extends Expiring {
+  /** Set for late edits of a purged value. They wait for their author to write it again, and do not expire. */
+  readonly isAwaited?: boolean
   /** Returns the approximate size of the content in a snapshot. */
   bytes(): number
 }

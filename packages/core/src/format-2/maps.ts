@@ -165,9 +165,12 @@ function hiddenValues(map: MarkedMap, only: string | undefined): Hidden[] {
       map[extension]().markPurged(name, erases)
       unrecorded(map, () => map[$.removeKey](key, tag))
     }
-    // A late edit does not expire: it waits for its author to write the value again.
-    const isAwaited = isTombstone && created > erased
-    return { seconds: isAwaited ? 0 : seconds, bytes: () => key.length + encodedSize(slot?.child), purge }
+    return {
+      seconds,
+      isAwaited: isTombstone && created > erased,
+      bytes: () => key.length + encodedSize(slot?.child),
+      purge,
+    }
   })
 }
 

@@ -1,4 +1,8 @@
 /** Purging makes deletions permanent and drops their content. Any writer can purge, without agreement. */
+import type { JsonValue } from '../codec/json.ts'
+import type { BareDoc } from '../document/bare-doc.ts'
+import type { ChangeNote } from '../document/change.ts'
+import type { FieldSpecs } from '../document/schema.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { batches } from '../lists.ts'
@@ -8,7 +12,7 @@ import type { Slot } from '../types/slots.ts'
 import type { Struct } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Tree } from '../types/tree.ts'
-import { type AnyDocument, containerOf, formatOf } from './documents.ts'
+import { type AnyDocument, containerOf } from './documents.ts'
 import { isPresent } from './existence.ts'
 import { type Expiring, type Hidden, type Hiding, hidden, tombstones } from './hidden.ts'
 import { unlock } from './hidden-undo.ts'
@@ -18,6 +22,11 @@ const HOUR_MS = 3_600_000
 const PURGES_PER_CHANGE = 1000
 /** The purged keys and nodes that a document remembers. A late edit of an older one creates it again. */
 const TOMBSTONES_MAX = 10_000
+/** Marks the changes with which hosts purge, since nobody has asked for them. */
+const EXPIRY = { message: 'Purge expired content' }
+
+/** The defaults of `PurgeOptions`. */
+export const purgeLimits: Required<PurgeOptions> = { ageMsMax: 30 * 24 * HOUR_MS, bytesMax: 2 ** 20 }
 
 /** How long a document keeps deleted content. */
 export interface PurgeOptions {
@@ -39,30 +48,65 @@ const byAge = ([, a]: Found, [, b]: Found): number => b.seconds - a.seconds
 export function purge(value: object, only?: string): void {
   const container = containerOf(value)
   container[$.requireOpen]()
-  purgeEach(container, only === undefined ? [...hiddenBelow(container)] : hiddenIn(container, only), true)
+  const found = only === undefined ? [...hiddenBelow(container), ...formatsBelow(container)] : hiddenIn(container, only)
+  purgeEach(container, found, true)
 }
 
 /**
- * Purges old deleted content, in as many changes as that takes, and returns their results. Servers do this by
- * themselves. O(document).
+ * Purges old deleted content, in as many changes as that takes, and returns their results. Servers, nodes
+ * and encrypted documents do this by themselves. O(document).
  */
 export function purgeExpired<R>(doc: AnyDocument<R>, options: PurgeOptions = {}): R[] {
-  if (formatOf(doc) === 1) return []
-  const { ageMsMax = 30 * 24 * HOUR_MS, bytesMax = 2 ** 20 } = options
-  const root = containerOf(doc.root)
-  const nowMs = root[$.place].site.clock.wallMicros() / 1000
-  const newestFirst = [...hiddenBelow(root)].filter(([, { seconds }]) => seconds > 0).sort(byAge)
-  let bytes = 0
-  const kept = newestFirst.findIndex(([, each]) => {
-    const ageMs = nowMs - each.seconds * 1000
-    bytes += each.bytes()
-    return ageMs >= ageMsMax || (bytes > bytesMax && ageMs >= HOUR_MS)
-  })
-  const inChanges = (found: readonly Found[]): R[] =>
-    Array.from(batches(found, PURGES_PER_CHANGE), (batch) => doc.change(() => purgeEach(root, batch)))
-  const purges = inChanges(kept < 0 ? [] : newestFirst.slice(kept))
-  return [...purges, ...inChanges([...tombstonesBelow(root)].sort(byAge).slice(TOMBSTONES_MAX))]
+  return Array.from(expiring(containerOf(doc.root), options), (mutate) => doc.change(mutate))
 }
+
+/** Like `purgeExpired`, for hosts. Makes each change when the caller asks for it. */
+export function* expire<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>): Generator<Uint8Array, void> {
+  for (const mutate of expiring(doc[$.replica].root, {})) {
+    const change = doc.change(mutate, EXPIRY)
+    if (change) yield change
+  }
+}
+
+/** Whether a change was made by `expire`. */
+export const isExpiry = ({ message }: ChangeNote): boolean => message === EXPIRY.message
+
+/** Returns when `expire` will have work if the document does not change, or Infinity. O(document). */
+export function nextExpiryMs<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>): number {
+  return expiries(doc[$.replica].root, {}).reduce((first, [, dueMs]) => Math.min(first, dueMs), Infinity)
+}
+
+/** Purges all deleted content. Unlike `purge`, this lets the authors of late edits write their records again. */
+export function purgeAll<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>): void {
+  const { root } = doc[$.replica]
+  const hasContent = ([, each]: Found<Hidden>): boolean => !each.isAwaited && each.bytes() > 0
+  const found = [...[...hiddenBelow(root)].filter(hasContent), ...formatsBelow(root)]
+  for (const mutate of inBatches(root, found)) doc.change(mutate)
+}
+
+/** Lists the deleted content that expires, each with the time at which it does. */
+function expiries(root: Container, options: PurgeOptions): (readonly [found: Found, dueMs: number])[] {
+  const { ageMsMax = purgeLimits.ageMsMax, bytesMax = purgeLimits.bytesMax } = options
+  const newestFirst = [...hiddenBelow(root)].filter(([, each]) => each.seconds > 0 && !each.isAwaited).sort(byAge)
+  let bytes = 0
+  return newestFirst.map((found) => {
+    if (bytes <= bytesMax) bytes += found[1].bytes()
+    return [found, found[1].seconds * 1000 + (bytes > bytesMax ? Math.min(HOUR_MS, ageMsMax) : ageMsMax)]
+  })
+}
+
+/** Yields the edits that purge expired content. Each must have been made before the next is taken. */
+function* expiring(root: Container, options: PurgeOptions): Iterable<() => void> {
+  const nowMs = root[$.place].site.clock.wallMicros() / 1000
+  yield* inBatches(
+    root,
+    expiries(root, options).flatMap(([found, dueMs]) => (dueMs <= nowMs ? [found] : [])),
+  )
+  yield* inBatches(root, [...tombstonesBelow(root)].sort(byAge).slice(TOMBSTONES_MAX))
+}
+
+const inBatches = (root: Container, found: readonly Found[]): (() => void)[] =>
+  Array.from(batches(found, PURGES_PER_CHANGE), (batch) => () => purgeEach(root, batch))
 
 function purgeEach(anywhere: Container, found: readonly Found[], erases?: boolean): void {
   const { site } = anywhere[$.place]
@@ -89,6 +133,13 @@ function hiddenIn(container: Container & Partial<Hiding>, only?: string): Found<
 function* hiddenBelow(container: Container): Iterable<Found<Hidden>> {
   yield* hiddenIn(container)
   for (const child of childrenOf(container, isPresent)) if (child !== undefined) yield* hiddenBelow(child)
+}
+
+/** Lists the formats of rich text that show nowhere. */
+function* formatsBelow(container: Container): Iterable<Found> {
+  const [formats, keys = []] = container[$.place].site.anchoring?.deadFormats?.(container) ?? []
+  for (const key of keys) yield [formats as OrMap, { seconds: 0, purge: () => (formats as OrMap).remove(key) }]
+  for (const child of childrenOf(container, isPresent)) if (child !== undefined) yield* formatsBelow(child)
 }
 
 function* tombstonesBelow(container: Container & Partial<Hiding>): Iterable<Found> {

@@ -184,10 +184,9 @@ function hiddenNodes(tree: Tree, only: string | undefined): Hidden[] {
       return found.map(({ id }) => id)
     })
   const edited = purgedNodes(tree).filter((id) => id === (only ?? id) && hasRemains(nodes.slotOf(id)))
-  // A late edit does not expire: it waits for its author to write the node again.
-  const secondsOf = (id: string) => (mayReturn(places, id) ? 0 : places.generation(id).seconds)
   return [...subtrees, ...edited.map((id) => [id])].map((ids) => ({
-    seconds: ids.reduce((latest, id) => Math.max(latest, secondsOf(id)), 0),
+    seconds: ids.reduce((latest, id) => Math.max(latest, places.generation(id).seconds), 0),
+    isAwaited: mayReturn(places, ids[0] as string),
     bytes: () => ids.reduce((sum, id) => sum + encodedSize(nodes.slotOf(id)?.child), 0),
     purge: (erases) => erase(tree, ids, Math.max(erases ? ERASED : PURGED, places.generation(ids[0] as string).number)),
   }))

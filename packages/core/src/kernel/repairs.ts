@@ -22,6 +22,8 @@ export class Repairs {
   readonly rescues: (() => readonly VoidEdit[])[] = []
   /** Each removes a counter total that two replicas have restored concurrently. */
   readonly corrections: (() => void)[] = []
+  /** The number of edits of purged values that have been merged. */
+  lateWrites = 0
   /** See `deferRepairs`. */
   isDeferred = false
   /** True while a rescue copies or pastes. The value then keeps the edits that the purge had not seen. */

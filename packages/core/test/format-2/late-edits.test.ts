@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { purge, purgeExpired } from '../../src/format-2.ts'
 import type { Schema } from '../../src/index.ts'
 import { Doc, defineSchema, type FieldSpecs, HybridClock, list, orMap, richText, struct } from '../../src/index.ts'
-import { deferRepairs, repair } from '../../src/internal.ts'
+import { deferRepairs, purgeAll, repair } from '../../src/internal.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { fields, holders, type Root, roof, schema } from './board.ts'
 import { type Transfer, transfers } from './users.ts'
@@ -174,4 +174,36 @@ describe.each(transfers)('exchanging %s', (by) => {
     })
     fc.assert(isSame, { seed: historySeed, numRuns: historyRuns })
   })
+})
+
+test('after `purgeAll`, a snapshot has no deleted record, link or image', () => {
+  const { ann } = devices(schema, () => {}, 'changes')
+  const card = { ...roof, title: 'secret' }
+  ann.change(({ list, map, tree, graph, data, body }) => {
+    list.create(card)
+    map.set('r', card)
+    for (const nodes of [tree, graph]) nodes.create(card, { id: 'r' })
+    data.set(['r'], { a: ['secret'] })
+    body.insert(0, 'deleted unlinked linked')
+    body.mark(0, 7, 'link', { href: 'secret-1' })
+    body.mark(8, 16, 'link', { href: 'secret-2' })
+    body.mark(17, 23, 'link', { href: 'public' })
+    body.embed(3, { type: 'image', attrs: { src: 'secret' } })
+  })
+  ann.change(({ body }) => body.mark(9, 12, 'link', null))
+  ann.change(({ list, map, tree, graph, data, body }) => {
+    for (const each of [map, tree, graph]) each.delete('r')
+    list.clear()
+    data.delete(['r'])
+    body.mark(12, 17, 'link', null)
+    body.delete(0, 9)
+  })
+  const shown = ann.toJSON()
+  purgeAll(ann)
+  expect(ann.toJSON()).toEqual(shown)
+  expect(
+    Buffer.from(ann.snapshot())
+      .toString()
+      .match(/secret.?.?|public/g),
+  ).toEqual(['public'])
 })

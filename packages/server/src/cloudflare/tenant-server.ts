@@ -44,7 +44,7 @@ export interface TenantParts {
 export interface TenantServer extends StartedBackend {
   readonly store: Store
   readonly app: App
-  /** Removes expired receipts, checkpoints and files if that is due. Returns when it is due next. */
+  /** Removes expired receipts, history, deleted content and files if that is due. Returns when it is due next. */
   cleanUp(): Promise<number>
   /** Finishes the work in progress, and leaves no timer behind. */
   stop(): Promise<void>

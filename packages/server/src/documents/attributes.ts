@@ -37,6 +37,8 @@ export interface DocumentAttributes {
   /** Grants awaiting an owner's confirmation, if the document was closed after a restore. */
   readonly suspended?: Grants | undefined
   readonly holds?: Holds | undefined
+  /** When deleted content or a log entry may expire next, or null if none will. Absent if that is not known. */
+  readonly expiresAtMs?: number | null | undefined
 }
 
 /** Serializes document attributes. `listed` comes last, so that the others can be parsed without it. */

@@ -30,10 +30,11 @@ import { isUnloadable } from './load-guard.ts'
 import { type LoadedDocument, noteArrival } from './loaded-document.ts'
 import { canFollow, isConflict, reach, takeIn } from './other-servers.ts'
 import { headAfter, type Outcome, type WriteTask } from './outcome.ts'
-import { withPurges, withRescues } from './purges.ts'
+import { withExpiry } from './purges.ts'
 import { answered, type Before, receiptFor, receiptLock, type ShortAnswer } from './receipts.ts'
 import type { DocumentRegistry } from './registry.ts'
 import { withRepairs } from './repair-entries.ts'
+import { withRescues } from './rescues.ts'
 import { revisionOf } from './revision.ts'
 import { Room, type RoomOptions } from './room.ts'
 import { StoredActorNeeded } from './run-actor.ts'
@@ -164,7 +165,7 @@ export class Committer {
           }
           const room = new Room(key, loaded, this.#roomOptions)
           const keep = (outcome: Outcome<A>): Outcome<A> => {
-            made = withPurges(withRescues(withRoomMade(outcome, room, nowMs), nowMs), loaded?.head.version ?? 0, nowMs)
+            made = withExpiry(withRescues(withRoomMade(outcome, room, nowMs), nowMs), loaded, nowMs())
             return made
           }
           const written = write(loaded, room)

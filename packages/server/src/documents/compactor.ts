@@ -1,6 +1,6 @@
 /** Compacts old history into snapshots in the background. Durability does not depend on compaction. */
 
-import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
+import type { DocumentHead, DocumentKey, LogEntry, Store, StoredSnapshot } from '@joinery/sync'
 import { type Pacing, type Pause, pacedLog } from '../compaction/pacing.ts'
 import { CompactionQueue } from '../compaction/queue.ts'
 import { rememberedLog } from '../compaction/remembered-log.ts'
@@ -55,7 +55,7 @@ type Kept = number | 'all'
 /** The reason for a compaction. All fields are absent if an operator requested it. */
 interface Cause {
   readonly isBackground?: boolean
-  /** Whether the log has too many bytes, regardless of its number of versions. */
+  /** Whether the log has too many bytes or is too old, regardless of its number of versions. */
   readonly isOversized?: boolean
   readonly allowOverlap?: () => void
   /** Gives edits priority. Only a routine compaction has it. */
@@ -181,6 +181,28 @@ export class Compactor {
   /** Like `fold`, but counts as routine compaction, which takes checkpoints. */
   shorten(key: DocumentKey, kept: number): Promise<boolean> {
     return this.#queue.run(nameOf(key), () => this.#foldNow(key, () => kept, { isBackground: true, isOversized: true }))
+  }
+
+  /**
+   * Compacts the expired entries at the start of a log, unless they are held. Resolves to the time at which the next
+   * entry expires, or to Infinity.
+   */
+  async expire(head: DocumentHead, endOf: (entry: LogEntry) => number): Promise<number> {
+    const { store, nowMs, isExempt } = this.#options
+    if (this.#keepsAll) return Number.POSITIVE_INFINITY
+    const { key } = head
+    let [upTo, dueMs] = [beginOf(head), Number.POSITIVE_INFINITY]
+    while (upTo < head.version && dueMs === Number.POSITIVE_INFINITY) {
+      const page = await store.log(key, { after: upTo, limit: compactionPageEntriesMax })
+      const young = page.find((entry) => endOf(entry) > nowMs())
+      upTo = young ? young.version - 1 : (page.at(-1)?.version ?? head.version)
+      if (young) dueMs = endOf(young)
+    }
+    if (upTo === beginOf(head)) return dueMs
+    if (isExempt?.(key)) return nowMs()
+    const keptOf = (now: DocumentHead) => this.#withHeld(now, now.version - upTo, now.version)
+    await this.#queue.run(nameOf(key), () => this.#foldNow(key, keptOf, { isBackground: true, isOversized: true }))
+    return keptOf(head) > head.version - upTo ? nowMs() : dueMs
   }
 
   /** Runs a task that rewrites a document's history, while this server does not compact the document. */

@@ -39,7 +39,7 @@ export interface KeptVersions {
   forgetInMissing(tenant: string, subject: string, onDamaged: OnDamaged): Promise<void>
   /** Called after a document has been deleted. Reports failures instead of rejecting. */
   removed(key: DocumentKey): Promise<void>
-  /** Removes expired checkpoints. Never rejects. */
+  /** Removes expired checkpoints, log entries and deleted content. Never rejects. */
   sweep?(): Promise<void>
   /** Stops background work and waits for running tasks. */
   close(): Promise<void>

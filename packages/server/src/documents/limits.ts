@@ -18,7 +18,8 @@ export const serviceLimits = {
   residentIdleMsMax: 30_000,
   /**
    * Number of versions kept in each document's log, which is how far back positions and `since` are valid. The log
-   * grows to twice this length before the older half is compacted into the snapshot.
+   * grows to twice this length before the older half is compacted into the snapshot. So are the versions that are
+   * older than 30 days and than `checkpointKeptMs`.
    */
   historyVersionsMin: 1000,
   /** Minimum interval between a document's compactions. Extended after a slow one, and ignored for a very long log. */

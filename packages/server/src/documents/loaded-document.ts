@@ -72,7 +72,7 @@ export const cachedWeight = ({ weight, bytes }: LoadedDocument): number => Math.
 /**
  * Creates a writable document from stored blocks, or an empty one. It keeps its history until compaction shortens it
  * (`shorten-log.ts`): with the default limit, a busy document would encode a snapshot in the middle of an edit. Its
- * repairs are made by commits (`purges.ts`).
+ * repairs are made by commits (`rescues.ts`).
  */
 export function residentDoc(actor: Actor, incarnation: string, blocks: readonly Uint8Array[] = []): Doc {
   const options = { actor, history: true }

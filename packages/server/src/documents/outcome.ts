@@ -31,6 +31,8 @@ export interface Outcome<A> {
   readonly suspended?: Grants | null | undefined
   /** The document's new holds. Absent if unchanged. */
   readonly holds?: DocumentAttributes['holds']
+  /** When the document is due for expiry. Absent if unchanged. */
+  readonly expiresAtMs?: number | undefined
   /** The time of recovery, if this write recovers a lost document. See `DocumentAttributes`. */
   readonly lossAt?: number | undefined
   /** By how much the weights of the document and the entries overestimate the result. */
@@ -83,7 +85,7 @@ export const nothingListed: Wanted = { fields: [], isShared: false }
 export function headAfter(
   loaded: LoadedDocument | undefined,
   key: DocumentKey,
-  { doc, type, entries, access, invitations, suspended, holds, lossAt }: Omit<Outcome<unknown>, 'answer'>,
+  { doc, type, entries, access, invitations, suspended, holds, lossAt, expiresAtMs }: Omit<Outcome<unknown>, 'answer'>,
   wanted: Wanted = nothingListed,
 ): HeadAfter {
   const before = loaded?.head
@@ -98,6 +100,7 @@ export function headAfter(
       ...(access && { access }),
       ...(invitations && { invitations }),
       ...(holds && { holds }),
+      ...(expiresAtMs && { expiresAtMs }),
       ...(suspended !== undefined && { suspended: suspended ?? undefined }),
     }
     const head = describedHead(headAt(before, version), doc as Doc, { wanted, changed })
@@ -112,6 +115,7 @@ export function headAfter(
     suspended: suspended ?? undefined,
     holds,
     lossAt,
+    expiresAtMs,
   })
   return { kind: 'begin', head: describedHead({ ...begun, version }, doc as Doc, { wanted }), isDescribedAnew: true }
 }

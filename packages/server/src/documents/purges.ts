@@ -1,28 +1,45 @@
-/** Purges old deleted content from documents of format 2, as part of a commit that is made anyway. */
+/** Purges expired content as part of a commit, and notes in the document's attributes when more will expire. */
 import type { Doc } from '@joinery/core'
-import { purgeExpired } from '@joinery/core/format-2'
-import { needsRepair, repair } from '@joinery/core/internal'
+import { expire, nextExpiryMs, purgeLimits } from '@joinery/core/internal'
+import type { DocumentHead } from '@joinery/sync'
+import { documentAttributes } from './attributes.ts'
+import type { LoadedDocument } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
 import { withRepairs } from './repair-entries.ts'
 
-/** The search decodes the whole document, so it runs only every so many versions, and at most hourly. */
-const VERSIONS = 100
-const INTERVAL_MS = 3_600_000
+export const HOUR_MS = 3_600_000
+export const DAY_MS: number = 24 * HOUR_MS
+/** How long deleted content and log entries are kept. */
+export const KEPT_MS: number = purgeLimits.ageMsMax
 
-const searchedAtMs = new WeakMap<Doc, number>()
+/** Rounds up to a full hour, so that the attributes seldom change, and many documents have the same. */
+export const expiryAfter = (ms: number): number => (Math.floor(ms / HOUR_MS) + 1) * HOUR_MS
 
-/** Writes content again that a client has purged while a request edited it. */
-export function withRescues<A>(outcome: Outcome<A>, nowMs: () => number): Outcome<A> {
-  const { doc, entries } = outcome
-  const change = doc !== undefined && entries.length > 0 && needsRepair(doc) && repair(doc).change
-  return change ? withRepairs(outcome, [change], nowMs()) : outcome
+/** A document of which nothing is known is due. */
+export function isExpiryDue(head: DocumentHead, nowMs: number): boolean {
+  const { expiresAtMs = 0 } = documentAttributes(head)
+  return expiresAtMs !== null && expiresAtMs <= nowMs
 }
 
-/** @param version the document's version before the outcome. */
-export function withPurges<A>(outcome: Outcome<A>, version: number, nowMs: () => number): Outcome<A> {
+/** Adds the purges of expired content, and tells when the next content expires. O(document). */
+export function withPurges<A>(outcome: Outcome<A>, doc: Doc, nowMs: number): Outcome<A> & { readonly dueMs: number } {
+  return { ...withRepairs(outcome, [...expire(doc)], nowMs), dueMs: nextExpiryMs(doc) }
+}
+
+/** Purges a document that is due. Otherwise makes sure that it will be due when this write has become old. */
+export function withExpiry<A>(outcome: Outcome<A>, loaded: LoadedDocument | undefined, nowMs: number): Outcome<A> {
   const { doc, entries } = outcome
-  if (doc === undefined || (version % VERSIONS) + entries.length < VERSIONS) return outcome
-  if (nowMs() - (searchedAtMs.get(doc) ?? Number.NEGATIVE_INFINITY) < INTERVAL_MS) return outcome
-  searchedAtMs.set(doc, nowMs())
-  return withRepairs(outcome, purgeExpired(doc) as Uint8Array[], nowMs())
+  if (doc === undefined || entries.length === 0 || outcome.expiresAtMs !== undefined) return outcome
+  if (loaded?.doc === undefined) return { ...outcome, expiresAtMs: expiryAfter(nowMs + KEPT_MS) }
+  // Only a large document can have so much deleted content that some of it expires early.
+  const latestMs = nowMs + (loaded.weight > purgeLimits.bytesMax ? HOUR_MS : KEPT_MS)
+  const { expiresAtMs } = documentAttributes(loaded.head)
+  if (!isExpiryDue(loaded.head, nowMs)) {
+    const isSoonEnough = (expiresAtMs ?? Number.POSITIVE_INFINITY) <= expiryAfter(latestMs)
+    return isSoonEnough ? outcome : { ...outcome, expiresAtMs: expiryAfter(latestMs) }
+  }
+  const purged = withPurges(outcome, doc, nowMs)
+  // Only the sweep shortens the log, so the document must soon be due again.
+  const logDueMs = nowMs + (expiresAtMs === undefined ? KEPT_MS : DAY_MS)
+  return { ...purged, expiresAtMs: expiryAfter(Math.min(purged.dueMs, logDueMs, latestMs)) }
 }

@@ -148,7 +148,7 @@ test('the server purges what was deleted 30 days ago, and tells its subscribers'
     return (await stored(at)).bytes.includes('Leaks')
   }
   expect(await type()).toBe(true)
-  aheadMs = 30 * 86_400_000
+  aheadMs = 31 * 86_400_000
   expect(await type()).toBe(false)
   await expect.poll(() => Buffer.from(doc.snapshot()).includes('Leaks')).toBe(false)
 })

@@ -1,9 +1,10 @@
 /** The limit on a document's size, and the weight that the cache counts. */
 import type { LiveDoc } from '@joinery/client'
-import { defineSchema, list, lww, struct, text } from '@joinery/core'
+import { defineSchema, list, lww, orMap, struct, text } from '@joinery/core'
 import { enableFormat2 } from '@joinery/core/format-2'
 import { memoryStore } from '@joinery/storage/memory'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
+import { startProxy } from '../../../client/test/support/proxy.ts'
 import { heapLimits } from '../../src/heap-limits.ts'
 import { caller, historyServer } from '../history/history-server.ts'
 import { startPeople } from '../live/people.ts'
@@ -92,4 +93,30 @@ test('the limits follow from the heap, without its young generation', () => {
   expect(heapLimits((256 + 96) * MiB)).toMatchObject({ documentBytesMax: 16 * MiB, residentBytesMax: 20 * MiB })
   expect(heapLimits((8192 + 96) * MiB)).toMatchObject({ documentBytesMax: 512 * MiB })
   expect(heapLimits(64 * MiB)).toMatchObject({ documentBytesMax: 2 * MiB })
+})
+
+test('an offline edit survives the purge with which the server makes room', async () => {
+  const at = await startPeople({ serviceLimits: LIMIT })
+  const schema = defineSchema({ people: orMap(struct({ notes: text() })), notes: text() }, { format: 2 })
+  const office = at.client('backend', { nodeId: 'office' }).open('team', schema)
+  await office.loaded
+  office.change(({ people }) => [
+    people.set('cy', { notes: 'Called.' }),
+    people.set('old', { notes: 'x'.repeat(450_000) }),
+  ])
+  await office.saved()
+  const line = await startProxy(Number(new URL(at.url).port))
+  onTestFinished(() => line.close())
+  const tablet = at.client('backend', { nodeId: 'tablet', url: line.url })
+  const field = tablet.open('team', schema)
+  await field.loaded
+  line.cut()
+  await expect.poll(() => tablet.status.online).toBe(false)
+  field.change(({ people }) => people.get('cy')?.notes.append(' Wants 20.'))
+  office.change(({ people }) => people.clear())
+  office.change(({ notes }) => notes.append('y'.repeat(90_000)))
+  await expect.poll(() => Buffer.from(office.snapshot()).includes('Called')).toBe(false)
+  line.restore()
+  tablet.connectNow()
+  await expect.poll(() => office.toJSON().people).toEqual({ cy: { notes: 'Called. Wants 20.' } })
 })

@@ -1,6 +1,6 @@
 /** The carrier is the ordinary document that the server and the storage see. It holds envelopes and the key log. */
-import { defineSchema, type Fields, type GCounter, gCounter, type Patch, type Schema, type Spec } from '@joinery/core'
-import { type PlainValues, plainMap } from '@joinery/core/internal'
+import { type Fields, type GCounter, gCounter, type Patch, type Schema, type Spec } from '@joinery/core'
+import { type PlainValues, plainMap, recordSpec } from '@joinery/core/internal'
 
 export const ENVELOPES = 'joinery:envelopes'
 export const KEYS = 'joinery:keys'
@@ -12,7 +12,8 @@ export type CarrierFields = Record<typeof ENVELOPES | typeof KEYS | typeof SALTS
   Record<typeof REVISION, Spec<GCounter>>
 export type Carrier = Fields<CarrierFields>
 
-export const carrierSchema: Schema<CarrierFields> = defineSchema<CarrierFields>({
+/** With `defineSchema`, its maps would stand in for those of the application, which can hold records. */
+export const carrierSchema: Schema<CarrierFields> = recordSpec<CarrierFields>({
   [ENVELOPES]: plainMap(),
   [KEYS]: plainMap(),
   [SALTS]: plainMap(),

@@ -69,6 +69,8 @@ export class Bridge<S extends FieldSpecs> {
   /** The number of repairs that this replica has made. */
   repairCount = 0
   #hasRead = false
+  /** Lets a replica without the schema purge and compact. */
+  #isExpiring = false
   #hadPending = false
   #cancelCompaction: (() => void) | undefined
 
@@ -212,7 +214,8 @@ export class Bridge<S extends FieldSpecs> {
   get canMaintain(): boolean {
     const { isLive, refusal, held, access } = this.carrier
     if (this.isClosed || !isLive || refusal || held || (access && !mayWrite(access))) return false
-    if (this.options.schemaless || this.dispatch.draftSealer || this.inbox.drafts.size > 0) return false
+    if (this.options.schemaless && !this.#isExpiring) return false
+    if (this.dispatch.draftSealer || this.inbox.drafts.size > 0) return false
     return this.state === 'ready' && this.membership?.self?.role !== 'reader' && !this.outbox.isHeld
   }
 
@@ -226,6 +229,18 @@ export class Bridge<S extends FieldSpecs> {
     this.outbox.flush()
     if (!this.refusals.hasWithdrawn) this.compactor.step()
     if (this.unconfirmed?.exists) this.compactSoon()
+  }
+
+  /** Purges expired content, and replaces the history that still has it. */
+  async expire(): Promise<void> {
+    await this.read()
+    this.#isExpiring = !hasUnknownTypes(this.plaintext.doc) && !this.repairer.isDue
+    // One step each completes the epoch, purges, and writes the snapshot.
+    for (let step = 0; step < 3 && this.canMaintain; step += 1) {
+      await this.compact()
+      await this.flush()
+      await this.until(() => this.carrier.pending === 0 || !this.canMaintain)
+    }
   }
 
   compactSoon(): void {

@@ -23,7 +23,11 @@ export type LoadPruner = () => Promise<
 >
 
 export interface CompactorParts<S extends FieldSpecs> {
-  readonly options: DocSettings<S> & { readonly id: string; readonly loadPruner: LoadPruner }
+  readonly options: DocSettings<S> & {
+    readonly id: string
+    readonly isBackground?: true
+    readonly loadPruner: LoadPruner
+  }
   readonly keyring: Keyring
   readonly carrier: DocReplica<CarrierFields>
   readonly inbox: Inbox
@@ -31,6 +35,7 @@ export interface CompactorParts<S extends FieldSpecs> {
   readonly plaintext: Plaintext<S>
   readonly repairer: { readonly isDue: boolean }
   readonly unconfirmed: { readonly exists: boolean } | undefined
+  inBackground(task: Promise<unknown>): void
   compactSoon(): void
 }
 

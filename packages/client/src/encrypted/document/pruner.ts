@@ -3,17 +3,21 @@
  * replaces are removed only by a device that has computed the same bytes from them.
  */
 import { CoreError, type FieldSpecs } from '@joinery/core'
-import { purgeExpired } from '@joinery/core/format-2'
+import { expire, isExpiry, nextExpiryMs, purgeLimits } from '@joinery/core/internal'
 import { equalBytes } from '@noble/ciphers/utils.js'
 import type { Opened } from '../content/inspect.ts'
 import type { Part, Snapshot } from '../content/parts.ts'
 import { includesPart, lastOf, replay, weightOf } from '../content/replay.ts'
 import { UnusedFiles } from '../files/unused-files.ts'
 import { type Compactor, type CompactorParts, isSnapshot, type Pruning, partsOf, recordsOf } from './compactor.ts'
+import { noteExpiry } from './expiries.ts'
 import { loadDoc } from './plaintext.ts'
 
 /** Larger envelopes are not packed again, which bounds how often a change is rewritten. */
 const LOOSE_LENGTH_MAX = 16_384
+
+/** The search for expired content reads the whole document. */
+const EXPIRY_SEARCH_MS = 3_600_000
 
 const replacedBy = (snapshot: Snapshot, all: readonly Opened[]): Opened[] =>
   all.filter(({ part }) => part !== snapshot && includesPart((actor) => snapshot.version.get(actor), part))
@@ -22,6 +26,7 @@ export class Pruner<S extends FieldSpecs> implements Pruning {
   readonly #parts: CompactorParts<S>
   readonly #compactor: Compactor<S>
   readonly #unusedFiles: UnusedFiles
+  #searchAtMs = 0
 
   constructor(parts: CompactorParts<S>, compactor: Compactor<S>) {
     this.#parts = parts
@@ -30,12 +35,28 @@ export class Pruner<S extends FieldSpecs> implements Pruning {
   }
 
   step(all: readonly Opened[], current: readonly Opened[]): void {
+    // The snapshot waits for the next step, when the purge has been sent.
+    if (this.#purge()) return
     // All devices order snapshots alike, so two cannot each remove the one that the other keeps.
     const [latest] = current
       .filter(isSnapshot)
       .sort((a, b) => weightOf(b.part) - weightOf(a.part) || (a.id < b.id ? 1 : -1))
     if (this.#compactor.mayDropHistory && (this.#shrink(all, latest) || this.#check(all, latest))) return
     this.#pack(this.#parts.outbox.savedOf(current))
+  }
+
+  /** Purges expired content, and notes when to look again. Returns whether there was any. */
+  #purge(): boolean {
+    const { keyring, options, plaintext } = this.#parts
+    const nowMs = options.context.clock.nowMs()
+    if (nowMs < this.#searchAtMs) return false
+    const purges = [...expire(plaintext.doc)]
+    // An open document may get deletions before the next search.
+    const latestMs = options.isBackground ? Number.POSITIVE_INFINITY : nowMs + purgeLimits.ageMsMax
+    const dueMs = Math.min(nextExpiryMs(plaintext.doc), latestMs)
+    this.#searchAtMs = Math.min(dueMs, nowMs + EXPIRY_SEARCH_MS)
+    if (keyring.device) this.#parts.inBackground(noteExpiry(keyring.device.vault, options.id, dueMs, nowMs))
+    return purges.length > 0
   }
 
   /** Removes the envelopes that the latest snapshot replaces, if they lead to the same bytes. */
@@ -67,13 +88,12 @@ export class Pruner<S extends FieldSpecs> implements Pruning {
     }
   }
 
-  /** Replaces the history by a snapshot if it is much larger than the document, or keeps an unused file. */
+  /** Replaces the history by a snapshot if it is much larger than the document, or keeps purged content or a file. */
   #shrink(all: readonly Opened[], latest: Opened<Snapshot> | undefined): boolean {
-    const { outbox, plaintext } = this.#parts
+    const { outbox } = this.#parts
     const later = recordsOf(all).filter(({ header }) => lastOf(header) > (latest?.part.version.get(header.actor) ?? 0))
-    const isLong = (): boolean => this.#compactor.outgrowsDocument(later)
-    // The snapshot waits for the next step, when the purge has been sent.
-    if (isLong() && purgeExpired(plaintext.doc).length > 0) return true
+    const isLong = (): boolean =>
+      later.some(({ header }) => isExpiry(header)) || this.#compactor.outgrowsDocument(later)
     const saved = outbox.savedOf(all)
     // Making a snapshot updates the size of the document.
     const made = isLong() ? this.#compactor.snapshot() : undefined

@@ -1,8 +1,9 @@
 /** On an owner's device, brings the key log in line with the grants and with the members' current keys. */
 import type { FieldSpecs } from '@joinery/core'
+import { purgeAll } from '@joinery/core/internal'
 import { putGrant, readGrants } from '../../sharing/grant-requests.ts'
 import type { Bridge } from '../document/bridge.ts'
-import { headsOf } from '../keys/key-log.ts'
+import { headsOf, type Member } from '../keys/key-log.ts'
 import type { Membership } from '../keys/membership.ts'
 import type { MemberChange } from '../keys/next-entry.ts'
 import { pendingSharesOf } from '../keys/pending-shares.ts'
@@ -118,6 +119,9 @@ export class Reconciler<S extends FieldSpecs> {
   /** Appends an entry, and moves the content to its key. Returns false if the log has grown since it was planned. */
   async #append(planned: Membership, change: MemberChange): Promise<boolean> {
     const bridge = this.#bridge
+    const isNew = ({ id }: Member): boolean => !planned.head?.members.some((member) => member.id === id)
+    // The purge precedes the entry, so that any device's snapshot for the new member includes it.
+    if (change.set?.some((member) => !member.history && isNew(member))) purgeAll(bridge.plaintext.doc)
     const now = requireOwner(bridge, await send(bridge))
     if (now.head !== planned.head) return false
     await postEntry(bridge, now, change)

@@ -4,6 +4,7 @@
  */
 import type { Role } from '@joinery/sync'
 import { request } from '../../requests/request.ts'
+import { purgeDocuments } from '../document/expiries.ts'
 import { forEachDocument, type Holdings, report, visit } from '../holdings.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import { continues, pinsOf } from '../identity/pins.ts'
@@ -37,7 +38,10 @@ function progressOf(keyring: Keyring): Progress {
   return progress
 }
 
-/** Renews the documents if that is due. A failure is reported in the status of the keys, and the next check resumes. */
+/**
+ * Renews the documents if that is due, and then purges those with expired content. A failure is reported in the status
+ * of the keys, and the next check resumes.
+ */
 export async function renewKeys(holdings: Holdings): Promise<void> {
   const { keyring } = holdings
   const progress = progressOf(keyring)
@@ -46,7 +50,10 @@ export async function renewKeys(holdings: Holdings): Promise<void> {
   await progress.serial.run(async () => {
     progress.isDue = false
     const vault = keyring.state === 'ready' && !keyring.isClosed ? keyring.device?.vault : undefined
-    if (vault) await renew(holdings, vault, progress).catch((error: Error) => report(keyring, error))
+    if (!vault) return
+    await renew(holdings, vault, progress)
+      .then(() => purgeDocuments(holdings, vault, () => progress.pauses > 0))
+      .catch((error: Error) => report(keyring, error))
   })
 }
 

@@ -62,10 +62,7 @@ export interface DocumentEncryptionStatus {
 export interface ShareOptions {
   /** Defaults to the person's current role, or `writer`. A grant alone gives at most `writer`. */
   readonly role?: MemberRole
-  /**
-   * Whether a new member can read earlier versions. Default: true. The current version can still contain deleted
-   * records, which `purge(root)` removes, and their keys.
-   */
+  /** Whether a new member can read earlier versions. Default: true. If false, deleted content is purged first. */
   readonly history?: boolean
   /** The fingerprint that the person must have. Required if their identity has changed. */
   readonly fingerprint?: string

@@ -3,8 +3,9 @@
  * the document merges the changes. Concurrent edits therefore survive in every value that the request does not change.
  */
 import { type Actor, type ChangeOptions, Doc } from '@joinery/core'
-import { deferRepairs } from '@joinery/core/internal'
+import { deferRepairs, lateWritesIn } from '@joinery/core/internal'
 import { OperationError } from '@joinery/sync'
+import { noteLateCopy } from '../../documents/rescues.ts'
 import { applyOwnChange } from '../../documents/revision.ts'
 import { successorOf } from '../../documents/successor.ts'
 import { partsOf } from '../parts.ts'
@@ -27,6 +28,7 @@ export class OfflineCopy {
   readonly #changes: Uint8Array[] = []
   #doc: Doc
   #twin: Doc | undefined
+  readonly #parts = (): Uint8Array[] => [...partsOf(this.#past), ...this.#changes]
 
   constructor(present: Doc, past: Doc, { previous, actor = copyActor(present, past) }: CopyOptions) {
     this.#present = present
@@ -35,7 +37,7 @@ export class OfflineCopy {
   }
 
   #load(actor: Actor): Doc {
-    return deferRepairs(Doc.load([...partsOf(this.#past), ...this.#changes], { actor }))
+    return deferRepairs(Doc.load(this.#parts(), { actor }))
   }
 
   /** Whether a document has exactly this copy's own changes. It does not if their request was refused or previewed. */
@@ -73,7 +75,9 @@ export class OfflineCopy {
     if (change !== undefined) {
       this.#changes.push(change)
       this.#twin?.apply(change)
+      const lateWrites = lateWritesIn(this.#present)
       applyOwnChange(this.#present, change)
+      if (lateWritesIn(this.#present) > lateWrites) noteLateCopy(this.#present, this.#parts)
     }
     return { result: outcome.result, change }
   }

@@ -6,6 +6,7 @@ import { companionTenant, isCompanionTenant, ownerOf, pages } from '@joinery/syn
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { ERASED } from '../../documents/arrivals.ts'
 import { labelOf, nameOf } from '../../documents/document-name.ts'
+import type { ExpirySweep } from '../../documents/expiry-sweep.ts'
 import type { Cut, KeptVersions } from '../../documents/kept-versions.ts'
 import { isConflict } from '../../documents/other-servers.ts'
 import { unlessDamaged } from '../../documents/watched-store.ts'
@@ -17,6 +18,8 @@ import { isClear, isUnnamed, type Slot, type Slots, slotsOf } from './slots.ts'
 export interface KeeperOptions extends CheckpointOptions {
   /** False if the operator wants no history at all. */
   readonly takesCheckpoints: boolean
+  /** Runs first in each sweep. */
+  readonly expiry?: Pick<ExpirySweep, 'run'>
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
@@ -187,7 +190,8 @@ export class Keeper implements KeptVersions {
   }
 
   async #sweep(): Promise<void> {
-    const { store } = this.#options
+    const { store, expiry } = this.#options
+    await expiry?.run(() => this.#isClosed)
     for await (const tenant of companionTenants(store)) {
       for await (const owner of ownersIn(store, tenant)) {
         if (this.#isClosed) return

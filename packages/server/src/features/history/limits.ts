@@ -17,7 +17,7 @@ export const historyLimits = {
   namedBytesMax: 268_435_456,
   /** Length of a version's name, in UTF-8 bytes. */
   versionNameBytesMax: 1_024,
-  /** Interval between scans for expired checkpoints. The first scan runs after a tenth of this interval. */
+  /** Interval between scans for expired checkpoints, log entries and deleted content. The first runs after a tenth. */
   versionSweepMs: 3_600_000,
 } as const
 

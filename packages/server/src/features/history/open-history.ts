@@ -1,6 +1,7 @@
 /** Creates the history feature and wires up its parts. */
 
 import type { ServiceParts } from '../../api/assemble.ts'
+import { ExpirySweep } from '../../documents/expiry-sweep.ts'
 import type { Attached } from '../../feature.ts'
 import { Keeper } from './keeper.ts'
 import { type HistoryLimits, historyLimits } from './limits.ts'
@@ -25,7 +26,8 @@ export function openHistory(parts: ServiceParts, given: Partial<HistoryLimits> =
     return limit === undefined || !(await hooks.beforeCommit(tenant, { documents: 0, bytes: bytes + limit.max / 2 }))
   }
   const takesCheckpoints = parts.limits.historyVersionsMin > 0 && limits.checkpointKeptMs > 0
-  const keeper = new Keeper({ store, slots, limits, nowMs, hasRoom, takesCheckpoints, onWarning })
+  const expiry = new ExpirySweep(parts, limits.checkpointKeptMs)
+  const keeper = new Keeper({ store, slots, limits, nowMs, hasRoom, takesCheckpoints, expiry, onWarning })
   const sweep = (): void => {
     void keeper.sweep()
     cancel = scheduler.after(limits.versionSweepMs, sweep)

@@ -41,6 +41,7 @@ export function addOperationRoute(to: DocumentRoutes): void {
       'INCARNATION_MISMATCH',
       'SINCE_COMPACTED',
       'SINCE_UNKNOWN',
+      'CONTENT_PURGED',
       'IDEMPOTENCY_STALE',
       'IDEMPOTENCY_MISMATCH',
       'LIMIT_EXCEEDED',

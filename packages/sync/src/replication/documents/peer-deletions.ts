@@ -4,9 +4,19 @@
  *
  * Each node with such changes does this independently. All derive the same new actors, so the results merge.
  */
-import { type ActorId, CoreError, readChange, replicaOf, Writer } from '@joinery/core'
+import {
+  type ActorId,
+  CoreError,
+  openChange,
+  readBundle,
+  readChange,
+  replicaOf,
+  type SchemaDoc,
+  VersionVector,
+  Writer,
+} from '@joinery/core'
 import { renameBranches } from '@joinery/core/branches'
-import { isChange } from '@joinery/core/internal'
+import { isChange, isExpiry } from '@joinery/core/internal'
 import type { Context } from '../context.ts'
 import { hash64, hashKey, hashText } from '../hash64.ts'
 import type { Boundary } from '../messages/boundaries.ts'
@@ -15,7 +25,7 @@ import { type ChainedSnapshot, decodeChained, encodeChained } from './chained-sn
 import type { Documents } from './documents.ts'
 import { byItself, type Via } from './parts.ts'
 import type { DocumentReplica } from './replica.ts'
-import { hadSeen } from './tombstone.ts'
+import { hadSeen, readTombstone } from './tombstone.ts'
 
 /** A fixed hash key: derived actor names must not depend on the cluster secret, which can change. */
 const NAMING = hashKey(new Uint8Array(16))
@@ -42,7 +52,7 @@ export class PeerDeletions {
   apply(replica: DocumentReplica, tombstone: Uint8Array, via: Via): boolean {
     const documents = this.#documents
     const { document } = replica
-    if (document !== undefined && !hadSeen(tombstone, document.chain())) {
+    if (document !== undefined && hasUnseenEdits(document, tombstone)) {
       const next = this.#carryOver(replica, tombstone, via)
       if (next === 'not yet') return false
       if (next !== undefined) {
@@ -106,6 +116,16 @@ export class PeerDeletions {
     this.#documents.residents.forgetIfEmpty(next)
     return refused.length === 0 && !isContested
   }
+}
+
+/** A purge of expired content is no edit, and so must not bring a deleted document back. */
+function hasUnseenEdits(document: SchemaDoc, tombstone: Uint8Array): boolean {
+  const unseen = document.chain().filter((entry) => !hadSeen(tombstone, [entry]))
+  if (unseen.length === 0) return false
+  const seen = new VersionVector(readTombstone(tombstone)?.seen?.map(({ actor, counter }) => [actor, counter]))
+  const isForked = unseen.some(({ actor, counter }) => counter <= seen.get(actor))
+  const bundle = isForked ? undefined : document.changesSince(seen)
+  return bundle === undefined || !readBundle(bundle).every((change) => isExpiry(openChange(change).header))
 }
 
 /** Returns the frontier entry of each actor in a change or snapshot. */
