@@ -7,7 +7,8 @@ import type { TabChannel, Tabs } from '../local/storage-provider.ts'
 import type { ClientOptions } from './client-options.ts'
 import { Connection, type ConnectionHooks } from './connection.ts'
 import { Credentials } from './credentials.ts'
-import type { Who } from './users.ts'
+import { claimsOf } from './token-claims.ts'
+import { tokenOf, type Who } from './users.ts'
 
 /** The part of a sync session that documents and features use. */
 export type Session = Pick<SyncSession, 'online' | 'welcome' | 'storeId' | 'add' | 'unfollow' | 'retry' | 'send'> &
@@ -102,6 +103,20 @@ export class Connections implements Identity {
   now(): void {
     this.credentials.again?.()
     for (const { connection } of this.lines) connection.now()
+    void this.#followSignIn()
+  }
+
+  /** Reconnects if `auth` names somebody else than the key in use, which the server may still accept. */
+  async #followSignIn(): Promise<void> {
+    const { auth, key } = this
+    if (typeof auth !== 'function' || this.#options.subject !== undefined) return
+    const holderOf = (credential: string): string => tokenOf(claimsOf(credential)) ?? credential
+    try {
+      const latest = (await auth()) ?? ''
+      if (key === this.key && holderOf(latest) !== holderOf(key)) this.first.connection.again()
+    } catch {
+      // The key in use stays valid. Once the server refuses it, the connection reports a failing `auth`.
+    }
   }
 
   close(): void {

@@ -115,6 +115,18 @@ test('a client whose `auth` fails starts with the documents of the last person',
   expect(await write('ben', 'later', 'durable', { auth })).toEqual(['by Ben'])
 })
 
+test.each(['online', 'offline'])('`connectNow` switches to whoever has signed in: %s', async (state) => {
+  const { line, write, visit, token } = await start()
+  await write('ann', 'by Ann', 'saved')
+  let who = 'ann'
+  const { client, doc } = await visit('ann', { auth: () => token(who) })
+  await expect.poll(() => client.status.online).toBe(true)
+  if (state === 'offline') line.cut()
+  who = 'ben'
+  client.connectNow()
+  await expect.poll(() => tagsOf(doc)).toEqual([])
+})
+
 describe('the next person never sees the documents of the last one', () => {
   /** Returns what Ben sees first, if he starts with these options, and `signIn` then lets him in. */
   async function firstSight(options: (ben: string) => Partial<ClientOptions>, signIn?: (ben: string) => void) {
