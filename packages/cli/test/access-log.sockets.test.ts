@@ -198,6 +198,25 @@ test.each([false, true])('a restored store takes over later revocations (tried f
   expect(await accessIn(other())).toEqual(CURRENT)
 })
 
+test('a restored store takes over later revocations when it takes the path of its source', async () => {
+  const { path, store, file, other, revoke, accessIn } = await backedUp()
+  await run('restore', file, '--store', other())
+  await revoke()
+  for (const end of ['', '.fence']) renameSync(other().slice('sqlite:'.length) + end, path + end)
+  expect(await accessIn(store)).toEqual(CURRENT)
+  expect(await accessIn(store)).toEqual(CURRENT)
+})
+
+test('a restored store with edits of its own does not start after its source has changed access', async () => {
+  const { file, other, revoke } = await backedUp()
+  await run('restore', file, '--store', other())
+  const tried = await startPeople({ store: other() })
+  await tried.call('backend', 'PUT', 'docs/test', MERGER)
+  await tried.sync.close()
+  await revoke()
+  await expect(startPeople({ store: other() })).rejects.toMatchObject({ code: 'START_STORE_SUPERSEDED' })
+})
+
 test('the log of a rehearsal stands for the log that it copied', async () => {
   const { file, other, revoke, accessIn } = await backedUp()
   await run('restore', file, '--store', other('rehearsal'))

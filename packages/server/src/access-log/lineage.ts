@@ -1,8 +1,10 @@
 /** Decides which log has the latest changes of access, when stores have been restored or migrated from each other. */
 import { existsSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
+import { sha256 } from '../sha256.ts'
 import { ServerStartError } from '../start-error.ts'
-import { type LogContent, readHeader, readLog, requireOriginal, UnusableLogError } from './log-file.ts'
+import { type LogContent, readHeader, readLog, requireOriginal, UnusableLogError, writeLog } from './log-file.ts'
+import type { AccessState, SourceLog } from './state.ts'
 
 /**
  * Reads the log that a store or backup names, if it is certain to have the latest changes. Throws `UnusableLogError`.
@@ -33,6 +35,36 @@ export function isOriginal(log: string): Promise<boolean> {
 export async function sourceOf(log: string): Promise<string | undefined> {
   const source = (await readHeader(log)).from.find((other) => basename(other) === basename(log))
   return source !== undefined && (await isOriginal(source)) ? source : undefined
+}
+
+export const asSource = (log: string, { records }: LogContent): SourceLog => ({
+  log,
+  digest: sha256('base64url', JSON.stringify(records)),
+})
+
+export const isUnused = ({ isUnused, applied }: AccessState): boolean => isUnused ?? applied === undefined
+
+/**
+ * Copies the changes that a store's source has made since into the store's log, and returns the new source. Throws if
+ * the store has changes of its own, because nothing tells which of the two is in service.
+ */
+export async function followSource(state: AccessState): Promise<SourceLog | undefined> {
+  const { log, source } = state
+  if (log === undefined || source === undefined || !(await isOriginal(source.log))) return source
+  const { records } = await readLog(source.log)
+  const content = { records, continuation: undefined }
+  const latest = asSource(source.log, content)
+  if (latest.digest === source.digest) return source
+  if (!isUnused(state) || (await sourceOf(log)) === undefined) {
+    const folder = dirname(source.log)
+    throw new ServerStartError(
+      'START_STORE_SUPERSEDED',
+      `this store lacks later changes of access in ${folder}: restore or migrate into a new store again`,
+      `If the store of ${folder} is retired and those changes do not matter, remove that folder instead.`,
+    )
+  }
+  await writeLog(log, content, [source.log])
+  return latest
 }
 
 /** Throws if a log has been continued in one that still exists. Only the operator knows if that was a rehearsal. */

@@ -6,13 +6,12 @@ import { type Commit, type LogEntry, requireFinished, type Store } from '@joiner
 import { isCompanionTenant } from '@joinery/sync/internal'
 import { overriding, unlessDamaged } from '../documents/watched-store.ts'
 import { kindOf } from '../values/setting-kinds.ts'
-import { isOriginal, readCurrentLog, requireNoSuccessor, sourceOf } from './lineage.ts'
+import { followSource, isOriginal, isUnused, readCurrentLog, requireNoSuccessor } from './lineage.ts'
 import {
   type LogContent,
   LogWriter,
   type LogWriterOptions,
   markContinued,
-  readLog,
   UnusableLogError,
   writeLog,
 } from './log-file.ts'
@@ -48,7 +47,12 @@ export async function withAccessLog(store: Store, options: LoggedStoreOptions): 
   await requireFinished(store)
   const state = await readAccessState(store)
   const hasNewId = state !== undefined && state.storeId !== store.identity.storeId
-  const found = await continuedLog(state, options).catch((error: unknown) => {
+  let source = state?.source
+  const follow = async () => {
+    source = state && (await followSource(state))
+    return continuedLog(state, options)
+  }
+  const found = await follow().catch((error: unknown) => {
     if (!(error instanceof UnusableLogError)) throw error
     onWarning(`${error.message}: starting a new access log, so make a new backup`, error)
     return undefined
@@ -57,9 +61,11 @@ export async function withAccessLog(store: Store, options: LoggedStoreOptions): 
   const log = found?.log ?? (await newLog(state, options))
   if (log === undefined) return store
   const [writer, content] = found?.opened ?? (await LogWriter.open({ ...options, path: log }, undefined))
-  const replayedAtMs = found && (hasNewId ? nowMs() : state?.replayedAtMs)
+  const replayedAtMs = found && (hasNewId || source !== state?.source ? nowMs() : state?.replayedAtMs)
+  // A store that has taken the path of its source continues that log.
+  if (found === undefined || source?.log === log) source = undefined
   const noteApplied = async (flags?: Pick<AccessState, 'isStopped' | 'isUnused'>) =>
-    writeAccessState(store, { log, applied: await writer.place(), replayedAtMs, ...flags })
+    writeAccessState(store, { log, applied: await writer.place(), replayedAtMs, source, ...flags })
   try {
     if (state?.isStopped) requireNoSuccessor(content)
     await replay(store, content.records, { nowMs, begins: true })
@@ -70,15 +76,13 @@ export async function withAccessLog(store: Store, options: LoggedStoreOptions): 
   }
   return recording(store, writer, async (hasChanged) => {
     if ((await writer.place()) === undefined) return
-    const flags = { isStopped: true, isUnused: isUnused(state) && !hasChanged }
+    const flags = { isStopped: true, isUnused: state !== undefined && isUnused(state) && !hasChanged }
     // If the store has failed, the next start applies the same records again.
     await noteApplied(flags).catch((cause: unknown) =>
       onWarning('the end of the access log could not be stored', cause),
     )
   })
 }
-
-const isUnused = (state: AccessState | undefined): boolean => state !== undefined && (state.isUnused ?? !state.applied)
 
 /** Returns undefined if the disk is full, because the server must start so that somebody can make room. */
 async function newLog(state: AccessState | undefined, { path, onWarning }: LoggedStoreOptions) {
@@ -108,10 +112,6 @@ async function continuedLog(state: AccessState | undefined, options: LoggedStore
   if (log !== state.log && (await isOriginal(state.log))) {
     const current = await readCurrentLog(state.log, log)
     if (current.path !== log) await writeLog(log, current, [state.log])
-  } else if (isUnused(state)) {
-    // The store that this one was filled from may have served people since.
-    const source = await sourceOf(log)
-    if (source !== undefined) await writeLog(log, { ...EMPTY_LOG, records: (await readLog(source)).records }, [source])
   }
   return { log, opened: await LogWriter.open({ ...options, path: log }, state.applied) }
 }

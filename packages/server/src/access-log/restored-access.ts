@@ -3,7 +3,7 @@ import { basename, join } from 'node:path'
 import type { ArchiveHeader } from '@joinery/storage/archive'
 import type { Store } from '@joinery/sync'
 import { tenantOfSetting } from '../admin/backup-settings.ts'
-import { readCurrentLog, sourceOf } from './lineage.ts'
+import { asSource, readCurrentLog, sourceOf } from './lineage.ts'
 import { type LogContent, markContinued, readLog, UnusableLogError, writeLog } from './log-file.ts'
 import { EMPTY_LOG, logBeside } from './logged-store.ts'
 import type { AccessRecord } from './records.ts'
@@ -123,5 +123,6 @@ async function startLog({ store, path, nowMs }: Filled, { content, from, like, r
   else
     for (const other of others)
       await markContinued(other, { continuedIn: 'a database without an access log', atMs: nowMs() })
-  await writeAccessState(store, { log, replayedAtMs })
+  const source = log !== undefined && like !== undefined && like !== log ? asSource(like, content) : undefined
+  await writeAccessState(store, { log, replayedAtMs, source })
 }

@@ -9,6 +9,12 @@ export interface LogPlace {
   readonly bytes: number
 }
 
+/** The log from which a store was filled, with a digest of the records that the store has taken from it. */
+export interface SourceLog {
+  readonly log: string
+  readonly digest: string
+}
+
 export interface AccessState {
   /** The id that the store had when this was written. With another id, the store may have gone back since. */
   readonly storeId: string
@@ -16,6 +22,7 @@ export interface AccessState {
   readonly log?: string | undefined
   /** The store has all records before this place. */
   readonly applied?: LogPlace | undefined
+  readonly source?: SourceLog | undefined
   /** Set while no server has the store, unless the last one crashed. */
   readonly isStopped?: boolean | undefined
   /** Whether the servers that have opened the store since it was filled have all stopped without storing a change. */
