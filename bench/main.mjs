@@ -25,7 +25,6 @@ const suites = {
   core: './core/suite.mjs',
   encrypted: './encrypted/suite.mjs',
   engines: './engines/suite.mjs',
-  formats: './formats/suite.mjs',
   geojson: './geojson/suite.mjs',
   history: './history/suite.mjs',
   'json-ld': './json-ld/suite.mjs',

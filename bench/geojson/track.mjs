@@ -5,7 +5,7 @@ const { Doc, defineSchema } = await published('joinery')
 const { features } = await published('joinery/geojson')
 const { newActor } = await published('joinery/system')
 
-const schema = defineSchema({ map: features() }, { format: 2 })
+const schema = defineSchema({ map: features() })
 const SAMPLE = 500
 
 const fix = (n) => [8.5 + n / 1e5, 47.3 + Math.sin(n) / 1e3].map((degrees) => Number(degrees.toFixed(6)))

@@ -16,7 +16,7 @@ const NOTHING = () => undefined
 export const joinery = {
   merge(begin, one, other, isSwapped) {
     const { actorId, Doc, defineSchema, HybridClock, json, lww, replicaId, struct, tree } = core
-    const schema = defineSchema({ data: json(), pages: tree(struct({ title: lww() })) }, { format: 2 })
+    const schema = defineSchema({ data: json(), pages: tree(struct({ title: lww() })) })
     const open = (name) => {
       const clock = new HybridClock(() => 1_800_000_000_000)
       return new Doc({ schema, incarnation: 'one', actor: { id: actorId(replicaId(name), new Uint8Array(12)), clock } })

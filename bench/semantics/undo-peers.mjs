@@ -6,13 +6,11 @@ const { actorId, Doc, defineSchema, HybridClock, list, lww, replicaId, struct, t
 const Y = createRequire(import.meta.url)('yjs')
 const Loro = createRequire(import.meta.url)('loro-crdt')
 
-const schemas = [1, 2].map((format) =>
-  defineSchema({ cards: list(struct({ name: lww(), notes: text() })) }, { format }),
-)
+const schema = defineSchema({ cards: list(struct({ name: lww(), notes: text() })) })
 
-const joinery = (format) => (id) => {
+function joinery(id) {
   const actor = { id: actorId(replicaId(`p${id}`), new Uint8Array(12)), clock: new HybridClock(() => 1.8e12) }
-  const doc = new Doc({ schema: schemas[format - 1], actor, incarnation: 'board' })
+  const doc = new Doc({ schema, actor, incarnation: 'board' })
   const [{ cards }, manager] = [doc.root, doc.undoManager({ groupMs: 0 })]
   return {
     doc,
@@ -82,8 +80,7 @@ const startWith = (open) => (cards) => {
 }
 
 export const undoEngines = {
-  'joinery, format 2': startWith(joinery(2)),
-  'joinery, format 1': startWith(joinery(1)),
+  joinery: startWith(joinery),
   'yjs (no moves)': startWith(yjs),
   loro: startWith(loro),
 }

@@ -103,9 +103,7 @@ export const fixtures = [
     'server/src/api': '../document-service.ts',
     'server/src/http/routes': '../../console/console.ts',
     'client/src/binding': 'react',
-    'core/src/renaming': '../format-2/marks.ts',
-    'core/src/document': '../format-1/forward/watch.ts',
-    'core/src/format-2': '../format-1/aliases.ts',
+    'core/src/document': '../migrations/forwarding/watch.ts',
     'core/src/types': '../formats/geojson/features.ts',
     'cli/src/remote': '../commands/access/rules.ts',
   }).map(([folder, imported]) => ({

@@ -1,5 +1,5 @@
 /**
- * What Node imports as `joinery`: the library with format 2, and `run`, the command as a function.
+ * What Node imports as `joinery`: the library, and `run`, the command as a function.
  * Pages get the library alone. The command is loaded by the first call, under a name that bundlers do not follow.
  */
 import { writeFileSync } from 'node:fs'
@@ -8,11 +8,7 @@ import { root } from './packages.mjs'
 
 export const NODE_ENTRY = './lib/index.js'
 
-const CODE = `import { enableFormat2 } from './core/dist/format-2.js'
-
-export * from './core/dist/index.js'
-
-enableFormat2()
+const CODE = `export * from './core/dist/index.js'
 
 export async function run(args, environment) {
   const command = ['.', 'cli/dist/index.js'].join('/')

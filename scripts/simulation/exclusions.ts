@@ -8,13 +8,6 @@ const incompatible: readonly (readonly Feature[])[] = [
   ['encryption', 'recreation'],
   // Only a document that exists can be shared with keys.
   ['encryption', 'jointCreation'],
-  // Format 1 copies on undo, and can leave half of a removed record.
-  ['format1', 'undo'],
-  ['format1', 'map', 'removal'],
-  ['format1', 'graph', 'removal'],
-  // It has no separators for replaced words, and its `text.set` rewrites everything between two differences.
-  ['format1', 'replacements'],
-  ['format1', 'wholeValues'],
 ]
 
 interface Exclusion {

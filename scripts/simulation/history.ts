@@ -64,7 +64,6 @@ export const SHARES = {
   /** Each client is created for one user. */
   namedUsers: 35,
   lists: 12,
-  format1: 30,
 } as const
 
 export type Field = (typeof FIELDS)[number]

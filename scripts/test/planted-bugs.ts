@@ -49,11 +49,6 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: 'wait.isOver = isOver',
     replace: '',
   },
-  'edit-misses-a-restored-record': {
-    file: 'packages/server/src/content/format-1/forwarded-edits.ts',
-    find: 'loaded?.doc === undefined',
-    replace: 'true',
-  },
   'snapshot-swallows-pending-edits': {
     file: `${client}/local/log-writer.ts`,
     find: ' && state.pending.length === 0',

@@ -1,26 +1,20 @@
 /** What the application stores: a document for each page, which also has its title and its place in the tree. */
 import type { DocOf } from '@joinery/client'
 import { defineSchema, lww, orMap, richText, text } from '@joinery/core'
-import { enableFormat2 } from '@joinery/core/format-2'
 import { commentThreads } from '@joinery/tiptap'
 
-enableFormat2()
-
-export const pageSchema = defineSchema(
-  {
-    title: text(),
-    /** The id of the page above; null at the top. */
-    parent: lww<string | null>(),
-    /** Where it stands among its siblings (`tree/order.ts`). Every page has one. */
-    order: lww<string>(),
-    deletedAtMs: lww<number | null>(),
-    body: richText({ inline: ['picture', 'mention'] }),
-    comments: commentThreads(),
-    /** Names of people by their device, for the history. */
-    writers: orMap(),
-  },
-  { format: 2 },
-)
+export const pageSchema = defineSchema({
+  title: text(),
+  /** The id of the page above; null at the top. */
+  parent: lww<string | null>(),
+  /** Where it stands among its siblings (`tree/order.ts`). Every page has one. */
+  order: lww<string>(),
+  deletedAtMs: lww<number | null>(),
+  body: richText({ inline: ['picture', 'mention'] }),
+  comments: commentThreads(),
+  /** Names of people by their device, for the history. */
+  writers: orMap(),
+})
 
 export type Page = DocOf<typeof pageSchema>
 

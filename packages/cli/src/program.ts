@@ -44,7 +44,6 @@ export async function run(args: readonly string[], environment: Environment): Pr
   const program = buildProgram(environment, (code) => {
     status = code
   })
-  program.hook('preAction', async () => (await import('@joinery/core/format-2')).enableFormat2())
   try {
     await program.parseAsync(args[0] === 'nats-kv' ? longFlags(args) : args, { from: 'user' })
     return status

@@ -1,6 +1,7 @@
 /**
  * Selectors in lists, trees, maps and their combinations: they miss no change, and run only for what they have read.
  */
+
 import {
   defineSchema,
   graph,
@@ -18,6 +19,7 @@ import {
 import { testActor } from '@joinery/testing'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { keepFormat1 } from '../../core/test/migrations/format-1.ts'
 import { Readers } from '../src/binding/readers.ts'
 import { selectPath, selectWith, valueAt } from '../src/binding/select.ts'
 
@@ -305,7 +307,8 @@ it('a path follows the record of a list by its id', () => {
   expect(heard).toEqual(['new', undefined])
 })
 
-it('a path does not lead into the hidden rest of a deleted record', () => {
+it('a path does not lead into the hidden rest of a record that was deleted in format 1', () => {
+  keepFormat1()
   const { doc, readers } = filled()
   doc.change(({ strict }) => strict.set('s', { name: 'one', size: 1 }))
   const other = newDoc('b')

@@ -63,9 +63,14 @@ export function* containersIn(map: OrMap): Iterable<Container> {
   }
 }
 
-/** Yields the containers that remain under removed keys. They hold counter and sequence metadata, but no content. */
+/** Yields the containers that remain under removed keys. After a purge, they hold only merge metadata. */
 export function* removedValuesIn(map: OrMap): Iterable<Container> {
   for (const { key, child } of map.slots.all()) if (child && !map.has(key) && !child.isBottom()) yield child
+}
+
+/** Whether a map has kept a removed value, which opening its key would purge. */
+export function keepsRemoved(map: OrMap, key: string, tag: number): boolean {
+  return map[$.hasRemains](key, tag)
 }
 
 /** Returns the timestamp of a key's winning write, or 0 if the key is absent. */

@@ -50,6 +50,7 @@ export {
   isEditedElsewhereAfter,
   isUnwritten,
   keepPresent,
+  keepsRemoved,
   lastEditTime,
   migratedTag,
   partsOf,
@@ -60,17 +61,11 @@ export {
   textPathOf,
   unwrite,
 } from './engine-access.ts'
-export { inTurns } from './format-1/forward/in-turns.ts'
-export { listName, watchCopies } from './format-1/forward/watch.ts'
-export { resolveRestored } from './format-1/restored-cursor.ts'
-export { formatOf } from './format-2/documents.ts'
 export { expire, isExpiry, nextExpiryMs, purgeAll, purgeLimits } from './format-2/purge.ts'
 export { siftDown, siftUp } from './heap.ts'
 export { fieldTypesOf } from './json-schema/field-types.ts'
 export { unrecorded } from './kernel/container.ts'
 export { KIND_BUNDLE } from './kernel/frame.ts'
-export type { FormatChoice } from './kernel/later-format.ts'
-export { FORMAT_2_SUFFIX } from './kernel/later-format.ts'
 export { idRuns as idRunsOf } from './kernel/lists/id-runs.ts'
 export { matchElements, type Origin } from './kernel/lists/match-elements.ts'
 export { arrangeElements } from './kernel/lists/write-elements.ts'
@@ -79,6 +74,8 @@ export { anchoringIn } from './kernel/spec.ts'
 export { dotCounterMax } from './limits.ts'
 export { batches, firstWhere, pushTo } from './lists.ts'
 export { type PlainValues, plainMap } from './map/plain-map.ts'
+export { inTurns } from './migrations/forwarding/in-turns.ts'
+export { listName, watchCopies } from './migrations/forwarding/watch.ts'
 export type { KnownField } from './mistakes.ts'
 export { isPlain } from './reads/is-plain.ts'
 export { changedKeys } from './reads/keys.ts'
@@ -99,6 +96,7 @@ export { EMPTY_CONTAINER, fromUnits, isSameHead, sliceRuns, toUnits, unitsOf } f
 export { documentAttributeKey } from './rich/containers.ts'
 export { Joins, restoreMarker } from './rich/joins.ts'
 export type { BlockMatch } from './rich/plan.ts'
+export { resolveRestored } from './rich/restored-cursor.ts'
 export { isInDeletedBlock, reviveBlock } from './rich/revive.ts'
 export { hasOnlySeed } from './rich/seeded.ts'
 export { type CopiedPart, copySuggestions, offsetsOf, pasteSuggestions } from './rich/suggest/copied.ts'
@@ -107,6 +105,5 @@ export { editTables } from './rich/tables/edit.ts'
 export { settleTables } from './rich/tables/settle.ts'
 export { arrangedView, type BlockView } from './rich/tables/view.ts'
 export { fromTree, headOfNode, inlineNodeOf, nodeOfHead } from './rich/tree.ts'
-export { concurrentTextBehind, formatIn } from './rich/units.ts'
 export { writeBlocks } from './rich/write.ts'
 export { keepParent, pinPlaces } from './tree/rearrange.ts'

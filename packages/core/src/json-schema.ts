@@ -2,7 +2,6 @@
  * Converts between JSON Schema and document schemas, so that JSON Schema tools can validate, describe and display
  * documents. A separate entry point, so that it is bundled only when used.
  */
-import type { SchemaOptions } from './document/schema.ts'
 import {
   descriptionOf,
   type SchemaDescription,
@@ -21,7 +20,7 @@ export type { FieldType, FieldTypes, JsonSchema, SchemaDescription, SchemaRegist
 declare const console: { warn(message: string): void }
 
 /** Options of `fromJsonSchema`. */
-export interface JsonSchemaOptions extends SchemaOptions {
+export interface JsonSchemaOptions {
   /** Called once per field that reads as empty because its value has another type. Default: a console warning. */
   readonly onWarning?: (message: string) => void
   /** Whether properties that become registers read as their `default` until they are written. Default false. */

@@ -4,13 +4,15 @@
  */
 
 import { dotActor, dotCounter } from './causality/dot.ts'
+import type { Content as Items } from './format-2/marks.ts'
 import { copyValue, pasteValue } from './kernel/copying.ts'
 import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/lists/assign.ts'
 import { findElementId } from './kernel/lists/element-id.ts'
 import { idRuns } from './kernel/lists/id-runs.ts'
 import type { Content } from './kernel/lists/local-edits.ts'
 import { announceCopy } from './kernel/lists/restored.ts'
-import type { Range, Undoable } from './kernel/lists/undoable.ts'
+import type { Revocable } from './kernel/lists/revocable.ts'
+import type { Range } from './kernel/lists/undoable.ts'
 import * as $ from './kernel/members.ts'
 import { versionOf } from './map/restorations.ts'
 import type { LwwRegister } from './types/lww-register.ts'
@@ -27,7 +29,7 @@ interface StandIns {
   readonly mayBeCopied: boolean
 }
 
-function standInsOf(target: Undoable<unknown>, source: Rga | Text): StandIns[] {
+function standInsOf(target: Revocable<Items>, source: Rga | Text): StandIns[] {
   const runs: StandIns[] = []
   let start = 0
   for (const [id, size] of idRuns(source)) {
@@ -47,20 +49,20 @@ function standInsOf(target: Undoable<unknown>, source: Rga | Text): StandIns[] {
   return runs
 }
 
-function copiesOf(target: Undoable<unknown>, element: number): number {
+function copiesOf(target: Revocable<Items>, element: number): number {
   let count = 0
   for (let at = target[$.restored].get(element); at !== undefined; at = target[$.restored].get(at)) count += 1
   return count
 }
 
 /** Whether a sequence has a restored copy of the element with the given id. O(1). */
-export function hasCopy(target: Undoable<unknown>, id: string): boolean {
+export function hasCopy(target: Revocable<Items>, id: string): boolean {
   const element = findElementId(target[$.place].site, id)
   return element !== undefined && target[$.restored].get(element) !== undefined
 }
 
 /** Returns, for each source element, the index of that element or its copy in the target. */
-export function presentIndices(target: Undoable<unknown>, source: Rga | Text): (number | undefined)[] {
+export function presentIndices(target: Revocable<Items>, source: Rga | Text): (number | undefined)[] {
   const indices = new Array<number | undefined>(source.length).fill(undefined)
   for (const { first, index, count } of standInsOf(target, source)) {
     for (let i = 0; i < count; i += 1) indices[index + i] = target[$.shownAt](first + i)
@@ -74,7 +76,7 @@ export function presentIndices(target: Undoable<unknown>, source: Rga | Text): (
  * @returns the source indices of the copied elements.
  */
 export function reinstate(
-  target: Undoable<unknown>,
+  target: Revocable<Items>,
   source: Rga | Text,
   isWanted: (index: number) => boolean,
 ): number[] {
@@ -82,7 +84,7 @@ export function reinstate(
   for (const run of standInsOf(target, source)) {
     for (const { first, index, count } of run.mayBeCopied ? deletedIn(target, run, isWanted) : []) {
       const content = shallowContent(source, index, count)
-      for (const purged of target[$.cancel]?.({ first, count }, content) ?? [{ first, count }]) {
+      for (const purged of target[$.cancel]({ first, count }, content)) {
         insertCopy(target, purged, content.slice(purged.first - first, purged.first + purged.count - first))
       }
       for (let i = 0; i < count; i += 1) copied.push(index + i)
@@ -92,7 +94,7 @@ export function reinstate(
   return copied
 }
 
-function insertCopy(target: Undoable<unknown>, { first, count }: Range, content: Content): void {
+function insertCopy(target: Revocable<Items>, { first, count }: Range, content: Content): void {
   const last = first + count - 1
   target[$.touch]()
   const copy = announceCopy(target[$.place].site, target[$.sequence], last, count)
@@ -100,10 +102,10 @@ function insertCopy(target: Undoable<unknown>, { first, count }: Range, content:
   target[$.restored].link(first, copy, count)
 }
 
-/** Shows a removed value again if the map has kept its content, as it does in format 2. */
+/** Shows a removed value again if the map has kept its content. */
 export function reinstateKey(target: OrMap, key: string, tag: number): void {
   const slot = target.slots.get(key, tag)
-  if (slot !== undefined && target[$.keepsContent]?.(slot)) slot.child?.[$.touch]()
+  if (slot !== undefined && target[$.keepsContent](slot)) slot.child?.[$.touch]()
 }
 
 /** Copies `source` into a new list, where the original ids still resolve. Nested containers are left empty. */
@@ -124,7 +126,7 @@ export function reassign(target: Rga, at: number, source: Rga, index: number): v
   assignElement(target, at, shallowContent(source, index, 1)[0] as unknown as Assigned)
 }
 
-function deletedIn(target: Undoable<unknown>, run: StandIns, isWanted: (index: number) => boolean): StandIns[] {
+function deletedIn(target: Revocable<Items>, run: StandIns, isWanted: (index: number) => boolean): StandIns[] {
   const parts: StandIns[] = []
   for (let i = 0; i < run.count; i += 1) {
     const [first, index] = [run.first + i, run.index + i]

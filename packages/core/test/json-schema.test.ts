@@ -3,7 +3,6 @@
  * satisfy.
  */
 import { expect, test } from 'vitest'
-import { enableFormat2, formatOf } from '../src/format-2.ts'
 import {
   Doc,
   defineSchema,
@@ -194,13 +193,7 @@ test('fields that are left out while they are empty are not required', () => {
   expect([described.$defs?.step?.required, step.required]).toEqual([['name'], ['name', 'tags']])
 })
 
-test.each([undefined, 1, 2] as const)('the option format: %s applies to new documents', (format) => {
-  enableFormat2()
+test('a description has the JSON Schema from which its schema was made', () => {
   const source = { type: 'object', properties: { title: { type: 'string' } }, required: ['title'] } as const
-  const schema = fromJsonSchema(source, format && { format })
-  const doc = new Doc({ schema, actor: testActor('a'), incarnation: INCARNATION })
-  doc.change(({ title }) => title.set('Sail'))
-  expect([formatOf(doc), doc.toJSON()]).toEqual([format ?? 1, { title: 'Sail' }])
-  const [described] = describeSchemas({ task: schema })
-  expect([described?.format ?? 1, described?.constraints]).toMatchObject([format ?? 1, source])
+  expect(describeSchemas({ task: fromJsonSchema(source) })[0]?.constraints).toMatchObject(source)
 })

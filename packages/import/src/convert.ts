@@ -1,5 +1,5 @@
 /** Converts one document, using the application's own copy of Yjs or Automerge. */
-import type { FieldSpecs, JsonValue, Schema, SchemaOptions } from '@joinery/core'
+import type { FieldSpecs, JsonValue, Schema } from '@joinery/core'
 import { type Automerge, automergeSource } from './automerge/open.ts'
 import { ImportError } from './errors.ts'
 import { advance } from './replica.ts'
@@ -10,7 +10,7 @@ import { yjsSource } from './yjs/open.ts'
 import type { Yjs } from './yjs/xml.ts'
 
 /** Options of `fromYjs` and `fromAutomerge`. */
-export interface ConvertOptions extends SchemaOptions {
+export interface ConvertOptions {
   /** The types of roots, by name. Other roots get the type that fits their content; unknown names are ignored. */
   readonly roots?: Readonly<Record<string, RootType>>
 }
@@ -63,5 +63,5 @@ function convert(open: OpenSource, source: unknown, options: ConvertOptions = {}
   const { fields, losses } = advance({ open, parts, roots, incarnation: 'conversion' })
   const shapes = shapesOf(fields)
   const value = fields.json as Converted['value']
-  return { value, schema: schemaOf(shapes, options), schemaCode: schemaCodeOf(shapes, options.format), losses }
+  return { value, schema: schemaOf(shapes), schemaCode: schemaCodeOf(shapes), losses }
 }

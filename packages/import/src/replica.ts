@@ -1,6 +1,5 @@
 /** The importer's own replica of a document, which holds what was imported and none of the later edits. */
 import { actorId, CoreError, Doc, encodeUtf8, HybridClock, type ReplicaId, replicaId } from '@joinery/core'
-import { upgradeFormat } from '@joinery/core/format-2'
 import { sha256 } from '@joinery/core/sha256'
 import { ImportError } from './errors.ts'
 import { type Content, EMPTY, type OpenSource, type Roots, readContent } from './source.ts'
@@ -11,6 +10,8 @@ import { writeFields } from './write.ts'
 export const IMPORT_REPLICA: ReplicaId = replicaId('joinery-import')
 
 const EPOCH_BYTES = 12
+/** The format of changes. It is part of an actor's name, which must never stand for two encodings. */
+const FORMAT = 2
 
 /** What a later import of the same document needs. */
 export interface ImportState {
@@ -28,8 +29,6 @@ export interface ImportStep {
   readonly roots: Roots
   readonly incarnation: string
   readonly earlier?: ImportState | undefined
-  /** The format of a first import, which later ones keep. Format 2 needs `enableFormat2`. */
-  readonly format?: 1 | 2 | undefined
 }
 
 /** Merges a source with what was imported earlier, and adds a change for the difference. Throws `ImportError`. */
@@ -40,16 +39,11 @@ export function advance(step: ImportStep): ImportState & Content {
   const before = earlier ? withCleared(readContent(open([earlier.saved]), earlier.roots), earlier) : mapOf([])
   const fields = withCleared(content, earlier)
   const changes = [...(earlier?.changes ?? [])]
-  const upgrades = step.format === 2 && earlier === undefined
-  const doc = new Doc({ actor: actorFor(fields, changes.length, upgrades), incarnation, copies: true })
+  const doc = new Doc({ actor: actorFor(fields, changes.length), incarnation, copies: true })
   for (const change of changes) doc.apply(change)
-  const write = (): void => {
-    if (upgrades) upgradeFormat({ root: doc.root, change: (inThisChange) => inThisChange() })
-    writeFields(doc, before, fields)
-  }
   try {
     // An empty document needs a change too, which marks it as imported.
-    const change = doc.change(write, { evenIfEmpty: earlier === undefined })
+    const change = doc.change(() => writeFields(doc, before, fields), { evenIfEmpty: earlier === undefined })
     if (change !== undefined) changes.push(change)
   } catch (cause) {
     if (!(cause instanceof CoreError)) throw cause
@@ -81,7 +75,7 @@ function withCleared({ fields: { entries } }: Content, earlier: ImportState | un
  * Derives the actor from the content, so that repeating an import yields the same change. Its clock stands in 1970, so
  * that a value written in Joinery wins over one that is imported later.
  */
-function actorFor({ json }: MapValue, step: number, upgrades: boolean): Doc['actor'] {
-  const epoch = sha256(encodeUtf8(JSON.stringify(upgrades ? [step, json, 2] : [step, json]))).subarray(0, EPOCH_BYTES)
+function actorFor({ json }: MapValue, step: number): Doc['actor'] {
+  const epoch = sha256(encodeUtf8(JSON.stringify([step, json, FORMAT]))).subarray(0, EPOCH_BYTES)
   return { id: actorId(IMPORT_REPLICA, epoch), clock: new HybridClock(() => step + 1) }
 }

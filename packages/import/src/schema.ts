@@ -10,7 +10,6 @@ import {
   type RichTextOptions,
   richText,
   type Schema,
-  type SchemaOptions,
   type Spec,
   text,
 } from '@joinery/core'
@@ -66,8 +65,8 @@ export function richOptions({ inline, overlapping }: RichShape): RichTextOptions
   }
 }
 
-export function schemaOf(shapes: Shapes, options: SchemaOptions): Schema<FieldSpecs> {
-  return defineSchema(Object.fromEntries([...shapes].map(([name, shape]) => [name, specOf(shape)])), options)
+export function schemaOf(shapes: Shapes): Schema<FieldSpecs> {
+  return defineSchema(Object.fromEntries([...shapes].map(([name, shape]) => [name, specOf(shape)])))
 }
 
 function specOf(shape: Shape): Spec {
@@ -77,10 +76,10 @@ function specOf(shape: Shape): Spec {
   return create()
 }
 
-export function schemaCodeOf(shapes: Shapes, format?: 1 | 2): string {
+export function schemaCodeOf(shapes: Shapes): string {
   const keyOf = (name: string) => (/^[a-z]\w*$/i.test(name) ? name : `[${JSON.stringify(name)}]`)
   const fields = [...shapes].map(([name, shape]) => `  ${keyOf(name)}: ${codeOf(shape)},\n`)
-  return `defineSchema({\n${fields.join('')}}${format === 2 ? ', { format: 2 }' : ''})`
+  return `defineSchema({\n${fields.join('')}})`
 }
 
 function codeOf(shape: Shape): string {

@@ -1,6 +1,5 @@
 /** Every way to set a text, each against itself and against an application that has set the same text. */
 import { Doc, defineSchema, type Fields, json, orMap, richText, struct, text } from '@joinery/core'
-import { enableFormat2, upgradeFormat } from '@joinery/core/format-2'
 import { newActor } from '@joinery/core/system'
 import { describe, expect, test } from 'vitest'
 import * as Y from 'yjs'
@@ -9,11 +8,7 @@ import { startPeople } from '../../server/test/live/people.ts'
 import { yjsSource } from '../src/internal.ts'
 import { importer } from './importer.ts'
 
-enableFormat2()
-const schema = defineSchema(
-  { notes: text(), cards: orMap(struct({ notes: text() })), data: json(), body: richText() },
-  { format: 2 },
-)
+const schema = defineSchema({ notes: text(), cards: orMap(struct({ notes: text() })), data: json(), body: richText() })
 type Root = Fields<typeof schema.fields>
 type Replica = Doc<typeof schema.fields>
 
@@ -122,7 +117,6 @@ describe.each(words)('in "%s", %s is replaced with %s and %s', (around, old, one
     const [source, { live, run }] = [new Y.Doc(), importer(yjsSource(Y), schema)]
     source.getText('notes').insert(0, sentence(old))
     run(Y.encodeStateAsUpdate(source))
-    upgradeFormat(live)
     live.change(({ notes }) => notes.set(sentence(one)))
     source.getText('notes').applyDelta([{ retain: at }, { delete: old.length }, { insert: other }])
     run(Y.encodeStateAsUpdate(source))

@@ -1,6 +1,4 @@
-import { Doc, defineSchema, json, list, orMap, type RichNode, richText, text } from '@joinery/core'
-import { enableFormat2, formatOf } from '@joinery/core/format-2'
-import { newActor } from '@joinery/core/system'
+import { defineSchema, json, list, orMap, type RichNode, richText, text } from '@joinery/core'
 import fc from 'fast-check'
 import { Schema } from 'prosemirror-model'
 import { describe, expect, test } from 'vitest'
@@ -204,14 +202,4 @@ describe('a later import', () => {
     })
     fc.assert(follows, { numRuns: process.env.JOINERY_SOAK ? 1000 : 40, seed: 1 })
   })
-})
-
-test('the option format applies to the schema and its code', () => {
-  enableFormat2()
-  const source = new Y.Doc()
-  source.getText('notes').insert(0, 'sail')
-  const { schema, schemaCode } = fromYjs(Y, source, { format: 2 })
-  const doc = new Doc({ schema, actor: newActor('app'), incarnation: 'test' })
-  doc.change(() => doc.field('notes', text()).set('sail'))
-  expect([formatOf(doc), schemaCode]).toEqual([2, 'defineSchema({\n  notes: text(),\n}, { format: 2 })'])
 })

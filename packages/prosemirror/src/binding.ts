@@ -146,7 +146,6 @@ export class Binding {
         at: at === undefined || at < from ? undefined : at - from,
         isDeleted: (offset) => deletes(edit, this.positionOf(text, from + offset)),
       })
-      repairs?.words.watch(text, from, old, found)
       return found
     }
     const options = { at, match: { changes, ...matchOf(replacement, present, blocks) }, knows: userEdit.knownTypes() }
@@ -154,7 +153,6 @@ export class Binding {
     if (first < end || blocks.length > 0)
       editTables(text, present, blocks, () => writer(first, end, blocks, options, replacement))
     noteJoins?.()
-    repairs?.words.note(text)
     return new Binding(layout, this.#shown && withUnknown(this.#shown, replacement))
   }
 

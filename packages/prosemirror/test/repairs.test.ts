@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { Repairs } from '../src/write/repairs.ts'
 import { makeDoc, meet } from './editor.ts'
 
-test('joins and retyped words are forgotten after a reset to a text that never had their characters', () => {
+test('joins are forgotten after a reset to a text that never had their characters', () => {
   const schema = new Schema({ nodes: { doc: { content: 'text*' }, text: {} } })
   const [shown, reset, repairs] = [makeDoc('a'), makeDoc('b'), new Repairs()]
   shown.change(({ body }) => body.insert(0, 'onetwo'))
@@ -13,6 +13,5 @@ test('joins and retyped words are forgotten after a reset to a text that never h
   const noteJoins = repairs.joins.watch(shown.root.body, shown.root.body.blocks())
   shown.change(({ body }) => body.delete(4, 1))
   noteJoins()
-  repairs.words.add(shown.root.body, 3)
   expect(repairs.takeDue(reset.root.body, schema)).toEqual([])
 })

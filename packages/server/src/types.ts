@@ -108,8 +108,6 @@ export interface PutRequest {
   readonly type: DocumentType
   /** The new content as JSON. */
   readonly value: JsonValue
-  /** Creates the document in format 2, or upgrades it. Otherwise it keeps its format, and a new one has format 1. */
-  readonly format?: 2 | undefined
   /** A description of the change, shown in the document's history. */
   readonly message?: string | undefined
   /** Makes a retry return the first response instead of writing again. */
@@ -130,8 +128,6 @@ export interface OpsRequest {
   readonly hold?: boolean | undefined
   /** When the operations were made, in milliseconds since 1970. It decides conflicts. Default and maximum: now. */
   readonly madeAtMs?: number | undefined
-  /** Creates the document in format 2, or upgrades it. */
-  readonly format?: 2 | undefined
   /** The operations to apply, in order. May be empty, to fetch only what is new. */
   readonly ops: readonly Operation[]
   /** A description of the change, shown in the document's history. */

@@ -17,7 +17,7 @@ type Way = (first: string, replacements: readonly string[]) => string | Promise<
 
 const fields = { plain: text(), rich: richText() }
 const data = linkedData({ context: { note: 'urn:note' }, text: ['note'] })
-const withData = defineSchema({ ...fields, data }, { format: 2 })
+const withData = defineSchema({ ...fields, data })
 type Root = Fields<typeof fields & { data: typeof data }>
 
 function inLibrary(set: (root: Root, value: string) => unknown, get: (root: Root) => string): Way {
@@ -33,7 +33,7 @@ type Replica = Doc<typeof edited.fields>
 /** Opens an editor, changes its text from `first` to `value`, and closes it. */
 type Editing = (doc: Replica, first: string, value: string) => void | Promise<void>
 
-const edited = defineSchema({ plain: text(), body: richText() }, { format: 2 })
+const edited = defineSchema({ plain: text(), body: richText() })
 
 function inEditor(field: keyof typeof edited.fields, edit: Editing): Way {
   return async (first, replacements) => {
@@ -91,7 +91,7 @@ type Request = (value: string, version: number) => [method: string, path: string
 function overHttp(field: keyof typeof fields, requestOf: (field: string) => Request): Way {
   return async (first, replacements) => {
     const at = await startTeam({
-      schemas: { note: { schema: defineSchema(fields, { format: 2 }), editor: 'tiptap' } },
+      schemas: { note: { schema: defineSchema(fields), editor: 'tiptap' } },
     })
     const { version } = (await at.call('backend', 'PUT', 'docs/note', { value: { [field]: first } })).json
     for (const [i, value] of replacements.entries()) {

@@ -118,7 +118,7 @@ export class Operator {
     if (seen === undefined || (await this.#call('DELETE', PATH)) === undefined) return
     this.#ledger.deleted(marksIn(seen), [...server.auditor.senders.keys()])
     server.auditor.barred.clear()
-    await this.#call('PUT', PATH, { type: 'doc', value: {}, ...(!this.#features.has('format1') && { format: 2 }) })
+    await this.#call('PUT', PATH, { type: 'doc', value: {} })
     for (const user of users) await this.admit(user)
   }
 

@@ -9,7 +9,7 @@ export const [ORIGIN, TENANT, DOCUMENT] = ['http://localhost', 'acme', 'board']
 export const KEY = { tenant: TENANT, id: DOCUMENT }
 export const MIGRATED = 'migrated once'
 
-export function schemaOf(format: 1 | 2) {
+export function createSchema() {
   const card = core.struct({
     name: core.lww<string>(),
     notes: core.text(),
@@ -33,10 +33,10 @@ export function schemaOf(format: 1 | 2) {
     files: core.list<FileValue>(),
     migration: core.text(),
   }
-  return core.defineSchema(fields, { format })
+  return core.defineSchema(fields)
 }
 
-export type Schema = ReturnType<typeof schemaOf>
+export type Schema = ReturnType<typeof createSchema>
 export type Board = DocOf<Schema>
 export type Root = Board['root']
 export type Card = ReturnType<Root['records']['create']>

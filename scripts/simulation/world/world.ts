@@ -12,7 +12,7 @@ import { Device } from './device.ts'
 import { Operator } from './operator.ts'
 import { Page } from './page.ts'
 import { placesOf } from './page-places.ts'
-import { DOCUMENT, migrationOf, type Root, schemaOf, seedOf } from './schema.ts'
+import { createSchema, DOCUMENT, migrationOf, type Root, seedOf } from './schema.ts'
 import { Server } from './server.ts'
 import { Team } from './team.ts'
 
@@ -94,7 +94,7 @@ export class World {
 
   open(device: Device, sessionStorage = new WebStorage()): Promise<Page> {
     const { features, network, ledger } = this
-    const schema = schemaOf(features.has('format1') ? 1 : 2)
+    const schema = createSchema()
     const version = features.has('changedSeed') && device !== this.owner && device.name !== 'ben' ? 'later' : 'first'
     const opening = {
       ...(features.has('seed') && { seed: seedOf(schema, features, version) }),
@@ -106,7 +106,7 @@ export class World {
   /** Opens a page of the application that shows another document. */
   openLobby(device: Device): Promise<Page> {
     const { features, network, ledger } = this
-    const [sessionStorage, schema] = [new WebStorage(), schemaOf(2)]
+    const [sessionStorage, schema] = [new WebStorage(), createSchema()]
     return Page.open({ schema, device, sessionStorage, features, network, ledger, id: 'lobby', opening: {} })
   }
 

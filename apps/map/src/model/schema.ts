@@ -1,11 +1,8 @@
 import { defineSchema } from '@joinery/core'
-import { enableFormat2 } from '@joinery/core/format-2'
 import { type Feature, type Features, features } from '@joinery/core/geojson'
 
-enableFormat2()
-
 const fields = { map: features() }
-export const schema = defineSchema(fields, { format: 2 })
+export const schema = defineSchema(fields)
 export type MapFields = typeof fields
 
 const COLOURS = ['#2563eb', '#c2410c', '#15803d', '#9333ea', '#be185d', '#0e7490', '#a16207']

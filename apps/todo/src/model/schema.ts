@@ -3,9 +3,6 @@
  * document with its lists. The details of an item are in maps, so that the HTTP API can write them as well.
  */
 import { defineSchema, defineSeed, list, lww, orMap, orSet } from '@joinery/core'
-import { enableFormat2 } from '@joinery/core/format-2'
-
-enableFormat2()
 
 /**
  * - `items`: the ids of the items in the list. Adding wins over concurrent removing, and every edit adds the item
@@ -18,25 +15,22 @@ enableFormat2()
  * - `members`: the ids of the devices that joined; `people`: their names and colours.
  * - `comments`: what people say about the list.
  */
-export const listSchema = defineSchema(
-  {
-    name: lww<string>(),
-    items: orSet<string>(),
-    order: list<string>(),
-    details: orMap(orMap()),
-    members: orSet<string>(),
-    people: orMap(),
-    comments: list<Comment>(),
-  },
-  { format: 2 },
-)
+export const listSchema = defineSchema({
+  name: lww<string>(),
+  items: orSet<string>(),
+  order: list<string>(),
+  details: orMap(orMap()),
+  members: orSet<string>(),
+  people: orMap(),
+  comments: list<Comment>(),
+})
 
 /** The list of a first visit. Two people who begin it at the same time, even offline, get one list with one name. */
 export const FIRST_LIST = 'weekend-at-the-lake'
 export const firstListSeed = defineSeed(listSchema, ({ name }) => name.set('Weekend at the lake'))
 
 /** `lists`: for each id, the name of the list when it was last open. */
-export const homeSchema = defineSchema({ lists: orMap() }, { format: 2 })
+export const homeSchema = defineSchema({ lists: orMap() })
 
 export type ListFields = (typeof listSchema)['fields']
 export type HomeFields = (typeof homeSchema)['fields']

@@ -1,5 +1,4 @@
 /** `joinery import` and `joinery export` with GeoJSON and JSON-LD. */
-import { formatOf } from '@joinery/core/format-2'
 import { parseGeoJson } from '@joinery/core/geojson'
 import { expect, test } from 'vitest'
 import { ID, startDevice } from '../../../client/test/encrypted/support.ts'
@@ -37,21 +36,6 @@ test.each([
   expect(await run(make('oak'), '--field', 'title')).toMatchObject(failure(2, 'holds something other'))
   await at.call('backend', 'DELETE', 'docs/site')
   expect(await run(make('oak'))).toMatchObject(failure(1, 'deleted'))
-})
-
-test.each([
-  ['geojson', 'map', point, 2],
-  ['json-ld', 'data', node, 2],
-  ['geojson', 'map', point, 1],
-] as const)('--document-format applies only to a new document (%s, %#)', async (from, field, make, format) => {
-  const { at, importFile } = await start()
-  const run = (id: string, wanted: number) =>
-    importFile(from, make(id), '--field', field, '--document-format', `${wanted}`)
-  expect([await run('oak', format), await run('elm', 3 - format)]).toMatchObject([{ added: 1 }, { added: 1 }])
-  const doc = at.client('backend').open('site', schema)
-  await doc.loaded
-  expect(formatOf(doc)).toBe(format)
-  expect(JSON.stringify(doc.toJSON()[field])).toMatch(/oak.*elm|elm.*oak/)
 })
 
 test('layers, --match-by, sequences and long integers', async () => {

@@ -3,9 +3,6 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import * as A from '@automerge/automerge'
-import { Doc } from '@joinery/core'
-import { formatOf } from '@joinery/core/format-2'
-import { newActor } from '@joinery/core/system'
 import { expect, test } from 'vitest'
 import * as Y from 'yjs'
 import { serverApi } from '../../src/remote/server-api.ts'
@@ -44,15 +41,11 @@ async function start() {
       type: 'doc',
       ops: [{ path: ['notes'], of: 'text', type: 'insert', index: 0, text }],
     })
-  async function format(id: string): Promise<number> {
-    const { bytes } = await api.get<{ bytes: string }>(`/v1/docs/${id}`, { bytes: true })
-    return formatOf(Doc.load(Buffer.from(bytes, 'base64'), { actor: newActor('reader') }))
-  }
-  return { url, stop, state, target, api, run, read, prepend, format }
+  return { url, stop, state, target, api, run, read, prepend }
 }
 
 test('the commands of the guide import a database of Hocuspocus', async () => {
-  const { url, state, api, read, format } = await start()
+  const { url, state, api, read } = await start()
   const guide = readFileSync(join(ROOT, 'docs/guides/importing.md'), 'utf8')
   const [dry = '', real = ''] = guide.match(/(?<=^npx joinery ).*/gm) ?? []
   const run = (line: string) => {
@@ -66,7 +59,7 @@ test('the commands of the guide import a database of Hocuspocus', async () => {
   expect(await run(real)).toMatchObject({ code: 0, stdout: expect.stringContaining('\n2 imported\n') })
   expect(JSON.stringify(await api.get('/v1/docs/letter/richtext', { path: 'default' }))).toContain('**Sail at noon**')
   expect((await run(real)).stdout).toContain('\n2 unchanged\n')
-  expect([(await read('trips/Zürich 50%')).version, await format('letter')]).toEqual([1, 2])
+  expect((await read('trips/Zürich 50%')).version).toBe(1)
 })
 
 test('late edits merge with newer ones, but only with the state of earlier imports', async () => {
@@ -82,23 +75,6 @@ test('late edits merge with newer ones, but only with the state of earlier impor
   expect(await run(second)).toMatchObject({ updated: 1 })
   expect(await run(first)).toMatchObject({ unchanged: 1 })
   expect((await read('log')).value).toEqual({ notes: 'We sail at noon' })
-})
-
-test.each([
-  [2, ['--document-format', '2'], []],
-  [1, [], ['--document-format', '2']],
-])('a document keeps format %i, which its first import chose', async (wanted, firstFlags, laterFlags) => {
-  const { run, read, prepend, format, state } = await start()
-  const old = new Y.Doc()
-  const [first, second] = [folderOf({ log: typed('sail', old) }), folderOf({ log: typed(' at noon', old) })]
-  const { schemas } = await run(first, ...firstFlags)
-  expect(schemas[0].code.endsWith('{ format: 2 })')).toBe(wanted === 2)
-  await prepend('log', 'We ')
-  rmSync(state, { recursive: true })
-  expect((await run(first, ...laterFlags)).outcomes.log).toContain('another --state')
-  expect(await run(first, ...firstFlags)).toMatchObject({ unchanged: 1 })
-  expect(await run(second, ...laterFlags)).toMatchObject({ updated: 1 })
-  expect([(await read('log')).value, await format('log')]).toEqual([{ notes: 'We sail at noon' }, wanted])
 })
 
 test('an empty document accepts late edits', async () => {
@@ -155,8 +131,6 @@ test('resumes after SIGKILL, and fails without a server', async () => {
 
 test.each([
   [['--dry-run'], '--dry-run requires --from'],
-  [['--document-format', '2'], '--document-format requires --from'],
-  [['--from', 'yjs', '--document-format', '3'], '--document-format cannot be'],
   [['--from', 'yjs', '--store', 'sqlite:a'], '--store cannot be used with --from'],
   [['--from', 'yjs', '--dry-run'], 'found no documents'],
 ])('refuses %j', async (flags, message) => {

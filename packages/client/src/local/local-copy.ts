@@ -12,7 +12,6 @@ import {
   type Seed,
   type TypeTable,
 } from '@joinery/core'
-import type { FormatChoice } from '@joinery/core/internal'
 import { BareDoc, hasUnknownTypes, needsRepair, resumeDoc } from '@joinery/core/internal'
 import type { RandomBytes } from '@joinery/core/system'
 import type { AccessState, NewEntry, Position } from '@joinery/sync'
@@ -129,7 +128,7 @@ export class LocalCopy<S extends FieldSpecs> {
     return id === undefined ? actor : { ...actor, id }
   }
 
-  get schema(): Schema<S> & Partial<FormatChoice> {
+  get schema(): Schema<S> {
     return this.#options.schema
   }
 
@@ -138,19 +137,12 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /** Creates an empty document. The incarnation is random by default. */
-  empty(
-    actor: Actor,
-    incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '') + (this.schema.suffix ?? ''),
-  ): BareDoc<S> {
+  empty(actor: Actor, incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '')): BareDoc<S> {
     const { schema, types } = this.#options
-    // Until the server is reached, the document may exist there in format 1, and edits should not upgrade it. Edits of
-    // a seed cannot wait for that, because others share its content.
-    const isNew = (): boolean => this.hasSeenServer || !!this.seed
     return new BareDoc<S>({
       actor,
       incarnation,
       schema,
-      isNew,
       copies: true,
       keepUnknownTypes: true,
       ...(types && { types }),

@@ -1,6 +1,6 @@
 /** Sends the stored edits of one closed document, through an ordinary replica. */
-import { CoreError, type FieldSpecs, openChange } from '@joinery/core'
-import { FORMAT_2_SUFFIX, standInSchema } from '@joinery/core/internal'
+import { CoreError, type FieldSpecs } from '@joinery/core'
+import { standInSchema } from '@joinery/core/internal'
 import type { Listeners } from '../common/listeners.ts'
 import type { ReplicaOptions } from '../document/context.ts'
 import { splitSeed } from '../local/pending-changes.ts'
@@ -25,14 +25,10 @@ export async function deliver(
 ): Promise<Outcome | undefined> {
   let failure: Outcome = 'refused'
   const schemaless: ReplicaOptions<FieldSpecs>['schemaless'] = {
-    // Only the application's seed can move edits to another seed or format. Sending both seeds would double content.
+    // Only the application's seed can move edits to another seed. Sending both seeds would double content.
     beforeMerge(there, pending) {
       const [[seed]] = splitSeed(pending)
-      if (!seed) return
-      const isUpgrade =
-        !there.incarnation.endsWith(FORMAT_2_SUFFIX) &&
-        openChange(seed.bytes).header.incarnation.endsWith(FORMAT_2_SUFFIX)
-      if (there.known(seed.actor) >= seed.last && !isUpgrade) return
+      if (!seed || there.known(seed.actor) >= seed.last) return
       failure = 'needs-handle'
       throw new CoreError('CORE_FORMAT_UNSUPPORTED', 'the server has the document with another seed')
     },

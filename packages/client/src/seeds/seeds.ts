@@ -25,7 +25,7 @@ function ownOnTop<S extends FieldSpecs>(
   const lacking = own.filter(isLacking)
   const history = own.map(({ bytes }) => bytes)
   const reseed = reseederOf(copy.seed)
-  if (!beginsWithSeed(lacking) && !reseed?.wouldUpgrade?.(there, history)) return undefined
+  if (!beginsWithSeed(lacking)) return undefined
   const load = (parts: readonly Uint8Array[]): BareDoc<S> => copy.load(parts, copy.drawActor())
   const reseeded = reseed?.({ history, schema: copy.schema, load, base })
   const unchanged = leaveOut(own, new Set([0]))

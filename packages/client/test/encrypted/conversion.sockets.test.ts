@@ -1,6 +1,5 @@
 /** Plain documents among encrypted ones, and conversion in both directions. */
 import { defineSchema, list, lww, orMap, richText, struct } from '@joinery/core'
-import { enableFormat2 } from '@joinery/core/format-2'
 import { expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
 import { filesIn } from '../../src/copy/file-references.ts'
@@ -12,14 +11,13 @@ import { nameVersion, readVersion } from '../../src/history/versions.ts'
 import type { Client, DocOf } from '../../src/index.ts'
 import { addDevice, expectState, ID, schema as noteSchema, startDevice, startPeople, write } from './support.ts'
 
-enableFormat2()
 const fields = {
   body: richText(),
   cover: lww<FileValue>(),
   captions: orMap(),
   scans: list<FileValue & { page: number }>(),
 }
-const schema = defineSchema(fields, { format: 2 })
+const schema = defineSchema(fields)
 type Album = DocOf<typeof schema>
 
 async function open(client: Client, id: string): Promise<Album> {

@@ -6,7 +6,7 @@ import { documentEncryption } from '../../src/encrypted.ts'
 import type { DocOf } from '../../src/index.ts'
 import { addDevice, type Device, ID, startDevice, startPeople } from './support.ts'
 
-const schema = defineSchema({ people: orMap(struct({ plan: lww<string>(), seen: lww<boolean>() })) }, { format: 2 })
+const schema = defineSchema({ people: orMap(struct({ plan: lww<string>(), seen: lww<boolean>() })) })
 type Team = DocOf<typeof schema>
 
 async function filled(device: Device): Promise<Team> {

@@ -1,10 +1,12 @@
 /** Files of encrypted documents, with a real server and its collector. */
+
 import { createHash } from 'node:crypto'
 import { Doc, defineSchema, list, lww, mvRegister, orMap, orSet, richText, text } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { openFileStore } from '@joinery/storage/files'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
+import { keepFormat1 } from '../../../core/test/migrations/format-1.ts'
 import { fileServer, namesIn } from '../../../server/test/files/file-server.ts'
 import { partsOf } from '../../src/client/parts.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
@@ -145,7 +147,8 @@ test('an entry of an earlier release stays, and a list that one has left behind 
 
 test.each([1, 2] as const)('a snapshot of format %i shows the references in every field type', (format) => {
   const fields = { map: orMap(), set: orSet(), list: list(), mv: mvRegister(), text: text(), rich: richText() }
-  const doc = new Doc({ schema: defineSchema(fields, { format }), actor: newActor('ann'), incarnation: 'e' })
+  if (format === 1) keepFormat1()
+  const doc = new Doc({ schema: defineSchema(fields), actor: newActor('ann'), incarnation: 'e' })
   const hashes: string[] = []
   function next(): string {
     hashes.push(`${hashes.length}`.padStart(64, '0'))

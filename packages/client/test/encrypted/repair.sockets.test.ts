@@ -1,7 +1,10 @@
 // Release test: many key exchanges.
-/** An edit of a deleted list record reaches its restored copy exactly once. */
+/** An edit of a list record that was deleted in format 1 reaches its restored copy exactly once. */
+
 import { defineSchema, json, list, pnCounter, replicaOf, struct, text } from '@joinery/core'
 import { describe, expect, test } from 'vitest'
+import * as $ from '../../../core/src/kernel/members.ts'
+import { keepFormat1 } from '../../../core/test/migrations/format-1.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { documentEncryption, type EncryptionOptions } from '../../src/encrypted.ts'
 import type { DocOf } from '../../src/index.ts'
@@ -22,6 +25,7 @@ async function open(device: Device, id = ID): Promise<Board> {
 }
 
 async function start(id = ID, options?: Partial<EncryptionOptions>) {
+  const upgrade = keepFormat1()
   const at = await startPeople()
   const laptop = await startDevice(at, 'ann', options)
   const [phone, tablet] = [await addDevice(at, 'ann', laptop, options), await addDevice(at, 'ann', laptop, options)]
@@ -33,7 +37,7 @@ async function start(id = ID, options?: Partial<EncryptionOptions>) {
   await a.saved()
   const [b, c] = [await open(phone, id), await open(tablet, id)]
   await expectWords([a, b, c], 'one')
-  return { at, laptop, phone, tablet, a, b, c }
+  return { at, laptop, phone, tablet, a, b, c, upgrade }
 }
 
 function remove(doc: Board): void {
@@ -43,6 +47,9 @@ function remove(doc: Board): void {
       data.delete(['items', 0])
     }),
   )
+  // A device has its own deletions of format 1 from storage, and so its watch has heard of them.
+  const { rows } = doc.root
+  rows[$.place].site.listener?.joined(rows, [], [{ actor: 0, counter: 1, count: 1 }], 1)
 }
 
 function restore(doc: Board): void {
@@ -92,6 +99,26 @@ describe.each(['plain', ID])('in the document %s', (id) => {
       await late.connect()
       await expectWords([a, b, c], ...words)
     }
+  })
+
+  test.each([
+    ['edit', true],
+    ['edit', false],
+    ['undo', true],
+    ['undo', false],
+  ])('an unsent %s arrives after the upgrade (somebody has edited since: %s)', async (unsent, isEdited) => {
+    const { laptop, phone, a, b, c, upgrade } = await start(id)
+    const [late, early] = unsent === 'edit' ? [phone, a] : [laptop, b]
+    await late.disconnect()
+    restore(a)
+    edit(b, 'two')
+    await early.saved()
+    upgrade()
+    if (isEdited) c.change(({ data }) => data.set(['other'], 1))
+    if (isEdited) c.change(({ data }) => data.delete(['other']))
+    await c.saved()
+    await late.connect()
+    await expectWords([a, b, c], 'one', 'two')
   })
 
   test('two devices restore and edit the record, and a third edits the original', async () => {

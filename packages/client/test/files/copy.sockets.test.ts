@@ -1,5 +1,4 @@
 import { defineMigration, defineSchema, list, lww, richText, struct, text } from '@joinery/core'
-import { enableFormat2 } from '@joinery/core/format-2'
 import { expect, test } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
@@ -7,11 +6,12 @@ import { copyDocument } from '../../src/copy.ts'
 import { type FileValue, openFiles } from '../../src/files.ts'
 import { grantRole, listGrants } from '../../src/sharing.ts'
 
-enableFormat2()
-const schema = defineSchema(
-  { body: richText(), cover: lww<FileValue>(), chosen: lww<string>(), items: list(struct({ name: text() })) },
-  { format: 2 },
-)
+const schema = defineSchema({
+  body: richText(),
+  cover: lww<FileValue>(),
+  chosen: lww<string>(),
+  items: list(struct({ name: text() })),
+})
 
 async function start() {
   const at = await startPeople({ files: memoryFiles() })

@@ -1,6 +1,5 @@
 /** Edits that reach the server after their record has been purged. No device here uses undo. */
-import { defineSchema, type Fields, pnCounter, struct, text, tree } from '@joinery/core'
-import { purge, purgeExpired } from '@joinery/core/format-2'
+import { defineSchema, type Fields, pnCounter, purge, purgeExpired, struct, text, tree } from '@joinery/core'
 import { expect, onTestFinished, test } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
@@ -11,7 +10,7 @@ import { newOrigin } from './origin.ts'
 import { until } from './support.ts'
 
 const fields = { pages: tree(struct({ body: text(), votes: pnCounter() })) }
-const schema = defineSchema(fields, { format: 2 })
+const schema = defineSchema(fields)
 type Survey = DocOf<typeof schema>
 
 const edit = ({ pages }: Fields<typeof fields>) => [

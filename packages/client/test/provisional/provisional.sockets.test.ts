@@ -68,7 +68,8 @@ it('saves edits behind those of an author who has left, and merges them once whe
   await converge(ben, witness)
   expect(witness.doc.toJSON()).toEqual({ body: '>B', votes: 1 })
   await converge(anna, ben, witness)
-  expect([[...witness.text].sort().join(''), witness.doc.root.votes.value]).toEqual(['>ABC', 3])
+  // A separator may show between repeated letters, which would otherwise join two people's words.
+  expect([[...witness.text].sort().join('').trim(), witness.doc.root.votes.value]).toEqual(['>ABC', 3])
 })
 
 it.each(['', 'C'])('removes a change as soon as the server has its repetition, merged with %j', async (more) => {
@@ -120,7 +121,7 @@ it.each([0, 20])('replaces a change whose dots the server has with other content
   await converge(anna, witness)
   await converge(anna, ben, witness)
   expect(ben.text).toContain('B')
-  expect(ben.text.replace('B', '')).toBe('>atruth')
+  expect(ben.text.replace(/B ?/, '')).toBe('>atruth')
   expect(admits.mock.calls.some(([update]) => isSnapshot(update))).toBe(later > 0)
 })
 

@@ -14,14 +14,12 @@ import {
   Text,
   text,
 } from '@joinery/core'
-import { enableFormat2, upgradeFormat } from '@joinery/core/format-2'
 import { newActor } from '@joinery/core/system'
 import { seededRandom } from '@joinery/testing'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { localChange } from '../../src/local/pending-changes.ts'
 import { repeatEdits } from '../../src/provisional/repeat.ts'
 
-enableFormat2()
 const schema = defineSchema({
   body: text(),
   title: lww(),
@@ -145,9 +143,8 @@ it('stashes an edit of a lost record that came with typing, but not the typing a
   expect([stashed.length, value.body]).toEqual([1, 'ab'])
 })
 
-it('restores a repeated word in format 2, although a lost change lies between its deletion and the undo', () => {
+it('restores a repeated word, although a lost change lies between its deletion and the undo', () => {
   const anna = new Doc({ schema, actor: newActor('anna'), incarnation: 'one', copies: true })
-  upgradeFormat(anna)
   anna.change(({ body }) => body.append('Buy '))
   const history = [anna.snapshot()]
   const [ben, target] = [loader.load(history, newActor('ben')), loader.load(history, newActor('ben'))]

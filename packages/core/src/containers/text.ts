@@ -1,304 +1,208 @@
-import { textDifference } from '../codec/difference.ts'
-import type { JsonValue } from '../codec/json.ts'
-import { Reader } from '../codec/reader.ts'
+/** A text. It tells `Spacing` about its edits, and writes separators around each word that replaces another. */
+
+import { dotActor, packDot } from '../causality/dot.ts'
 import { isWellFormed } from '../codec/utf8.ts'
-import { readWtf8, writeWtf8 } from '../codec/wtf8.ts'
-import { refuse } from '../errors.ts'
-import { FAST_PATHS } from '../fast-paths.ts'
-import { type Decoder, type Encoder, emit } from '../kernel/container.ts'
-import { parseElementId } from '../kernel/lists/element-id.ts'
-import { Ordered } from '../kernel/lists/ordered.ts'
-import type { Source } from '../kernel/lists/pending-runs.ts'
-import type { Restored } from '../kernel/lists/restored.ts'
-import { readTyped, writeTyped } from '../kernel/lists/runs.ts'
-import { UnitBuffer } from '../kernel/lists/unit-buffer.ts'
+import { rewriteText } from '../diff/text.ts'
+import { needsSpace } from '../diff/words.ts'
+import { candidatesIn, kindOf, REMOVED } from '../format-2/separators.ts'
+import { Spacing } from '../format-2/spacing.ts'
+import type { Decoder, Encoder, Inverse } from '../kernel/container.ts'
+import type { Apply } from '../kernel/contract.ts'
+import { formatElementId } from '../kernel/lists/element-id.ts'
+import type { Ids } from '../kernel/lists/runs.ts'
+import { revertSequence } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
+import { isPending, sees } from '../kernel/seen.ts'
 import { SELF } from '../kernel/site.ts'
-import * as tags from '../kernel/tags.ts'
-import type { Sequence } from '../sequence/sequence.ts'
+import { added, NOTHING_YET } from '../lists.ts'
+import { isReproducible, sideOf, unitAt } from '../rich/units.ts'
+import { LEFT } from '../sequence/spans.ts'
+import { TextContent } from './text-content.ts'
 
-/** After this many edits the string is copied into a `UnitBuffer`, where edits do not copy the whole text. */
-const STRING_EDITS_MAX = 4
+// V8 does not cache `super[symbol]`, so the methods that run on every key call their base directly.
+const base = TextContent.prototype
 
-/** The upper six bits of high and low surrogates. */
-const HIGH = 0xd800 >>> 10
-const LOW = 0xdc00 >>> 10
+const positionAfter = (text: Text, unit: number | undefined): number =>
+  unit === undefined ? 0 : (sideOf(text, unit, true) as number)
 
-/** Observes changes to the visible text. */
-export interface TextObserver {
-  /** Called when `text` was inserted at `position`. */
-  inserted(position: number, text: string): void
-  /** Called when `count` UTF-16 code units were deleted at `position`. */
-  deleted(position: number, count: number): void
-  /** Called when undo has replaced deleted characters with copies. */
-  copied(): void
-  /** Called when the state is discarded or reloaded, so the whole text may have changed. */
-  cleared(): void
+/** Whether a range that begins or ends a word in `source` would continue one at a position of `target`. */
+function joinsWord(target: Text, position: number, source: Text, [from, end]: readonly [number, number]): boolean {
+  const isLetter = (text: Text, at: number): boolean => at >= 0 && needsSpace(text.slice(at, at + 1))
+  const joins = (edge: number, former: number, neighbour: number): boolean =>
+    isLetter(source, edge) && !isLetter(source, former) && isLetter(target, neighbour)
+  return joins(from, from - 1, position - 1) || joins(end - 1, end, position)
 }
 
-export class Text extends Ordered<string> {
-  /** @internal */
-  readonly [$.tag]: number = tags.text
-  #observer: TextObserver | undefined = undefined
-  /** The text as a string. Set during the first few edits, and cached by `toString`. */
-  #whole: string | undefined
-  #stringEdits = 0
-  /** The encoded text of a loaded state, until it is first needed. */
-  #unread: Reader | undefined
-  /** The edit buffer, used after `STRING_EDITS_MAX` edits. */
-  #edited: UnitBuffer | undefined
+export class Text extends TextContent {
+  /** Undefined while the text has no separators. */
+  #spacing: Spacing | undefined
+  /** The units that the delta being merged has given a deleted left child. */
+  #parents: number[] = NOTHING_YET
+  /** The last unit that was deleted locally, until the next insertion. */
+  #deleted: number | undefined
+  /** The first dot of the change that deleted it. */
+  #deletedIn = 0
 
-  /** @internal */
-  get observer(): TextObserver | undefined {
-    return this.#observer
-  }
-
-  set observer(observer: TextObserver | undefined) {
-    this.#observer = observer
-  }
-
-  /**
-   * Inserts text at a position. O(log n + length). Throws `CORE_POSITION_INVALID` if the position is out of range or
-   * inside a surrogate pair, and `CORE_VALUE_INVALID` if the text has a lone surrogate.
-   */
-  insert(position: number, text: string): void {
-    this.#checkText(text)
-    this[$.checkRange](position, 0)
-    this.#checkBoundary(position)
-    if (text === '') return
-    this[$.touch]()
-    this[$.insertIds](position, text.length)
-    this[$.insertContent](position, text, 0, text.length)
-  }
-
-  /**
-   * Inserts text after a code unit, which may be deleted, or at the start if `id` is undefined. Returns the new ids.
-   * Throws `CORE_POSITION_INVALID` if the id is unknown or is the first half of a surrogate pair.
-   */
-  insertAfter(id: string | undefined, text: string): string[] {
-    this.#checkText(text)
-    if (id !== undefined) this.#checkBoundary(this.resolveCursor(`<${id}`))
-    return this[$.insertBehind](id, text, text.length)
-  }
-
-  #checkText(text: string): void {
-    if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'text has an unpaired surrogate')
-  }
-
-  /** Deletes `count` code units starting at a position. O(log n + runs). Throws `CORE_POSITION_INVALID`. */
-  delete(position: number, count: number): void {
-    this[$.checkRange](position, count)
-    this.#checkBoundary(position)
-    this.#checkBoundary(position + count)
-    if (count === 0) return
-    this[$.touch]()
-    this[$.deleteRange](position, count)
-  }
-
-  /** Adds text at the end. */
-  append(text: string): void {
-    this.insert(this.length, text)
-  }
-
-  /** Replaces the whole text. Format 2 writes only the changed words; format 1 keeps the common prefix and suffix. */
-  set(text: string): void {
-    this.#checkText(text)
-    const { start, end } = textDifference(this.toString(), text)
-    this.delete(start, this.length - start - end)
-    this.insert(start, text.slice(start, text.length - end))
-  }
-
-  /** Returns the index of the code unit with the given id, or undefined if it is deleted or unknown. O(log n). */
-  positionOf(id: string): number | undefined {
-    return this[$.shownAt](parseElementId(this[$.place].site, id))
-  }
-
-  /** The ids of the code units, and of the copies that undo restored. @internal */
-  get units(): { readonly sequence: Sequence; readonly copies: Restored } {
-    return { sequence: this[$.sequence], copies: this[$.restored] }
-  }
-
-  /** @internal */
-  protected override [$.copiesChanged](): void {
-    this.#observer?.copied()
-  }
-
-  /** Returns the edit buffer, creating it on first use. */
-  #units(): UnitBuffer {
-    this.#edited ??= new UnitBuffer(this.#wholeText() ?? '')
-    return this.#edited
-  }
-
-  /** Returns the cached string, if any, decoding loaded text on first use. */
-  #wholeText(): string | undefined {
-    if (this.#unread) {
-      const { bytes, at, end } = this.#unread
-      // Use a fresh reader, so that corrupt text throws again on the next access.
-      this.#whole = new Reader(bytes, at, end).string(Infinity, readWtf8)
-      this.#unread = undefined
-    }
-    return this.#whole
-  }
-
-  #checkBoundary(position: number): void {
-    if (this.#edited?.ascii) return
-    if (this.#isInsidePair(position)) refuse('CORE_POSITION_INVALID', `index ${position} splits a surrogate pair`)
-  }
-
-  #isInsidePair(position: number): boolean {
-    if (position === 0 || position >= this.length || this.#unitAt(position) >>> 10 !== LOW) return false
-    return this.#unitAt(position - 1) >>> 10 === HIGH
-  }
-
-  #unitAt(position: number): number {
-    return this.#edited?.unit(position) ?? (this.#wholeText() as string).charCodeAt(position)
-  }
-
-  /**
-   * Deletes the code unit with an id, including the other half of a surrogate pair. Returns false if it was already
-   * deleted. Throws `CORE_POSITION_INVALID` for an unknown id.
-   */
-  override deleteById(id: string): boolean {
-    const position = this.positionOf(id)
-    if (position === undefined) return super.deleteById(id)
-    const isSecond = this.#isInsidePair(position)
-    this.delete(isSecond ? position - 1 : position, isSecond || this.#isInsidePair(position + 1) ? 2 : 1)
-    return true
-  }
-
-  /** Returns the string if the next edit should be applied to it rather than to a `UnitBuffer`. */
-  #editedString(): string | undefined {
-    if (!FAST_PATHS || this.#edited) return undefined
-    const whole = this.#wholeText() ?? ''
-    if (whole === '') this.#stringEdits = 0
-    return this.#stringEdits++ < STRING_EDITS_MAX ? whole : undefined
-  }
-
-  /** Returns a part of the text, like `String.prototype.slice`. */
-  slice(from = 0, to: number = this.length): string {
-    const whole = this.#wholeText()
-    if (whole !== undefined) return whole.slice(from, to)
-    return this.#edited?.slice(this[$.clamped](from), this[$.clamped](to)) ?? ''
-  }
-
-  /** Returns the whole text. Lone surrogates left by concurrent edits are replaced with U+FFFD. */
-  override toString(): string {
-    this.#whole ??= this.slice()
-    return this.#whole.toWellFormed()
-  }
-
-  toJSON(): string {
-    return this.toString()
+  /** Replaces the whole text. In a document, only the changed words are written. */
+  override set(text: string): void {
+    // The base class refuses a malformed text, and writes the fixed bytes of a seed or migration.
+    if (this[$.place].site.format !== 2 || isReproducible(this) || !isWellFormed(text)) super.set(text)
+    else rewriteText(this, 0, this.toString(), text)
   }
 
   /** @internal */
   override [$.clear](): void {
-    this.#observer?.cleared()
     super[$.clear]()
-    this.#edited = undefined
-    this.#stringEdits = 0
-    this.#whole = undefined
-    this.#unread = undefined
+    this.#spacing = undefined
+    this.#deleted = undefined
   }
 
   /** @internal */
-  protected [$.insertContent](position: number, content: string, offset: number, count: number): void {
-    const whole = this.#editedString()
-    if (whole === undefined) {
-      this.#units().insert(position, content, offset, count)
-      this.#whole = undefined
-    } else {
-      const inserted = content.slice(offset, offset + count)
-      this.#whole = whole === '' ? inserted : whole.slice(0, position) + inserted + whole.slice(position)
+  protected override [$.insertContent](position: number, content: string, offset: number, count: number): void {
+    base[$.insertContent].call(this, position, content, offset, count)
+    this.#spacing?.edited(position)
+    this.#spacing?.edited(position + count)
+  }
+
+  /** @internal */
+  protected override [$.deleteContent](position: number, count: number): void {
+    base[$.deleteContent].call(this, position, count)
+    this.#spacing?.edited(position)
+  }
+
+  /** @internal */
+  protected override [$.arriveHidden](ids: Ids): void {
+    super[$.arriveHidden](ids)
+    const { parentActor, parentCounter, side } = this[$.sequence].placementOf(ids.actor, ids.counter)
+    if (side === LEFT) this.#parents = added(this.#parents, packDot(parentActor, parentCounter))
+  }
+
+  /** @internal */
+  override [$.read](input: Decoder, isOpening?: boolean): Apply {
+    const isDeferred = input.lazy && this.isBottom()
+    const apply = super[$.read](input, isOpening)
+    if (isDeferred) return apply
+    const { context, format } = input
+    return () => {
+      if (this.#spacing) this.#spacing.merging(apply)
+      else apply()
+      const sequence = this[$.sequence]
+      const parents = this.#parents
+      this.#parents = NOTHING_YET
+      if (format !== 2 && !this.#spacing) return
+      const units = context ? candidatesIn(sequence) : parents
+      if (this.#spacing || units.some((unit) => kindOf(sequence, unit))) this.#spaced().receive(units)
     }
-    this.#observer?.inserted(position, content.slice(offset, offset + count))
-    if (this[$.place].site.patches) this.#tellInsert(position, content, offset, count)
   }
 
   /** @internal */
-  protected override [$.loadContent](content: string, count: number): void {
-    this.#unread = undefined
-    this.#edited = undefined
-    this.#stringEdits = 0
-    this.#whole = content
-    this.#observer?.cleared()
-    if (this[$.place].site.patches) this.#tellInsert(0, content, 0, count)
-  }
-
-  #tellInsert(position: number, content: string, offset: number, count: number): void {
-    const value = content.slice(offset, offset + count)
-    emit(this, (path) => ({ type: 'insert', path, index: position, value }))
+  override [$.joinPlain](input: Decoder): boolean {
+    return this.#spacing
+      ? this.#merged(this.#spacing, () => base[$.joinPlain].call(this, input))
+      : base[$.joinPlain].call(this, input)
   }
 
   /** @internal */
-  protected [$.deleteContent](position: number, count: number): void {
-    this.#observer?.deleted(position, count)
-    const whole = this.#editedString()
-    if (whole === undefined) {
-      this.#units().delete(position, count)
-      this.#whole = undefined
-    } else this.#whole = whole.slice(0, position) + whole.slice(position + count)
+  override [$.revert](inverse: Inverse): void {
+    // Undo can be the first use of a loaded text, whose separators are found when its ids are decoded.
+    if (this[$.sequence] && this.#spacing) this.#merged(this.#spacing, () => revertSequence(this, inverse))
+    else revertSequence(this, inverse)
+    this.#deleted = undefined
+  }
+
+  #merged<R>(known: Spacing, merge: () => R): R {
+    const result = known.merging(merge)
+    known.refresh()
+    return result
   }
 
   /** @internal */
-  protected [$.copyContent](position: number, count: number): JsonValue {
-    return this.slice(position, position + count)
+  override [$.writePending](out: Encoder): void {
+    base[$.writePending].call(this, out)
+    this.#spacing?.refresh()
+  }
+
+  #spaced(): Spacing {
+    this.#spacing ??= new Spacing(this, () => {
+      this.inserted = true
+    })
+    return this.#spacing
+  }
+
+  override insert(position: number, text: string): void {
+    // Typing by position in a plain text writes no separators, which would make source code a quarter larger.
+    const isRichOrRequest = this.observer !== undefined || this[$.place].site.observes !== undefined
+    if (!isRichOrRequest || !this.#mayReplace() || !this.#replacesWord(position, text)) super.insert(position, text)
+    else this.#insertSeparated(position > 0 ? unitAt(this, position - 1) : undefined, text)
+  }
+
+  override insertAfter(id: string | undefined, text: string): string[] {
+    const behind = id === undefined ? id : this[$.known](id)
+    const isSeparated = this.#mayReplace() && this.#replacesWord(positionAfter(this, behind), text)
+    return isSeparated ? this.#insertSeparated(behind, text) : super.insertAfter(id, text)
+  }
+
+  /** Repeats an insertion with separators if it had them, or would join a word. Otherwise undefined. @internal */
+  [$.copyWord](id: string | undefined, source: this, from: number, end: number): string[] | undefined {
+    if (this[$.place].site.format !== 2 || isReproducible(this)) return undefined
+    const behind = id === undefined ? id : this[$.known](id)
+    const isSeparated = [from, end].every((position) => source.#spacing?.at(position).length)
+    if (!isSeparated && !joinsWord(this, positionAfter(this, behind), source, [from, end])) return undefined
+    this.#deleted = undefined
+    // The author has not seen the word's new neighbours, so a separator may show at once.
+    return this.#spaced().merging(() => this.#insertSeparated(behind, source.slice(from, end)))
+  }
+
+  #mayReplace(): boolean {
+    return this.#deleted !== undefined || this[$.place].site.observes !== undefined
+  }
+
+  #replacesWord(position: number, text: string): boolean {
+    const { site } = this[$.place]
+    const deleted = this.#deleted
+    this.#deleted = undefined
+    if (site.format !== 2 || position >>> 0 !== position || position > this.length) return false
+    // A request that was based on an earlier version may find its word replaced already.
+    const isLate = site.observes && this.#spacing?.at(position).some((unit) => !sees(site, unit))
+    const replaces = isLate || (deleted !== undefined && this.#wasWordAt(position, deleted))
+    return replaces && isWellFormed(text) && text.trim() !== '' && !isReproducible(this)
+  }
+
+  #wasWordAt(position: number, deleted: number): boolean {
+    const { site } = this[$.place]
+    // Erasing and retyping one's own word is frequent, and needs no separators: anyone else who replaces it has them.
+    const isCorrection = dotActor(deleted) === SELF && (this.#deletedIn !== site.first || isPending(site, deleted))
+    if (isCorrection && !this.#spacing) return false
+    if (needsSpace(this.slice(Math.max(0, position - 1), position + 1))) return false
+    return sideOf(this, deleted, false) === position && (!isCorrection || this.#spacing?.opensAt(position) === true)
+  }
+
+  #insertSeparated(behind: number | undefined, text: string): string[] {
+    this[$.touch]()
+    return super.insertAfter(formatElementId(this[$.place].site, this.#spaced().addPair(behind)), text)
   }
 
   /** @internal */
-  protected [$.pasteContent](copied: JsonValue, behind: number | undefined): number {
-    const text = copied as string
-    return this[$.insertBehindSlot](behind, text, text.length)
+  protected override [$.deleteRange](position: number, count: number): void {
+    if (this.#spacing && !isReproducible(this)) this.#spacing.replaceSpaces(position, count)
+    base[$.deleteRange].call(this, position, count)
   }
 
   /** @internal */
-  protected [$.writePlaced]({ writer }: Encoder, from: number, count: number): void {
-    if (this.#edited?.write(writer, from, count) !== true) writer.string(this.slice(from, from + count), writeWtf8)
+  protected override [$.removeElement](unit: number): void {
+    if (this.#spacing && !isReproducible(this)) this.#spacing.replaceSpaces(this[$.shownAt](unit) as number, 1)
+    super[$.removeElement](unit)
   }
 
   /** @internal */
-  protected [$.writeContent](out: Encoder, sources: readonly Source<string>[]): void {
-    const [only] = sources
-    if (sources.length === 1 && only && only.content === undefined) {
-      this[$.writePlaced](out, only.from, only.count)
+  protected override [$.forget](actor: number, counter: number, count: number): void {
+    const unit = packDot(actor, counter)
+    if (this.#spacing?.has(unit)) {
+      this.#spacing.raise(unit, REMOVED)
       return
     }
-    const texts = sources.map(({ content, from, count }) => (content ?? this).slice(from, from + count))
-    out.writer.string(texts.join(''), writeWtf8)
-  }
-
-  /** @internal */
-  protected override [$.passContent]({ reader }: Decoder): void {
-    this.#observer?.cleared()
-    const from = reader.at
-    reader.skip(reader.varint())
-    this.#unread = new Reader(reader.bytes, from, reader.at)
-  }
-
-  /** @internal */
-  protected override [$.writeTyped](out: Encoder, counter: number): boolean {
-    const position = this[$.sequence].typedAt(SELF, counter)
-    const unit = position < 0 || !this.#edited ? 128 : this.#edited.unit(position)
-    if (unit > 127) return false
-    writeTyped(out, unit, counter)
-    return true
-  }
-
-  /** @internal */
-  protected override [$.joinTyped](input: Decoder): boolean {
-    const counter = input.first
-    const unit = readTyped(input.reader, counter)
-    if (unit < 0 || unit > 127) return false
-    const position = this[$.sequence].extend(input.author as number, counter)
-    if (position < 0) return false
-    this[$.insertContent](position, String.fromCharCode(unit), 0, 1)
-    return true
-  }
-
-  /** @internal */
-  protected [$.readContent]({ reader }: Decoder, count: number): string {
-    const text = reader.string(Infinity, readWtf8)
-    if (text.length !== count) reader.invalid('invalid length')
-    return text
+    base[$.forget].call(this, actor, counter, count)
+    this.#deleted = unit
+    this.#deletedIn = this[$.place].site.first
   }
 }

@@ -4,8 +4,8 @@
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { withAnchors } from '../format-1/copied-anchors.ts'
 import { addHidden } from '../rich/block-ends.ts'
+import { withAnchors } from '../rich/copied-anchors.ts'
 import { type Anchor, Anchors, byAge, type Format, place, readFormat } from '../rich/formats.ts'
 import { EMBEDDED, isMark } from '../rich/names.ts'
 import { inOrder, unitAt } from '../rich/units.ts'

@@ -1,29 +1,27 @@
 /** The edits that turn a plain text into another. */
 import { type Difference, textDifference } from '../codec/difference.ts'
+import type { TextContent } from '../containers/text-content.ts'
 import * as $ from '../kernel/members.ts'
-import type { Text } from '../types/text.ts'
-import { type TextChange, wordChanges, wordsIn } from './words.ts'
+import { type TextChange, WORDS_AND_DATES, wordChanges } from './words.ts'
 
-/** Diffs two texts, for a document of the given format. */
-export function textChanges(before: string, after: string, format?: number): TextChange[] {
+/** Diffs two texts by words. */
+export function textChanges(before: string, after: string): TextChange[] {
   if (before === after) return []
-  return wordChanges(before, after, wordsIn(format)).map(({ at, count, inserted }) => {
-    const { start, end } = keptEnds(before.slice(at, at + count), inserted, format)
+  return wordChanges(before, after, WORDS_AND_DATES).map(({ at, count, inserted }) => {
+    const { start, end } = keptEnds(before.slice(at, at + count), inserted)
     const added = inserted.slice(start, inserted.length - end)
     return withSpaceBehind(before, { at: at + start, count: count - start - end, inserted: added })
   })
 }
 
 /**
- * Returns how much of a changed word stays at each end: nothing, unless letters were only added or only removed. In
- * format 2, which keeps replacements apart, that must be a single letter, as when a form saves on every key.
+ * Returns how much of a changed word stays at each end: nothing, unless a single letter was added or removed, as when a
+ * form saves on every key.
  */
-export function keptEnds(before: string, after: string, format?: number): Difference {
+export function keptEnds(before: string, after: string): Difference {
   const kept = textDifference(before, after)
   const [removed, added] = [before, after].map((word) => word.slice(kept.start, word.length - kept.end))
-  return (removed && added) || (format === 2 ? /\d|\S\S/ : /^\d+$/).test(`${removed}${added}`)
-    ? { start: 0, end: 0 }
-    : kept
+  return (removed && added) || /\d|\S\S/.test(`${removed}${added}`) ? { start: 0, end: 0 } : kept
 }
 
 /** Makes added or removed words take the space behind them. If writers chose differently, words would run together. */
@@ -34,11 +32,11 @@ function withSpaceBehind(before: string, change: TextChange): TextChange {
 }
 
 /** Replaces `present`, the content of a text at `start`, by editing only the differences. */
-export function rewriteText(text: Text, start: number, present: string, wanted: string): void {
-  const { format, inverses } = text[$.place].site
+export function rewriteText(text: TextContent, start: number, present: string, wanted: string): void {
+  const { inverses } = text[$.place].site
   let shift = start
-  for (const { at, count, inserted } of textChanges(present, wanted, format)) {
-    const replaces = format === 2 && count > 0
+  for (const { at, count, inserted } of textChanges(present, wanted)) {
+    const replaces = count > 0
     // Inside the old word, the new one keeps its place between concurrent insertions. But if undo can restore that
     // word, later edits of the new one would split it. The new one then goes before the first space, or else in front.
     const position = at + shift + (inverses ? Math.max(0, present.slice(at, at + count + 1).indexOf(' ')) : 1)

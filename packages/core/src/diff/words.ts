@@ -11,16 +11,14 @@ export interface TextChange {
 const LINES = /[^\n]+\n*|\n+/g
 /** In scripts without spaces, each character is a word. */
 const WORDS = /(?:(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]|[.,](?=\d))+|./gsu
-/** Format 2 keeps concurrent replacements apart, so it can also take a date or time as one word. */
-const WORDS_AND_DATES =
+/** Also takes a date or time as one word, so that concurrent replacements of it do not mix. */
+export const WORDS_AND_DATES: RegExp =
   /(?:\d[:/-](?=\d)|(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]|[.,](?=\d))+|./gsu
 /** Texts that share less than this fraction of the shorter one are treated as unrelated, and replaced whole. */
 const SHARED_MIN = 1 / 3
 
-export const wordsIn = (format?: number): RegExp => (format === 2 ? WORDS_AND_DATES : WORDS)
-
 /** Splits a text into its words and the single characters between them. */
-export const tokensOf = (text: string, format?: number): string[] => text.match(wordsIn(format)) ?? []
+export const tokensOf = (text: string): string[] => text.match(WORDS_AND_DATES) ?? []
 
 /** Whether a character can be part of a longer word. */
 export const isLetter = (character = ''): boolean => character !== '' && tokensOf(`a${character}`).length === 1

@@ -1,7 +1,7 @@
 /** Serializable container addresses. An address also resolves to the copy that replaces a deleted container. */
 
+import { ifUnlocked } from '../format-2/hidden-undo.ts'
 import type { Container, Effect, Inverse } from '../kernel/container.ts'
-import { laterFormat } from '../kernel/later-format.ts'
 import { revertIn } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
@@ -70,7 +70,7 @@ function isInDeletedNode(container: Container): boolean {
   const { parent } = container[$.place]
   if (!parent) return false
   return (
-    (parent[$.tag] === tags.tree && !parent[$.showsChild](container) && !laterFormat?.find(container)) ||
+    (parent[$.tag] === tags.tree && !parent[$.showsChild](container) && !ifUnlocked(container)) ||
     isInDeletedNode(parent)
   )
 }

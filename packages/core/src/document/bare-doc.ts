@@ -10,13 +10,13 @@
 import { withBudget } from '../budget.ts'
 import type { Actor, ActorId } from '../causality/actor.ts'
 import { dotActor, dotCounter } from '../causality/dot.ts'
+import { isReservedActor } from '../causality/reserved-actors.ts'
 import { includes, type VersionVector } from '../causality/version-vector.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { plainBytes } from '../codec/reader.ts'
 import { refuse } from '../errors.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
-import type { FormatChoice, IsNew } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
 import { SELF } from '../kernel/site.ts'
@@ -41,8 +41,7 @@ import { encodeSnapshot } from './snapshot.ts'
 /** The base class of `SchemaDoc`: a document that can be edited, merged and stored, without undo. */
 export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends Handle {
   // Copied from the options object, whose hidden class can vary between documents and would deoptimize `change`.
-  readonly #schema: (Schema<S> & Partial<FormatChoice>) | undefined
-  readonly #isNew: IsNew | undefined
+  readonly #schema: Schema<S> | undefined
   readonly #replica: Replica
   readonly #site: ContainerSite
   #writer: ChangeWriter | undefined
@@ -53,7 +52,6 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     const { schema, incarnation, types = typesIn(schema) } = options
     checkIncarnation(incarnation)
     this.#schema = schema
-    this.#isNew = options.isNew
     this.#replica = new Replica(options, types, schema)
     this.#site = this.#replica.site
   }
@@ -131,7 +129,8 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     site.inverses = effects
     site.touched = false
     const { format } = site
-    this.#schema?.begin?.(site, this.#isNew, this)
+    // Seeds and migrations are named by their hash, so they keep the format of what they are written on.
+    if (format !== 2 && !isReservedActor(this.actor.id)) site.format = 2
     try {
       if (options.timeMicros !== undefined) site.startAt(options.timeMicros)
       site.open = true

@@ -33,11 +33,6 @@ export interface DocOptions<S extends FieldSpecs> {
    * further behind then receive a snapshot.
    */
   readonly history?: boolean
-  /**
-   * Tells whether an edit may give format 2 to a document whose incarnation ends with `.f-2`. Without this function, a
-   * document takes the format of its schema while it has no changes except a seed.
-   */
-  readonly isNew?: () => boolean
 }
 
 /** Options for creating an empty document. */

@@ -32,7 +32,7 @@ export function editedPlace({ bytes, payloadAt, actors }: Change): string | unde
       const part = reader.view(reader.varint())
       if (!read(new Reader(part), tag, below)) return false
     }
-    // In format 2, the deletions of a list follow its elements.
+    // The revocable deletions of a list follow its elements.
     return reader.remaining === 0
   }
   if (!read(new Reader(bytes, payloadAt), tags.struct, '')) return undefined

@@ -29,8 +29,8 @@ export interface GraphOptions {
   /** Forbids cycles. If concurrent edges form a cycle, its oldest edge is hidden; see `Graph.hidden`. */
   readonly acyclic?: boolean
   /**
-   * How to resolve a new edge whose node is deleted concurrently. `keep` (the default) restores the node, in format 1
-   * without its content. `follow` hides the edge until the node exists again.
+   * How to resolve a new edge whose node is deleted concurrently. `keep` (the default) restores the node.
+   * `follow` hides the edge until the node exists again.
    */
   readonly edges?: 'keep' | 'follow'
 }

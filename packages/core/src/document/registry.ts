@@ -2,7 +2,6 @@
 
 import type { Container, Place } from '../kernel/container.ts'
 import { enableDeferral } from '../kernel/deferral.ts'
-import { classFor } from '../kernel/later-format.ts'
 import { requireResettable, type Spec, specIn } from '../kernel/spec.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
 import { GCounter } from '../types/g-counter.ts'
@@ -46,7 +45,7 @@ export function createContainer(tag: number, place: Place): Container | undefine
   if (isRegister(tag)) return openRegister(tag, place)
   enableDeferral()
   const Type = constructors.get(tag)
-  return Type && new (classFor(tag, Type))(place)
+  return Type && new Type(place)
 }
 
 /** Returns the spec for a type name, for tools without a schema. */

@@ -24,11 +24,7 @@ export interface Reseeded<S extends FieldSpecs, D = BareDoc<S>> {
   readonly failed?: readonly number[]
 }
 
-export interface Reseeder {
-  <S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Reseeding<S, D>): Reseeded<S, D>
-  /** Whether the history must be repeated even on the same seed. Missing if this reseeder cannot repeat edits. */
-  wouldUpgrade?<S extends FieldSpecs>(stored: BareDoc<S>, history: readonly Uint8Array[]): boolean
-}
+export type Reseeder = <S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Reseeding<S, D>) => Reseeded<S, D>
 
 export const RESEED: unique symbol = Symbol.for('joinery.reseed')
 

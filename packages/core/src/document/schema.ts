@@ -13,7 +13,6 @@ import { refuse } from '../errors.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { enableDeferral } from '../kernel/deferral.ts'
 import { Handle } from '../kernel/handle.ts'
-import { classFor, laterFormat } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import { type HandleOf, recordSpecs, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import { rewriteNodes } from '../map/rewrite.ts'
@@ -82,7 +81,7 @@ function specBy<C extends Container>(tag: number, Type: new (place: Place) => C)
   return {
     tag,
     resettable: tags.isResettable(tag),
-    create: (place) => new (classFor(tag, Type))(place),
+    create: (place) => new Type(place),
     handle: (container) => container as C,
   }
 }
@@ -177,7 +176,7 @@ export function orMap<H = unknown>(values?: Spec<H> & Removable<H>): Spec<OrMap<
     tag: tags.ormap,
     resettable: true,
     inner: values === undefined ? [] : [values],
-    create: (place) => new (classFor(tags.ormap, OrMap))<H>(place),
+    create: (place) => new OrMap<H>(place),
     handle: (container) => (container as OrMap<H>)[$.bind](values),
     json: (container) => (container as OrMap<H>)[$.bind](values).toJSON(),
   }
@@ -191,7 +190,7 @@ export function list<E>(elements?: Spec<E>): Spec<Rga<E>> {
     tag: tags.rga,
     resettable: true,
     inner: elements ? [elements] : [],
-    create: (place) => new (classFor(tags.rga, Rga))<E>(place),
+    create: (place) => new Rga<E>(place),
     handle: (container) => (container as Rga<E>)[$.bind](elements, fill),
     json: (container) => (container as Rga<E>)[$.bind](elements).toJSON(),
   }
@@ -212,7 +211,7 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
     rewriteNodes,
     resettable: true,
     inner: [nodes],
-    create: (place) => new (classFor(tags.tree, Tree))<StructFields<S>>(place),
+    create: (place) => new Tree<StructFields<S>>(place),
     handle: (container) => (container as Tree<StructFields<S>>)[$.bind](nodes, fill),
     json: (container) => (container as Tree<StructFields<S>>)[$.bind](nodes).toJSON(),
   }
@@ -222,8 +221,8 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
 /** Options of `struct`. */
 export interface StructOptions<S extends FieldSpecs> {
   /**
-   * Fields (`lww` or `mvRegister`) that must have a value for the record to be visible. Without this, a record in a map
-   * or graph that is concurrently deleted and edited reappears with only the edited fields in format 1.
+   * Fields (`lww` or `mvRegister`) that must have a value for a record in a map or graph to be visible. This hides the
+   * fragments that a deletion of format 1 and a concurrent edit have left.
    */
   readonly required?: readonly (keyof S & string)[]
 }
@@ -258,19 +257,9 @@ export function recordSpec<S extends FieldSpecs>(fields: S): StructSpec<S> {
   return spec
 }
 
-/** Options of `defineSchema`. */
-export interface SchemaOptions {
-  /** The format of new documents; existing ones keep theirs. Default 1. Format 2 needs `enableFormat2`. */
-  readonly format?: 1 | 2
-}
-
 /** Declares the root fields of a document. */
-export function defineSchema<S extends FieldSpecs>(fields: S, options: SchemaOptions): Schema<S>
-export function defineSchema<S extends FieldSpecs>(fields: S): Schema<S>
-export function defineSchema<S extends FieldSpecs>(fields: S, options: SchemaOptions = {}): Schema<S> {
-  const choice =
-    options.format === 2 && (laterFormat?.choice ?? refuse('CORE_FORMAT_UNSUPPORTED', 'call enableFormat2()'))
-  const schema = Object.assign(recordSpec(fields), choice)
+export function defineSchema<S extends FieldSpecs>(fields: S): Schema<S> {
+  const schema = recordSpec(fields)
   learnTypes(schema)
   return schema
 }

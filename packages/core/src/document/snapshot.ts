@@ -17,7 +17,6 @@ import { Decoder, Encoder } from '../kernel/codec.ts'
 import type { Container } from '../kernel/container.ts'
 import type { Apply, State } from '../kernel/contract.ts'
 import { actorsOf, blockFormat, KIND_SNAPSHOT, kindIn, readActors, readKind, writeActors } from '../kernel/frame.ts'
-import { laterFormat } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
@@ -103,7 +102,7 @@ interface Preamble {
 
 export function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   const reader = new Reader(bytes)
-  if (readKind(reader, laterFormat?.number) !== KIND_SNAPSHOT) reader.invalid('unexpected type')
+  if (readKind(reader, 2) !== KIND_SNAPSHOT) reader.invalid('unexpected type')
   if (reader.varint() !== 0) reader.invalid('unknown flags')
   const check = readUint32(reader)
   if (checksum32(bytes.subarray(reader.at)) !== check) reader.invalid('damaged snapshot')

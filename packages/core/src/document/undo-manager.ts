@@ -1,14 +1,15 @@
 /**
  * Selective undo and redo of the local actor's changes (Sun et al.). An undo is an ordinary change: it reverts only
  * effects that are still visible, and keeps later remote edits. Deleted content is saved in the undo step, and undo
- * shows it again: in format 2 under the same ids, in format 1 as a copy.
+ * shows it again: under the same ids, or as a copy if it has been purged.
  *
  * Cost: none without a manager; otherwise one entry per mutation, plus the content of each deletion.
  */
 
 import type { JsonValue } from '../codec/json.ts'
+import { withWholeCreations } from '../format-2/creation-undo.ts'
+import { unlockHidden } from '../format-2/hidden-undo.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
-import { laterFormat } from '../kernel/later-format.ts'
 import { noteDeleted } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { type Address, SharedEdits } from '../kernel/shared-edits.ts'
@@ -188,7 +189,8 @@ export class UndoManager {
     this.#closed = true
     try {
       return this.#change(() => {
-        const effects = laterFormat?.undo(this.#root, step.effects) ?? step.effects
+        const effects = withWholeCreations(this.#root, step.effects)
+        unlockHidden(this.#root, effects)
         // If an element is kept because others have edited it, do not revert anything inside it.
         const spared = effects.flatMap((effect) => sparedBy(this.#root, effect, this.#schema))
         for (const effect of effects.toReversed()) {

@@ -26,7 +26,7 @@ export function scopeOf<R extends object>(root: R, field: UndoField<R>): Scope {
   const wanted = addressOf(containerOf(handle))
   return (address) => {
     if (address[0] !== wanted[0]) return false
-    // Resolve the address, because in format 1 a restored element is a copy with another id.
+    // Resolve the address, because a restored element may be a copy with another id.
     const found = follow(top, address.slice(0, wanted.length))
     return found !== undefined && isSameJson(addressOf(found), wanted)
   }

@@ -5,11 +5,11 @@
 
 import { follow } from '../document/address.ts'
 import type { Container } from '../kernel/container.ts'
-import type { StepEffect } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import type { Address } from '../kernel/shared-edits.ts'
 import { isEditedByOthers } from '../map/last-editor.ts'
 import type { OrMap } from '../types/or-map.ts'
+import type { StepEffect } from './hidden-undo.ts'
 
 /** A value that a step has created, and the later effects inside it. */
 interface Creation {

@@ -9,33 +9,23 @@ import type { Container, Decoder, Encoder } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import type { RegisterDelta } from '../kernel/registers/register-block.ts'
-import type { DotWrites, Keep } from '../kernel/registers/register-state.ts'
+import { DotWrites, type Keep } from '../kernel/registers/register-state.ts'
 import type { Stamp, Write } from '../kernel/registers/writes.ts'
 import type { VoidEdit } from '../kernel/repairs.ts'
 import { hasContent } from '../kernel/shared-edit-marks.ts'
 import { SELF, type Site } from '../kernel/site.ts'
-import type { Slot } from '../types/slots.ts'
 import { type Generation, integerOf, NEVER_REMOVED } from './generation.ts'
+
+/** A map's entry. */
+interface Slot {
+  readonly state: DotWrites
+  readonly child: Container | undefined
+}
 
 export const generation: unique symbol = Symbol.for('joinery.generation')
 
 interface Holder extends Container {
   [generation]?(key: string, tag: number): Generation
-}
-
-interface Existence extends DotWrites {
-  /** The creation time of the value that is present, or was present until a local removal. */
-  readonly created: number
-  /** Whether the purged value has been edited. */
-  readonly hasLateEdits: boolean
-  /** A write by this device, even one that names a purged value. */
-  readonly ownWrite: Write | undefined
-  /** Call when the generation has changed. */
-  refresh(): void
-  /** Call before pasting a purged value. Concurrent copies share their text, so they must be purged together. */
-  expectCopy(): void
-  /** Marks the present value as created now. */
-  renew(site: Site): void
 }
 
 export const existenceOf = ({ state }: Slot): Existence => state as Existence
@@ -73,115 +63,120 @@ function generationFor(value: Container): Generation {
 const copyOf = ({ dot, time, by, value }: Write): Write => ({ dot, time, by, value })
 const ABSENT: Write = { dot: 0, time: 0, by: undefined, value: null }
 
-export function purgeableExistence(Base: typeof DotWrites): unknown {
-  return class extends Base implements Existence {
-    readonly #value: Container
-    /** All writes in order, while some of them are hidden. */
-    #all: readonly Write[] | undefined
-    #removed = 0
-    /** The change that pastes a copy. */
-    #copiedIn = -1
+export class Existence extends DotWrites {
+  readonly #value: Container
+  /** All writes in order, while some of them are hidden. */
+  #all: readonly Write[] | undefined
+  #removed = 0
+  /** The change that pastes a copy. */
+  #copiedIn = -1
 
-    constructor(value: Container) {
-      super()
-      this.#value = value
-    }
+  constructor(value: Container) {
+    super()
+    this.#value = value
+  }
 
-    get created(): number {
-      return this.dot === 0 ? this.#removed : this.live().reduce((max, { value }) => Math.max(max, integerOf(value)), 0)
-    }
+  /** The creation time of the value that is present, or was present until a local removal. */
+  get created(): number {
+    return this.dot === 0 ? this.#removed : this.live().reduce((max, { value }) => Math.max(max, integerOf(value)), 0)
+  }
 
-    get hasLateEdits(): boolean {
-      return this.#all !== undefined
-    }
+  /** Whether the purged value has been edited. */
+  get hasLateEdits(): boolean {
+    return this.#all !== undefined
+  }
 
-    get ownWrite(): Write | undefined {
-      return (this.#all ?? this.live()).find(({ dot }) => this.#value[$.place].site.isOfDevice(dotActor(dot)))
-    }
+  /** A write by this device, even one that names a purged value. */
+  get ownWrite(): Write | undefined {
+    const { site } = this.#value[$.place]
+    return (this.#all ?? this.live()).find(({ dot }) => site.isOfDevice(dotActor(dot)))
+  }
 
-    #show([winner = ABSENT, ...rest]: readonly Write[]): void {
-      Object.assign(this, winner, { rest: rest.length > 0 ? rest : undefined })
-    }
+  #show([winner = ABSENT, ...rest]: readonly Write[]): void {
+    Object.assign(this, winner, { rest: rest.length > 0 ? rest : undefined })
+  }
 
-    #showAll(): void {
-      if (this.#all) this.#show(this.#all)
-      this.#all = undefined
-    }
+  #showAll(): void {
+    if (this.#all) this.#show(this.#all)
+    this.#all = undefined
+  }
 
-    refresh(): void {
-      this.#showAll()
-      const { purged } = generationFor(this.#value)
-      if (purged < 0) return
-      const all = this.live().map(copyOf)
-      const current = all.filter(({ value }) => value === null || integerOf(value) > purged)
-      if (current.length === all.length) return
-      this.#all = all
-      this.#show(current)
-    }
+  /** Call when the generation has changed. */
+  refresh(): void {
+    this.#showAll()
+    const { purged } = generationFor(this.#value)
+    if (purged < 0) return
+    const all = this.live().map(copyOf)
+    const current = all.filter(({ value }) => value === null || integerOf(value) > purged)
+    if (current.length === all.length) return
+    this.#all = all
+    this.#show(current)
+  }
 
-    #now(site: Site): number {
-      return Math.max(Math.floor(site.time() / 1000), generationFor(this.#value).created + 1, this.created + 1)
-    }
+  #now(site: Site): number {
+    return Math.max(Math.floor(site.time() / 1000), generationFor(this.#value).created + 1, this.created + 1)
+  }
 
-    /** Existence is written before an edit, so an absent value with content is one that returns. */
-    #creation(site: Site): number | null {
-      if (!namesCreation(site)) return null
-      if (this.dot === 0 && this.#copiedIn !== site.stamp && !hasContent(this.#value)) return this.#now(site)
-      const { created, purged } = generationFor(this.#value)
-      return Math.max(this.dot === 0 ? created : this.created, purged + 1)
-    }
+  /** Existence is written before an edit, so an absent value with content is one that returns. */
+  #creation(site: Site): number | null {
+    if (!namesCreation(site)) return null
+    if (this.dot === 0 && this.#copiedIn !== site.stamp && !hasContent(this.#value)) return this.#now(site)
+    const { created, purged } = generationFor(this.#value)
+    return Math.max(this.dot === 0 ? created : this.created, purged + 1)
+  }
 
-    expectCopy(): void {
-      this.#copiedIn = this.#value[$.place].site.stamp
-    }
+  /** Call before pasting a purged value. Concurrent copies share their text, so they must be purged together. */
+  expectCopy(): void {
+    this.#copiedIn = this.#value[$.place].site.stamp
+  }
 
-    renew(site: Site): void {
-      if (namesCreation(site)) this.set(site, this.#now(site), undefined, 'unseen')
-    }
+  /** Marks the present value as created now. */
+  renew(site: Site): void {
+    if (namesCreation(site)) this.set(site, this.#now(site), undefined, 'unseen')
+  }
 
-    override set(site: Site, value: JsonValue, stamp: Stamp | undefined, keep: Keep): void {
-      const created = value ?? this.#creation(site)
-      this.#showAll()
-      super.set(site, created, stamp, keep)
-      this.refresh()
-    }
+  override set(site: Site, value: JsonValue, stamp: Stamp | undefined, keep: Keep): void {
+    const created = value ?? this.#creation(site)
+    this.#showAll()
+    super.set(site, created, stamp, keep)
+    this.refresh()
+  }
 
-    override add(site: Site): void {
-      const created = this.#creation(site)
-      this.#showAll()
-      super.add(site, created)
-      this.refresh()
-    }
+  override add(site: Site): void {
+    const created = this.#creation(site)
+    this.#showAll()
+    super.add(site, created)
+    this.refresh()
+  }
 
-    override remove(site: Site): void {
-      this.#removed = this.created
-      this.#showAll()
-      super.remove(site)
-      this.refresh()
-    }
+  override remove(site: Site): void {
+    this.#removed = this.created
+    this.#showAll()
+    super.remove(site)
+    this.refresh()
+  }
 
-    override join(input: Decoder, delta: RegisterDelta, keep: Keep): boolean {
-      this.#showAll()
-      const isChanged = super.join(input, delta, keep)
-      this.refresh()
-      if (isChanged && this.#all && this.dot === 0) input.site.repairs.lateWrites += 1
-      return isChanged
-    }
+  override join(input: Decoder, delta: RegisterDelta, keep: Keep): boolean {
+    this.#showAll()
+    const isChanged = super.join(input, delta, keep)
+    this.refresh()
+    if (isChanged && this.#all && this.dot === 0) input.site.repairs.lateWrites += 1
+    return isChanged
+  }
 
-    override writeState(out: Encoder): void {
-      this.#showAll()
-      super.writeState(out)
-      this.refresh()
-    }
+  override writeState(out: Encoder): void {
+    this.#showAll()
+    super.writeState(out)
+    this.refresh()
+  }
 
-    override isBottom(site: Site): boolean {
-      return super.isBottom(site) && !this.#all
-    }
+  override isBottom(site: Site): boolean {
+    return super.isBottom(site) && !this.#all
+  }
 
-    override clear(): void {
-      super.clear()
-      this.#all = undefined
-      this.#removed = 0
-    }
+  override clear(): void {
+    super.clear()
+    this.#all = undefined
+    this.#removed = 0
   }
 }

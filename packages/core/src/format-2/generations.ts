@@ -1,31 +1,38 @@
 /** The extension of a map: the generation of each value that has been removed. */
 import type { Decoder, Encoder } from '../kernel/container.ts'
 import { emptyPart, hasExtension } from '../kernel/parts.ts'
-import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
-import type { WritesDelta } from '../kernel/registers/writes-delta.ts'
+import { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
+import { readWrites, type WritesDelta } from '../kernel/registers/writes-delta.ts'
 import type { Site } from '../kernel/site.ts'
 import { isRegister } from '../types/registers.ts'
 import type { Slot } from '../types/slots.ts'
-import { type Generation, generationOf } from './generation.ts'
+import { type Generation, generationOf, hidesWrites } from './generation.ts'
 
 type SlotName = Pick<Slot, 'key' | 'tag'>
 
+/** Reads an extension, and tells whether the body alone may show a value that has been purged. */
+export function hasTombstones(input: Decoder): boolean {
+  while (hasExtension(input)) {
+    input.reader.skip(1)
+    const { single, block } = readWrites(input)
+    if ((block?.values ?? [single?.value]).some(hidesWrites)) return true
+  }
+  return false
+}
+
 export class Generations {
   readonly #site: Site
-  readonly #Table: typeof KeyedWrites
   /** By the type of the value. */
   readonly #tables = new Map<number, KeyedWrites>()
   /** The types whose table belongs in the next delta. */
   readonly #edited = new Set<number>()
 
-  /** @param Table is passed in, because importing it would add it to pages that have no map. */
-  constructor(site: Site, Table: typeof KeyedWrites) {
+  constructor(site: Site) {
     this.#site = site
-    this.#Table = Table
   }
 
   #table(tag: number): KeyedWrites {
-    if (!this.#tables.has(tag)) this.#tables.set(tag, new this.#Table())
+    if (!this.#tables.has(tag)) this.#tables.set(tag, new KeyedWrites())
     return this.#tables.get(tag) as KeyedWrites
   }
 
@@ -86,10 +93,10 @@ export class Generations {
     while (hasExtension(input)) {
       const tag = input.reader.byte()
       if (deltas.has(tag) || isRegister(tag)) input.reader.invalid('unexpected type')
-      deltas.set(tag, this.#Table.read(input))
+      deltas.set(tag, readWrites(input))
     }
     for (const tag of input.context ? this.#tables.keys() : []) {
-      if (!deltas.has(tag)) deltas.set(tag, this.#Table.read(emptyPart(input)))
+      if (!deltas.has(tag)) deltas.set(tag, readWrites(emptyPart(input)))
     }
     return () =>
       [...deltas].flatMap(([tag, delta]) => {

@@ -3,9 +3,14 @@
  * when the other user undoes too. A step that restores nothing leaves hidden records alone: its author could not see
  * what it removes.
  */
-import type { Container } from '../kernel/container.ts'
-import type { StepEffect } from '../kernel/later-format.ts'
+import type { Container, Inverse } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
+import type { Address } from '../kernel/shared-edits.ts'
+
+export interface StepEffect {
+  readonly address: Address
+  readonly inverse: Inverse
+}
 
 export const hiddenChild: unique symbol = Symbol.for('joinery.hiddenChild')
 

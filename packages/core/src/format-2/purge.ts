@@ -42,7 +42,7 @@ const byAge = ([, a]: Found, [, b]: Found): number => b.seconds - a.seconds
 
 /**
  * Permanently removes the deleted content in a list, map, tree, text or record, at any depth. Call it inside a change.
- * Neither undo nor a concurrent edit brings that content back. Does nothing in format 1.
+ * Neither undo nor a concurrent edit brings that content back.
  * @param only the id of one deleted element or node, or one removed key of this map.
  */
 export function purge(value: object, only?: string): void {

@@ -3,12 +3,12 @@
  * give exactly the text that its author asked for, so it pins or removes the separators that would change.
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
+import type { TextContent } from '../containers/text-content.ts'
 import { needsSpace } from '../diff/words.ts'
 import { isOwn } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { sees } from '../kernel/seen.ts'
 import { hiddenAt, unitAt } from '../rich/units.ts'
-import type { Text } from '../types/text.ts'
 import { showElements } from './elements.ts'
 import {
   AUTOMATIC,
@@ -23,7 +23,7 @@ import {
 } from './separators.ts'
 
 export class Spacing {
-  readonly #text: Text
+  readonly #text: TextContent
   readonly #pairs: Pairs = new Map()
   readonly #onWrite: () => void
   /** Separators whose surroundings have changed. */
@@ -31,7 +31,7 @@ export class Spacing {
   #activity: 'editing' | 'merging' | 'refreshing' = 'editing'
 
   /** @param onWrite called when tombstones are added to the change in progress. */
-  constructor(text: Text, onWrite: () => void) {
+  constructor(text: TextContent, onWrite: () => void) {
     this.#text = text
     this.#onWrite = onWrite
   }

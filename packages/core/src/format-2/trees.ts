@@ -1,106 +1,53 @@
-/** Trees whose deleted nodes expire. In a document of format 1 they behave as their base class does. */
+/** How the deleted nodes of a tree expire, and how they return after a purge. */
 
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { type Container, type Decoder, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
+import { type Decoder, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { copyOf } from '../kernel/copying.ts'
 import { formatElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
-import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
-import type { CopiedNode } from '../tree/copy.ts'
+import { readWrites } from '../kernel/registers/writes-delta.ts'
+import { type CopiedNode, pasteNodes } from '../tree/copy.ts'
 import type { Showing } from '../tree/edits.ts'
+import type { TreeOperations as Tree } from '../tree/operations.ts'
+import { ERASED, type NodePlaces, nodeOf, PURGED } from '../types/node-places.ts'
 import type { Slot } from '../types/slots.ts'
-import type { Struct } from '../types/struct.ts'
-import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
-import { existenceOf, generation, hasRemains, isAtRisk, isMissed, isPresent, missedEdits } from './existence.ts'
-import { type Generation, isTombstone } from './generation.ts'
-import { type Expiring, encodedSize, type Hidden, type Hiding, hidden, tombstones } from './hidden.ts'
-import { hiddenChild, ifUnlocked, lock } from './hidden-undo.ts'
-import { ERASED, nodeOf, PURGED, type PurgeablePlaces } from './node-places.ts'
+import { existenceOf, hasRemains, isAtRisk, isMissed, isPresent, missedEdits } from './existence.ts'
+import { isTombstone } from './generation.ts'
+import { type Expiring, encodedSize, type Hidden } from './hidden.ts'
 
-const placesOf = (tree: Tree) => tree[$.nodes].places as PurgeablePlaces
+const placesOf = (tree: Tree) => tree[$.nodes].places
 
 /** Whether a node has been purged, but not deleted permanently. */
-const mayReturn = (places: PurgeablePlaces, id: string): boolean =>
+const mayReturn = (places: NodePlaces, id: string): boolean =>
   places.isPurged(id) && places.generation(id).number !== ERASED
 
 /** Returns the nodes that an undo record may show again. */
-function shownBy([does, nodes]: Inverse): string[] {
+export function shownBy([does, nodes]: Inverse): string[] {
   if (does === 'remake') return [nodes as string]
   return does === 'show' ? (nodes as unknown as Showing[]).map(([id]) => id) : []
 }
 
-export function purgeableTree(Base: typeof Tree): unknown {
-  return class extends Base implements Hiding {
-    [generation](id: string): Generation {
-      return placesOf(this).generation(id)
-    }
+/** Reverts the record that `savingDeleted` has made: writes the saved nodes again that have been purged. */
+export function restorePurged(tree: Tree, saved: readonly CopiedNode[]): void {
+  writeAgain(
+    tree,
+    saved.filter(([id]) => mayReturn(placesOf(tree), id)),
+  )
+}
 
-    /** A node that replaces a deleted one is a new value, which a concurrent purge leaves alone. */
-    override create(...values: Parameters<Tree['create']>): Struct {
-      const { id = '' } = (values[1] ?? {}) as { id?: string }
-      const replaced = !this.has(id) && this[$.nodes].slotOf(id)
-      const node = super.create(...values)
-      if (replaced && this.has(id)) existenceOf(replaced).renew(this[$.place].site)
-      return node
-    }
-
-    override delete(id: string): boolean {
-      return savingDeleted(this, () => super.delete(id))
-    }
-
-    override [$.revert](inverse: Inverse): void {
-      const places = placesOf(this)
-      if (inverse[0] === 'keep') {
-        const saved = inverse[1] as unknown as CopiedNode[]
-        writeAgain(
-          this,
-          saved.filter(([id]) => mayReturn(places, id)),
-        )
-        return
-      }
-      const extended = withUndoneChildren(this, inverse)
-      for (const id of shownBy(extended)) lock(this[$.childAt](id))
-      savingDeleted(this, () => super[$.revert](extended))
-    }
-
-    [hiddenChild](id: string): Container | undefined {
-      return this[$.shape].get(id)?.shows === false ? this[$.childAt](id) : undefined
-    }
-
-    override [$.childTouched](child: Container): void {
-      const nodes = this[$.nodes]
-      if (ifUnlocked(child)) nodes.records.enqueue(nodes.slotOf(child[$.place].step as string) as Slot)
-      else super[$.childTouched](child)
-    }
-
-    override [$.read](input: Decoder): Apply {
-      const { at } = input.reader
-      const around = input.format === 2 ? readPurges(this, input) : undefined
-      input.reader.at = at
-      const apply = super[$.read](input)
-      return around ? () => around(apply) : apply
-    }
-
-    [hidden](only?: string): Hidden[] {
-      return this[$.place].site.format === 2 ? hiddenNodes(this, only) : []
-    }
-
-    [tombstones](): Expiring[] {
-      const places = placesOf(this)
-      return purgedNodes(this)
-        .filter((id) => !hasRemains(this[$.nodes].slotOf(id)))
-        .map((id) => ({ seconds: places.generation(id).seconds, purge: () => erase(this, [id], undefined) }))
-    }
-  }
+export function purgedTombstones(tree: Tree): Expiring[] {
+  return purgedNodes(tree)
+    .filter((id) => !hasRemains(tree[$.nodes].slotOf(id)))
+    .map((id) => ({ seconds: placesOf(tree).generation(id).seconds, purge: () => erase(tree, [id], undefined) }))
 }
 
 /** Adds to the undo of a folder's deletion the nodes in it whose own deletion other users have undone since. */
-function withUndoneChildren(tree: Tree, inverse: Inverse): Inverse {
+export function withUndoneChildren(tree: Tree, inverse: Inverse): Inverse {
   const [does, recorded, ...rest] = inverse
-  if (does !== 'show' || tree[$.place].site.format !== 2) return inverse
+  if (does !== 'show') return inverse
   const [shape, places] = [tree[$.shape], placesOf(tree)]
   const states = new Map((recorded as unknown as Showing[]).map((state) => [state[0], state]))
   const deletedAt = places.lastHidden([...states.keys()][0] ?? '')?.time ?? Infinity
@@ -121,9 +68,9 @@ function copyNode(tree: Tree, { id, parent, slot, isPresent }: TreeNode): Copied
 }
 
 /** Runs an edit, and adds the nodes that it hides to the undo step, in case they are purged. */
-function savingDeleted<R>(tree: Tree, edit: () => R): R {
-  const { format, inverses } = tree[$.place].site
-  if (format !== 2 || inverses === undefined) return edit()
+export function savingDeleted<R>(tree: Tree, edit: () => R): R {
+  const { inverses } = tree[$.place].site
+  if (inverses === undefined) return edit()
   const { length } = inverses
   const result = edit()
   const saved = inverses
@@ -152,7 +99,7 @@ function writeAgain(tree: Tree, nodes: readonly CopiedNode[]): void {
 
 function pasteCopies(tree: Tree, nodes: readonly CopiedNode[]): void {
   for (const slot of nodes.flatMap(([id]) => tree[$.nodes].slotOf(id) ?? [])) existenceOf(slot).expectCopy()
-  tree[$.paste]({ slots: [], nodes } as unknown as JsonValue)
+  pasteNodes(tree, tree[$.nodes], { slots: [], nodes } as unknown as JsonValue)
 }
 
 /** @param number the generation that the nodes are left with. */
@@ -171,7 +118,7 @@ function purgedNodes(tree: Tree): string[] {
 }
 
 /** Lists each deleted subtree, which expires as a whole, and the late edits of purged nodes. */
-function hiddenNodes(tree: Tree, only: string | undefined): Hidden[] {
+export function hiddenNodes(tree: Tree, only: string | undefined): Hidden[] {
   const [nodes, places] = [tree[$.nodes], placesOf(tree)]
   const { shape } = nodes
   const isTop = ({ id, parent }: TreeNode) =>
@@ -196,10 +143,10 @@ function hiddenNodes(tree: Tree, only: string | undefined): Hidden[] {
  * Reads ahead in a block. The returned function merges the block with `apply`, updates the nodes whose generations may
  * have changed, and has those written again whose purge missed this device's undo or edit.
  */
-function readPurges(tree: Tree, input: Decoder): ((apply: Apply) => void) | undefined {
+export function readPurges(tree: Tree, input: Decoder): ((apply: Apply) => void) | undefined {
   const [nodes, { writes }] = [tree[$.nodes], placesOf(tree)]
   if (!nodes.layout.isBuilt && tree.isBottom()) return undefined
-  const { single, block, removed } = (writes.constructor as typeof KeyedWrites).read(input)
+  const { single, block, removed } = readWrites(input)
   const { keys, values } = block ?? { keys: single ? [single.key] : [], values: [single?.value] }
   const changed = [...keys, ...(input.context ? writes.keys() : removed.map(({ key }) => key))].flatMap(
     (key) => nodeOf(key) ?? [],

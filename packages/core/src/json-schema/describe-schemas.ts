@@ -1,7 +1,6 @@
 /** Describes an application's schemas as data, which a server stores. */
 import type { Migration } from '../document/migration.ts'
 import { refuse } from '../errors.ts'
-import { FORMAT_2_SUFFIX } from '../kernel/later-format.ts'
 import type { Spec } from '../kernel/spec.ts'
 import { type FieldTypes, fieldTypesOf } from './field-types.ts'
 import { schemaOf, sources } from './to-schema.ts'
@@ -29,8 +28,6 @@ export interface SchemaDescription extends Pick<SchemaRegistration, 'editor' | '
   readonly prefix: string
   /** The types of the root fields. */
   readonly types: FieldTypes
-  /** The format of new documents, unless it is 1. */
-  readonly format?: 2
   /** The names of the migrations, oldest first. */
   readonly migrations?: readonly string[]
 }
@@ -43,7 +40,6 @@ export function descriptionOf(
   return {
     prefix,
     types: fieldTypesOf(schema),
-    ...('suffix' in schema && schema.suffix === FORMAT_2_SUFFIX && { format: 2 }),
     ...(migrations.length > 0 && { migrations: migrations.map(({ name }) => name) }),
     ...(sources.has(schema) && { constraints: schemaOf(schema) }),
     ...options,

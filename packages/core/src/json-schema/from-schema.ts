@@ -29,11 +29,7 @@ const plainTypes = {
   json,
 } as const satisfies Partial<Record<TypedField, () => Spec>>
 
-export function specFrom(
-  schema: JsonSchema,
-  warn: Warn,
-  options: (types.SchemaOptions & { readonly defaults?: boolean }) | undefined,
-): Spec {
+export function specFrom(schema: JsonSchema, warn: Warn, options: { readonly defaults?: boolean } | undefined): Spec {
   const outlines = new Outlines(new References(schema))
   const root = outlines.root(schema)
   const isObject = root.schema.type === undefined ? root.fields?.size : [root.schema.type].flat().includes('object')
@@ -43,9 +39,7 @@ export function specFrom(
     refuse('CORE_SCHEMA_INVALID', `#: expected type "object" (a document is an object): ${advice}`)
   }
   const builder = new Builder(outlines, warn, options?.defaults === true)
-  const record = withPlainValues(builder.specFor(root))
-  // Of the empty schema, only its choice of a format remains.
-  const spec = options?.format === 2 ? { ...types.defineSchema({}, options), ...record } : record
+  const spec = withPlainValues(builder.specFor(root))
   sources.set(spec, { schema, optional: builder.optional })
   return spec
 }

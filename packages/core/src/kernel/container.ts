@@ -103,7 +103,8 @@ export interface Transfer {
 
 /** Observes the effects of remote changes on lists and texts, including invisible effects. @internal */
 export interface SequenceListener {
-  joined(sequence: Container, inserted: readonly { readonly run: Run }[], deleted: readonly Ids[]): void
+  /** @param format that of the change. */
+  joined(sequence: Container, inserted: readonly { readonly run: Run }[], deleted: readonly Ids[], format: number): void
   edited(list: Container, element: number, container: Container): void
 }
 

@@ -89,3 +89,8 @@ export function partKey(name: string, tag: number): string {
 
 /** Enough zeros for the empty state of any type. */
 const ZEROS = new Uint8Array(16)
+
+/** Skips the extension behind a body that was read without creating a container. */
+export function skipExtension(input: Decoder): void {
+  if (hasExtension(input)) input.reader.at = input.partEnd
+}

@@ -1,6 +1,8 @@
 /** Local edits to map keys, and their undo. A key may hold values of several types, only one of which is visible. */
 
 import type { JsonValue } from '../codec/json.ts'
+import { existenceOf, generation, isPresent } from '../format-2/existence.ts'
+import { hiddenChild, ifUnlocked, lock } from '../format-2/hidden-undo.ts'
 import { type Container, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import { copyOf, pasteValue } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
@@ -32,6 +34,11 @@ import { restorationId, type Version, versionOf } from './restorations.ts'
 /** A key, a copy of its visible value, copies of its values of other types, and the container's version. */
 type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...rest: (ContainerCopy | Version)[]]
 
+/** A value that a removal has hidden. Older undo records lack its creation time. */
+type Removed = readonly [tag: number, generation: number, created?: number]
+/** The undo record of a removal: the hidden values, then the record that restores a copy. */
+type Showing = readonly [does: 'show', removed: readonly Removed[], ...Inverse]
+
 const winnerOf = (register: JsonValue): JsonValue | undefined => withTime(register as CopiedWrites).values[0]
 
 /**
@@ -47,12 +54,32 @@ function fieldsToRestore(record: Container, fields: [name: string][]): JsonValue
 }
 
 export abstract class KeyedEdits extends KeyedValues {
-  /** Whether a removed value keeps its content, as in format 2. @internal */
-  protected [$.keepsContent]?(slot: Slot): boolean
+  /** The generations that the running undo expects, by type. */
+  #expected: Map<number, number> | undefined
+
+  /** Whether a removed value still has its content. @internal */
+  protected [$.keepsContent](slot: Slot): boolean {
+    return this[generation](slot.key, slot.tag).number % 2 === 1
+  }
+
+  /** @internal */
+  [hiddenChild](key: string, tag: number): Container | undefined {
+    const slot = this.slots.get(key, tag)
+    return slot && !isPresent(slot) && this[$.keepsContent](slot) ? slot.child : undefined
+  }
+
+  /** @internal */
+  override [$.childAt](key: string, tag: number): Container | undefined {
+    return this[$.find](key, tag) ?? ifUnlocked(this[hiddenChild](key, tag))
+  }
 
   /** @internal */
   [$.childTouched](child: Container): void {
     const key = child[$.place].step as string
+    if (ifUnlocked(child)) {
+      this.slots.enqueue(this.slots.get(key, child[$.tag]) as Slot)
+      return
+    }
     this[$.noteOrder](key)
     // Only notify the observer: `KeyedWrites` already records writes of plain values.
     if (child[$.tag] === tags.lww) {
@@ -68,7 +95,8 @@ export abstract class KeyedEdits extends KeyedValues {
     this.observer?.changed(key, this[$.hidesRests] || slot.state.dot === 0)
     if (slot.child && slot.state.dot === 0) {
       unmarkSharedEdit(slot.child)
-      noteInverse(this, 'disappear', key, slot.tag)
+      // `true` tells undo that this edit did not create the value.
+      noteInverse(this, 'disappear', key, slot.tag, ...(this[$.keepsContent](slot) ? [true] : []))
     } else if (site.joint) {
       if (site.inverses && this.#isOthersEmpty(slot)) markSharedEdit(child)
       beforeOwnEdit(slot)
@@ -90,8 +118,13 @@ export abstract class KeyedEdits extends KeyedValues {
     this[$.removeKey](child[$.place].step as string, child[$.tag])
   }
 
-  /** @param tag the type to remove. By default, values of all types are removed. @internal */
+  /**
+   * @param tag the type to remove, by default all. If that value is absent, its hidden content is reset, as `open` does
+   * before it creates the key again.
+   * @internal
+   */
   protected [$.removeKey](key: string, tag?: number): void {
+    const hiding = this[$.place].site.format === 2 ? this.#markRemoved(key, tag) : []
     const present = this[$.place].site.inverses ? this[$.presences].of(key) : []
     const removed = present.filter((each) => each.tag === (tag ?? each.tag))
     const copied = removed.length > 0 && this.#copyKey(key, removed)
@@ -100,7 +133,22 @@ export abstract class KeyedEdits extends KeyedValues {
     // Undo restores the key with everything below it.
     unrecorded(this, () => this.#removeSeen(key, tag))
     const does = removed.length < present.length ? 'reappear' : 'restore'
-    if (copied) noteInverse(this, does, ...copied)
+    if (copied && hiding.length > 0) noteInverse(this, 'show', hiding, does, ...copied)
+    else if (copied) noteInverse(this, does, ...copied)
+  }
+
+  /** Writes the generations of the values that a removal concerns, and returns those that it hides. */
+  #markRemoved(key: string, tag: number | undefined): Required<Removed>[] {
+    const removed: Required<Removed>[] = []
+    for (const slot of this.slots.of(key).filter((each) => each.child && each.tag === (tag ?? each.tag))) {
+      const { number, created, seconds } = this[generation](key, slot.tag)
+      if (isPresent(slot)) {
+        const latest = Math.max(created, existenceOf(slot).created)
+        this[$.openGenerations]().set(slot, number | 1, latest)
+        removed.push([slot.tag, number | 1, latest])
+      } else if (tag !== undefined && seconds > 0) this[$.openGenerations]().markPurged(slot)
+    }
+    return removed
   }
 
   #removeSeen(key: string, tag?: number): void {
@@ -117,7 +165,7 @@ export abstract class KeyedEdits extends KeyedValues {
       if (tag !== undefined && tag !== slot.tag) continue
       slot.isNew = false
       slot.state.remove(site)
-      if (!this[$.keepsContent]?.(slot)) slot.child?.[$.reset]()
+      if (!this[$.keepsContent](slot)) slot.child?.[$.reset]()
       // The next edit inside this value must mark the key as present again.
       if (slot.child) slot.child[$.place].stamp = 0
       this.slots.enqueue(slot)
@@ -184,7 +232,30 @@ export abstract class KeyedEdits extends KeyedValues {
   }
 
   /** @internal */
-  protected [$.pasteKey](key: string, [tag, copied, shared]: ContainerCopy): void {
+  protected [$.pasteKey](key: string, copy: ContainerCopy): void {
+    const [tag, , isShared] = copy
+    const slot = this.slots.get(key, tag)
+    const { repairs, inverses = [] } = this[$.place].site
+    lock(slot?.child)
+    // A rescue adds its copy to what devices have written into the purged value, instead of replacing that.
+    if (slot?.child && this[$.generations] && !repairs.isRescuing) {
+      const { number, seconds } = this[generation](key, tag)
+      if (this.#expected?.get(tag) === number) {
+        slot.child[$.touch]()
+        if (isShared) markSharedEdit(slot.child)
+        return
+      }
+      if (!isPresent(slot) && seconds > 0) this[$.removeChild](slot.child)
+    }
+    const { length } = inverses
+    if (slot?.child) existenceOf(slot).expectCopy()
+    this.#pasteCopy(key, copy)
+    // Redo hides the copy as a whole, instead of emptying it first.
+    const created = inverses.slice(length).findIndex(([holder, [does]]) => holder === this && does === 'disappear')
+    if (created >= 0) inverses.length = length + created + 1
+  }
+
+  #pasteCopy(key: string, [tag, copied, shared]: ContainerCopy): void {
     const again = this[$.findTyped](key, tag) ?? this[$.container](key, specIn(this[$.place].site.types, tag))
     again[$.touch]()
     pasteValue(again, copied)
@@ -231,17 +302,35 @@ export abstract class KeyedEdits extends KeyedValues {
   /** @internal */
   override [$.revert](inverse: Inverse): void {
     const [does, key, ...needs] = inverse as readonly [string, string, ...JsonValue[]]
-    if (does === 'restore') this.#restore([key, ...needs] as unknown as CopiedKey)
+    if (does === 'show') this.#show(inverse as unknown as Showing)
+    else if (does === 'restore') this.#restore([key, ...needs] as unknown as CopiedKey)
     else if (does === 'reappear') this[$.pasteKey](key, needs as ContainerCopy)
     else if (does === 'order') this.#reorder(key, needs[0] as number[])
     else if (does === 'disappear') this.#disappear(key, needs[0] as number)
     else this.observer?.revert?.(inverse)
   }
 
+  #show([, expected, ...restoration]: Showing): void {
+    const key = restoration[1] as string
+    for (const [tag, number, created = 0] of expected) {
+      // Looking up the slot decodes a loaded map, and with it the generations.
+      const slot = this.slots.get(key, tag)
+      const now = this[generation](key, tag)
+      if (created <= now.erased) return
+      if (slot && now.number > number) slot.isNew = isPresent(slot)
+    }
+    this.#expected = new Map(expected.map(([tag, number]) => [tag, number]))
+    try {
+      this[$.revert](restoration)
+    } finally {
+      this.#expected = undefined
+    }
+  }
+
   /** @internal */
-  [$.spared]([does, name, tag]: Inverse): readonly string[] {
+  [$.spared]([does, name, tag, hasReturned]: Inverse): readonly string[] {
     const key = name as string
-    const container = does === 'disappear' ? this[$.findTyped](key, tag as number) : undefined
+    const container = does === 'disappear' && !hasReturned ? this[$.findTyped](key, tag as number) : undefined
     if (!container) return []
     if (this.observer?.keeps?.(key)) return [key]
     if (!this.#isKept(container)) return []
@@ -253,7 +342,9 @@ export abstract class KeyedEdits extends KeyedValues {
     return isConcurrent && (slot?.isNew || (tag !== tags.struct && tag !== tags.ormap)) ? [] : [key]
   }
 
+  /** Redo hides exactly what undo has shown. Edits by others then stay in the hidden value. */
   #isKept(container: Container): boolean {
+    if (this[$.place].site.joint?.isRedoing) return false
     const slot = this.slots.get(container[$.place].step as string, container[$.tag])
     noteLastEditor(slot)
     return isEditedByOthers(container, slot)

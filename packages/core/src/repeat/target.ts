@@ -22,7 +22,7 @@ export interface Target extends Container {
   indexOf(id: string): number | undefined
   idAt(index: number): string
   insertAfter(id: string | undefined, content: JsonValue): string[]
-  /** Only texts of format 2 have it. */
+  /** Only texts have it. */
   [$.copyWord]?(id: string | undefined, source: Target, from: number, end: number): string[] | undefined
   create(index: number, spec: Spec<Target>): Target
   deleteById(id: string): boolean

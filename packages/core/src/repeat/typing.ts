@@ -2,13 +2,13 @@
 
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { SchemaDoc } from '../document/doc.ts'
-import { pairRestored } from '../format-1/restored-text.ts'
 import { findElementId } from '../kernel/lists/element-id.ts'
 import type { Patch } from '../kernel/patch.ts'
 import * as tags from '../kernel/tags.ts'
 import type { Struct } from '../types/struct.ts'
 import type { Text } from '../types/text.ts'
 import * as $ from './keys.ts'
+import { pairRestored } from './restored-text.ts'
 import { type EditedRange, type IdMap, isSame, type Target, type Typing } from './target.ts'
 
 /**

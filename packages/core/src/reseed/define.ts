@@ -1,11 +1,8 @@
 import type { NoPromise } from '../document/no-promise.ts'
-import type { Reseeder } from '../document/reseeder.ts'
 import { RESEED } from '../document/reseeder.ts'
 import type { FieldSpecs, Fields, Schema } from '../document/schema.ts'
 import { makeSeed, type Seed } from '../document/seed.ts'
-import { reseed, wouldUpgrade } from './reseed.ts'
-
-const reseeder: Reseeder = /* @__PURE__ */ Object.assign(reseed, { wouldUpgrade })
+import { reseed } from './reseed.ts'
 
 /**
  * Defines the initial content of documents. If a device edits a document that the server turns out to have with another
@@ -16,5 +13,5 @@ export function defineSeed<S extends FieldSpecs, R>(
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
-  return Object.assign(makeSeed<S, R>(schema, fill), { [RESEED]: reseeder })
+  return Object.assign(makeSeed<S, R>(schema, fill), { [RESEED]: reseed })
 }

@@ -5,10 +5,7 @@ import type { BareDoc } from '../document/bare-doc.ts'
 import { openChange } from '../document/change.ts'
 import type { Reseeded, Reseeding } from '../document/reseeder.ts'
 import type { FieldSpecs } from '../document/schema.ts'
-import { isSeed } from '../document/seed.ts'
-import type { Anchoring, Container } from '../kernel/container.ts'
-import { blockFormat } from '../kernel/frame.ts'
-import { FORMAT_2_SUFFIX } from '../kernel/later-format.ts'
+import type { Anchoring } from '../kernel/container.ts'
 import { anchoringIn } from '../kernel/spec.ts'
 import * as tags from '../kernel/tags.ts'
 import { concurrentTools } from '../repeat/concurrent.ts'
@@ -16,7 +13,6 @@ import { RepeatedEdits } from '../repeat/edits.ts'
 import * as $ from '../repeat/keys.ts'
 import { RepeatedSeries } from '../repeat/series.ts'
 import type { Target } from '../repeat/target.ts'
-import { formatIn } from '../rich/units.ts'
 import type { Tree } from '../types/tree.ts'
 import { Grafting, isEdited, type Versions } from './grafting.ts'
 import { ID_MARKS, SeedNames } from './names.ts'
@@ -34,13 +30,12 @@ export function reseed<S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Re
   // Tabs of two releases may have put two seeds into the local document already.
   if (opened.some(({ actors }) => actors.some((each) => isSeedActor(each) && each !== actor))) return addSeed(reseeding)
   const final = load(history)
-  const isUpgrade = wouldUpgrade(target, history)
   const { again, grafted, isUnrelated }: Paired =
     target.known(actor) > 0
       ? { again: new RepeatedEdits({ anchoring: anchoringIn(schema) }) }
       : pair(reseeding, final, target)
   // An unrelated seed doubles nothing, and unlike a graft, it is added only once if several devices bring it.
-  if (grafted && isUnrelated && !isUpgrade) return addSeed(reseeding)
+  if (grafted && isUnrelated) return addSeed(reseeding)
   const series = new RepeatedSeries<S, { bytes: Uint8Array; index: number }>({
     load: () => load([seed]),
     tools: concurrentTools(final, isSeedActor),
@@ -59,14 +54,8 @@ export function reseed<S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Re
     // Partial edits lose nothing: they concern records that their author deleted later, or moves that make a cycle.
     failed: series.incomplete.filter(({ outcome }) => outcome === 'failed').map(({ edit }) => edit.index),
     doc: target,
-    usesSeed: isUpgrade || storesIds || !!grafted,
+    usesSeed: storesIds || !!grafted,
   }
-}
-
-/** Whether a history begins with a seed, and has edits of format 2 for a document that is to keep format 1. */
-export function wouldUpgrade<S extends FieldSpecs>(stored: BareDoc<S>, history: readonly Uint8Array[]): boolean {
-  if (stored.incarnation.endsWith(FORMAT_2_SUFFIX) || formatIn(stored.find([]) as Container) === 2) return false
-  return history.some((bytes) => blockFormat(bytes) === 2) && isSeed(openChange(history[0] as Uint8Array))
 }
 
 interface Paired {

@@ -2,8 +2,8 @@
 
 import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { type TextChange, wordChanges } from '../diff/words.ts'
-import { laterFormat } from '../kernel/later-format.ts'
+import { textChanges } from '../diff/text.ts'
+import type { TextChange } from '../diff/words.ts'
 import type { Text } from '../types/text.ts'
 import { addHidden, closeBlocks, endUnitAt } from './block-ends.ts'
 import { firstBlockOf, hasMoves, keepingOrder, setPlace } from './block-order.ts'
@@ -154,10 +154,7 @@ function changesBetween(text: Text, present: string, wanted: string, offset: num
   const deleted = present.slice(start, present.length - end)
   const inserted = wanted.slice(start, wanted.length - end)
   if (offset !== undefined || isReproducible(text)) return [{ at: start, count: deleted.length, inserted }]
-  return (
-    laterFormat?.diff(text, present, wanted) ??
-    wordChanges(deleted, inserted).map((change) => ({ ...change, at: start + change.at }))
-  )
+  return textChanges(present, wanted)
 }
 
 function editOf(writer: FormatWriter, { from, place }: StoredBlock, change: TextChange): Edit {

@@ -1,13 +1,13 @@
 /** Rich text as a field of a document. */
 import type { JsonValue } from '../codec/json.ts'
 import { orMap, struct, text } from '../document/schema.ts'
-import { anchoring } from '../format-1/copied-anchors.ts'
 import type { Container } from '../kernel/container.ts'
 import type { AnchoredSpec, FillingSpec, Spec } from '../kernel/spec.ts'
 import { takenIds } from '../types/new-ids.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Struct } from '../types/struct.ts'
 import type { Text } from '../types/text.ts'
+import { anchoring } from './copied-anchors.ts'
 import { deadFormats } from './dead-formats.ts'
 import { type RichDocument, RichText, type RichTextOptions } from './rich-text.ts'
 

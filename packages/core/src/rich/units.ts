@@ -1,32 +1,29 @@
 /** Looks up the code units of a text, including tombstones, by their dots. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { isReservedActor } from '../causality/reserved-actors.ts'
+import type { TextContent } from '../containers/text-content.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import { firstWhere } from '../lists.ts'
 import { ROOT } from '../sequence/spans.ts'
-import type { Text } from '../types/text.ts'
 
 /** Whether initial content or a migration is being written. Both are hashed, so their bytes must never vary. */
 export const isReproducible = (container: Container): boolean =>
   isReservedActor(container[$.place].site.actors.id(SELF))
 
-/** Returns the format of the document that holds a container. */
-export const formatIn = (container: Container): number | undefined => container[$.place].site.format
-
 /** Whether e16ee86a, which has only format 1, can make the same write. Even a block that it misplaces must match. */
 export const keepsReleasedBytes = (container: Container): boolean =>
-  isReproducible(container) && formatIn(container) !== 2
+  isReproducible(container) && container[$.place].site.format !== 2
 
 /** Returns the packed dot of the code unit at a position. */
-export function unitAt(text: Text, position: number): number {
+export function unitAt(text: TextContent, position: number): number {
   const { actor, counter } = text.units.sequence.idAt(position)
   return packDot(actor, counter)
 }
 
 /** Returns the position before or after a code unit, its restored copy or its tombstone; undefined if unknown. */
-export function sideOf(text: Text, unit: number, isEnd: boolean): number | undefined {
+export function sideOf(text: TextContent, unit: number, isEnd: boolean): number | undefined {
   const { sequence, copies } = text.units
   // Follow only replicated copy links, so that all replicas agree.
   let now = unit
@@ -39,7 +36,7 @@ export function sideOf(text: Text, unit: number, isEnd: boolean): number | undef
 }
 
 /** Sorts code units into text order. O(runs × log units). */
-export function inOrder(text: Text, units: readonly number[]): number[] {
+export function inOrder(text: TextContent, units: readonly number[]): number[] {
   const sorted = [...units].sort((a, b) => a - b)
   const found: number[] = []
   text.units.sequence.forEachRun((actor, counter, count) => {
@@ -57,7 +54,7 @@ interface Step {
 }
 
 /** Whether two code units were inserted concurrently at one position, so that only actor ids order them. */
-export function areConcurrent(text: Text, a: number, b: number): boolean {
+export function areConcurrent(text: TextContent, a: number, b: number): boolean {
   const { sequence } = text.units
   const ways = [a, b].map((unit) => ({ step: { unit, side: undefined } as Step, passed: new Map<number, Step>() }))
   // Walk both paths alternately, because one of them may be long.
@@ -85,27 +82,8 @@ function isBeside(a: Step, b: Step): boolean {
   return (a.unit < b.unit ? a : b).side === 1
 }
 
-/** The maximum number of runs to scan when looking for the end of one author's text. */
-const RUNS_MAX = 20
-
-/** If two authors inserted text concurrently at `position`, returns where the second author's text starts. */
-export function concurrentTextBehind(text: Text, position: number): number | undefined {
-  const first = unitAt(text, position)
-  for (let at = position, runs = 0; at < text.length && runs < RUNS_MAX; runs += 1) {
-    const unit = unitAt(text, at)
-    if (dotActor(unit) !== dotActor(first)) return areSiblings(text, first, unit) ? at : undefined
-    at += text.units.sequence.stretchAt(at)
-  }
-  return undefined
-}
-
-function areSiblings({ units: { sequence } }: Text, ...units: [number, number]): boolean {
-  const [a, b] = units.map((unit) => sequence.placementOf(dotActor(unit), dotCounter(unit)))
-  return a?.parentActor === b?.parentActor && a?.parentCounter === b?.parentCounter && a?.side === b?.side
-}
-
 /** Yields the first and last id of each run of tombstones at a position. */
-export function* hiddenAt(text: Text, position: number): Generator<readonly [number, number]> {
+export function* hiddenAt(text: TextContent, position: number): Generator<readonly [number, number]> {
   const { sequence } = text.units
   if (position > 0 && sequence.stretchAt(position - 1) > 1) return
   const { spans, ids } = sequence.inspect().tree

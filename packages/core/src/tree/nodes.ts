@@ -1,8 +1,7 @@
 /** The nodes of a tree, and the elementary writes to them. Nothing here checks arguments or records undo steps. */
+
 import { type Container, isOwn } from '../kernel/container.ts'
-import { classFor, NODE_PLACES } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
-import type { Site } from '../kernel/site.ts'
 import { NodePlaces } from '../types/node-places.ts'
 import { SiblingOrder } from '../types/sibling-order.ts'
 import { Slot, Slots } from '../types/slots.ts'
@@ -23,10 +22,7 @@ export class TreeNodes implements TreeParts {
   constructor(tree: Container, listener: ShapeListener) {
     const { site, removable, depth } = tree[$.place]
     this.#tree = tree
-    this.places = new (classFor<new (site: Site, records: Slots) => NodePlaces>(NODE_PLACES, NodePlaces))(
-      site,
-      this.records,
-    )
+    this.places = new NodePlaces(site, this.records)
     // Sibling positions have no content, so they do not add to the nesting depth.
     this.order = new SiblingOrder({ ...tree[$.placeOf](ROOT, removable), depth })
     this.layout = new TreeLayout(site, this, listener)

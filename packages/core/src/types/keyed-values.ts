@@ -1,11 +1,15 @@
 /**
  * Stores, encodes and merges the values of a map. Plain values are in `KeyedWrites`, all others in `Slots`. A key is
  * present while it has live writes: a register's own writes, or valueless existence writes for other containers.
+ * The `Generations` of removed values follow the body as an extension.
  */
 
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { existenceOf, generation, isPresent } from '../format-2/existence.ts'
+import { type Generation, NEVER_REMOVED } from '../format-2/generation.ts'
+import { Generations, hasTombstones } from '../format-2/generations.ts'
 import { causalCodec } from '../kernel/causal-codec.ts'
 import type { Container, Decoder, Encoder, Inverse, Parent, Place, TypeTable } from '../kernel/container.ts'
 import type { Apply, StandaloneCodec } from '../kernel/contract.ts'
@@ -13,6 +17,7 @@ import { RemovableCounterState } from '../kernel/counters/removable-counter-stat
 import { enableDeferral } from '../kernel/deferral.ts'
 import { LazyContainer } from '../kernel/lazy-container.ts'
 import * as $ from '../kernel/members.ts'
+import { hasExtension, skipExtension } from '../kernel/parts.ts'
 import type { Path } from '../kernel/patch.ts'
 import { KeyedRegisterState } from '../kernel/registers/keyed-register-state.ts'
 import type { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
@@ -24,6 +29,7 @@ import { namesRestored, readWrites, type WritesDelta, writesOf } from '../kernel
 import { markOthers } from '../kernel/shared-edit-marks.ts'
 import { isRest, jsonBy, requireResettable, type Spec, typesOf } from '../kernel/spec.ts'
 import { beforeArrival } from '../map/last-editor.ts'
+import { rescueOf } from '../map/rescue.ts'
 import { noteRestoration } from '../map/restorations.ts'
 import { NOTHING, Presences } from './presences.ts'
 import { isRegister, openRegister } from './registers.ts'
@@ -55,6 +61,8 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   #presences: Presences | undefined = undefined
   #values: Spec | undefined
   #observer: KeyObserver | undefined = undefined
+  /** Undefined until a container is removed, and while a loaded map is not decoded. @internal */
+  protected [$.generations]: Generations | undefined = undefined
 
   constructor(at: Actor | Place, values: Spec | undefined, types: TypeTable | undefined) {
     super(at)
@@ -100,6 +108,17 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   /** The values that are containers. @internal */
   get slots(): Slots {
     return this[$.presences].slots
+  }
+
+  /** @internal */
+  protected [$.openGenerations](): Generations {
+    this[$.generations] ??= new Generations(this[$.place].site)
+    return this[$.generations]
+  }
+
+  /** @internal */
+  [generation](key: string, tag: number): Generation {
+    return this[$.generations]?.get({ key, tag }) ?? NEVER_REMOVED
   }
 
   /** Returns a key's container of the given type, creating it if necessary. @internal */
@@ -215,7 +234,9 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   /** @internal */
   [$.mentions](actor: number): boolean {
     const { site } = this[$.place]
-    return this.plain.mentions(site, actor) || this.slots.mentions(site, actor)
+    return (
+      this.plain.mentions(site, actor) || this.slots.mentions(site, actor) || !!this[$.generations]?.mentions(actor)
+    )
   }
 
   /** @internal */
@@ -223,7 +244,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     if (this[$.isUnread]) return false
     if (!this.#presences) return true
     const { site } = this[$.place]
-    return this.plain.isBottom(site) && this.slots.isBottom(site)
+    return this.plain.isBottom(site) && this.slots.isBottom(site) && this[$.generations]?.isBottom() !== false
   }
 
   /** @internal */
@@ -237,32 +258,64 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     this.#observer?.cleared()
     this.#presences?.plain.clear()
     this.#presences?.slots.clear(this[$.place].site.madeMax)
+    this[$.generations] = undefined
   }
 
   /** @internal */
   [$.writePending](out: Encoder): void {
     this.plain.writePending(out)
     this.slots.writePending(out)
+    this[$.generations]?.writePending(out)
   }
 
   /** @internal */
   protected [$.writeContent](out: Encoder): void {
     this.plain.writeState(out)
     this.slots.writeState(out)
+    this[$.generations]?.writeState(out)
   }
 
   /** @internal */
   [$.pass](input: Decoder): boolean {
-    return passMap(input, this)
+    const passes = passMap(input, this)
+    skipExtension(input)
+    return passes
   }
 
   /** @internal */
   override [$.jsonIn](input: Decoder): JsonValue | undefined {
-    return mapJson(input, this)
+    const json = mapJson(input, this)
+    if (!hasExtension(input)) return json
+    const mayBePurged = hasTombstones(input)
+    input.reader.at = input.partEnd
+    return mayBePurged ? undefined : json
   }
 
   /** @internal */
   protected [$.readContent](input: Decoder): Apply {
+    const apply = this.#readBody(input)
+    if (!hasExtension(input) && !(input.context && this[$.generations])) return apply
+    const join = this[$.openGenerations]().read(input)
+    return () => {
+      const changed = join()
+      const rescues = changed.flatMap(({ key, tag }) => rescueOf(this, this.slots.get(key, tag)))
+      apply()
+      for (const { key, tag } of changed) this.#refresh(this.slots.get(key, tag))
+      for (const step of rescues) step()
+    }
+  }
+
+  /** Shows or hides a value whose generation has changed. */
+  #refresh(slot: Slot | undefined): void {
+    if (slot === undefined) return
+    const [was, wasPresent] = [this[$.heard](slot.key), isPresent(slot)]
+    existenceOf(slot).refresh()
+    if (isPresent(slot) === wasPresent) return
+    this.#observer?.changed(slot.key, true)
+    this[$.tell](slot.key, was, false)
+  }
+
+  #readBody(input: Decoder): Apply {
     const plain = readWrites(input)
     const count = input.reader.count(4)
     if (count === 0 && (!input.context || this.slots.isEmpty)) return () => this.#joinPlain(input, plain)

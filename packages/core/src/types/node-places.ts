@@ -1,10 +1,14 @@
 /**
  * Stores the latest placement of each tree node under each parent, as a plain write with the key `node/parent`. The
  * value is the counter of the node's slot in the sibling order; the slot's actor is that of the write. The key `node`
- * alone marks a node as deleted directly, rather than along with an ancestor.
+ * alone marks a node as deleted directly, rather than along with an ancestor. The key `/node` holds the generation of
+ * a deleted node.
  */
+
 import type { ActorId } from '../causality/actor.ts'
 import { dotActor, packDot } from '../causality/dot.ts'
+import { existenceOf, isPresent } from '../format-2/existence.ts'
+import { type Generation, generationOf, NEVER_REMOVED } from '../format-2/generation.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
 import { after, type Stamp, type Write } from '../kernel/registers/writes.ts'
@@ -12,6 +16,8 @@ import { isPending } from '../kernel/seen.ts'
 import type { Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
+import type { Slots } from './slots.ts'
+import * as tags from './tag-numbers.ts'
 import { comparePlacements, type Placement } from './tree-standings.ts'
 
 /** Separates node and parent in a key. Node ids cannot contain it. */
@@ -25,11 +31,20 @@ const KEPT = 4
  */
 export type Mark = boolean | string
 
+/** The generation numbers of nodes. Undo restores a purged node, but not one that was deleted permanently. */
+const DELETED = 1
+export const PURGED = 2
+export const ERASED = 4
+
+/** Returns the node whose generation a key holds. */
+export const nodeOf = (key: string): string | undefined => (key[0] === BELOW && key.slice(1)) || undefined
+
 export const isNodeId = (id: unknown): boolean => typeof id === 'string' && id !== '' && !id.includes(BELOW)
 
 export class NodePlaces {
   readonly writes: KeyedWrites = new KeyedWrites()
   readonly #site: Site
+  readonly #records: Slots
   /** The parents that each node has had, newest first unless the node is in `#unsorted`. */
   readonly #parents = new Map<string, string[]>()
   readonly #unsorted = new Set<string>()
@@ -38,16 +53,17 @@ export class NodePlaces {
   /** The time of the last local change that wrote a placement. */
   #now = 0
 
-  constructor(site: Site) {
+  constructor(site: Site, records: Slots) {
     this.#site = site
+    this.#records = records
   }
 
-  /** Rebuilds the index and returns the ids of all nodes that have a placement. */
+  /** Rebuilds the index and returns the ids of all nodes that have a placement, except purged ones. */
   nodes(): Iterable<string> {
     this.#parents.clear()
     this.#unsorted.clear()
     for (const key of this.writes.keys()) this.note(key)
-    return this.#parents.keys()
+    return [...this.#parents.keys()].filter((id) => !this.isPurged(id))
   }
 
   /** Indexes a key that a remote change writes. Returns the node id if it is a placement key. */
@@ -63,6 +79,7 @@ export class NodePlaces {
 
   /** Returns a node's placements, newest first. */
   of(id: string): readonly Placement[] {
+    if (this.isPurged(id)) return []
     const found: Placement[] = []
     for (const parent of this.#parents.get(id) ?? []) {
       const write = this.writes.winner(id + BELOW + parent)
@@ -129,12 +146,45 @@ export class NodePlaces {
   markDeleted(id: string, mark: Mark): void {
     if (!mark) this.writes.remove(this.#site, id)
     else if (!this.isDeleted(id)) this.writes.set(this.#site, id, NONE, mark, undefined)
+    this.setGeneration(id, this.#isPresent(id) ? undefined : DELETED)
   }
 
   /** Removes a node's placements and its deletion mark. */
   forget(id: string): void {
     this.writes.remove(this.#site, id)
     for (const parent of this.#parents.get(id) ?? []) this.writes.remove(this.#site, id + BELOW + parent)
+    const slot = this.#records.get(id, tags.struct)
+    if (slot && existenceOf(slot).hasLateEdits) slot.state.remove(this.#site)
+    this.setGeneration(id, ERASED)
+  }
+
+  generation(id: string): Generation {
+    return this.#site.format === 2 ? generationOf(this.writes.live(BELOW + id)) : NEVER_REMOVED
+  }
+
+  /** Removes the generation if there is no number. */
+  setGeneration(id: string, number?: number): void {
+    if (this.#site.format !== 2) return
+    const [key, slot] = [BELOW + id, this.#records.get(id, tags.struct)]
+    const created = Math.max(this.generation(id).created, slot ? existenceOf(slot).created : 0)
+    if (number === undefined) this.writes.remove(this.#site, key)
+    else this.writes.set(this.#site, key, this.writes.head(key), [number, created], undefined)
+    if (slot) existenceOf(slot).refresh()
+  }
+
+  /** Returns the write of the last deletion or undo that left a node hidden. */
+  lastHidden(id: string): Write | undefined {
+    return this.writes.winner(BELOW + id)
+  }
+
+  #isPresent(id: string): boolean {
+    return isPresent(this.#records.get(id, tags.struct))
+  }
+
+  isPurged(id: string): boolean {
+    if (this.#site.format !== 2 || this.#isPresent(id)) return false
+    const { created, purged } = this.generation(id)
+    return created <= purged
   }
 
   clear(): void {

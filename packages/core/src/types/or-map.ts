@@ -2,19 +2,20 @@
  * OR-Map: an observed-remove map whose values can have any type and merge individually (riak_dt_map, Brown et al. 2014;
  * deltas after Almeida et al. 2018).
  *
- * Removing a key removes the content that its author had seen, including nested values. If another replica edits the
- * value concurrently, the key reappears with only that edit, or stays hidden if required fields are missing. Conflicts:
- * an update wins over a removal, and values merge by their own type. If replicas give one key different types, the map
- * keeps all values and shows the one written last; `conflicts` returns the others.
- * Space: the value of each key plus, unless it is a register, one existence dot. Removed counters and sequences leave
- * merge metadata; other removed keys are dropped at the next snapshot. Keys are unordered (see `Rga`).
+ * Conflicts: an update wins over a concurrent removal, and values merge by their own type. If replicas give one key
+ * different types, the map keeps all values and shows the one written last; `conflicts` returns the others. In a
+ * document, a removed value stays hidden until it is purged, so a concurrent edit brings it back whole. A standalone
+ * map removes the content that the author had seen, so the key reappears with only that edit.
  *
- * In format 2, the key reappears with its whole value. See `KeyedValues` for how values and keys are stored.
+ * Space: the value of each key plus, unless it is a register, one existence dot. Keys are unordered (see `Rga`). See
+ * `KeyedValues` for how values and keys are stored.
  */
 
 import type { Actor } from '../causality/actor.ts'
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
+import { type Expiring, type Hidden, hidden, tombstones } from '../format-2/hidden.ts'
+import { hiddenValues, purgedKeys } from '../format-2/maps.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { copyOf } from '../kernel/copying.ts'
 import { NONE } from '../kernel/key-rows.ts'
@@ -45,8 +46,8 @@ export interface KeyWrite {
 }
 
 /**
- * A map with unordered string keys, whose values merge individually by their own type. Removing a key removes only the
- * content that the author had seen, so a concurrent update wins over the removal.
+ * A map with unordered string keys, whose values merge individually by their own type. A concurrent update wins over
+ * the removal of a key.
  * @typeParam H the handle type that `open` returns.
  * @typeParam V the type that `setLww` accepts.
  * @typeParam G the type that `get` returns.
@@ -191,12 +192,17 @@ export class OrMap<
   #open(key: string, spec: Spec): Container {
     const container = this[$.container](key, spec)
     const { open, standalone } = this[$.place].site
-    const slot = this.slots.get(key, spec.tag)
-    if (open && !standalone && slot?.state.dot === 0 && (this[$.keepsContent]?.(slot) || hasContent(container))) {
+    if (open && !standalone && this[$.hasRemains](key, spec.tag)) {
       this[$.touch]()
       this[$.removeKey](key, spec.tag)
     }
     return container
+  }
+
+  /** Whether content is hidden below a removed key. @internal */
+  [$.hasRemains](key: string, tag: number): boolean {
+    const slot = this.slots.get(key, tag)
+    return slot?.child !== undefined && slot.state.dot === 0 && (this[$.keepsContent](slot) || hasContent(slot.child))
   }
 
   /** Whether a key is present. */
@@ -269,5 +275,21 @@ export class OrMap<
         .sort()
         .map((key) => [key, this[$.json](key, this[$.presences].shown(key))]),
     ) as Record<string, MemberJson<H>>
+  }
+
+  /** Inside a deleted record, a reset is part of purging or replacing that record. @internal */
+  override [$.reset](): void {
+    super[$.reset]()
+    if (this[$.generations] && !this[$.shows]()) for (const each of this[hidden]()) each.purge()
+  }
+
+  /** @internal */
+  [hidden](only?: string): Hidden[] {
+    return hiddenValues(this, only)
+  }
+
+  /** @internal */
+  [tombstones](): Expiring[] {
+    return purgedKeys(this)
   }
 }

@@ -1,8 +1,8 @@
 /** The container values of a map, indexed by type and key. Nearly always, all values in a map share one type. */
 
+import { Existence } from '../format-2/existence.ts'
 import type { Container, Decoder, Encoder } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
-import { classFor, EXISTENCE } from '../kernel/later-format.ts'
 import * as $ from '../kernel/members.ts'
 import { beginPart, emptyPart, endPart, ListOrder, partKey, readPart, skipPart } from '../kernel/parts.ts'
 import { DotWrites } from '../kernel/registers/register-state.ts'
@@ -29,9 +29,7 @@ export class Slot {
     tag: number,
     born: number,
     child?: Container,
-    state: DotWrites = child
-      ? new (classFor<new (value: Container) => DotWrites>(EXISTENCE, DotWrites))(child)
-      : new DotWrites(),
+    state: DotWrites = child ? new Existence(child) : new DotWrites(),
   ) {
     this.key = key
     this.tag = tag

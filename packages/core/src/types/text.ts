@@ -13,7 +13,7 @@ import { withCodec } from '../kernel/causal-codec.ts'
 import type { Place } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/standalone.ts'
 
-export type { TextObserver } from '../containers/text.ts'
+export type { TextObserver } from '../containers/text-content.ts'
 
 export interface Text extends TextContainer {}
 

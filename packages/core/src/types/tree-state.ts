@@ -3,6 +3,19 @@
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { generation } from '../format-2/existence.ts'
+import type { Generation } from '../format-2/generation.ts'
+import { type Expiring, type Hidden, hidden, tombstones } from '../format-2/hidden.ts'
+import { hiddenChild, ifUnlocked, lock } from '../format-2/hidden-undo.ts'
+import {
+  hiddenNodes,
+  purgedTombstones,
+  readPurges,
+  restorePurged,
+  savingDeleted,
+  shownBy,
+  withUndoneChildren,
+} from '../format-2/trees.ts'
 import { causalCodec } from '../kernel/causal-codec.ts'
 import type { Container, Decoder, Encoder, Inverse, Parent, Place, TypeTable } from '../kernel/container.ts'
 import type { Apply, StandaloneCodec } from '../kernel/contract.ts'
@@ -15,7 +28,7 @@ import { readWrites } from '../kernel/registers/writes-delta.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import { isShared, markOthers, persistOthersEdit } from '../kernel/shared-edit-marks.ts'
 import { beforeArrival, beforeOwnEdit } from '../map/last-editor.ts'
-import { copyNodes, eraseNodes, pasteNodes } from '../tree/copy.ts'
+import { type CopiedNode, copyNodes, eraseNodes, pasteNodes } from '../tree/copy.ts'
 import { TreeEdits } from '../tree/edits.ts'
 import { TreeJson } from '../tree/json.ts'
 import { TreeNodes } from '../tree/nodes.ts'
@@ -98,6 +111,26 @@ export abstract class TreeState extends TreeOperations implements Parent {
   }
 
   /** @internal */
+  [hiddenChild](id: string): Container | undefined {
+    return this[$.shape].get(id)?.shows === false ? this[$.childAt](id) : undefined
+  }
+
+  /** @internal */
+  [generation](id: string): Generation {
+    return this.#places.generation(id)
+  }
+
+  /** @internal */
+  [hidden](only?: string): Hidden[] {
+    return this[$.place].site.standalone ? [] : hiddenNodes(this, only)
+  }
+
+  /** @internal */
+  [tombstones](): Expiring[] {
+    return purgedTombstones(this)
+  }
+
+  /** @internal */
   [$.childTouched](child: Container): void {
     if (child === this.#order) {
       child[$.place].queued = true
@@ -105,6 +138,10 @@ export abstract class TreeState extends TreeOperations implements Parent {
     }
     const { site } = this[$.place]
     const slot = this.#records.get(child[$.place].step as string, child[$.tag]) as Slot
+    if (ifUnlocked(child)) {
+      this.#records.enqueue(slot)
+      return
+    }
     if (site.joint) beforeOwnEdit(slot)
     this[$.nodes].noteTakeover(slot.key)
     // Mark the node present once per change, since its writes share a timestamp. Standalone trees mark on every write.
@@ -137,6 +174,16 @@ export abstract class TreeState extends TreeOperations implements Parent {
 
   /** @internal */
   override [$.revert](inverse: Inverse): void {
+    if (inverse[0] === 'keep') {
+      restorePurged(this, inverse[1] as unknown as CopiedNode[])
+      return
+    }
+    const extended = withUndoneChildren(this, inverse)
+    for (const id of shownBy(extended)) lock(this[$.childAt](id))
+    savingDeleted(this, () => this.#revert(extended))
+  }
+
+  #revert(inverse: Inverse): void {
     const [does, nodes] = inverse
     if (does === 'paste') this[$.paste](nodes as JsonValue)
     else if (does !== 'erase') this[$.edits].revert(inverse)
@@ -241,6 +288,14 @@ export abstract class TreeState extends TreeOperations implements Parent {
 
   /** @internal */
   [$.read](input: Decoder): Apply {
+    const { at } = input.reader
+    const around = input.format === 2 ? readPurges(this, input) : undefined
+    input.reader.at = at
+    const apply = this.#read(input)
+    return around ? () => around(apply) : apply
+  }
+
+  #read(input: Decoder): Apply {
     const places = readWrites(input)
     const { fresh, steps } = this.#records.read(
       input,

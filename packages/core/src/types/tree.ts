@@ -10,6 +10,8 @@
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
+import { existenceOf } from '../format-2/existence.ts'
+import { savingDeleted } from '../format-2/trees.ts'
 import { type Container, type Place, type TypeTable, unrecorded } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
@@ -68,7 +70,7 @@ function rootOf(container: Container): Container {
 /**
  * A tree of ordered nodes that have their own content and move with their subtrees. A node's latest move decides its
  * parent; if concurrent moves form a cycle, the oldest is ignored. Deleted nodes keep their content for `restore` until
- * `purge`, or in format 2 until they expire.
+ * `purge`, or until they expire.
  * @typeParam N the handle of a node's content.
  */
 export class Tree<N = Struct> extends TreeState {
@@ -117,7 +119,11 @@ export class Tree<N = Struct> extends TreeState {
       if (!this.#fill) throw new TypeError('initial values need a schema')
       this.#fill(record, this.#nodes, values as JsonValue, 'node')
     }
-    return this.#nodes.handle(this[$.edits].create(id, parent, before, write))
+    const replaced = name === undefined ? undefined : this[$.nodes].slotOf(name)
+    const record = this[$.edits].create(id, parent, before, write)
+    // A node that replaces a deleted one is a new value, which a concurrent purge leaves alone.
+    if (replaced) existenceOf(replaced).renew(this[$.place].site)
+    return this.#nodes.handle(record)
   }
 
   #checkNew(id: string): void {
@@ -180,7 +186,7 @@ export class Tree<N = Struct> extends TreeState {
     const node = this[$.nodes].shown(id)
     if (!node) return false
     const present = Array.from(subtree(node)).filter((each) => each.isPresent || each === node)
-    this[$.edits].show(present.map((each) => [each.id, false, each === node]))
+    savingDeleted(this, () => this[$.edits].show(present.map((each) => [each.id, false, each === node])))
     return true
   }
 

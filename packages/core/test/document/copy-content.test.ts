@@ -1,13 +1,10 @@
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { CopiedContent } from '../../src/copy/copy-content.ts'
-import { enableFormat2 } from '../../src/format-2.ts'
 import * as j from '../../src/index.ts'
 import { suggest, suggestions } from '../../src/suggestions.ts'
 import { testActor } from '../fuzz/actors.ts'
-
-enableFormat2()
 
 const fields = {
   body: j.richText(),
@@ -61,68 +58,66 @@ function edit(body: j.RichText, { does, at, size }: Step): void {
   }
 }
 
-describe.each([1, 2] as const)('format %i', (format) => {
-  const schema = j.defineSchema(fields, format === 2 ? { format } : {})
-  const open = (name: string, incarnation = 'original') => new j.Doc({ schema, actor: testActor(name), incarnation })
+const schema = j.defineSchema(fields)
+const open = (name: string, incarnation = 'original') => new j.Doc({ schema, actor: testActor(name), incarnation })
 
-  /** Returns the copy as another replica receives it. */
-  function copyOf(source: ReturnType<typeof open>) {
-    const [copy, other] = [open('copier', 'copy'), open('reader', 'copy')]
-    new CopiedContent(source, testActor('scratch')).writeTo(copy)
-    other.apply(copy.changesSince(other.version()) as Uint8Array)
-    return other
-  }
+/** Returns the copy as another replica receives it. */
+function copyOf(source: ReturnType<typeof open>) {
+  const [copy, other] = [open('copier', 'copy'), open('reader', 'copy')]
+  new CopiedContent(source, testActor('scratch')).writeTo(copy)
+  other.apply(copy.changesSince(other.version()) as Uint8Array)
+  return other
+}
 
-  test('a copy has the same values, its own ids, and one author', () => {
-    const source = open('ann')
-    source.change(({ items, chosen, votes, tags, pages, settings }) => {
-      const [first, second] = [items.create({ name: 'first' }), items.create({ name: 'second' })]
-      first.next.set(second.id)
-      first.notes.insert(0, 'bold', { bold: true })
-      chosen.set(second.id)
-      votes.open('ann').decrement(3)
-      tags.add('bug')
-      pages.create({ title: 'child' }, { parent: pages.create({ title: 'top' }).id })
-      settings.set(['sizes'], [1, { wide: true }])
-    })
+test('a copy has the same values, its own ids, and one author', () => {
+  const source = open('ann')
+  source.change(({ items, chosen, votes, tags, pages, settings }) => {
+    const [first, second] = [items.create({ name: 'first' }), items.create({ name: 'second' })]
+    first.next.set(second.id)
+    first.notes.insert(0, 'bold', { bold: true })
+    chosen.set(second.id)
+    votes.open('ann').decrement(3)
+    tags.add('bug')
+    pages.create({ title: 'child' }, { parent: pages.create({ title: 'top' }).id })
+    settings.set(['sizes'], [1, { wide: true }])
+  })
+  const copy = copyOf(source)
+  const [before, after] = [source, copy].map(({ root }) => root.items.ids()[1]) as [string, string]
+  expect(after).not.toBe(before)
+  expect(JSON.stringify(copy.toJSON())).toBe(JSON.stringify(source.toJSON()).replaceAll(before, after))
+  expect([...copy.version().entries()]).toHaveLength(1)
+})
+
+test('deleted text, links and images are left behind', () => {
+  const source = open('ann')
+  source.change(({ body }) => {
+    body.insert(0, 'kept secret')
+    body.mark(5, 11, 'link', { href: 'secret' })
+    body.embed(11, { type: 'image', attrs: { src: 'secret' } })
+  })
+  source.change(({ body }) => body.delete(4, 8))
+  expect(String.fromCharCode(...copyOf(source).snapshot())).not.toContain('secret')
+})
+
+test('a copied rich text shows the same after any history, and can be reformatted', () => {
+  const property = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
+    const docs = [open('ann'), open('ben')] as const
+    const [source, other] = docs
+    source.change(({ body }) => body.insert(0, 'one\ntwo\nthree'))
+    other.apply(source.snapshot())
+    const undos = docs.map((doc) => doc.undoManager())
+    for (const each of steps) {
+      const doc = each.who ? other : source
+      if (each.does === 'meet') doc.apply((each.who ? source : other).snapshot())
+      else if (each.does === 'undo') undos[each.who]?.undo()
+      else doc.change(({ body }) => edit(body, each))
+    }
+    source.apply(other.snapshot())
     const copy = copyOf(source)
-    const [before, after] = [source, copy].map(({ root }) => root.items.ids()[1]) as [string, string]
-    expect(after).not.toBe(before)
-    expect(JSON.stringify(copy.toJSON())).toBe(JSON.stringify(source.toJSON()).replaceAll(before, after))
-    expect([...copy.version().entries()]).toHaveLength(1)
+    expect(copy.root.body.toJSON()).toEqual(source.root.body.toJSON())
+    expect(suggestions(copy.root.body).all).toEqual(suggestions(source.root.body).all)
+    copy.change(({ body }) => body.mark(0, body.length, 'bold', null))
+    expect(JSON.stringify(copy.root.body.toJSON())).not.toContain('bold')
   })
-
-  test('deleted text, links and images are left behind', () => {
-    const source = open('ann')
-    source.change(({ body }) => {
-      body.insert(0, 'kept secret')
-      body.mark(5, 11, 'link', { href: 'secret' })
-      body.embed(11, { type: 'image', attrs: { src: 'secret' } })
-    })
-    source.change(({ body }) => body.delete(4, 8))
-    expect(String.fromCharCode(...copyOf(source).snapshot())).not.toContain('secret')
-  })
-
-  test('a copied rich text shows the same after any history, and can be reformatted', () => {
-    const property = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
-      const docs = [open('ann'), open('ben')] as const
-      const [source, other] = docs
-      source.change(({ body }) => body.insert(0, 'one\ntwo\nthree'))
-      other.apply(source.snapshot())
-      const undos = docs.map((doc) => doc.undoManager())
-      for (const each of steps) {
-        const doc = each.who ? other : source
-        if (each.does === 'meet') doc.apply((each.who ? source : other).snapshot())
-        else if (each.does === 'undo') undos[each.who]?.undo()
-        else doc.change(({ body }) => edit(body, each))
-      }
-      source.apply(other.snapshot())
-      const copy = copyOf(source)
-      expect(copy.root.body.toJSON()).toEqual(source.root.body.toJSON())
-      expect(suggestions(copy.root.body).all).toEqual(suggestions(source.root.body).all)
-      copy.change(({ body }) => body.mark(0, body.length, 'bold', null))
-      expect(JSON.stringify(copy.root.body.toJSON())).not.toContain('bold')
-    })
-    fc.assert(property, { seed: historySeed, numRuns: historyRuns, examples: [[CONCURRENT_MOVES]] })
-  })
+  fc.assert(property, { seed: historySeed, numRuns: historyRuns, examples: [[CONCURRENT_MOVES]] })
 })

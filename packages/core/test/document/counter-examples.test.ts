@@ -15,6 +15,7 @@ import {
   orMap,
   orSet,
   pnCounter,
+  purge,
   type Rga,
   type Schema,
   type Spec,
@@ -66,28 +67,28 @@ describe('below a removable key', () => {
     expect(a.snapshot()).toEqual(c.snapshot())
   })
 
-  test('a removal takes away the increments it had seen, and no other', () => {
+  test('a removed counter returns whole for a concurrent increment, and starts again otherwise', () => {
     const [a, b] = replicas(2, defineSchema({ map: orMap(pnCounter()) }))
     a!.change(({ map }) => map.open('k').increment(5))
     sync(a as never, b as never)
     b!.change(({ map }) => map.open('k').increment(2))
     a!.change(({ map }) => map.remove('k'))
     converge([a!, b!])
-    expect(a!.toJSON()).toEqual({ map: { k: 2 } })
+    expect(a!.toJSON()).toEqual({ map: { k: 7 } })
     b!.change(({ map }) => map.remove('k'))
     b!.change(({ map }) => map.open('k').decrement(1))
     converge([a!, b!])
     expect(a!.toJSON()).toEqual({ map: { k: -1 } })
   })
 
-  test('two removals that saw different sums remove the larger one once', () => {
+  test('two purges that saw different sums remove the larger one once', () => {
     const [a, b, c] = replicas(3, defineSchema({ map: orMap(gCounter()) }))
     a!.change(({ map }) => map.open('k').increment(1))
     sync(a as never, b as never)
     a!.change(({ map }) => map.open('k').increment(2))
     sync(a as never, c as never)
-    b!.change(({ map }) => map.remove('k'))
-    c!.change(({ map }) => map.remove('k'))
+    for (const doc of [b!, c!]) doc.change(({ map }) => [map.remove('k'), purge(map)])
+    converge([a!, b!, c!])
     a!.change(({ map }) => map.open('k').increment(4))
     converge([a!, b!, c!])
     expect(a!.toJSON()).toEqual({ map: { k: 4 } })
@@ -103,7 +104,7 @@ describe('below a removable key', () => {
     expect(a!.toJSON()).toEqual({ map: { k: [] } })
   })
 
-  test('after an update that was concurrent with a removal only the update is there', () => {
+  test('an update that is concurrent with a removal brings back the whole record', () => {
     const [a, b] = replicas(2, defineSchema({ map: orMap(struct({ title: lww<string>(), tags: orSet<string>() })) }))
     a!.change(({ map }) => {
       map.open('k').title.set('old')
@@ -113,8 +114,7 @@ describe('below a removable key', () => {
     a!.change(({ map }) => map.remove('k'))
     b!.change(({ map }) => map.open('k').tags.add('new'))
     converge([a!, b!])
-    expect((a!.toJSON() as { map: { k: object } }).map.k).toMatchObject({ tags: ['new'] })
-    expect(a!.root.map.open('k').title.value).toBeUndefined()
+    expect(a!.toJSON()).toEqual({ map: { k: { title: 'old', tags: expect.arrayContaining(['old', 'new']) } } })
   })
 
   test('one key with two types has both values: the later one shows, the other keeps its edits', () => {
@@ -130,7 +130,7 @@ describe('below a removable key', () => {
     expect(b!.root.map.conflicts('k')).toEqual([['x']])
   })
 
-  test('a removed text is hidden but keeps its ids: concurrent insertions come back alone, in place', () => {
+  test('a removed text comes back with concurrent insertions in place', () => {
     const [a, b, c] = replicas(3, defineSchema({ map: orMap(text()) }))
     a!.change(({ map }) => map.open('k').insert(0, 'hello'))
     sync(a as never, b as never)
@@ -140,7 +140,7 @@ describe('below a removable key', () => {
     b!.change(({ map }) => map.open('k').insert(5, '!'))
     c!.change(({ map }) => map.open('k').insert(0, '>'))
     converge([a!, b!, c!])
-    expect(a!.toJSON()).toEqual({ map: { k: '>!' } })
+    expect(a!.toJSON()).toEqual({ map: { k: '>hello!' } })
   })
 
   test('types that cannot be reset are refused, at any depth and from any side', () => {

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { describe, expect, it } from 'vitest'
-import { Doc, defineSchema, ewFlag, lww, orMap, struct } from '../../src/index.ts'
+import { Doc, defineSchema, ewFlag, lww, orMap, purge, struct } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 
 setFlagsFromString('--expose-gc')
@@ -17,10 +17,11 @@ describe('a removed key', () => {
     doc.change(({ notes }) => notes.open('removed').title.set('x'))
     const handles = ['removed', 'read'].map((key) => new WeakRef<object>(doc.root.notes.open(key)))
     doc.change(({ notes }) => notes.remove('removed'))
+    doc.change(({ notes }) => purge(notes))
     return handles
   }
 
-  it('takes no memory after a snapshot', async () => {
+  it('takes no memory after a purge and a snapshot', async () => {
     const doc = open('a')
     const handles = visit(doc)
     doc.snapshot()

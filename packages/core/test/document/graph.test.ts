@@ -119,7 +119,7 @@ describe('at the same time', () => {
       (t) => t.delete('b'),
     )
     expect([nodes, edges]).toEqual([['a', 'b', 'c'], ['a>b']])
-    expect(tasks.byId('b')?.title.value, 'without its content').toBeUndefined()
+    expect(tasks.byId('b')?.title.value).toBe('b')
   })
 
   test('with "follow" the edge goes, until there is such a node again', () => {

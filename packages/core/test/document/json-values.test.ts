@@ -96,7 +96,7 @@ describe('at the same time', () => {
       { task: { title: 'milk', done: false } },
       (data) => data.delete(['task']),
       (data) => data.set(['task', 'done'], true),
-      [{ task: { done: true } }],
+      [{ task: { title: 'milk', done: true } }],
     ],
     [
       'one moves an element, another edits it',

@@ -91,10 +91,6 @@ describe.each(cases)('a migration to $name in a $where', ({ where, kind }) => {
 
         const undone = undo.undo()
         if (undone !== undefined) reader.apply(undone)
-        // Undo of a key's removal keeps what has been written below it since, so there the converted value stays.
-        if (where !== 'list' && where !== 'tree') {
-          for (const shape of deleted) expected[shape] = { ...expected[shape], ...kind.convert(original(shape)) }
-        }
         expect(shapesIn(reader.root, where)).toEqual(expected)
       }),
       runs,
@@ -117,7 +113,7 @@ describe.each(cases)('a migration to $name in a $where', ({ where, kind }) => {
     expect(shapesIn(doc.root, where)).toEqual(restored)
   })
 
-  it('leaves a record to another user who has edited it since the undo, also if it overwrites their value', () => {
+  it('does not lose what another user has edited between an undo and its redo', () => {
     const doc = openBoard('ann', undefined, start())
     const undo = doc.undoManager({ groupMs: 0 })
     doc.change((root) => remove(root, where, 'a'))
@@ -128,6 +124,8 @@ describe.each(cases)('a migration to $name in a $where', ({ where, kind }) => {
     doc.apply(migration.change(doc.snapshot(), allTypes))
     const edited = shapesIn(doc.root, where)
     undo.redo()
+    // A tree keeps the edited node. Elsewhere the record is hidden, and returns with the next undo.
+    if (where !== 'tree') undo.undo()
     expect(shapesIn(doc.root, where)).toEqual(edited)
   })
 
@@ -298,7 +296,7 @@ describe('the limits that the guide states', () => {
     expect(meet(({ cards }) => cards.open('a').notes.insert(0, '>'), type).cards.toJSON()).toEqual({
       a: { notes: '>AB' },
     })
-    expect(meet(({ cards }) => void cards.delete('a'), type).cards.toJSON()).toEqual({ a: { notes: 'B' } })
+    expect(meet(({ cards }) => void cards.delete('a'), type).cards.toJSON()).toEqual({ a: { notes: 'AB' } })
   })
 
   it('a record that it replaces with `set` stays deleted', () => {

@@ -18,6 +18,7 @@ import {
 } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { refusal } from '../fuzz/harness.ts'
+import { keepFormat1 } from '../migrations/format-1.ts'
 
 const first = defineSchema({ title: lww<string>(), people: list(struct({ name: lww<string>() })) })
 const second = defineSchema({
@@ -182,7 +183,8 @@ describe('a migration', () => {
     expect(isMigration(openChange(forged))).toBe(false)
   })
 
-  it('has the author that it always had: devices with other releases make the same', () => {
+  it('of a document of format 1 has the author under which earlier releases stored it', () => {
+    keepFormat1()
     expect(openChange(split.change(old().snapshot())).header.actor).toMatchInlineSnapshot(
       `"joinery:migration:names~hNUC3DABlIwH8dJB"`,
     )

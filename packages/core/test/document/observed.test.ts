@@ -30,7 +30,7 @@ function seenBy(doc: Opened, since: VersionVector): Observed {
 test.each([
   ['ann', 'bob'],
   ['bob', 'ann'],
-])('a counter loses what its author had seen, whoever came first (%s, then %s)', (...order) => {
+])('a reset counter loses what its author had seen, whoever came first (%s, then %s)', (...order) => {
   const host = open('host')
   const writers = new Map(order.map((name) => [name, open(name)]))
   const [ann, bob] = [writers.get('ann') as Opened, writers.get('bob') as Opened]
@@ -42,20 +42,22 @@ test.each([
   const since = host.version()
   bob.apply(first.ann)
   host.apply(bob.change(({ votes }) => votes.open('k').increment(2)) as Uint8Array)
-  const removal = host.change(({ votes }) => votes.remove('k'), { observed: seenBy(host, since) }) as Uint8Array
+  const removal = host.change(({ votes }) => votes.open('k').observedReset(), {
+    observed: seenBy(host, since),
+  }) as Uint8Array
   expect(host.root.votes.toJSON()).toEqual({ k: 2 })
   bob.apply(removal)
   expect(bob.toJSON()).toEqual(host.toJSON())
   expect(Doc.load(host.snapshot(), { schema, actor: testActor('c') }).toJSON()).toEqual(host.toJSON())
 })
 
-test('counts that began after that version stay whole', () => {
+test('a record stays whole if it was edited after the version that removes it', () => {
   const [host, bob] = [open('host'), open('bob')]
   bob.apply(host.change(({ notes }) => notes.open('k').title.set('T')) as Uint8Array)
   const since = host.version()
   host.apply(bob.change(({ notes }) => notes.open('k').votes.increment(5)) as Uint8Array)
   host.change(({ notes }) => notes.remove('k'), { observed: seenBy(host, since) })
-  expect(host.root.notes.toJSON()).toEqual({ k: { votes: 5 } })
+  expect(host.root.notes.toJSON()).toEqual({ k: { title: 'T', votes: 5 } })
 })
 
 test('a counter in an element of a list is the same where others inserted before it', () => {
@@ -73,7 +75,7 @@ test('a counter in an element of a list is the same where others inserted before
       pages.create(0)
     }) as Uint8Array,
   )
-  const removal = host.change(({ pages }) => pages.get(2)?.remove('k'), { observed: seenBy(host, since) })
+  const removal = host.change(({ pages }) => pages.get(2)?.open('k').observedReset(), { observed: seenBy(host, since) })
   expect(host.root.pages.toJSON()).toEqual([{}, { k: 1 }, { k: 7 }])
   bob.apply(removal as Uint8Array)
   expect(bob.toJSON()).toEqual(host.toJSON())

@@ -1,8 +1,6 @@
 /** A `plainMap` field behaves as an `orMap` does for plain values. */
 import { seededRandom } from '@joinery/testing'
 import { expect, it } from 'vitest'
-import { formatOf } from '../../src/format-2/documents.ts'
-import { enableFormat2 } from '../../src/format-2.ts'
 import { actorId, defineSchema, HybridClock, orMap, type Patch, replicaId, SchemaDoc, text } from '../../src/index.ts'
 import { type PlainValues, plainMap, wholeParts } from '../../src/internal.ts'
 import type { Spec } from '../../src/kernel/spec.ts'
@@ -10,6 +8,7 @@ import { concurrentTools } from '../../src/repeat/concurrent.ts'
 import { sameMeaning } from '../../src/repeat/guard.ts'
 import { RepeatedSeries } from '../../src/repeat/series.ts'
 import { RepeatedEdits } from '../../src/repeat.ts'
+import { keepFormat1 } from '../migrations/format-1.ts'
 
 const KEYS = ['a', 'b', 'c', '10', '9']
 const actorOf = (name: string) => ({
@@ -67,15 +66,15 @@ it('has the same changes, snapshots, patches and repeated edits', () => {
 })
 
 it.each([1, 2] as const)('keeps containers as unknown types in format %i', (format) => {
-  enableFormat2()
-  const schema = defineSchema({ map: orMap(text()) }, { format })
+  if (format === 1) keepFormat1()
+  const schema = defineSchema({ map: orMap(text()) })
   const full = new SchemaDoc({ schema, actor: actorOf('x'), incarnation: 'i' })
   const plain = start(plainMap(), 'y')
   full.subscribe(({ bytes }) => bytes && plain.apply(bytes))
   full.change(({ map }) => map.set('gone', 'one').set('kept', 'two').setLww('plain', 3))
   full.change(({ map }) => map.remove('gone'))
   plain.apply(full.snapshot())
-  expect([plain.toJSON(), formatOf(plain)]).toEqual([{ map: { plain: 3 } }, format])
+  expect(plain.toJSON()).toEqual({ map: { plain: 3 } })
   expect(() => plain.snapshot()).toThrow(expect.objectContaining({ code: 'CORE_FORMAT_UNSUPPORTED' }))
   expect(SchemaDoc.load(wholeParts(plain), { schema, actor: actorOf('z') }).toJSON()).toEqual(full.toJSON())
 })

@@ -14,11 +14,13 @@ import {
 import { fromJsonSchema, toJsonSchema } from '../../src/json-schema.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { refusal } from '../fuzz/harness.ts'
+import { keepFormat1 } from '../migrations/format-1.ts'
 
 const person = struct({ name: lww<string>(), notes: text(), isHere: ewFlag() }, { required: ['name'] })
 
-/** Two replicas with the same content. */
+/** Two replicas with the same content. They write format 1, in which a concurrent deletion leaves a fragment. */
 function two<S extends FieldSpecs>(schema: Schema<S>, fill: (root: Doc<S>['root']) => void): [Doc<S>, Doc<S>] {
+  keepFormat1()
   const a = new Doc<S>({ schema, actor: testActor('a'), incarnation: 'here' })
   a.change((root) => void fill(root))
   return [a, Doc.load<S>(a.snapshot(), { schema, actor: testActor('b') }) as Doc<S>]

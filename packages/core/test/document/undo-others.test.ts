@@ -360,7 +360,7 @@ it('a counter beyond all safe numbers can be removed with its key', () => {
   byAnn(({ notes }) => notes.remove('k'))
   expect(ann.root.notes.size).toBe(0)
   bob.apply(undo.undo() as Uint8Array)
-  expect(bob.root.notes.toJSON()).toEqual({ k: { votes: Number.MAX_SAFE_INTEGER } })
+  expect(bob.root.notes.toJSON()).toEqual({ k: { votes: `${2n * BigInt(Number.MAX_SAFE_INTEGER)}` } })
 })
 
 it('the handle of an element from a failed change does not write into the next one', () => {

@@ -1,5 +1,4 @@
 /** A schema that keeps one kind of record in each type that can hold records. */
-import { enableFormat2 } from '../../src/format-2.ts'
 import {
   defineSchema,
   dwFlag,
@@ -18,8 +17,6 @@ import {
   tree,
 } from '../../src/index.ts'
 
-enableFormat2()
-
 const card = struct({ title: lww<string>(), notes: text(), votes: pnCounter() })
 export const fields = {
   list: list(card),
@@ -33,7 +30,7 @@ export const fields = {
   locked: ewFlag(),
   safe: dwFlag(),
 }
-export const schema = defineSchema(fields, { format: 2 })
+export const schema = defineSchema(fields)
 export type Root = Fields<typeof fields>
 
 export const roof = { title: 'Roof', notes: 'Leaks.', votes: 7 }

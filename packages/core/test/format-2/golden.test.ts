@@ -1,8 +1,7 @@
 /** The vectors of docs/protocol/format-2.md. A difference is a new format. `JOINERY_UPDATE_GOLDEN=1` writes them. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { purge, purgeExpired } from '../../src/format-2.ts'
-import { Doc, type JsonValue } from '../../src/index.ts'
+import { Doc, type JsonValue, purge, purgeExpired } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { hex } from '../fuzz/harness.ts'
 import { holders, roof, schema } from './board.ts'

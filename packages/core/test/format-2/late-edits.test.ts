@@ -2,9 +2,19 @@
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { purge, purgeExpired } from '../../src/format-2.ts'
 import type { Schema } from '../../src/index.ts'
-import { Doc, defineSchema, type FieldSpecs, HybridClock, list, orMap, richText, struct } from '../../src/index.ts'
+import {
+  Doc,
+  defineSchema,
+  type FieldSpecs,
+  HybridClock,
+  list,
+  orMap,
+  purge,
+  purgeExpired,
+  richText,
+  struct,
+} from '../../src/index.ts'
 import { deferRepairs, purgeAll, repair } from '../../src/internal.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { fields, holders, type Root, roof, schema } from './board.ts'
@@ -126,7 +136,7 @@ describe.each(transfers)('exchanging %s', (by) => {
 
   test('values inside an expired value return with it', () => {
     const inner = struct({ tree: fields.tree, map: fields.map, pages: list(struct({ body: richText() })) })
-    const nested = defineSchema({ boards: orMap(inner) }, { format: 2 })
+    const nested = defineSchema({ boards: orMap(inner) })
     const [kept, purged] = [false, true].map((expires) => {
       const fill = ({ boards }: Doc<typeof nested.fields>['root']) => {
         const { tree, map, pages } = boards.open('b')

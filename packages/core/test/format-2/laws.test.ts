@@ -1,10 +1,11 @@
 /** Random histories of every type, nested in each other, with undo, purges and an upgrade in the middle. */
+
 import { historyRuns, historySeed, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import { renameBranches } from '../../src/branches.ts'
-import { purge, purgeExpired, upgradeFormat } from '../../src/format-2.ts'
-import { type ActorId, Doc, defineSchema, type Spec } from '../../src/index.ts'
+import { type ActorId, Doc, defineSchema, purge, purgeExpired, type Spec } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
+import { keepFormat1 } from '../migrations/format-1.ts'
 import { holders, type Kind, leaves } from '../undo/kinds.ts'
 import { team, type User } from './users.ts'
 
@@ -14,7 +15,8 @@ function play(kind: Kind, seed: number): void {
   const random = seededRandom(seed)
   let tokens = 0
   const editor = { ...random, token: () => String.fromCharCode(0x4e00 + tokens++) }
-  const schema = defineSchema({ value: kind.spec }, { format: random.below(4) === 0 ? 1 : 2 })
+  const schema = defineSchema({ value: kind.spec })
+  const upgrade = random.below(4) === 0 ? keepFormat1() : undefined
   const { users, ann, sync } = team(schema, ({ value }) => kind.edit(value, editor))
   const start = ann.doc.snapshot()
   const [changes, states] = [[] as Uint8Array[], [start]]
@@ -32,7 +34,7 @@ function play(kind: Kind, seed: number): void {
     [3, (user) => user.redo()],
     [6, (user) => user.receive(someone())],
     [4, (user) => user.receive(someone(), 'snapshots')],
-    [2, (user) => upgradeFormat(user.doc)],
+    [2, () => upgrade?.()],
     [2, (user) => user.edit((root) => purge(root))],
     [2, (user) => purgeExpired(user.doc, { ageMsMax: 0 })],
     [1, (user) => [user.restart(), watch(user)]],
@@ -48,6 +50,7 @@ function play(kind: Kind, seed: number): void {
     states.push(user.doc.snapshot())
     expect(read(load(user.doc.snapshot())), 'a snapshot shows the same').toBe(shown)
   }
+  upgrade?.()
   sync()
   const end = ann.doc.snapshot()
   expect(load(start, ...random.shuffle(changes)).snapshot(), 'changes in any order').toEqual(end)

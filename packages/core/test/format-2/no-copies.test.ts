@@ -1,6 +1,5 @@
 import { historySeed, seededRandom } from '@joinery/testing'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { watchLists } from '../../src/format-1/forward/watch.ts'
 import { defineSchema } from '../../src/index.ts'
 import { Restored } from '../../src/kernel/lists/restored.ts'
 import { fields, holders, type Root } from './board.ts'
@@ -12,21 +11,17 @@ const edits = Object.values(holders).flatMap(({ get, remove }) => [
   (root: Root) => get(root)?.notes.clear(),
 ])
 
-test.each([1, 2] as const)('only format 1 makes copies and watches for edits to forward (format %i)', (format) => {
+test('undo and redo make no copies', () => {
   const link = vi.spyOn(Restored.prototype, 'link')
   onTestFinished(() => link.mockRestore())
-  const heard = vi.fn()
   const random = seededRandom(historySeed)
   for (let run = 0; run < 20; run += 1) {
-    const { users, sync } = team(defineSchema(fields, { format }), (root) =>
-      Object.values(holders).map(({ add }) => add(root)),
-    )
-    for (const { doc } of users) watchLists(doc, { edited: heard, copied: heard })
+    const { users, sync } = team(defineSchema(fields), (root) => Object.values(holders).map(({ add }) => add(root)))
     for (let step = 0; step < 40; step += 1) {
       const [user, edit] = [random.shuffle(users)[0], random.shuffle(edits)[0]]
       const actions = [() => user?.edit((root) => edit?.(root)), () => user?.undo(), () => user?.redo(), sync]
       actions[random.below(actions.length)]?.()
     }
   }
-  expect([link, heard].map(({ mock }) => mock.calls.length > 0)).toEqual([format === 1, format === 1])
+  expect(link).not.toHaveBeenCalled()
 })

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { defineSchema, list, type Patch, Rga, type Text, text } from '../../src/index.ts'
 import { team, transfers, type User } from './users.ts'
 
-const schema = defineSchema({ text: text(), list: list<string>() }, { format: 2 })
+const schema = defineSchema({ text: text(), list: list<string>() })
 
 type Deletion = { readonly deletes: readonly string[] }
 type Event = { readonly inserts: readonly string[] } | Deletion | { readonly cancels: Deletion }

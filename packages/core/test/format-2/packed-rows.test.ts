@@ -1,16 +1,12 @@
 import { historySeed, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
-import { purge } from '../../src/format-2.ts'
-import { defineSchema, text } from '../../src/index.ts'
+import { defineSchema, purge, text } from '../../src/index.ts'
+import { keepFormat1 } from '../migrations/format-1.ts'
 import { team } from './users.ts'
 
-function thinned(format: 1 | 2, isPurgedAtFirst = false) {
+function thinned(isPurgedAtFirst = false) {
   const { below } = seededRandom(historySeed)
-  const all = team(
-    defineSchema({ notes: text() }, { format }),
-    ({ notes }) => notes.append('abcdefghij'.repeat(300)),
-    'snapshots',
-  )
+  const all = team(defineSchema({ notes: text() }), ({ notes }) => notes.append('abcdefghij'.repeat(300)), 'snapshots')
   if (isPurgedAtFirst) all.cem.doc.change(({ notes }) => [notes.delete(1000, 3), purge(notes)], { undo: false })
   const before = all.sync()
   for (const user of all.users) {
@@ -23,12 +19,13 @@ function thinned(format: 1 | 2, isPurgedAtFirst = false) {
 }
 
 test('300 interleaved deletions by three users cost little more than a byte each', () => {
-  const [first = 0, second = 0] = ([1, 2] as const).map((format) => thinned(format).ann.doc.snapshot().length)
-  expect(second - first).toBeLessThan(350)
+  const withRows = thinned().ann.doc.snapshot().length
+  keepFormat1()
+  expect(withRows - thinned().ann.doc.snapshot().length).toBeLessThan(350)
 })
 
 test.each([false, true])('packed rows keep who deleted what (around purged text: %s)', (isPurged) => {
-  const { ann, users, sync, before } = thinned(2, isPurged)
+  const { ann, users, sync, before } = thinned(isPurged)
   for (const user of users) user.restart()
   for (const user of users) user.undo()
   expect(sync()).toEqual(before)

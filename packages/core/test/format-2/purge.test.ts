@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { purge, purgeExpired } from '../../src/format-2.ts'
-import { defineSchema, list, orMap, struct } from '../../src/index.ts'
+import { defineSchema, list, orMap, purge, purgeExpired, struct } from '../../src/index.ts'
 import { fields, holders, type Root, roof, schema } from './board.ts'
 import { DAY_MS, team, transfers, type User } from './users.ts'
 
@@ -194,10 +193,7 @@ test('above the byte budget the oldest records go, but none from the last hour',
 })
 
 describe('inside a map value', () => {
-  const nested = defineSchema(
-    { boards: orMap(struct({ cards: fields.list, map: fields.map, words: list() })) },
-    { format: 2 },
-  )
+  const nested = defineSchema({ boards: orMap(struct({ cards: fields.list, map: fields.map, words: list() })) })
   function withDeleted() {
     const all = team(nested, ({ boards }) => boards.set('b', { cards: [roof, roof], map: { r: roof, s: roof } }))
     all.ann.edit(({ boards }) => [boards.open('b').cards.delete(0), boards.open('b').map.delete('r')])

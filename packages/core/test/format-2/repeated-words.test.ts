@@ -3,7 +3,7 @@ import { defineSchema, text } from '../../src/index.ts'
 import { RepeatedEdits } from '../../src/repeat.ts'
 import { team } from './users.ts'
 
-const schema = defineSchema({ notes: text() }, { format: 2 })
+const schema = defineSchema({ notes: text() })
 
 test.each([
   { lost: 'the red wine', edited: 'the white wine', repeated: 'the white wine' },

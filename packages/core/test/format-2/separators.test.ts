@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { defineSchema, type Text, text } from '../../src/index.ts'
 import { team, transfers } from './users.ts'
 
-const schema = defineSchema({ notes: text() }, { format: 2 })
+const schema = defineSchema({ notes: text() })
 
 describe.each(transfers)('by %s', (by) => {
   function saved(before: string, ...texts: string[]) {

@@ -1,10 +1,7 @@
 /** Users with undo managers and one shared wall clock. */
 import { expect } from 'vitest'
-import { enableFormat2 } from '../../src/format-2.ts'
 import { Doc, type FieldSpecs, type Fields, HybridClock, type JsonValue, type Schema } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
-
-enableFormat2()
 
 export const DAY_MS = 86_400_000
 

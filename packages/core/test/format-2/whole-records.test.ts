@@ -1,8 +1,7 @@
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { purge, purgeExpired } from '../../src/format-2.ts'
-import { Doc, defineSchema, lww, orMap, struct } from '../../src/index.ts'
+import { Doc, defineSchema, lww, orMap, purge, purgeExpired, struct } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { holders, roof, schema } from './board.ts'
 import { team, transfers, User } from './users.ts'
@@ -100,7 +99,7 @@ describe.each(transfers)('exchanging %s', (by) => {
 })
 
 test('a document remembers at most 10,000 purged keys', () => {
-  const { ann, wall } = team(defineSchema({ rows: orMap(struct({ n: lww() })) }, { format: 2 }), () => {})
+  const { ann, wall } = team(defineSchema({ rows: orMap(struct({ n: lww() })) }), () => {})
   for (const [prefix, count] of [
     ['old', 10],
     ['new', 10_000],

@@ -3,10 +3,12 @@
  * versions no longer agree on bytes: that is a new format, with a reason, not an update of these files.
  * `JOINERY_UPDATE_GOLDEN=1` writes them anew.
  */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { Doc, type JsonValue } from '../../src/index.ts'
 import { INCARNATION, schema } from '../fuzz/documents.ts'
+import { keepFormat1 } from '../migrations/format-1.ts'
 import {
   buildDocument,
   buildJson,
@@ -63,6 +65,7 @@ describe('golden files of format 1', () => {
   })
 
   it('document: changes, bundle, snapshot', () => {
+    keepFormat1()
     const built = buildDocument()
     const kept = golden('document', {
       ...built,
@@ -107,6 +110,7 @@ describe('golden files of format 1', () => {
   })
 
   it('moves', () => {
+    keepFormat1()
     const built = buildMoves()
     const kept = golden<Golden[]>('moves', built)
     expect(built).toEqual(kept)

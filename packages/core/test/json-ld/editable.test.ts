@@ -1,12 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { enableFormat2 } from '../../src/format-2.ts'
 import { jsonLdImport, pastFor, runImport, withOrigin } from '../../src/formats.ts'
 import { Doc, defineSchema } from '../../src/index.ts'
 import { type LinkedData, linkedData, parseJsonLd, toJsonLd } from '../../src/json-ld.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { INCARNATION } from '../fuzz/documents.ts'
-
-enableFormat2()
 
 const context = {
   '@vocab': 'https://schema.org/',
@@ -46,8 +43,8 @@ const adding =
 const OAK = 'urn:a'
 const UNCHANGED = { changes: 0, warnings: [] }
 
-async function catalog(history: string, format: 1 | 2) {
-  const schema = defineSchema({ data }, { format })
+async function catalog(history: string) {
+  const schema = defineSchema({ data })
   const app = new Doc({ schema, actor: testActor('app'), incarnation: INCARNATION })
   const change = (edit: (data: LinkedData) => unknown) => app.change((root) => edit(root.data as LinkedData))
   const first = await parseJsonLd({ '@context': context, '@graph': [product(OAK), product('urn:b')] })
@@ -88,13 +85,8 @@ async function catalog(history: string, format: 1 | 2) {
   return { change, send, read, all, prices }
 }
 
-describe.each([
-  ['kept', 1],
-  ['kept', 2],
-  ['compacted', 1],
-  ['compacted', 2],
-] as const)('if the version is %s, in format %i', (history, format) => {
-  const start = () => catalog(history, format)
+describe.each(['kept', 'compacted'])('if the version is %s', (history) => {
+  const start = () => catalog(history)
   const elm = (price: number): Product => ({ '@id': 'urn:elm', sku: 'elm', offers: { price } })
 
   test('the same file does not revert later edits', async () => {

@@ -64,13 +64,12 @@ test('an item that both move appears once, and can be deleted', async () => {
   expect(one.getAll('steps')).toEqual([2, 3])
 })
 
-test('undo of a deletion restores the node around concurrent edits', async () => {
+test('undo of a deletion keeps concurrent edits, and adds nothing', async () => {
   const { a, b, one, other } = await imported()
   const undo = a.undoManager({ groupMs: 0 })
   edit(a, (data) => data.delete(one.id))
   b.change(() => other.add('steps', 4))
   sync(a, b)
-  expect(one.toJSON()).toEqual({ '@id': one.id })
   undo.undo()
   expect(one.toJSON()).toMatchObject({ name: 'Oak', steps: [1, 2, 3, 4] })
 })

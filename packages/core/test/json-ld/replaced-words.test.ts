@@ -8,8 +8,8 @@ import { EX, field } from './replicas.ts'
 const about = ({ data }: Fields<{ data: typeof field }>) => data.node(`${EX}a`).text('about')
 
 /** Ann and Ben have each set the text, and have not synced. */
-function replaced(first: string, one: string, other: string, format: 1 | 2 = 2) {
-  const { ann, ben, sync } = team(defineSchema({ data: field }, { format }), (root) => about(root).set(first))
+function replaced(first: string, one: string, other: string) {
+  const { ann, ben, sync } = team(defineSchema({ data: field }), (root) => about(root).set(first))
   ann.edit((root) => about(root).set(one))
   ben.edit((root) => about(root).set(other))
   function merged(): string {
@@ -28,12 +28,8 @@ test.each([
   expect(results).toContain(replaced(first, one, other).merged())
 })
 
-test('format 1 merges the letters of a word', () => {
-  expect(replaced('100', '300', '150', 1).merged()).toBe('350')
-})
-
 test('a seed and a migration keep their bytes, whose hashes are in their actors', () => {
-  const schema = defineSchema({ data: field }, { format: 2 })
+  const schema = defineSchema({ data: field })
   const seed = defineSeed(schema, (root) => {
     for (const text of ['It is 100 now', 'It is 300 now']) about(root).set(text)
   })

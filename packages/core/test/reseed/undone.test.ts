@@ -1,13 +1,11 @@
 /** A deletion that its author has undone takes nothing from the stored document. */
 import { describe, expect, test } from 'vitest'
-import { enableFormat2 } from '../../src/format-2.ts'
 import { defineSchema, type Fields, list, lww, orMap, pnCounter, struct, text, tree } from '../../src/index.ts'
 import { reseeded } from './support.ts'
 
-enableFormat2()
 const column = struct({ name: lww<string>(), cards: list<string>(), votes: pnCounter() })
 const fields = { release: lww<number>(), notes: text(), list: list(column), map: orMap(column), tree: tree(column) }
-const schema = defineSchema(fields, { format: 2 })
+const schema = defineSchema(fields)
 type Root = Fields<typeof fields>
 
 const seedOf = (release: number) => (root: Root) => {

@@ -1,6 +1,6 @@
 /** The writer of matched blocks against an array, on texts that concurrent edits have moved, deleted and nested. */
 import { historyRuns, historySeed, type SeededRandom, seededRandom } from '@joinery/testing'
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { type Block, defineSchema, type RichText, richText } from '../../src/index.ts'
 import { type MatchedWrite, unitsOf } from '../../src/internal.ts'
 import { team } from '../format-2/users.ts'
@@ -79,21 +79,19 @@ function write(body: RichText, random: SeededRandom, isMatched: boolean, message
     if (isMatched && before.includes(line)) expect(now[i], message).toEqual(ids[before.indexOf(line)])
 }
 
-describe.each([1, 2] as const)('format %i', (format) => {
-  const schema = defineSchema({ body: richText() }, { format })
+const schema = defineSchema({ body: richText() })
 
-  test.each([true, false])('one write gives the wanted blocks (matched: %s)', (isMatched) => {
-    for (const seed of SEEDS) {
-      const random = seededRandom(seed)
-      const { ann, ben, sync } = team(schema, ({ body }) => body.insert(0, 'a\nb\nc'))
+test.each([true, false])('one write gives the wanted blocks (matched: %s)', (isMatched) => {
+  for (const seed of SEEDS) {
+    const random = seededRandom(seed)
+    const { ann, ben, sync } = team(schema, ({ body }) => body.insert(0, 'a\nb\nc'))
 
-      for (let step = 0; step < 14; step += 1) {
-        const [user, other] = random.below(2) ? [ann, ben] : [ben, ann]
-        if (random.below(2)) user.receive(other)
-        if (random.below(10) === 0) user.undo()
-        user.edit(({ body }) => write(body, random, isMatched, `seed ${seed}, step ${step}`))
-      }
-      sync()
+    for (let step = 0; step < 14; step += 1) {
+      const [user, other] = random.below(2) ? [ann, ben] : [ben, ann]
+      if (random.below(2)) user.receive(other)
+      if (random.below(10) === 0) user.undo()
+      user.edit(({ body }) => write(body, random, isMatched, `seed ${seed}, step ${step}`))
     }
-  })
+    sync()
+  }
 })

@@ -54,14 +54,14 @@ describe.each(PARENTS)('in %s', (parent) => {
     const { ann, ben, before, read } = deletedByBoth(kind, parent)
     for (const { undo } of [ann, ben]) undo.undo()
     sync(ann, ben)
-    // The guide lists this limit: an `mvRegister` has the value of each undo.
+    // A register directly under a key has no body to hide, so an `mvRegister` gets the value of each undo.
     const shown = JSON.stringify(read())
-    expect(/mvRegister|mixedMap/.test(kind.name) ? shown.replace(/("."),\1/g, '$1') : shown).toBe(
-      JSON.stringify(before),
-    )
+    const isDoubled = parent === 'values' && kind.name === 'mvRegister'
+    expect(isDoubled ? shown.replace(/("."),\1/g, '$1') : shown).toBe(JSON.stringify(before))
   })
 
-  describe.each(['edit', 'remove'] as const)('after the first undo and %s', (action) => {
+  // An element of a list stays hidden until both have undone its deletion.
+  describe.each(parent === 'list' ? [] : (['edit', 'remove'] as const))('after the first undo and %s', (action) => {
     test.each(kinds)('the second undo leaves $name alone', (kind) => {
       for (const restarts of [false, true]) {
         const { ann, ben, read, ...actions } = deletedByBoth(kind, parent)

@@ -52,7 +52,7 @@ const deletions: Record<string, (shape: Shape) => unknown> = {
   'a key': ({ more }) => more.delete(['a']),
 }
 
-describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) => {
+describe.each(Object.entries(holders))('in a %s', (_, { add, get, remove }) => {
   const at = (root: Root): Shape => get(root) as Shape
 
   function shared(): [Board, Board] {
@@ -113,8 +113,7 @@ describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) =
     expect(at(ann.root).x.value).toBe(1)
   })
 
-  // A copy does not say whose elements and ids it repeats.
-  test('in an item that another user has deleted and restored, undo reverts an addition or leaves it whole', () => {
+  test('in an item that another user has deleted and restored, undo reverts an addition', () => {
     const [ann, ben] = shared()
     ann.change((root) => {
       at(root).label.append('!')
@@ -126,9 +125,7 @@ describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) =
     ben.undoManager().undo()
     sync(ann, ben)
     ann.undoManager().undo()
-    const [label, tags] = [name === 'list' ? 'helllo!' : 'helllo', name === 'tree' ? ['a'] : ['a', 'b']]
-    const points = name === 'tree' ? [1, 2] : [1, 2, 3]
-    expect(at(ann.root).toJSON()).toEqual({ ...values, label, tags, points })
+    expect(at(ann.root).toJSON()).toEqual(values)
   })
 
   test('undo leaves a value that another user has written again on purpose', () => {
@@ -142,8 +139,7 @@ describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) =
     expect(at(ann.root).x.value).toBe(1)
   })
 
-  // In a list the edit names the deleted element, and the format cannot say that it belongs to the copy.
-  test(`an edit that arrives after a deletion and its undo is ${name === 'list' ? 'lost' : 'kept'}`, () => {
+  test('an edit that arrives after a deletion and its undo is kept', () => {
     const [ann, ben] = shared()
     ben.change((root) => {
       at(root).label.append('!')
@@ -154,9 +150,7 @@ describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) =
     ann.change(remove)
     ann.undoManager().undo()
     sync(ann, ben)
-    expect(at(ann.root).toJSON()).toEqual(
-      name === 'list' ? values : { ...values, label: 'helllo!', x: 7, more: { a: 8 } },
-    )
+    expect(at(ann.root).toJSON()).toEqual({ ...values, label: 'helllo!', x: 7, more: { a: 8 } })
   })
 })
 

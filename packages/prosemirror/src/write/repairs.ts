@@ -2,12 +2,10 @@
 import type { RichText } from '@joinery/core'
 import { Joins, partsOf, restoreMarker } from '@joinery/core/internal'
 import type { Schema } from 'prosemirror-model'
-import { RetypedWords } from '../format-1/retyped.ts'
 
 type Repair = (text: RichText) => void
 
 export class Repairs {
-  words: RetypedWords = new RetypedWords()
   joins: Joins = new Joins()
   #units: object | undefined
 
@@ -15,17 +13,13 @@ export class Repairs {
   takeDue(shown: RichText, { nodes }: Schema): Repair[] {
     this.#follow(shown)
     const markers = this.joins.takeObstructed(shown, (type) => nodes[type]?.isLeaf ?? false)
-    const cursors = this.words.takeCollisions(shown)
-    return [
-      ...markers.map((id) => (text: RichText) => restoreMarker(text, id)),
-      ...cursors.map((cursor) => (text: RichText) => text.insert(text.resolveCursor(cursor), ' ')),
-    ]
+    return [...markers.map((id) => (text: RichText) => restoreMarker(text, id))]
   }
 
   /** Forgets all edits after a reset, because the new text may not know their characters. */
   #follow(rich: RichText): void {
     const { text } = partsOf(rich)
-    if (text !== (this.#units ?? text)) [this.words, this.joins] = [new RetypedWords(), new Joins()]
+    if (text !== (this.#units ?? text)) this.joins = new Joins()
     this.#units = text
   }
 }

@@ -62,11 +62,11 @@ describe.each(ORDERS)('replicas %s', (names) => {
     expect(outline(await merged(a, b))).toMatch(/^the (bats cow|cow bats)\.$/)
   })
 
-  test('letters that are added to a replaced word get no space', async () => {
+  test('letters that are added to a replaced word stay apart from its replacement', async () => {
     const [a, b] = await open([p('the cat.')], names)
     a.select(5, 8).type('dog')
     typing('cat', 's')(b)
-    expect(outline(await merged(a, b))).toBe('the dogs.')
+    expect(outline(await merged(a, b))).toBe('the dog s.')
   })
 
   test('edits of a footnote merge, round after round', async () => {

@@ -1,7 +1,6 @@
 /** The writing half of the document service: whole values, operations, and deletion. */
 
 import type { Actor, Doc } from '@joinery/core'
-import { formatOf, upgradeFormat } from '@joinery/core/format-2'
 import { withBudget } from '@joinery/core/internal'
 import { type DocumentHead, documentValue, type NewEntry } from '@joinery/sync'
 import { Arrivals } from '../documents/arrivals.ts'
@@ -93,13 +92,12 @@ export class Writer {
   }
 
   async #put(caller: Caller, id: string, doc: Doc, request: PutRequest): Promise<NewEntry> {
-    const { type, format, message } = request
+    const { type, message } = request
     const declared = this.#declared(caller, id, doc, type)
     const value = declared ? declared.fields(request.value) : request.value
     const put = await this.#options.content.preparePut(caller, doc, { ...request, value }, declared)
     const moment = this.#moment({ message })
     return entryOf(caller, doc, { type: 'put', value }, moment, () => {
-      if (format === 2) upgradeInChange(doc)
       withBudget(requestBudget(this.#options.limits), () => put(moment))
     })
   }
@@ -179,9 +177,7 @@ export class Writer {
       // A request with a client-supplied idempotency key needs its own version. A new document needs a first change.
       const isRepeatable = request.idempotency !== undefined && request.idempotency.keptMs === undefined
       const holds = holdsAfter(existing.head, caller, request, moment)
-      if (request.format === 2 && formatOf(doc) === 1) {
-        entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => upgradeInChange(doc)))
-      } else if (entries.length === 0 && (isRepeatable || holds || loaded === undefined)) {
+      if (entries.length === 0 && (isRepeatable || holds || loaded === undefined)) {
         entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => {}))
       }
       this.#options.hooks.checkContent(doc)
@@ -319,10 +315,6 @@ function denialOf(rights: Rights, caller: Caller, request: FeatureOpsRequest): s
   const [permission, fields] = [rights.of(caller), fieldsOf(request)]
   const isSuggesting = rights.exists && !request.prepare && request.ops.every(({ type }) => type === 'suggest')
   return isSuggesting && fields !== 'all' ? suggestionDenial(permission, fields) : writeDenial(permission, fields)
-}
-
-function upgradeInChange({ root }: Doc): void {
-  upgradeFormat({ root, change: (inThisChange) => inThisChange() })
 }
 
 /** Returns the document's new holds, if the request changes them. */

@@ -9,7 +9,6 @@ import {
   openChange,
   replicaId,
 } from '@joinery/core'
-import { enableFormat2 } from '@joinery/core/format-2'
 import { deferRepairs } from '@joinery/core/internal'
 import {
   blocksOf,
@@ -27,9 +26,6 @@ import { RunActors } from './run-actor.ts'
 import { readSnapshotAttributes } from './snapshot-attributes.ts'
 import { totalWeight, weightOf } from './weight.ts'
 import { yieldToEventLoop } from './yield-to-event-loop.ts'
-
-// Every server, compaction thread and administrative operation loads this module before it reads a document.
-enableFormat2()
 
 export interface LoadedDocument {
   readonly head: DocumentHead

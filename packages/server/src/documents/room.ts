@@ -2,8 +2,7 @@
  * Keeps a document within `documentBytesMax` during one write. The sum of the weights of its changes is the estimate.
  * Only when that exceeds the limit is the document encoded and weighed.
  */
-import { CoreError, type Doc, isSnapshot } from '@joinery/core'
-import { purgeExpired } from '@joinery/core/format-2'
+import { CoreError, type Doc, isSnapshot, purgeExpired } from '@joinery/core'
 import { type DocumentKey, type NewEntry, quotaExceeded, SessionRefusal } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import type { ServiceContext } from './context.ts'

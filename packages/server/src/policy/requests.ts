@@ -45,9 +45,8 @@ export function ruling(principal: Caller, { documents, who, role }: TenantRule):
   return { action: 'write', principal, document: documents, door: 'http', change, fields: 'all' }
 }
 
-/** Returns the root fields that a request changes. An upgrade or an invalid path yields `all`. */
-export function fieldsOf({ type, ops, format }: OpsRequest): readonly string[] | 'all' {
-  if (format !== undefined) return 'all'
+/** Returns the root fields that a request changes. An invalid path yields `all`. */
+export function fieldsOf({ type, ops }: OpsRequest): readonly string[] | 'all' {
   if (type !== 'doc') return [ROOT_FIELD]
   const fields = new Set<string>()
   for (const { path } of ops) {

@@ -36,7 +36,7 @@ export interface ReplicaClocks {
 }
 
 interface Write {
-  readonly request: Pick<PutRequest, 'type' | 'format' | 'message' | 'precondition'>
+  readonly request: Pick<PutRequest, 'type' | 'message' | 'precondition'>
   readonly converters: Converters | undefined
   readonly apply: (doc: Doc, context: WriteContext, before: DocumentState | undefined) => void
 }
@@ -85,9 +85,9 @@ export class ReplicaService implements DocumentApi {
 
   /** Resolves to the document once the write is durable. It may have later changes by then. */
   async #write(caller: Caller, id: string, { request, converters, apply }: Write): Promise<Written> {
-    const { type, format, message, precondition } = request
+    const { type, message, precondition } = request
     if (type !== 'doc') throw new ServerError('TYPE_MISMATCH', 'all documents of a node have the type "doc"')
-    refuseUnsupported({ format, message })
+    refuseUnsupported({ message })
     let written: Written | undefined
     await this.#host.edit(id, (doc) => {
       const before = existingState(id, doc)

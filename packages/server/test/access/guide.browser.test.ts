@@ -28,7 +28,6 @@ async function exampleFor(server: string, login: string): Promise<string> {
     .replace('https://sync.example', server)
     .replace('https://login.example', login)
     .replace("from 'joinery'", "from '@joinery/core'")
-    .replace("from 'joinery/format-2'", "from '@joinery/core/format-2'")
     .replaceAll("from 'joinery/", "from '@joinery/")
   writeFileSync(path, adapted)
   const pages = await servePage(pathToFileURL(path))

@@ -12,16 +12,14 @@ import {
   struct,
   text,
 } from '@joinery/core'
-import { formatOf, purge, upgradeFormat } from '@joinery/core/format-2'
 import { newActor } from '@joinery/core/system'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { CopyWatch } from '../../src/content/format-1/copy-watch.ts'
-import { isInUndeleted } from '../../src/content/format-1/undeleted.ts'
+import { formatOf, keepFormat1 } from '../../../core/test/migrations/format-1.ts'
 import { type PeopleServer, startPeople } from '../live/people.ts'
 
 const card = struct({ title: lww<string>(), notes: text(), votes: pnCounter() })
 const fields = { cards: list(card), people: orMap(card), notes: text() }
-const schema = defineSchema(fields, { format: 2 })
+const schema = defineSchema(fields)
 type Root = Fields<typeof fields>
 const roof = { title: 'Roof', notes: 'Leaks.', votes: 7 }
 const notes = (value: string) => ({ type: 'doc', value: { notes: { type: 'text', value } } })
@@ -30,7 +28,7 @@ async function stored(at: PeopleServer) {
   const { json } = await at.call('backend', 'GET', 'docs/board?bytes=true')
   const bytes = Buffer.from(json.bytes, 'base64')
   const doc = Doc.load(bytes, { schema, actor: newActor('reader') })
-  return { bytes, doc, format: formatOf(doc), version: json.version as number }
+  return { bytes, doc, format: formatOf(bytes), version: json.version as number }
 }
 
 async function filled() {
@@ -45,34 +43,19 @@ async function filled() {
   return { at, doc, before }
 }
 
-test('PUT keeps the format of a document unless it asks for format 2', async () => {
+test('a document that a back end creates has format 2', async () => {
   const at = await startPeople()
-  const formats = []
-  for (const format of [undefined, 2, undefined]) {
-    await at.call('backend', 'PUT', 'docs/board', { ...notes(`${formats.length}`), format })
-    formats.push((await stored(at)).format)
-  }
-  expect(formats).toEqual([1, 2, 2])
-  expect((await stored(at)).doc.toJSON()).toEqual({ notes: '2' })
-  expect((await at.call('backend', 'PUT', 'docs/board', { ...notes(''), format: 3 })).json.code).toBe('BODY_INVALID')
+  await at.call('backend', 'PUT', 'docs/board', notes('Costs 100 euros'))
+  expect((await stored(at)).format).toBe(2)
 })
 
-test.each([1, 2])('edits made before loading leave a document in format %i', async (format) => {
+test('edits of a new document have format 2 before the device has reached the server', async () => {
   const at = await startPeople()
-  // Only a document that does not exist yet takes the format of the schema.
-  if (format === 1) await at.call('backend', 'PUT', 'docs/board', notes('there'))
   const doc = at.client('backend', { nodeId: 'phone' }).open('board', schema)
   await doc.ready
-  for (const _ of ['before', 'after']) {
-    doc.change(({ cards }) => cards.push(roof, roof))
-    doc.change(({ cards }) => cards.delete(0))
-    await doc.saved()
-  }
-  expect((await stored(at)).format).toBe(format)
-  upgradeFormat(doc)
+  doc.change(({ cards }) => cards.push(roof))
   await doc.saved()
   expect((await stored(at)).format).toBe(2)
-  expect((await stored(at)).doc.toJSON().cards).toEqual([roof, roof])
 })
 
 const seedOf = (of: typeof schema, text = 'Costs 100 euros') =>
@@ -105,10 +88,12 @@ test('edits of a seed follow format 2 before the first sync', async () => {
 test.each([
   ['the same', 'Costs 100 euros'],
   ['another', 'Roof. Costs 100 euros'],
-])('early edits do not upgrade a document that has %s seed', async (_, text) => {
+])('early edits upgrade a stored document of format 1 that has %s seed', async (_, text) => {
   const at = await startPeople()
-  const old = await editEarly(at, 'laptop', seedOf(defineSchema(fields), text), (root) => root.notes.append(' net'))
+  const upgrade = keepFormat1()
+  const old = await editEarly(at, 'laptop', seedOf(schema, text), (root) => root.notes.append(' net'))
   await old.saved()
+  upgrade()
   const doc = await editEarly(at, 'phone', seedOf(schema), (root) => root.notes.set('Costs 300 euros'))
   doc.undo.group(() => doc.change((root) => [root.cards.clear(), root.people.clear()]))
   doc.undo.undo()
@@ -117,7 +102,7 @@ test.each([
   doc.change((root) => root.people.get('r')?.votes.increment())
   await doc.saved()
   const after = await stored(at)
-  expect([after.format, formatOf(doc)]).toEqual([1, 1])
+  expect(after.format).toBe(2)
   expect(after.doc.toJSON()).toEqual({
     notes: `${text.replace('100', '300')} net`,
     cards: [{ ...roof, notes: 'Leaks. Badly.' }],
@@ -153,18 +138,6 @@ test('the server purges what was deleted 30 days ago, and tells its subscribers'
   await expect.poll(() => Buffer.from(doc.snapshot()).includes('Leaks')).toBe(false)
 })
 
-test('a writer can upgrade a document without rewriting it, and a commenter cannot', async () => {
-  const at = await startPeople()
-  await at.call('backend', 'PUT', 'docs/board', notes('kept'))
-  await at.call('backend', 'PUT', 'docs/board/access/user:ben', { role: 'commenter' })
-  const upgrade = (who: string) => at.call(who, 'POST', 'docs/board/ops', { type: 'doc', format: 2, ops: [] })
-  expect((await upgrade('ben')).status).toBe(403)
-  const { version, snapshot } = (await upgrade('backend')).json
-  expect(snapshot).toEqual({ notes: 'kept' })
-  await upgrade('backend')
-  expect(await stored(at)).toMatchObject({ format: 2, version })
-})
-
 test('restoreVersion brings back the same records and characters', async () => {
   const { doc, before } = await filled()
   doc.change((root) => root.notes.set('unsaved'))
@@ -172,21 +145,4 @@ test('restoreVersion brings back the same records and characters', async () => {
   await expect.poll(() => doc.toJSON()).toEqual(before.doc.toJSON())
   expect(doc.root.cards.ids()).toEqual(before.doc.root.cards.ids())
   expect(doc.root.notes.ids()).toEqual(before.doc.root.notes.ids())
-})
-
-test.each([1, 2] as const)('only format 1 looks for edits to forward to a copy (format %i)', async (format) => {
-  const at = await startPeople()
-  const doc = at.client('backend', { nodeId: 'phone' }).open('board', defineSchema(fields, { format }))
-  await doc.loaded
-  doc.change(({ cards }) => cards.push(roof))
-  await doc.saved()
-  const before = await stored(at)
-  const watches = vi.spyOn(CopyWatch.prototype, 'reset')
-  onTestFinished(() => watches.mockRestore())
-  doc.undo.group(() => doc.change(({ cards }) => [cards.clear(), purge(cards)]))
-  doc.undo.undo()
-  await doc.saved()
-  expect(watches.mock.calls.length > 0).toBe(format === 1)
-  const scope = { path: ['cards', 0, 'notes'] }
-  expect(isInUndeleted((await stored(at)).doc as Doc, before.doc as Doc, scope as never)).toBe(format === 1)
 })

@@ -138,16 +138,18 @@ test('a record that is removed and set again has the sent values, and what other
     const { device, author, receive, send } = start()
     const values = { x: 0, label: 'abcdef', votes: 3, points: [-1], style: { width: 1 } }
     const concurrent = device.change(({ named }) => editRandomly(named.get('a')!, seededRandom(seed), 100))!
-    author.change(({ named }) => {
+    const replacement = author.change(({ named }) => {
       named.remove('a')
       named.set('a', values)
-    })
+    })!
     receive(concurrent)
-    author.apply(concurrent)
+    // Setting the key again purges its old value, so the device writes again what it had edited.
+    const expected = Doc.load([device.snapshot()], { schema, actor: actor('device') })
+    expected.apply(replacement)
     const set = { path: ['named', 'a'], of: 'record', type: 'set', values }
     const ops = [{ ...named, type: 'remove', key: 'a' }, set]
     for (const { change } of await send(ops)) device.apply(change)
-    expect(unordered(device.toJSON()), `seed ${seed}`).toEqual(unordered(author.toJSON()))
+    expect(unordered(device.toJSON()), `seed ${seed}`).toEqual(unordered(expected.toJSON()))
   }
 })
 

@@ -14,14 +14,12 @@ import {
   type Struct,
   specOf,
 } from '@joinery/core'
-import { enableFormat2, upgradeFormat } from '@joinery/core/format-2'
 import { suggest, suggestions } from '@joinery/core/suggestions'
 import { fromMarkdown, toMarkdown } from '@joinery/prosemirror/markdown'
 import { expect, test } from 'vitest'
 import { FORMATS, type Format } from '../../src/api/rich-text-formats.ts'
 import { readRichText, writeRichText } from '../../src/content/rich-text/converters.ts'
 
-enableFormat2()
 const schema = defineSchema({ body: richText() })
 const actor = (name: string) => ({ id: actorId(replicaId(name), new Uint8Array(12)), clock: new HybridClock(() => 0) })
 const stored = (doc: Pick<Doc, 'field'>) => doc.field('body', specOf<Struct>('struct'))
@@ -229,9 +227,8 @@ test.each(['the', 'old', 'file', 'the old file'])(
   },
 )
 
-test('in format 2, a request replaces a date whole', () => {
-  const { doc, body, revise } = textOf('Due on 2027-01-15 at noon')
-  upgradeFormat(doc)
+test('a request replaces a date whole', () => {
+  const { body, revise } = textOf('Due on 2027-01-15 at noon')
   const year = body.cursorAt('Due on 20'.length)
   revise('markdown', (read) => read.replace('-15', '-31'))
   expect(`${body}`).toBe('Due on 2027-01-31 at noon')

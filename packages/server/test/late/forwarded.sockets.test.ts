@@ -1,12 +1,17 @@
 /** Clients whose edit and undo cross on their way to the server. */
+
 import { defineMigration, defineSchema, json, list, lww, pnCounter, struct, text } from '@joinery/core'
 import { expect, test } from 'vitest'
+import { keepFormat1 } from '../../../core/test/migrations/format-1.ts'
 import { startPeople } from '../live/people.ts'
 import { heldSockets } from './held-sockets.ts'
 
 const schema = defineSchema({ cards: list(struct({ title: text(), votes: pnCounter(), points: list<number>() })) })
 
-test.each(['undo', 'restore', 'late undo'])('an edit of a deleted record outlasts its %s', async (how) => {
+const cases = [1, 2].flatMap((format) => ['undo', 'restore', 'late undo'].map((how) => [format, how] as const))
+
+test.each(cases)('an edit of a record that was deleted in format %i outlasts its %s', async (format, how) => {
+  const upgrade = format === 1 ? keepFormat1() : undefined
   const at = await startPeople()
   const held = heldSockets()
   const online = at.client('backend', { nodeId: 'phone' }).open('board', schema)
@@ -26,6 +31,7 @@ test.each(['undo', 'restore', 'late undo'])('an edit of a deleted record outlast
   undoer.change(({ cards }) => cards.delete(0))
   if (how !== 'restore') undo.undo()
   await online.saved()
+  upgrade?.()
   if (how === 'restore') await at.call('backend', 'POST', 'docs/board/restore', { version })
   held.release()
   await offline.saved()
@@ -36,6 +42,7 @@ test.each(['undo', 'restore', 'late undo'])('an edit of a deleted record outlast
 })
 
 test('a restore ends the undo history of devices without unsaved edits, and takes a late assignment', async () => {
+  keepFormat1()
   const [at, held, shapes] = [await startPeople(), heldSockets(), defineSchema({ all: list(json()) })]
   const ann = at.client('backend', { nodeId: 'phone' }).open('board', shapes)
   await ann.loaded
@@ -60,7 +67,32 @@ test('a restore ends the undo history of devices without unsaved edits, and take
   expect([ann.undo.canUndo, ben.undo.canUndo]).toEqual([false, true])
 })
 
+test.each([false, true])('a queued request reaches a copy of format 1 (edited since: %s)', async (isEdited) => {
+  const upgrade = keepFormat1()
+  const at = await startPeople()
+  const doc = at.client('backend', { nodeId: 'phone' }).open('board', schema)
+  await doc.loaded
+  doc.change(({ cards }) => cards.push({ title: 'one three', votes: 1, points: [1] }), { undo: false })
+  await doc.saved()
+  const { version } = (await at.call('backend', 'GET', 'docs/board')).json
+  doc.undo.group(() => doc.change(({ cards }) => cards.delete(0)))
+  doc.undo.undo()
+  await doc.saved()
+  upgrade()
+  if (isEdited) doc.change(({ cards }) => cards.get(0)?.title.insert(0, 'zero '))
+  await doc.saved()
+  const ops = [
+    { path: ['cards', 0, 'title'], of: 'text', type: 'insert', index: 4, text: 'two ' },
+    { path: ['cards', 0, 'votes'], of: 'pncounter', type: 'increment' },
+  ]
+  const { json } = await at.call('backend', 'POST', 'docs/board/ops', { type: 'doc', since: version, ops })
+  expect(json.snapshot).toEqual({
+    cards: [{ title: `${isEdited ? 'zero ' : ''}one two three`, votes: 2, points: [1] }],
+  })
+})
+
 test('a forwarded write wins over a migration of the copy', async () => {
+  keepFormat1()
   const [at, held, prices] = [await startPeople(), heldSockets(), defineSchema({ all: list(lww<number>()) })]
   const ann = at.client('backend', { nodeId: 'phone' }).open('board', prices)
   await ann.loaded

@@ -1,5 +1,5 @@
 /** Edits of a record that are concurrent with its deletion and the undo of that. */
-import { defineSchema, json, list, lww, orMap, pnCounter, richText, struct, text } from '@joinery/core'
+import { defineSchema, json, list, lww, orMap, pnCounter, purgeExpired, richText, struct, text } from '@joinery/core'
 import { describe, expect, test } from 'vitest'
 import { Device, Hub } from './hub.ts'
 
@@ -46,6 +46,38 @@ describe.each(['undo', 'edit'])('the %s arrives first', (first) => {
     edit(ann, ({ title, votes, labels }) => [title.append(' 😀'), votes.increment(), labels.open('k').append('!')])
     await sync()
     expect(cardOf(ann).toJSON()).toMatchObject({ title: 'zero one two three 😀', votes: 6, labels: { k: 'red!' } })
+  })
+
+  test.each([
+    ['edit', ['ben']],
+    ['undo', ['ann']],
+    ['edit and undo', ['ann', 'ben']],
+  ])('an edit of a record that was deleted in format 1 is forwarded if the %s has format 2', async (_, upgraded) => {
+    const { ann, ben, sync } = await start()
+    ann.edit(({ cards }) => cards.delete(0))
+    for (const [name, device] of Object.entries({ ann, ben })) if (upgraded.includes(name)) device.upgrade()
+    ann.step('undo')
+    edit(ben, ({ title, votes }) => [title.insert(4, 'two '), votes.increment()])
+    await sync()
+    expect(ann.doc.root.cards.toJSON()).toMatchObject([{ title: 'one two three', votes: 3 }])
+  })
+
+  test('a document without format 1 has its log read once, and not replayed', async () => {
+    const [hub, ann, ben] = [new Hub(), new Device('ann', schema), new Device('ben', schema)]
+    for (const device of [ann, ben]) device.upgrade()
+    ann.edit(({ cards }) => cards.create({ votes: 1 }))
+    for (let i = 0; i < 3; i += 1) {
+      await hub.sync(ann, ben)
+      ann.edit(({ cards }) => [
+        cards.delete(0),
+        purgeExpired({ root: cards, change: (purge) => purge() }, { ageMsMax: 0 }),
+      ])
+      ann.step('undo')
+      edit(ben, ({ votes }) => votes.increment())
+      await (first === 'undo' ? hub.sync(ann, ben) : hub.sync(ben, ann))
+    }
+    expect(hub.replays).toBe(1)
+    expect(hub.doc.known(hub.doc.actor.id)).toBe(0)
   })
 
   test('formats and characters outside the BMP are forwarded', async () => {

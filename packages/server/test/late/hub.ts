@@ -1,11 +1,14 @@
 /**
- * Devices with undo, and the part of a server that forwards edits. Tests decide which changes are committed together.
+ * Devices that write format 1, and the part of a server that forwards edits. Tests decide which changes are committed
+ * together.
  */
+
 import { Doc, type FieldSpecs, openChange, type Schema } from '@joinery/core'
 import type { DocumentHead, LogEntry } from '@joinery/sync'
 import { expect } from 'vitest'
 import { testActor } from '../../../core/test/fuzz/actors.ts'
-import { ForwardedEdits } from '../../src/content/format-1/forwarded-edits.ts'
+import { keepFormat1 } from '../../../core/test/migrations/format-1.ts'
+import { ForwardedEdits } from '../../src/content/migrations/forwarded-edits.ts'
 import { Arrivals } from '../../src/documents/arrivals.ts'
 import { newHead } from '../../src/documents/outcome.ts'
 
@@ -16,9 +19,12 @@ export class Device<S extends FieldSpecs> {
   readonly doc: Doc<S>
   readonly undo: ReturnType<Doc['undoManager']>
   readonly unsent: Uint8Array[] = []
+  /** Makes the device write format 2. Receiving that format does so too. */
+  readonly upgrade: () => void
 
   constructor(name: string, schema: Schema<S>) {
     this.doc = new Doc({ schema, actor: testActor(name), incarnation })
+    this.upgrade = keepFormat1(this.doc)
     this.undo = this.doc.undoManager({ groupMs: 0 })
   }
 

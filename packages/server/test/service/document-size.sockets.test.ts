@@ -1,15 +1,12 @@
 /** The limit on a document's size, and the weight that the cache counts. */
 import type { LiveDoc } from '@joinery/client'
 import { defineSchema, list, lww, orMap, struct, text } from '@joinery/core'
-import { enableFormat2 } from '@joinery/core/format-2'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test } from 'vitest'
 import { startProxy } from '../../../client/test/support/proxy.ts'
 import { heapLimits } from '../../src/heap-limits.ts'
 import { caller, historyServer } from '../history/history-server.ts'
 import { startPeople } from '../live/people.ts'
-
-enableFormat2()
 
 const MiB = 1_048_576
 const LIMIT = { documentBytesMax: 500_000 }
@@ -31,9 +28,9 @@ const addRows = (doc: Table, count: number) =>
     for (let amount = 0; amount < count; amount += 1) rows.create({ title: `Row ${amount}`, amount })
   })
 
-test.each([1, 2] as const)('a full document of format %i refuses records until others are deleted', async (format) => {
+test('a full document refuses records until others are deleted', async () => {
   const at = await startPeople({ serviceLimits: LIMIT })
-  const doc = at.client('ann').open('table', defineSchema(fields, { format }))
+  const doc = at.client('ann').open('table', defineSchema(fields))
   await doc.loaded
   const stored = async () => (await at.call('ann', 'GET', 'docs/table')).json.value.rows.length
   const refusals = []
@@ -97,7 +94,7 @@ test('the limits follow from the heap, without its young generation', () => {
 
 test('an offline edit survives the purge with which the server makes room', async () => {
   const at = await startPeople({ serviceLimits: LIMIT })
-  const schema = defineSchema({ people: orMap(struct({ notes: text() })), notes: text() }, { format: 2 })
+  const schema = defineSchema({ people: orMap(struct({ notes: text() })), notes: text() })
   const office = at.client('backend', { nodeId: 'office' }).open('team', schema)
   await office.loaded
   office.change(({ people }) => [

@@ -2,12 +2,14 @@
  * Two signed changes, a proof and an end as bytes: for whoever writes a node in another language. The key is that of
  * RFC 8032, 7.1.
  */
+
 import { createHash, createPrivateKey, createPublicKey, sign, verify } from 'node:crypto'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { type ActorId, actorId, Doc, HybridClock, openChange, orSet, replicaId } from '@joinery/core'
 import { changeDigest, changeRefusal, decodeProof, forkedFrom, type Signing } from '@joinery/sync/replication'
 import { Author } from '@joinery/testing'
 import { expect, test } from 'vitest'
+import { keepFormat1 } from '../../../core/test/migrations/format-1.ts'
 import { readTombstone, signTombstone, tombstoneRefusal } from '../../src/replication/documents/tombstone.ts'
 import { claimOf, proofRefusal } from '../../src/replication/forks/quarantine/claim.ts'
 import { voidChange } from '../../src/replication/forks/quarantine/void-change.ts'
@@ -59,14 +61,11 @@ function written(): Record<string, string> {
 }
 
 const path = new URL('golden/signed.json', import.meta.url)
-if (process.env.JOINERY_UPDATE_GOLDEN) {
-  mkdirSync(new URL('golden', import.meta.url), { recursive: true })
-  writeFileSync(path, `${JSON.stringify(written(), undefined, 2)}\n`)
-}
 const golden = JSON.parse(readFileSync(path, 'utf8')) as Record<string, string>
 const bytes = (name: string): Uint8Array => Uint8Array.from(Buffer.from(golden[name] as string, 'hex'))
 
 test('signatures are made as before', () => {
+  keepFormat1()
   expect(written()).toEqual(golden)
 })
 

@@ -33,7 +33,7 @@ test.each(Object.entries(golden))('%s opens as before, and can be edited', (_, {
 })
 
 test.each([
-  ['a snapshot alone', false, 0x14],
+  ['a snapshot alone', false, 0x24],
   ['a chained one', true, 0x1c],
 ])('whoever lacks a document is sent %s, as it can take it', (_, chained, kind) => {
   const nodes = new Nodes(['a'], { limits: { foldBytesMin: 1 } })

@@ -8,10 +8,11 @@ import {
   readChange,
   type Schema,
 } from '@joinery/core'
+import { deferRepairs } from '@joinery/core/internal'
 import { TestWall, testActor, testNames } from '../actors.ts'
 import { assert, assertBytes, assertEqual, unlessRefused } from '../assert.ts'
 import type { AnyModel } from '../models/model.ts'
-import type { Tagged } from '../oracle/tagged.ts'
+import { type Tagged, Undetermined } from '../oracle/tagged.ts'
 import { Mirror } from './mirror.ts'
 import type { DocumentScenario, DocumentStep } from './scenario.ts'
 
@@ -55,7 +56,8 @@ export class DocumentPlay {
   }
 
   open(actor: Actor): Doc {
-    return new Doc({ schema: this.schema, actor, incarnation: INCARNATION })
+    // A repair would be a change that the history does not have.
+    return deferRepairs(new Doc({ schema: this.schema, actor, incarnation: INCARNATION }))
   }
 
   /** Attaches a mirror and, if enabled, an undo manager. @param steps the previous undo manager's saved steps. */
@@ -155,7 +157,7 @@ export class DocumentPlay {
   #reload(replica: Replica): void {
     const { doc, actor } = replica
     const parts = [doc.snapshot()]
-    replica.doc = Doc.load(parts, { schema: this.schema, actor })
+    replica.doc = deferRepairs(Doc.load(parts, { schema: this.schema, actor }))
     assertBytes(replica.doc.snapshot(), parts[0] as Uint8Array, 'the snapshot differs after reloading')
     assertEqual(replica.doc.versionHash(), doc.versionHash(), 'the version hash differs after reloading')
     this.#watch(
@@ -179,8 +181,12 @@ export class DocumentPlay {
     if (this.#undoes) return
     const known = this.known(doc)
     const ops = this.ops.filter(({ id }) => known.has(id))
-    const expected = this.model.evaluate({ ops, resets: [], removable: false })
-    assertEqual(this.#shown(doc.toJSON()), expected, `${this.model.name} ${when} differs from the reference model`)
+    try {
+      const expected = this.model.evaluate({ ops, resets: [], removable: false })
+      assertEqual(this.#shown(doc.toJSON()), expected, `${this.model.name} ${when} differs from the reference model`)
+    } catch (error) {
+      if (!(error instanceof Undetermined)) throw error
+    }
   }
 
   compareMirror({ doc, mirror }: Replica): void {

@@ -1,8 +1,16 @@
 /** Reference models for structs and maps. */
-import { type FieldSpecs, type Fields, type JsonValue, type OrMap, orMap, struct } from '@joinery/core'
-import type { JsonObject } from '@joinery/core/internal'
+import { type FieldSpecs, type Fields, type JsonValue, type OrMap, orMap, struct, tags } from '@joinery/core'
+import { type JsonObject, keepsRemoved } from '@joinery/core/internal'
 import fc from 'fast-check'
-import { compareExistence, narrow, type Stamped, type Tagged, type Timed, type View } from '../oracle/tagged.ts'
+import {
+  compareExistence,
+  narrow,
+  type Stamped,
+  type Tagged,
+  type Timed,
+  Undetermined,
+  type View,
+} from '../oracle/tagged.ts'
 import type { AnyModel, Model } from './model.ts'
 import { liveWrites, lwwModel, stampOf, timed, unseenWrites, type Write } from './registers.ts'
 
@@ -46,10 +54,15 @@ export function structOf(fields: Readonly<Record<string, AnyModel>>): Model<Fiel
 }
 
 export type MapOp =
-  | { readonly type: 'at'; readonly key: string; readonly kind: number; readonly op: unknown }
+  /** `purges` is set if opening the key dropped a removed value. `op` is undefined if that was all. */
+  | { readonly type: 'at'; readonly key: string; readonly kind: number; readonly op: unknown; readonly purges?: true }
   | { readonly type: 'remove'; readonly key: string }
 
 const keys = fc.constantFrom('a', 'b', '')
+
+const REGISTERS: readonly number[] = [tags.lww, tags.mvreg, tags.ewflag, tags.dwflag]
+
+const areConcurrent = (a: Stamped, b: Stamped): boolean => a.id !== b.id && !a.seen.has(b.id) && !b.seen.has(a.id)
 
 /** The expected value of one type under a key. */
 interface Slot {
@@ -69,13 +82,19 @@ function slotsAt(view: View<MapOp>, models: readonly AnyModel[], key: string): S
   const removals: Stamped[] = view.ops.filter(({ op }) => op.type === 'remove' && op.key === key)
   const resets = [...view.resets, ...removals]
   return models.flatMap((model, kind) => {
-    const ops = view.ops.flatMap((tagged) => {
+    const updates = view.ops.flatMap((tagged) => {
       const { op } = tagged
-      return op.type === 'at' && op.key === key && op.kind === kind ? [narrow(tagged, op.op)] : []
+      return op.type === 'at' && op.key === key && op.kind === kind ? [narrow(tagged, op)] : []
     })
+    const purges = updates.filter(({ op }) => op.purges)
+    // Creation times decide what a purge leaves of an update that it had not seen.
+    if (purges.some((purge) => updates.some((update) => areConcurrent(purge, update)))) throw new Undetermined()
+    const ops = updates.flatMap((tagged) => (tagged.op.op === undefined ? [] : narrow(tagged, tagged.op.op)))
     const existence = existenceOf(model, ops, resets)
     if (existence === undefined) return []
-    return [{ model, existence, value: model.evaluate({ ops, resets, removable: true }) }]
+    // A removal only hides a container, whose content stays until it is purged. A register loses its writes at once.
+    const dropping = REGISTERS.includes(model.spec.tag) ? resets : [...view.resets, ...purges]
+    return [{ model, existence, value: model.evaluate({ ops, resets: dropping, removable: true }) }]
   })
 }
 
@@ -100,7 +119,9 @@ function mapModel(
     ),
     perform: (map, op) => {
       if (op.type === 'remove') return map.remove(op.key) ? op : undefined
+      const purges = keepsRemoved(map, op.key, (models[op.kind] as AnyModel).spec.tag)
       const done = perform(map, op)
+      if (purges) return { ...op, op: done, purges }
       return done === undefined ? undefined : { ...op, op: done }
     },
     evaluate: (view) => {

@@ -27,11 +27,14 @@ export interface Tagged<Op> extends Stamped {
 export interface View<Op> {
   /** The received operations, each with its causal history. */
   readonly ops: readonly Tagged<Op>[]
-  /** Removals of an enclosing key. */
+  /** The removals or purges of an enclosing key that drop the content which they have seen. */
   readonly resets: readonly Stamped[]
   /** Whether the value is nested under a removable key. */
   readonly removable: boolean
 }
+
+/** Thrown by a model for a history whose value it does not define. The replicas must still agree. */
+export class Undetermined extends Error {}
 
 /** Tags a nested operation with the metadata of the operation that contains it. */
 export function narrow<Inner>(tagged: Stamped, op: Inner): Tagged<Inner> {

@@ -20,7 +20,7 @@ import { openStates } from './states.ts'
 const BATCHES_IN_PROGRESS = 3
 
 export async function importAll(path: string, flags: ImportFlags, environment: Environment): Promise<void> {
-  const { tenant, documentFormat: format, dryRun: isDryRun = false } = flags
+  const { tenant, dryRun: isDryRun = false } = flags
   if (!tenant && !isDryRun) throw new UsageError('no tenant specified', 'Specify --tenant, or use --dry-run.')
   environment.requireReader?.()
   const roots = parseRoots(flags.root ?? [])
@@ -28,7 +28,7 @@ export async function importAll(path: string, flags: ImportFlags, environment: E
   const report = new Report(flags, roots, environment)
   const states = tenant ? await openStates(flags.state, isDryRun) : undefined
   try {
-    const context = { open, roots, format, states, isDryRun, skipsExisting: flags.existing === 'skip' }
+    const context = { open, roots, states, isDryRun, skipsExisting: flags.existing === 'skip' }
     await importInputs(path, flags, context, report, environment)
   } finally {
     await states?.close()

@@ -10,7 +10,6 @@ import { readState, writeState } from './states.ts'
 export interface ImportContext {
   readonly open: OpenSource
   readonly roots: Roots
-  readonly format: 1 | 2 | undefined
   /** Absent in a dry run without a tenant. */
   readonly destination: Destination | undefined
   readonly states: Store | undefined
@@ -57,7 +56,7 @@ async function write(
   { doc, send }: ServerDocument,
   { tenant, id }: { readonly tenant: string; readonly id: string },
   parts: readonly Uint8Array[],
-  { open, roots, format, states, isDryRun }: ImportContext,
+  { open, roots, states, isDryRun }: ImportContext,
 ): Promise<Success & { readonly sent?: readonly ChangeRecord[] }> {
   const key = { tenant, id, incarnation: doc.incarnation }
   const isFirst = importsIn(doc).length === 0
@@ -65,7 +64,7 @@ async function write(
     throw new ExistsError('the server has another document with this id')
   }
   const earlier = isFirst ? undefined : states && (await readState(states, key))
-  const content = advance({ open, parts, roots, format, incarnation: key.incarnation, earlier })
+  const content = advance({ open, parts, roots, incarnation: key.incarnation, earlier })
   const changes = content.changes.map((bytes) => readChangeRecord(bytes))
   const missing = changes.filter((change) => !has(doc, change))
   if (importsIn(doc).length > changes.length - missing.length) {

@@ -1,7 +1,6 @@
 /** `joinery import --from geojson|json-ld`: writes a file into one field of a document on a running server. */
 import { setImmediate } from 'node:timers/promises'
 import { type Actor, Doc } from '@joinery/core'
-import { upgradeFormat } from '@joinery/core/format-2'
 import { type ImportReport, pastFor, runImport } from '@joinery/core/internal/formats'
 import { newActor } from '@joinery/core/system'
 import { importBranch, isEncrypted } from '@joinery/server/internal'
@@ -21,7 +20,6 @@ import { printReport } from './field-report.ts'
 export interface FieldImportFlags extends FormatFlags {
   readonly from: ImportFormat
   readonly url: string
-  readonly documentFormat?: 1 | 2
   readonly dryRun?: boolean
   readonly json: boolean
 }
@@ -40,12 +38,10 @@ export async function importField(path: string, flags: FieldImportFlags, environ
       if (isEncrypted(doc)) {
         throw new UsageError('the document is encrypted', 'Import the file in an application that has its key.')
       }
-      const upgrade = flags.documentFormat === 2 && doc.chain().length === 0 ? upgradeFormat(doc) : undefined
       const file = await importers[flags.from](doc, bytes, flags)
       const actor = newActor(REPLICA)
       const past = await pastFor(file, doc, (version) => loadVersion(flags, environment, actor, version))
       const { changes, report } = await makeChanges(runImport(file, doc, past && importBranch(doc, past, { actor })))
-      if (upgrade && changes.length > 0) changes.unshift(upgrade)
       if (!flags.dryRun) for (const change of changes) await send([change])
       printReport(report, file.unit, flags, environment)
     })

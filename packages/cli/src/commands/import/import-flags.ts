@@ -18,22 +18,15 @@ export interface ImportFlags {
   readonly root?: readonly string[]
   readonly state: string
   readonly existing: string
-  readonly documentFormat?: 1 | 2
   readonly dryRun?: boolean
   readonly json: boolean
 }
 
 export function addImportFlags(command: Command): Command {
   const origin = (text: string) => choice('--from', text, SOURCES)
-  const format = (text: string) => Number(choice('--document-format', text, ['1', '2']))
   return command
     .option('--from <source>', `import into a running server: ${SOURCES.join(', ')}`, origin)
     .option('--url <url>', `with --from: ${URL_HELP}`)
-    .option(
-      '--document-format <1|2>',
-      'with --from: the format of new documents (default: 1; use 2 if you can)',
-      format,
-    )
     .option('--root <name=type>', 'with --from: the type of a root, or skip; can be repeated', collect)
     .option('--state <folder>', 'with --from: where to keep what later imports need', '.joinery/import')
     .option('--dry-run', 'with --from: list what would be changed or lost, and write nothing')
@@ -46,7 +39,7 @@ function refuseMixedFlags(command: Command): void {
   const given = (...flags: string[]) => givenFlag(command, ...flags)
   const [ofStore, ofServer] = [
     given('store', 'files', 'hashes', 'identities'),
-    given('url', 'document-format', 'root', 'state', 'dry-run'),
+    given('url', 'root', 'state', 'dry-run'),
   ]
   if (given('from') && ofStore) {
     throw new UsageError(`${ofStore} cannot be used with --from`, 'Start a server on the store, and pass its --url.')

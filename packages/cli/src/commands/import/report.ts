@@ -56,8 +56,8 @@ export class Report {
 
   finish(): void {
     const { stdout, stderr } = this.#environment
-    const { json, documentFormat, dryRun = false } = this.#flags
-    const schemas = this.#groups.map(({ shapes, example }) => ({ example, code: schemaCodeOf(shapes, documentFormat) }))
+    const { json, dryRun = false } = this.#flags
+    const schemas = this.#groups.map(({ shapes, example }) => ({ example, code: schemaCodeOf(shapes) }))
     for (const name of this.#unusedRoots) printLine(stderr, `Warning: no converted document has the root "${name}".`)
     if (schemas.length > 1) {
       printLine(stderr, 'Warning: a root has different types in different documents. Use --root to choose one.')

@@ -1,17 +1,11 @@
 /** The shared document: its schema, and functions to read and change it. */
 import { defineSchema, type HandleOf, list, lww, struct, text } from 'joinery'
-import { enableFormat2 } from 'joinery/format-2'
-
-enableFormat2()
 
 /** Types determine how concurrent edits merge: `text` keeps everyone's typing, and `lww` keeps the last write. */
-export const schema = defineSchema(
-  {
-    title: text(),
-    items: list(struct({ name: text(), done: lww<boolean>() })),
-  },
-  { format: 2 },
-)
+export const schema = defineSchema({
+  title: text(),
+  items: list(struct({ name: text(), done: lww<boolean>() })),
+})
 
 type List = HandleOf<typeof schema>
 

@@ -1,8 +1,8 @@
 /** Finds the items that a new version of a list or text has kept. */
 import { isSameJson, textDifference } from '../../codec/difference.ts'
+import { textChanges } from '../../diff/text.ts'
 import { type TextChange, wordChanges } from '../../diff/words.ts'
 import type { Container } from '../../kernel/container.ts'
-import { laterFormat } from '../../kernel/later-format.ts'
 import { matchElements, type Origin } from '../../kernel/lists/match-elements.ts'
 import { isReproducible } from '../../rich/units.ts'
 import type { Term } from './terms.ts'
@@ -16,10 +16,10 @@ export function listOrigins(before: readonly Term[], after: readonly Term[]): (O
 
 /** Pairs the code points that stay in a text of `node`. */
 export function textOrigins(node: Container, before: string, after: string): (Origin | undefined)[] {
-  const words = isReproducible(node) ? undefined : laterFormat?.diff(node, before, after)
+  const changes = isReproducible(node) ? letterChanges(before, after) : textChanges(before, after)
   const origins: (Origin | undefined)[] = []
   let [offset, from] = [0, 0]
-  for (const { at, count, inserted } of words ?? letterChanges(before, after)) {
+  for (const { at, count, inserted } of changes) {
     for (const _ of before.slice(offset, at)) origins.push({ from: from++ })
     for (const _ of inserted) origins.push(undefined)
     offset = at + count
@@ -28,7 +28,7 @@ export function textOrigins(node: Container, before: string, after: string): (Or
   return origins.concat(Array.from(before.slice(offset), (_, index) => ({ from: from + index })))
 }
 
-/** Format 1, seeds and migrations keep the common prefix and suffix of each changed word, as released versions do. */
+/** Seeds and migrations keep the common prefix and suffix of each changed word: their bytes must never vary. */
 function letterChanges(before: string, after: string): TextChange[] {
   return wordChanges(before, after).map(({ at, count, inserted }) => {
     const { start, end } = textDifference(before.slice(at, at + count), inserted)

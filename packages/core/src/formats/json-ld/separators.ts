@@ -1,5 +1,5 @@
 /**
- * In format 2, a word that replaces another is written between two separators. A separator shows as a space only if a
+ * A word that replaces another is written between two separators. A separator shows as a space only if a
  * merge puts it between two letters, so concurrent replacements of one word do not run together.
  */
 import type { JsonValue } from '../../codec/json.ts'

@@ -11,7 +11,7 @@ import { unrecorded } from '../../kernel/container.ts'
 import type { Origin } from '../../kernel/lists/match-elements.ts'
 import * as $ from '../../kernel/members.ts'
 import { pushTo } from '../../lists.ts'
-import { formatIn, isReproducible } from '../../rich/units.ts'
+import { isReproducible } from '../../rich/units.ts'
 import { takenIds } from '../../types/new-ids.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import type { Rga } from '../../types/rga.ts'
@@ -115,7 +115,7 @@ export class EditedSequence {
     const origins = this.#origins(this.items, items)
     const staying = new Set(unmoved(origins))
     const kept = new Set(Array.from(staying, (index) => origins[index]?.from))
-    const separates = !isList(term) && formatIn(this.#node) === 2 && !isReproducible(this.#node)
+    const separates = !isList(term) && !isReproducible(this.#node)
     const added = new Map<number, JsonValue[]>()
     const prefix = this.#unusedPrefix(termKey(term))
     let behind = -1

@@ -15,10 +15,10 @@ import * as tags from '../../types/tag-numbers.ts'
 import { lastingId } from './blank-nodes.ts'
 import { type Dataset, type Properties, propertiesIn, splitKey } from './dataset.ts'
 import { groupKeys } from './entries.ts'
+import { isDeleted } from './migrations/tombstones.ts'
 import { checkTerm, distinct, Property } from './property.ts'
 import { declaredRule, declareRules, obeys, type Rule, type Rules, withdrawRule } from './rules.ts'
 import { invalid, isAbsolute, isId, type Term } from './terms.ts'
-import { BURIED_KEYS_MAX, bury, isDeleted } from './tombstones.ts'
 import type { Contexts, LinkedDataJson } from './types.ts'
 import { observeUndo } from './undo.ts'
 import { Vocabulary } from './vocabulary.ts'
@@ -225,10 +225,7 @@ export class Stored {
 
   /** Deletes whole nodes. For a node that is already deleted, discards the edits that lost. */
   delete(keys: readonly string[]): void {
-    const nodes = keys.flatMap((key) => this.#find(key) ?? [])
-    const size = nodes.reduce((sum, node) => sum + node.size, 0)
-    if (this.map[$.place].site.format !== 2 && size <= BURIED_KEYS_MAX && !this.isFrozen) nodes.forEach(bury)
-    else for (const key of keys) this.map.remove(key)
+    for (const key of keys) this.map.remove(key)
   }
 
   writeProperty(key: string, predicate: string, terms: readonly Term[]): void {

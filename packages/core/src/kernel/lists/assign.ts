@@ -41,7 +41,7 @@ export function assignElement(list: List, index: number, content: Content): void
   list[$.touch]()
   site.inverses = undefined
   list[$.deleteRange](index, 1)
-  list[$.purge]?.(element)
+  list[$.purge](element)
   const isLinked = depth < COPIES_MAX
   if (isLinked) announceCopy(site, list[$.sequence], element, 1)
   const copy = list[$.pasteContent]([content], list[$.slotOf](element))

@@ -1,14 +1,16 @@
 /** The content of a list: plain values, and containers keyed by element id. `ordered.ts` determines their order. */
 
-import { dotActor, dotCounter } from '../../causality/dot.ts'
+import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { refuse } from '../../errors.ts'
-import { Aliased } from '../../format-1/aliases.ts'
+import { encodedSize } from '../../format-2/hidden.ts'
+import { hiddenChild, ifUnlocked } from '../../format-2/hidden-undo.ts'
 import * as limits from '../../limits.ts'
 import { type Container, type Decoder, type Encoder, emit, isTakenBack, type Parent, unrecorded } from '../container.ts'
 import type { Apply } from '../contract.ts'
 import { copyOf, pasteValue } from '../copying.ts'
 import * as $ from '../members.ts'
+import { skipExtension } from '../parts.ts'
 import type { Path } from '../patch.ts'
 import { isPending } from '../seen.ts'
 import {
@@ -20,10 +22,12 @@ import {
 } from '../shared-edit-marks.ts'
 import { SELF } from '../site.ts'
 import { jsonBy, type Spec } from '../spec.ts'
+import { Aliased } from './aliases.ts'
 import { ChunkedBuffer } from './chunked-buffer.ts'
 import { aheadOfLog, ElementContainers } from './element-containers.ts'
-import { formatElementId } from './element-id.ts'
+import { formatElementId, lookUpElementId } from './element-id.ts'
 import { type Item, Moved, Nested, readItems, writeItem } from './items.ts'
+import type { Content as SavedContent } from './local-edits.ts'
 import type { Source } from './pending-runs.ts'
 import { listJson, passList } from './unread-list.ts'
 
@@ -44,11 +48,6 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   readonly #children: ElementContainers = new ElementContainers()
   /** The schema of the elements, if they are containers. @internal */
   protected [$.elements]: Spec<E> | undefined
-
-  /** Whether a deleted element keeps its container, as in format 2. @internal */
-  protected [$.keepsContent]?(element: number): boolean
-  /** Makes the deletion of an element permanent, in format 2. @internal */
-  protected [$.purge]?(element: number): void
 
   protected get items(): ChunkedBuffer<Item, Item[]> {
     return this.#items
@@ -76,8 +75,10 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
 
   /** @internal */
   [$.childTouched](child: Container): void {
-    if (!this[$.showsChild](child)) refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
-    if (this[$.place].site.joint) settleOthersEdit(child)
+    if (!ifUnlocked(child)) {
+      if (!this[$.showsChild](child)) refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
+      if (this[$.place].site.joint) settleOthersEdit(child)
+    }
     this.#children.touch(child)
   }
 
@@ -187,7 +188,47 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   override [$.childAt](step: string, tag: number): Container | undefined {
     const index = this[$.namedAt](step)
     const child = index === undefined ? undefined : this[$.find](index)
-    return child?.[$.tag] === tag ? child : undefined
+    return child?.[$.tag] === tag ? child : ifUnlocked(this[hiddenChild](step, tag))
+  }
+
+  /** @internal */
+  [hiddenChild](id: string, tag: number): Container | undefined {
+    const element = this[$.named](lookUpElementId(this[$.place].site, id) ?? 0)
+    const child = this[$.keepsContent](element) ? this.#children.get(element) : undefined
+    return child?.[$.tag] === tag && !this[$.showsChild](child) ? child : undefined
+  }
+
+  /** @internal */
+  protected override [$.forget](actor: number, counter: number, count: number): void {
+    if (this[$.place].site.format !== 2) super[$.forget](actor, counter, count)
+    else for (let i = 0; i < count; i += 1) this.#deleteElement(packDot(actor, counter + i))
+  }
+
+  /** An element that the same change has inserted is deleted permanently, since nobody can have edited it. */
+  #deleteElement(slot: number): void {
+    const element = this[$.elementOf](slot)
+    if (isPending(this[$.place].site, element)) {
+      super[$.forget](dotActor(slot), dotCounter(slot), 1)
+      return
+    }
+    const container = this.#children.get(element)
+    if (this[$.moves].isMoved(element)) this[$.moves].markDeleted(element)
+    this[$.openDeletions]().delete(element, 1, container && [new Nested(container[$.tag])])
+  }
+
+  /** Restores the note that others have edited a record, which a restart forgets while that is hidden. @internal */
+  protected override [$.bringBack](first: number, size: number, saved: SavedContent): void {
+    super[$.bringBack](first, size, saved)
+    for (const [i, [, , isShared]] of (saved as JsonValue[][]).entries()) {
+      const container = isShared && this[$.keepsContent](first + i) && this.#children.get(first + i)
+      if (container) markSharedEdit(container)
+    }
+  }
+
+  /** @internal */
+  protected [$.sizeOf](first: number, items: readonly Item[]): number {
+    const sizeAt = (item: Item, i: number) => encodedSize(this.#children.get(first + i)) || JSON.stringify(item).length
+    return items.reduce((sum: number, item, i) => sum + sizeAt(item, i), 0)
   }
 
   /** Returns one `CopiedItem` per element. @internal */
@@ -259,6 +300,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     super[$.writePending](out)
     if (this.#children.isTouched) this.#writeTouched(out)
     else out.writer.byte(0)
+    this[$.deletions]?.writePending(out)
   }
 
   /** Encodes the edited children. A separate method, so that deltas without child edits allocate no closure. */
@@ -271,6 +313,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     super[$.writeState](out)
     this.#dropDeleted()
     this.#children.writeState(out)
+    this[$.deletions]?.writeState(out)
   }
 
   /** Drops each container whose element was deleted or does not match the container's type. */
@@ -291,17 +334,21 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   }
 
   #isGone(dot: number): boolean {
-    return this[$.shownAt](dot) === undefined && !this[$.keepsContent]?.(dot)
+    return this[$.shownAt](dot) === undefined && !this[$.keepsContent](dot)
   }
 
   /** @internal */
   [$.pass](input: Decoder): boolean {
-    return passList(input, this)
+    const passes = passList(input, this)
+    skipExtension(input)
+    return passes
   }
 
   /** @internal */
   [$.jsonIn](input: Decoder): JsonValue | undefined {
-    return listJson(input, this)
+    const json = listJson(input, this)
+    skipExtension(input)
+    return json
   }
 
   /** @internal */
@@ -311,6 +358,16 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
 
   /** @internal */
   override [$.read](input: Decoder): Apply {
+    const apply = this[$.readDeletions](input, this.#readBody(input))
+    if (!input.context || input.site.format !== 2) return apply
+    return () => {
+      apply()
+      // An older state brings only part of a purged record, which undo must not take for its latest content.
+      this.#children.retain((element, child) => this[$.showsChild](child) || this[$.keepsContent](element), false)
+    }
+  }
+
+  #readBody(input: Decoder): Apply {
     const applyRuns = super[$.read](input)
     const count = input.reader.count(4)
     const isDelta = !input.context

@@ -14,15 +14,12 @@ type List = ListContent<unknown, JsonValue>
  * @param inserted the element that the local user inserted. The element at `position` may be a copy of it.
  */
 export function isOthersAt(list: List, position: number, inserted?: number): boolean {
-  const { joint } = list[$.place].site
-  const isRedoing = joint?.isRedoing === true
+  // Redo hides exactly what undo has shown. Edits by others stay in the hidden record.
+  if (list[$.place].site.joint?.isRedoing) return false
   // Keep an element that another user has copied. Assignments are stored as copies, so the copy may hold a new value.
-  if (!isRedoing && inserted !== undefined && isReplacedByOthers(list, inserted)) return true
+  if (inserted !== undefined && isReplacedByOthers(list, inserted)) return true
   const child = list[$.find](position)
-  if (!child) return false
-  // Redo deletes the restored element even if another user's copy has replaced the local one.
-  if (isRedoing && !isOwn(list, child[$.place].step as number)) return false
-  return isShared(child) || isKeptByUndo(child)
+  return child !== undefined && (isShared(child) || isKeptByUndo(child))
 }
 
 /** Whether another user created any copy in the chain from an element to its current replacement. */

@@ -18,14 +18,14 @@ import { findElementId, formatElementId } from './element-id.ts'
 import { type Item, MOVED_ITEM } from './items.ts'
 import { writeMoves } from './move-codec.ts'
 import { type Move, Moves } from './moves.ts'
-import { Ordered } from './ordered.ts'
 import type { Source } from './pending-runs.ts'
+import { Revocable } from './revocable.ts'
 import { revertSequence } from './sequence-undo.ts'
 
 /** A move's undo record: ids of the element, new position, old predecessor and (in newer records) old position. */
 type MoveNote = readonly [element: string, put: string, former: string | null, left?: string]
 
-export abstract class LocalMoves extends Ordered<readonly Item[]> {
+export abstract class LocalMoves extends Revocable<readonly Item[]> {
   /** @internal */
   protected [$.moves]: Moves = new Moves()
   /** Moves, and deletions of moved elements, to include in the next delta. */

@@ -45,7 +45,7 @@ export abstract class Movable extends LocalMoves {
 
   /** @internal */
   protected override [$.bury](actor: number, counter: number, count: number): void {
-    this[$.hide](actor, counter, count)
+    super[$.bury](actor, counter, count)
     this.#deleteMovedIn(actor, counter, count)
   }
 
@@ -167,9 +167,10 @@ export abstract class Movable extends LocalMoves {
   }
 
   /** @internal */
-  protected override [$.readMoves](input: Decoder, loaded: Sequence | undefined): Apply {
+  protected override [$.readMoves](input: Decoder, loaded: Sequence | undefined, content?: readonly Item[]): Apply {
     const { moves, deleted } = readMoves(input)
     if (input.context) checkMoves(input, { moves, deleted }, loaded)
+    this[$.keepBody](input, loaded, moves, content)
     return () => {
       this.#movedThere = moves.length === 0 ? undefined : new Set(moves.map(({ element }) => element))
       const adopted = this.isBottom() ? new Set(deleted) : undefined

@@ -235,7 +235,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
       prepare?.()
       // A document applies each change once, so its deltas repeat no ids.
       this.#join(entries, gone, waiting, standalone)
-      listener?.joined(this, entries, gone)
+      listener?.joined(this, entries, gone, input.format ?? 1)
     }
   }
 

@@ -1,4 +1,4 @@
-/** Undo for lists and texts: deletes inserted content and inserts copies of deleted content (see `restored.ts`). */
+/** Undo for lists and texts: deletes inserted content, and brings back deleted content (see `revocable.ts`). */
 
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
@@ -91,7 +91,7 @@ export function pasteSequence(list: List, copied: JsonValue): void {
     const part = content.slice(offset, end)
     offset = end
     if (first === undefined || !hasAll(list, first, size)) at = pasteRun(list, first, size, part, at) + size - 1
-    else if (!isDeleted) bringBack(list, first, size, part)
+    else if (!isDeleted) list[$.bringBack]?.(first, size, part)
   }
   if (at !== undefined && site.anchoring?.isAnchored(list)) site.anchoring.copied(list)
 }
@@ -123,7 +123,7 @@ function pasteRun(
 function insertDeleted(list: List, [id, size, at, copied, moved = id]: Deleted): void {
   const element = findElementId(list[$.place].site, moved)
   const here = element === undefined ? undefined : runHere(list, element, size)
-  if (here !== undefined) bringBack(list, here, size, copied as Content)
+  if (here !== undefined) list[$.bringBack]?.(here, size, copied as Content)
   // A list that was copied after the deletion has different ids, so fall back to the saved index.
   else list[$.isCopy](element, list[$.pasteContent](copied, idBefore(list, Math.min(at, list.length))), size)
   if (element !== undefined && here !== element) list[$.place].site.markOthers?.(list, element)
@@ -142,11 +142,6 @@ function runHere(list: List, first: number, size: number): number | undefined {
 function hasAll(list: List, first: number, size: number): boolean {
   const actor = dotActor(first)
   return list[$.sequence].has(actor, dotCounter(first)) && list[$.sequence].has(actor, dotCounter(first) + size - 1)
-}
-
-function bringBack(list: List, first: number, size: number, content: Content): void {
-  if (list[$.bringBack]) list[$.bringBack]?.(first, size, content)
-  else insertCopies(list, first, size, content)
 }
 
 /** Inserts copies of deleted elements at their old positions, skipping those that were already restored. */

@@ -21,10 +21,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   /** Applies a deletion of known ids. @internal */
   protected abstract [$.bury](actor: number, counter: number, count: number): void
 
-  /** Cancels everybody's deletions of a range, and returns its permanently deleted parts. Format 2 only. @internal */
-  [$.cancel]?(range: Range, saved: Content): Range[] | undefined
-
-  /** Shows deleted elements again, in place of `insertCopies`. Format 2 only. @internal */
+  /** Shows deleted elements again, or inserts copies of them. @internal */
   protected [$.bringBack]?(first: number, size: number, content: Content): void
 
   /** The copies that undo has made in this sequence, on any replica. @internal */

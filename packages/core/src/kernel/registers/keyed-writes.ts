@@ -13,7 +13,7 @@ import { PendingWrites } from './pending-writes.ts'
 import { type SingleWrite, type WriteBlock, writeWrites } from './write-block.ts'
 import { WriteTable } from './write-table.ts'
 import { mentionsActor, type Stamp, type Write } from './writes.ts'
-import { type Removal, readReplaced, readWrites, type WritesDelta } from './writes-delta.ts'
+import { type Removal, readReplaced, type WritesDelta } from './writes-delta.ts'
 
 /** Called with each key before it changes. */
 type Changes = (key: string) => void
@@ -23,11 +23,6 @@ export class KeyedWrites {
   /** Dots whose removal arrived before their write, by key. */
   readonly #deferred = new Map<string, Set<number>>()
   #pending = new PendingWrites()
-
-  /** Decodes the argument of `join`. @internal */
-  static read(input: Decoder): WritesDelta {
-    return readWrites(input)
-  }
 
   get size(): number {
     return this.#table.size

@@ -146,9 +146,9 @@ export abstract class Register extends CausalContainer {
     } else this.#unwrite()
   }
 
-  /** Whether undo can restore a value behind other writes. In format 1, flags and `mvRegister` would read it. */
+  /** Whether undo can restore a value behind other writes. */
   #hasFallbacks(): boolean {
-    return this.#keep === 'younger' || (this.#keep === 'unseen' && this[$.place].site.format === 2)
+    return this.#keep !== 'winner'
   }
 
   /** Restores a value behind the remaining writes, whose authors may be undoing them concurrently. */
@@ -168,13 +168,7 @@ export abstract class Register extends CausalContainer {
   #restoringTime(former?: number): number | undefined {
     const { joint } = this[$.place].site
     const time = this.#keep === 'winner' ? this.#state.time : former
-    if (
-      time === undefined ||
-      (this.#keep === 'unseen' && !this.#hasFallbacks()) ||
-      joint?.isRedoing ||
-      joint?.isProvisional?.(time)
-    )
-      return undefined
+    if (time === undefined || joint?.isRedoing || joint?.isProvisional?.(time)) return undefined
     return this.#keep === 'winner' ? after(time) : time
   }
 

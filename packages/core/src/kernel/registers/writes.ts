@@ -78,7 +78,7 @@ export const RESTORED = 'restored'
 /** Like `RESTORED`, for a value that undo restored behind concurrent writes, in case those are undone too. */
 export const FALLBACK = 'restored behind'
 
-/** Like `RESTORED`, for a value of an `mvRegister` in format 2. It is listed once, however many users restore it. */
+/** Like `RESTORED`, for a value of an `mvRegister`. It is listed once, however many users restore it. */
 export const RESTORED_ONCE = 'restored once'
 
 /** Whether equal writes by several undos stand for one. */

@@ -23,9 +23,9 @@ interface Tokenized {
   readonly tokens: readonly Token[]
 }
 
-function tokensIn(flat: FlatText, line: Line, format: number | undefined): Token[] {
+function tokensIn(flat: FlatText, line: Line): Token[] {
   let end = line.start + 1
-  return tokensOf(flat.text.slice(end, line.end), format).map((text) => {
+  return tokensOf(flat.text.slice(end, line.end)).map((text) => {
     const start = end
     end += text.length
     const embed = flat.runAt(start)?.embed
@@ -86,8 +86,6 @@ function placeFor(block: Block, lines: readonly Tokenized[], start: number, end:
 export interface AlignOptions {
   /** Whether a space between two replaced words stays. */
   readonly keepsSpace: (unit: number) => boolean
-  /** The format of the document, which decides how much of a changed word stays. */
-  readonly format?: number | undefined
 }
 
 export class Aligner {
@@ -155,7 +153,7 @@ export class Aligner {
   }
 
   #tokenized(flat: FlatText, lines: readonly Line[]): Tokenized[] {
-    return lines.map((line) => ({ line, tokens: tokensIn(flat, line, this.#options.format) }))
+    return lines.map((line) => ({ line, tokens: tokensIn(flat, line) }))
   }
 
   /** Matches two token sequences. Returns the number of tokens consumed from each. */
@@ -179,7 +177,7 @@ export class Aligner {
   /** Matches the common prefix and suffix of a word that was extended or shortened. */
   #pairLetters([from]: readonly Token[], [to]: readonly Token[]): boolean {
     if (from === undefined || to === undefined || from.text === to.text) return false
-    const { start, end } = keptEnds(from.text, to.text, this.#options.format)
+    const { start, end } = keptEnds(from.text, to.text)
     if (start + end === 0) return false
     this.#pair(from.start, to.start, start)
     this.#pair(from.start + from.text.length - end, to.start + to.text.length - end, end)

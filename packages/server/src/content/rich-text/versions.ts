@@ -1,7 +1,7 @@
 /** The four versions of a text in a merge, and the mappings between their character indices. */
 
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
-import { arrangedView, formatIn, partsOf } from '@joinery/core/internal'
+import { arrangedView } from '@joinery/core/internal'
 import type { Alignment } from './align.ts'
 import { alignShown } from './align-shown.ts'
 import { alignStructure } from './align-structure.ts'
@@ -34,7 +34,6 @@ export class Versions {
     this.#shownInBase = alignShown(this.base, this.shown)
     this.#edit = alignStructure(this.shown, this.sent, {
       keepsSpace: (unit) => this.isAfterHidden(unit) || this.isAfterHidden(unit + 1),
-      format: formatIn(partsOf(current).text),
     })
     this.#baseInCurrent =
       base === current || base === undefined

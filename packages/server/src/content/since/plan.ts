@@ -4,7 +4,6 @@
  */
 import type { Container, Doc } from '@joinery/core'
 import type { DocumentType, Operation } from '@joinery/sync'
-import { isInUndeleted } from '../format-1/undeleted.ts'
 import { Examples } from '../records/examples.ts'
 import { Shape } from '../records/shape.ts'
 import { namesDeleted, namesMoved } from './changed-targets.ts'
@@ -12,6 +11,7 @@ import { editsOf, joined } from './edits.ts'
 import { ScopeSet } from './scope-set.ts'
 import { type Scope, Scopes } from './scopes.ts'
 import { isOutdated, isTransferred } from './transfers.ts'
+import { isInUndeleted } from './undeleted.ts'
 import { setsRecord, stepsOf, writesDifference } from './whole-values.ts'
 
 /** The edits of one operation that are applied together as one change. */

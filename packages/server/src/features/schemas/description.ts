@@ -16,7 +16,6 @@ const TYPES = [
 const members: Readonly<Record<keyof SchemaDescription, (value: JsonValue) => boolean>> = {
   prefix: (value) => typeof value === 'string',
   types: (value) => isObject(value) && isType(value, 0),
-  format: (value) => value === 2,
   editor: (value) => NAMES.some((name) => name === value),
   migrations: (value) => isArray(value) && value.every(isMigrationName),
   constraints: isObject,

@@ -46,8 +46,7 @@ export class PlainDocuments {
     if (read === undefined) {
       const given = Object.entries(value).filter(([, field]) => field !== null)
       const fields = Object.fromEntries(given.map(([name, field]) => [name, { value: field }]))
-      const format = others.format ?? this.#schemaOf(caller, id).description.format
-      const { created } = await writer.put(caller, id, { ...others, type: 'doc', value: fields, format })
+      const { created } = await writer.put(caller, id, { ...others, type: 'doc', value: fields })
       return { ...(await this.get(caller, id)), created }
     }
     const since = { version: read.version, storeId, incarnation: incarnation ?? read.incarnation }

@@ -4,7 +4,7 @@ import * as z from 'zod'
 import { entityTag, isKnown, preconditionOf } from '../../entity-tag.ts'
 import { pageOf } from '../page-of.ts'
 import { documentType, jsonValue } from '../schemas/operations.ts'
-import { atVersion, bytes, format, ids, message, noQuery, pageLimit, recordIds } from '../schemas/requests.ts'
+import { atVersion, bytes, ids, message, noQuery, pageLimit, recordIds } from '../schemas/requests.ts'
 import type { DocumentRoutes } from './document-routes.ts'
 
 const DOCUMENT = '/v1/docs/{docID}'
@@ -27,7 +27,7 @@ function addPut(to: DocumentRoutes): void {
     description:
       'An existing document is reset and the new value is written in a single change. Records are preserved, matched by `$id` or by content.',
     query: noQuery,
-    body: z.strictObject({ type: documentType, value: jsonValue, format, message }).meta(
+    body: z.strictObject({ type: documentType, value: jsonValue, message }).meta(
       component('PutRequest', {
         description: `\`value\` is the JSON value of the type; for \`doc\` an object of \`{ "type": T, "value": any }\` by field. T may also be \`record\` or \`richtext\`, and a field with records may have \`types\` (RecordTypes).`,
         example: { type: 'orset', value: ['buy-milk'] },

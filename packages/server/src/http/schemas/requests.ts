@@ -7,8 +7,7 @@ import type { ServerLimits } from '../../limits.ts'
 import type { DocumentType, Operation, OpsRequest } from '../../types.ts'
 import { operations, pathOperation, type ValueType } from './operations.ts'
 
-export interface OpsBody
-  extends Pick<OpsRequest, 'type' | 'ops' | 'message' | 'branch' | 'hold' | 'madeAtMs' | 'format'> {
+export interface OpsBody extends Pick<OpsRequest, 'type' | 'ops' | 'message' | 'branch' | 'hold' | 'madeAtMs'> {
   readonly since?: number | undefined
   readonly storeId?: string | undefined
   readonly incarnation?: string | undefined
@@ -21,11 +20,6 @@ export const message: z.ZodType<string | undefined> = z
   .max(limits.noteBytesMax)
   .optional()
   .meta({ description: 'A description of the change, shown in the document history.' })
-
-/** A range, so that `type` stays the only constant by which OpenAPI tools tell the bodies apart. */
-export const format: z.ZodType<2 | undefined> = (z.number().int().min(2).max(2) as z.ZodType<2>)
-  .optional()
-  .meta({ description: 'Creates the document in format 2, or upgrades it.' })
 
 /** Returns the body schema for operation requests: a union discriminated by `type`. */
 export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<OpsBody> {
@@ -43,7 +37,6 @@ export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<O
     madeAtMs: z.number().min(1).optional().meta({
       description: 'When the operations were made, in milliseconds since 1970. Default and maximum: now.',
     }),
-    format,
     storeId: z.string().optional().meta({ description: 'The `storeId` of the response that `since` comes from.' }),
     incarnation: z.string().optional().meta({ description: 'The `incarnation` of the version in `since`.' }),
     message,

@@ -1,7 +1,7 @@
 import { parseElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
-import type { RichText } from '../rich/rich-text.ts'
-import { sideOf } from '../rich/units.ts'
+import type { RichText } from './rich-text.ts'
+import { sideOf } from './units.ts'
 
 /** Like `resolveCursor`, but follows a deleted character to the copy that undo restored, as marks do. */
 export function resolveRestored(rich: RichText, cursor: string): number {

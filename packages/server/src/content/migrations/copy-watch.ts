@@ -13,10 +13,15 @@ export class CopyWatch {
   /** The lists in which the last log replay found restored elements. Assignments in other lists need no replay. */
   #restored: { readonly lists: ReadonlySet<string>; readonly revision: string | undefined } | undefined
   #isWaiting = false
+  /** False once the log is known to have no deletion of format 1. */
+  #mayHaveFormat1 = true
 
   constructor(doc: Doc) {
     this.#doc = doc
     watchCopies(doc, {
+      deletedInFormat1: () => {
+        this.#mayHaveFormat1 = true
+      },
       restored: () => {
         this.#heads ??= doc.heads()
         this.#restored = undefined
@@ -32,7 +37,12 @@ export class CopyWatch {
 
   /** Whether a list element has been restored, or a superseded element changed, since `reset`. */
   get isAlerted(): boolean {
-    return this.#heads !== undefined || this.#lists.size > 0
+    return this.#mayHaveFormat1 && (this.#heads !== undefined || this.#lists.size > 0)
+  }
+
+  /** Silences the watch until a deletion of format 1 arrives. */
+  noteNoFormat1(): void {
+    this.#mayHaveFormat1 = false
   }
 
   /** Whether the log must be replayed to find missing edits. `headers` are those of the changes since `reset`. */

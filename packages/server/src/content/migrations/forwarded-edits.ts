@@ -1,8 +1,7 @@
-/** Reapplies a deleted list element's edits to its concurrently restored copy, by adding a repair to the commit. */
+/** Repeats the edits of a list element that was deleted in format 1 in its copy, by adding a repair to the commit. */
 import { Doc, isSnapshot } from '@joinery/core'
-import { formatOf } from '@joinery/core/format-2'
 import { inTurns } from '@joinery/core/internal'
-import { forwardEdits } from '@joinery/core/internal/forward-edits'
+import { forwardEdits, isEditOfFormat1 } from '@joinery/core/internal/forward-edits'
 import { type DocumentHead, type LogEntry, type NewEntry, readLog, type Store } from '@joinery/sync'
 import { documentAttributes } from '../../documents/attributes.ts'
 import { labelOf } from '../../documents/document-name.ts'
@@ -39,7 +38,7 @@ export class ForwardedEdits implements Repairs {
   }
 
   admit<A>(loaded: LoadedDocument | undefined, admit: () => Outcome<A>): Outcome<A> | Promise<Outcome<A>> {
-    if (loaded?.doc === undefined || formatOf(loaded.doc) !== 1) return this.#inner.admit(loaded, admit)
+    if (loaded?.doc === undefined) return this.#inner.admit(loaded, admit)
     const { doc, head } = loaded
     if (!this.#watches.has(doc)) this.#watches.set(doc, new CopyWatch(doc))
     const watch = this.#watches.get(doc) as CopyWatch
@@ -69,6 +68,10 @@ export class ForwardedEdits implements Repairs {
     try {
       const stored = await storedLog(store, head, doc)
       const entries = [...stored.entries, ...outcome.entries]
+      if (!entries.some(({ change }) => isEditOfFormat1(change))) {
+        watch.noteNoFormat1()
+        return outcome
+      }
       const work = forwardEdits(doc, {
         parts: stored.parts,
         changes: entries.map(({ change }) => change),

@@ -7,13 +7,13 @@ import type { JsonValue } from '../codec/json.ts'
 import type { Anchoring, Container, Transfer } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { type CopiedWrites, withTime } from '../kernel/registers/writes.ts'
-import { addHidden } from '../rich/block-ends.ts'
-import { Anchors } from '../rich/formats.ts'
-import { PLACE } from '../rich/names.ts'
-import { sideOf, unitAt } from '../rich/units.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
+import { addHidden } from './block-ends.ts'
+import { Anchors } from './formats.ts'
+import { PLACE } from './names.ts'
+import { sideOf, unitAt } from './units.ts'
 
 const anchorsByText = new WeakMap<Text, Anchors>()
 

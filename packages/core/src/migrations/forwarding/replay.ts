@@ -59,6 +59,7 @@ export class Replay {
     const isNew = (element: number): boolean => dotCounter(element) > start.get(actors.id(dotActor(element)))
     watchLists(doc, {
       copied: (list, run) => listener?.copied(list, run),
+      deleted: (list, ids, format) => listener?.deleted(list, ids, format),
       edited(list, element, container) {
         // A list normally discards edits to a deleted, empty element, because its content may be incomplete. Keep them
         // if the log contains the element's whole history.

@@ -10,14 +10,14 @@
  * so those versions show the same content.
  */
 
-import { dotActor, dotCounter } from '../causality/dot.ts'
-import type { JsonValue } from '../codec/json.ts'
-import { findElementId, formatElementId } from '../kernel/lists/element-id.ts'
-import { Movable } from '../kernel/lists/movable.ts'
-import { ALIAS_IDS_MAX } from '../kernel/lists/moves.ts'
-import { copySequence, pasteSequence } from '../kernel/lists/sequence-undo.ts'
-import * as $ from '../kernel/members.ts'
-import { isPending, knows } from '../kernel/seen.ts'
+import { dotActor, dotCounter } from '../../causality/dot.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import * as $ from '../members.ts'
+import { isPending, knows } from '../seen.ts'
+import { findElementId, formatElementId } from './element-id.ts'
+import { Movable } from './movable.ts'
+import { ALIAS_IDS_MAX } from './moves.ts'
+import { copySequence } from './sequence-undo.ts'
 
 /** Extra data in a copied list, so that element ids from earlier copies still resolve. */
 type Aliases = { readonly aliases?: readonly (readonly [first: string, copy: string, count: number])[] }
@@ -84,6 +84,6 @@ export abstract class Aliased extends Movable {
     for (const [first, copy, count] of (copied as Aliases).aliases ?? []) {
       this.#alias(findElementId(site, first), findElementId(site, copy), count)
     }
-    pasteSequence(this, copied)
+    super[$.paste](copied)
   }
 }

@@ -1,4 +1,5 @@
 /** Tracks which changes copied and edited a list's elements, to find the edits that the copies are missing. */
+import { firstDot, type Ids } from '../../kernel/lists/runs.ts'
 import * as $ from '../../kernel/members.ts'
 import { pushTo } from '../../lists.ts'
 import type { Rga } from '../../types/rga.ts'
@@ -43,6 +44,8 @@ export class ListHistory {
   /** Keyed by the id of the copy, in log order. */
   readonly #copies = new Map<number, Copy>()
   readonly #edits = new Map<number, number[]>()
+  /** The format of the change that first deleted each element. */
+  readonly #deletedIn = new Map<number, number>()
   #droppedEarlier: ReadonlySet<number> = new Set()
   #waitingEarlier: ReadonlySet<number> = new Set()
   /** Maps each edited element to its latest copy before the new changes, or to itself. */
@@ -65,6 +68,14 @@ export class ListHistory {
     for (let i = 0; i < count; i += 1) this.#copies.set(first + i, { change, isAssignment })
   }
 
+  noteDeletion(deleted: readonly Ids[], format: number): void {
+    for (const ids of deleted) {
+      const first = firstDot(ids)
+      for (let id = first; id < first + ids.count; id += 1)
+        if (!this.#deletedIn.has(id)) this.#deletedIn.set(id, format)
+    }
+  }
+
   /** Saves the outcome of earlier forwarding. Must be called before the first new change is applied. */
   noteEarlier(): void {
     this.#waitingEarlier = new Set(this.waiting())
@@ -82,8 +93,13 @@ export class ListHistory {
   }
 
   missed(): Missed[] {
-    const edited = [...this.#edits].filter(([element]) => this.#isRestored(element))
+    const edited = [...this.#edits].filter(([each]) => !this.#isPurged(each) && this.#isRestored(each))
     return [...edited.flatMap(([element, edits]) => this.#missedEdits(element, edits)), ...this.#missedAssignments()]
+  }
+
+  /** A purge has its own repair. The deletion of a copy that has lost to another is no purge, in any format. */
+  #isPurged(element: number): boolean {
+    return this.#deletedIn.get(element) === 2 && !isDropped(this.#list, element)
   }
 
   /** Returns the assignments that lost to a restoration, keeping the last one for each visible element. */

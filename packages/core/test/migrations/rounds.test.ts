@@ -1,15 +1,18 @@
 /** A round uses only the types of the device that computes it. */
+
 import { expect, test } from 'vitest'
-import { nextRound } from '../src/format-1/forward/rounds.ts'
-import { Doc, defineSchema, list, orSet, pnCounter, SchemaDoc, struct, text } from '../src/index.ts'
-import { newActor } from '../src/system.ts'
+import { Doc, defineSchema, list, orSet, pnCounter, SchemaDoc, struct, text } from '../../src/index.ts'
+import { nextRound } from '../../src/migrations/forwarding/rounds.ts'
+import { newActor } from '../../src/system.ts'
+import { keepFormat1 } from './format-1.ts'
 
 const rows = list(struct({ note: text(), votes: pnCounter() }))
 const schema = defineSchema({ rows, tags: orSet() })
 const incarnation = 'e'
 
-/** Ann deletes a record and undoes that, while Ben edits it. */
+/** In format 1, Ann deletes a record and undoes that, while Ben edits it. */
 function historyWithMissedEdit(): Uint8Array[] {
+  const upgrade = keepFormat1()
   const [ann, ben] = [
     new Doc({ schema, incarnation, actor: newActor('ann') }),
     new Doc({ schema, incarnation, actor: newActor('ben') }),
@@ -26,6 +29,7 @@ function historyWithMissedEdit(): Uint8Array[] {
   ann.change((root) => root.rows.delete(0))
   undo.undo()
   ben.change((root) => root.rows.get(0)?.note.append(' two'))
+  upgrade()
   return changes
 }
 

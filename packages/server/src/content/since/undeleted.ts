@@ -1,18 +1,18 @@
 /**
- * Undo restores a deleted list record as a new element, but the offline copy still edits the old element. To carry
- * those edits over, the old element is brought up to date in a second copy (the twin), the edits are merged there, and
- * the result is written to the new element. The same applies to texts and lists under a restored map key.
+ * A list record that was purged, or deleted in format 1, is restored as a new element, but the offline copy still edits
+ * the old element. To carry those edits over, the old element is brought up to date in a second copy (the twin), the
+ * edits are merged there, and the result is written to the new element. The same applies to texts and lists under a
+ * restored map key.
  */
 import { type Container, counterpart, type Doc, isSameJson, Rga, Struct, Text } from '@joinery/core'
-import { formatOf } from '@joinery/core/format-2'
 import { below, childOf, type Found, fieldsOf, hasCopy, jsonOf, placeOf, presentIndices } from '@joinery/core/internal'
 import type { WriteContext } from '../records/context.ts'
 import { contentOf, isContainer } from '../records/places.ts'
 import { childAt } from '../records/pointers.ts'
 import { restore } from '../records/restore.ts'
 import { mayBeRichText } from '../rich-text/stored.ts'
-import type { OfflineCopy } from '../since/offline-copy.ts'
-import type { Scope } from '../since/scopes.ts'
+import type { OfflineCopy } from './offline-copy.ts'
+import type { Scope } from './scopes.ts'
 
 function isUndeleted(found: Found, present: Doc): boolean {
   if (!(found instanceof Struct && placeOf(found).parent instanceof Rga)) return false
@@ -56,7 +56,6 @@ function outermost(seen: Doc, path: Scope['path'], matches: (found: Found) => bo
 
 /** Whether an edit targets a record, text or list that was deleted and then restored by undo. */
 export function isInUndeleted(present: Doc, seen: Doc, { path }: Scope): boolean {
-  if (formatOf(present) !== 1) return false
   const record = outermost(seen, path.slice(0, -1), (found) => isUndeleted(found, present))
   return (record ?? outermost(seen, path, (found) => isCopiedWhole(found, present))) !== undefined
 }
@@ -105,7 +104,6 @@ export function followUndeleted(
   scopes: readonly Scope[],
   context: WriteContext,
 ): () => void {
-  if (formatOf(present) !== 1) return () => {}
   const containers = new Set(scopes.flatMap((scope) => affected(present, copy, scope)))
   const pairs = () =>
     [...containers].flatMap((seen) => {

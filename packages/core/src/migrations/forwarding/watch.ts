@@ -1,4 +1,4 @@
-/** Reports which list elements are copied or edited by incoming changes. */
+/** Reports which list elements are deleted, copied or edited by incoming changes. */
 import { packDot } from '../../causality/dot.ts'
 import type { BareDoc } from '../../document/bare-doc.ts'
 import type { Container } from '../../kernel/container.ts'
@@ -21,20 +21,21 @@ export interface ListListener {
   /** Called before the edit is applied to the container of the element. */
   edited(list: Rga, element: number, container: Container): void
   copied(list: Rga, run: CopiedRun): void
+  /** Called when a change of the given format deletes elements together with their content. */
+  deleted(list: Rga, ids: readonly Ids[], format: number): void
 }
 
 /** Does not use the class, which a page without lists would then have to load. */
 export const isList = (container: Container): container is Rga => container[$.tag] === tags.rga
 
-/** Sets the document's list listener, replacing any previous one. It hears nothing in format 2. */
+/** Sets the document's list listener, replacing any previous one. */
 export function watchLists(doc: Pick<BareDoc, 'find'>, listener: ListListener): void {
   const { site } = (doc.find([]) as Container)[$.place]
   site.listener = {
-    edited(list, element, container) {
-      if (site.format === 1) listener.edited(list as Rga, element, container)
-    },
-    joined(list, entries, deleted) {
-      if (site.format !== 1 || !isList(list)) return
+    edited: (list, element, container) => listener.edited(list as Rga, element, container),
+    joined(list, entries, deleted, format) {
+      if (!isList(list)) return
+      if (deleted.length > 0) listener.deleted(list, deleted, format)
       const runs = entries.map(({ run }) => run)
       for (const run of runs) {
         if (run.deleted && isMark(list[$.sequence], run)) listener.copied(list, announcedBy(run, [deleted, runs]))
@@ -44,6 +45,8 @@ export function watchLists(doc: Pick<BareDoc, 'find'>, listener: ListListener): 
 }
 
 interface CopyListener {
+  /** Called when a change of format 1 deletes an element. Without such a change, there is nothing to forward. */
+  deletedInFormat1(): void
   restored(): void
   /** Called when an element that a copy supersedes is edited or assigned. */
   superseded(list: Rga): void
@@ -58,6 +61,9 @@ export function watchCopies(doc: Pick<BareDoc, 'find'>, listener: CopyListener):
     copied(list, { first, isAssignment }) {
       if (!isAssignment) listener.restored()
       else if (isDropped(list, first)) listener.superseded(list)
+    },
+    deleted(_list, _ids, format) {
+      if (format === 1) listener.deletedInFormat1()
     },
   })
 }

@@ -1,6 +1,6 @@
-/** Repeats the edits of a deleted list record in its restored copy, as the server does in plain documents. */
+/** Repeats the edits of a list record that was deleted in format 1 in its copy, as a server does in plain documents. */
 import type { FieldSpecs, SchemaDoc } from '@joinery/core'
-import { formatOf, watchCopies } from '@joinery/core/internal'
+import { watchCopies } from '@joinery/core/internal'
 import { loadLater } from '../../common/load-later.ts'
 import type { Bridge, Repairs } from '../document/bridge.ts'
 import { isOffline } from '../request-failures.ts'
@@ -27,15 +27,19 @@ export class Repairer<S extends FieldSpecs> implements Repairs {
 
   /** Whether a restored record may lack an edit. Finding out takes the history. */
   get isDue(): boolean {
-    return this.#handled < this.#alerts && formatOf(this.#bridge.plaintext.doc) === 1
+    return this.#handled < this.#alerts
   }
 
   /** Must be called before the document is filled. */
   watch(doc: Pick<SchemaDoc, 'find'>): void {
+    let hasFormat1 = false
     const alert = (): void => {
-      this.#alerts += 1
+      if (hasFormat1) this.#alerts += 1
     }
-    watchCopies(doc, { restored: alert, superseded: alert })
+    const deletedInFormat1 = (): void => {
+      hasFormat1 = true
+    }
+    watchCopies(doc, { deletedInFormat1, restored: alert, superseded: alert })
   }
 
   /** Submits a round if an edit is missing. Reports a failure in the status. */

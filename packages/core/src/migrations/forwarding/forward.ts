@@ -1,18 +1,22 @@
 /**
- * Undo restores a deleted list element as a copy, but concurrent edits target the original. This module forwards them
- * to the copy. Exactly one replica may do so, or text and counter edits would be duplicated.
+ * A list element that was deleted in format 1 is restored as a copy, but concurrent edits target the original. This
+ * module forwards them to the copy, whatever the format of the edits and of the undo. Exactly one replica may do so, or
+ * text and counter edits would be duplicated.
  */
+import { isReservedActor } from '../../causality/reserved-actors.ts'
 import { counterpart } from '../../document/address.ts'
 import type { BareDoc } from '../../document/bare-doc.ts'
+import { openChange } from '../../document/change.ts'
 import { PAST_ACTOR } from '../../document/history.ts'
 import type { Container } from '../../kernel/container.ts'
+import { blockFormat } from '../../kernel/frame.ts'
 import { assignElement, type Content } from '../../kernel/lists/assign.ts'
 import { findElementId, formatElementId } from '../../kernel/lists/element-id.ts'
 import * as $ from '../../kernel/members.ts'
 import { RepeatedEdits } from '../../repeat/edits.ts'
 import type { Merging, Target } from '../../repeat/target.ts'
+import { anchoring } from '../../rich/copied-anchors.ts'
 import type { Rga } from '../../types/rga.ts'
-import { anchoring } from '../copied-anchors.ts'
 import { ListHistory, type Log, type Missed } from './list-history.ts'
 import { newMerging } from './merging.ts'
 import { Branch, containersOf, Replay, typesOfDoc, type Work } from './replay.ts'
@@ -36,6 +40,10 @@ export interface Forwarded {
   /** Whether a deleted copy may lack edits. If so, run `forwardEdits` again whenever an element is restored. */
   readonly isWaiting: boolean
 }
+
+/** Seeds and migrations have format 1 too, but cannot be undone. */
+export const isEditOfFormat1 = (change: Uint8Array): boolean =>
+  blockFormat(change) === 1 && !isReservedActor(openChange(change).header.actor)
 
 /**
  * Replays the changes once to find missing edits, and at least once more if there are any.
@@ -86,6 +94,7 @@ function* recordHistories(replay: Replay, { firstNew, isForwarded }: ForwardOpti
   const doc = replay.start({
     edited: (list, element) => historyOf(list).noteEdit(element, index),
     copied: (list, run) => historyOf(list).noteCopy(run, index),
+    deleted: (list, ids, format) => historyOf(list).noteDeletion(ids, format),
   })
   for (const change of replay.changes) {
     if (index === firstNew) for (const history of histories.values()) history.noteEarlier()

@@ -1,0 +1,180 @@
+/**
+ * Deletions that undo can cancel. Their marks are encoded as an extension, which follows the whole body of a list or
+ * text, so each subclass reads and writes them last.
+ */
+import { packDot } from '../../causality/dot.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import { Deletions, type Host } from '../../format-2/deletions.ts'
+import { type Order, receivedOrder } from '../../format-2/elements.ts'
+import { type Hidden, hidden } from '../../format-2/hidden.ts'
+import { readRows } from '../../format-2/mark-codec.ts'
+import { type Content, clip, endOf, type MarkedRun, type Range } from '../../format-2/marks.ts'
+import { fromRows } from '../../format-2/state-rows.ts'
+import type { Sequence } from '../../sequence/sequence.ts'
+import type { Decoder } from '../container.ts'
+import type { Apply } from '../contract.ts'
+import * as $ from '../members.ts'
+import { hasExtension } from '../parts.ts'
+import { lookUpElementId } from './element-id.ts'
+import { Nested } from './items.ts'
+import type { Content as SavedContent } from './local-edits.ts'
+import type { Move } from './moves.ts'
+import { Ordered } from './ordered.ts'
+import { insertCopies, pasteSequence } from './sequence-undo.ts'
+
+// V8 does not cache `super[symbol]`, and this runs on every key.
+const joinBody = Ordered.prototype[$.joinPlain]
+
+/** Converts content that undo has saved. A record needs only its type, because its container was kept. */
+function contentOf(saved: SavedContent): Content {
+  if (typeof saved === 'string') return saved
+  return (saved as JsonValue[][]).map((item) =>
+    item.length === 1 ? (item[0] as JsonValue) : new Nested(item[0] as number),
+  )
+}
+
+export abstract class Revocable<C extends Content> extends Ordered<C> {
+  /** Undefined until the first revocable deletion. @internal */
+  protected [$.deletions]: Deletions | undefined = undefined
+  /** The body of the state that is being read. */
+  #body: { readonly order: Order; readonly content: Content } | undefined
+  /** The delta that is being merged. */
+  #delta: Decoder | undefined
+  #isEmptied = false
+
+  /** Returns the approximate size that hidden content has in a snapshot. @internal */
+  protected abstract [$.sizeOf](first: number, content: C): number
+
+  /** @internal */
+  protected [$.openDeletions](): Deletions {
+    this[$.deletions] ??= new Deletions(this as unknown as Host)
+    return this[$.deletions]
+  }
+
+  /** @internal */
+  override [$.clear](): void {
+    super[$.clear]()
+    this[$.deletions] = undefined
+  }
+
+  /** Inside a deleted record, a reset is part of purging or replacing that record. @internal */
+  override [$.reset](): void {
+    super[$.reset]()
+    if (this[$.place].site.format === 2 && !this[$.shows]()) for (const each of this[hidden]()) each.purge()
+  }
+
+  /** @internal */
+  protected override [$.bury](actor: number, counter: number, count: number): void {
+    this[$.deletions]?.drop({ first: packDot(actor, counter), count }, this.#delta)
+    this[$.hide](actor, counter, count)
+  }
+
+  /** @internal */
+  override [$.joinPlain](input: Decoder): boolean {
+    this.#delta = input
+    const isJoined = joinBody.call(this, input)
+    this.#delta = undefined
+    return isJoined
+  }
+
+  /** @internal */
+  override [$.read](input: Decoder, isOpening?: boolean): Apply {
+    this.#body = undefined
+    return super[$.read](input, isOpening)
+  }
+
+  /** Keeps the order and content of a received state, to which its marks refer. @internal */
+  protected [$.keepBody](input: Decoder, loaded: Sequence | undefined, moves: readonly Move[], content?: C): void {
+    if (loaded === undefined || (input.format !== 2 && !this[$.deletions])) return
+    this.#body = { order: receivedOrder(loaded, moves), content: content as C }
+  }
+
+  /** Reads the extension. The result merges it together with the body, which `apply` merges. @internal */
+  protected [$.readDeletions](input: Decoder, apply: Apply, isOpening = false): Apply {
+    const rows = hasExtension(input) ? readRows(input, (count) => this[$.readContent](input, count)) : []
+    return input.context ? this.#joinState(input, rows, apply, isOpening) : this.#joinDelta(input, rows, apply)
+  }
+
+  #joinDelta(input: Decoder, rows: readonly MarkedRun[], apply: Apply): Apply {
+    if (input.format !== 2) return apply
+    return () => {
+      for (const row of rows) this[$.openDeletions]().joinRow(row, input)
+      this.#delta = input
+      apply()
+      this.#delta = undefined
+      for (const row of rows) this[$.openDeletions]().show(row)
+    }
+  }
+
+  #joinState(input: Decoder, rows: readonly MarkedRun[], apply: Apply, isOpening: boolean): Apply {
+    const body = this.#body
+    this.#body = undefined
+    if (body === undefined || (rows.length === 0 && this[$.deletions] === undefined)) return apply
+    const { order, content } = body
+    return () => {
+      const deletions = this[$.openDeletions]()
+      let restored: Range[] = []
+      if (isOpening || this.isBottom()) deletions.load(order, rows, content)
+      else restored = deletions.joinState(order, fromRows(order, rows, content), input)
+      apply()
+      for (const range of restored) deletions.show(range)
+    }
+  }
+
+  /** An emptied value gets all its saved content, even if another user's copy of it has been purged too. @internal */
+  override [$.paste](copied: JsonValue): void {
+    const { format, repairs } = this[$.place].site
+    this.#isEmptied = format === 2 && (this.length === 0 || repairs.isRescuing)
+    try {
+      pasteSequence(this, copied)
+    } finally {
+      this.#isEmptied = false
+    }
+  }
+
+  /** Only the content of purged ids is inserted again. @internal */
+  protected override [$.bringBack](first: number, size: number, saved: SavedContent): void {
+    if (this[$.deletions] === undefined && !this.#isEmptied) {
+      insertCopies(this, first, size, saved)
+      return
+    }
+    const purged: [first: number, saved: SavedContent][] = []
+    this[$.restored].trace(first, size, (at, offset, count) => {
+      const content = contentOf(saved.slice(offset, offset + count))
+      for (const rest of this[$.openDeletions]().cancel({ first: at, count }, content, 'own')) {
+        const from = offset + rest.first - at
+        purged.push([this.#isEmptied ? rest.first : first + from, saved.slice(from, from + rest.count)])
+      }
+    })
+    for (const [id, content] of purged) insertCopies(this, id, content.length, content)
+  }
+
+  /** Cancels everybody's deletions of a range, and returns the parts that only a copy can restore. @internal */
+  [$.cancel](range: Range, saved: SavedContent): Range[] {
+    return this[$.deletions]?.cancel(range, contentOf(saved), 'all') ?? [range]
+  }
+
+  /** Whether an element has been deleted revocably, so that it keeps its container. @internal */
+  protected [$.keepsContent](element: number): boolean {
+    return this[$.deletions]?.has(element) === true
+  }
+
+  /** Makes the deletion of an element permanent. @internal */
+  protected [$.purge](element: number): void {
+    if (this[$.keepsContent](element)) this[$.openDeletions]().purge({ first: element, count: 1 })
+  }
+
+  /** @internal */
+  [hidden](only?: string): Hidden[] {
+    let runs = this[$.sequence].idCount > this.length ? (this[$.deletions]?.hidden() ?? []) : []
+    if (only !== undefined) {
+      const first = this[$.standIn](lookUpElementId(this[$.place].site, only) ?? 0)
+      runs = runs.filter((run) => run.first <= first && first < endOf(run)).map((run) => clip(run, { first, count: 1 }))
+    }
+    return runs.map((run) => ({
+      seconds: run.mark.seconds,
+      bytes: () => (run.content === undefined ? 0 : this[$.sizeOf](run.first, run.content as C)),
+      purge: (erases) => this[$.openDeletions]().purge(run, erases),
+    }))
+  }
+}

@@ -1,0 +1,37 @@
+/** Writes a map's value again if its purge had not seen this device's edit or undo. */
+import { existenceOf, generation, isAtRisk, isMissed, isPresent, missedEdits } from '../format-2/existence.ts'
+import type { Generation } from '../format-2/generation.ts'
+import type { Container, Inverse } from '../kernel/container.ts'
+import type { Apply } from '../kernel/contract.ts'
+import { copyOf } from '../kernel/copying.ts'
+import * as $ from '../kernel/members.ts'
+import type { Slot, Slots } from '../types/slots.ts'
+
+interface PurgedMap extends Container {
+  readonly slots: Slots
+  [generation](key: string, tag: number): Generation
+}
+
+/** Saves a value that is about to be purged. Run the result after the merge. */
+export function rescueOf(map: PurgedMap, slot: Slot | undefined): Apply[] {
+  const { site } = map[$.place]
+  if (!slot?.child || !isAtRisk(slot, map[generation](slot.key, slot.tag).purged)) return []
+  const { key, tag, child } = slot
+  const { created } = existenceOf(slot)
+  const path = child.path()
+  const copy = site.repairs.rescuing(() => copyOf(child))
+  // A named version lets two replicas that both do this cancel their doubled counters.
+  const restoration: Inverse = ['restore', key, ...copy, { by: `rescued ${created}`, time: slot.state.time }]
+  const plan = (): void => {
+    if (!isMissed(slot)) return
+    const edits = missedEdits(slot, path)
+    site.repairs.rescues.push(() => {
+      const now = map.slots.get(key, tag)
+      if (isPresent(now) || !map[$.shows]()) return []
+      if (created <= map[generation](key, tag).erased) return edits
+      if (isMissed(now)) map[$.revert]?.(restoration)
+      return []
+    })
+  }
+  return [plan]
+}
