@@ -5,11 +5,12 @@ import { withPackedProject } from './size/packed.mjs'
 import { encryptedPages, pages } from './size/pages.mjs'
 import { report } from './size/report.mjs'
 
+/** `all` includes the code that migrates stored data, which loads only if a browser has such data. */
 const budgets = [
-  { page: 'text, no storage', bundler: 'esbuild', first: 80_500, all: 91_200 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 90_600, all: 105_900 },
-  { page: 'text, storage, tabs', bundler: 'Vite', first: 88_500, all: 103_300 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 96_900, all: 111_900 },
+  { page: 'text', bundler: 'esbuild', first: 100_000, all: 106_000 },
+  { page: 'text', bundler: 'Vite', first: 100_000, all: 106_000 },
+  { page: 'text', bundler: 'webpack', first: 100_000, all: 106_000 },
+  { page: 'a list of records', bundler: 'esbuild', first: 110_000, all: 116_000 },
 ]
 
 /** What encryption adds to the first load. */
@@ -25,7 +26,6 @@ const TYPICAL_LIMIT_BYTES = 137_300
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'
-  export { browserStorage } from 'joinery/client/browser'
 `
 
 await withPackedProject(async (home) => {

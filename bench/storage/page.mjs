@@ -3,9 +3,9 @@ import { HocuspocusProvider } from '@hocuspocus/provider'
 import { defineSchema, text } from 'joinery'
 import { createClient } from 'joinery/client'
 import { browserStorage } from 'joinery/client/browser'
-import { openIndexedDbStore } from 'joinery/storage/indexeddb'
 import { IndexeddbPersistence } from 'y-indexeddb'
 import { Doc } from 'yjs'
+import { openPageStore } from '../../packages/storage/dist/indexeddb/store.js'
 import { fill } from './fill.mjs'
 
 let shown = ''
@@ -47,5 +47,5 @@ globalThis.bench = {
   },
   shown: () => shown,
   transactions: () => transactions,
-  fill: async (bytes, compress) => fill(await openIndexedDbStore({ name: 'sizes', compress }), bytes),
+  fill: async (bytes, compress) => fill(await openPageStore({ name: 'sizes', compress }), bytes),
 }

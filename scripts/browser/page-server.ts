@@ -3,9 +3,7 @@
  */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import { SourceMap } from 'node:module'
 import type { AddressInfo } from 'node:net'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, type Plugin } from 'esbuild'
 
@@ -13,8 +11,6 @@ export interface PageServer {
   readonly port: number
   /** The page. The loopback counts as secure, so the page has all that the browser has. */
   readonly url: string
-  /** A frame of the script as the page names it, as one of the source that it was made from. */
-  original(frame: { readonly line: number; readonly column: number }): string | undefined
   close(): Promise<void>
 }
 
@@ -47,7 +43,6 @@ export async function servePage(
     // Packages of the workspace run from source, as they do under vitest.
     conditions: ['@joinery/source'],
     jsx: 'automatic',
-    sourcemap: 'external',
     logLevel: 'silent',
   })
   const textOf = (url: string | undefined) => outputFiles.find(({ path }) => path === url)?.text
@@ -63,16 +58,9 @@ export async function servePage(
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
-  const map = new SourceMap(JSON.parse(textOf('/page.js.map')!))
   return {
     port,
     url: `http://127.0.0.1:${port}/`,
-    original({ line, column }) {
-      const entry = map.findEntry(line - 1, column - 1)
-      return 'originalSource' in entry
-        ? `${join('/', entry.originalSource)}:${entry.originalLine + 1}:${entry.originalColumn + 1}`
-        : undefined
-    },
     async close() {
       server.closeAllConnections()
       server.close()

@@ -14,7 +14,6 @@ const PACKAGES = ['core', 'client', 'http-client', 'codemirror', 'prosemirror', 
 const NODE_ONLY = /\/(node|file-queue|sqlite-queue)$/
 /** Entry points of the other packages, which are mostly for servers. */
 const FURTHER_ENTRIES = [
-  'joinery/storage/indexeddb',
   'joinery/storage/key-value',
   'joinery/storage/memory',
   'joinery/sync',

@@ -31,7 +31,6 @@ export const SHARES = {
   removalBeforeSync: 70,
   migration: 15,
   tabs: 40,
-  lazy: 20,
   encryption: 7,
   webrtc: 25,
   /** The signatures of peers' changes expire, as after an outage of over a day. */

@@ -8,17 +8,14 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { startProxy } from '../../packages/client/test/support/proxy.ts'
 import { processesOf, startBrowser, type TestBrowser } from '../browser/chromium.ts'
-import type { CaseRunner } from '../browser/page-cases.ts'
 import { type PageServer, servePage } from '../browser/page-server.ts'
-import { casesInPage } from '../browser/remote-cases.ts'
-import { defineCases } from './browser/cases.ts'
 
 /** The harness of browser tests, which are worth no more than it is. */
 let browser: TestBrowser
 let server: PageServer
 
 beforeAll(async () => {
-  server = await servePage(new URL('browser/cases-page.ts', import.meta.url))
+  server = await servePage(new URL('browser/empty-page.ts', import.meta.url))
   browser = await startBrowser()
 })
 
@@ -32,28 +29,6 @@ async function newPage(): Promise<Page> {
   await page.goto(server.url)
   return page
 }
-
-test('cases run in the page and are told by name, with message and the line of the source', async () => {
-  const page = await newPage()
-  const told = new Map<string, () => Promise<void>>()
-  const later: (() => void)[] = []
-  const runner: CaseRunner = {
-    // As vitest does: what is inside is looked at when what is around it is done.
-    describe: (_, define) => later.push(define),
-    test: Object.assign((name: string, run: () => Promise<void>) => told.set(name, run), {
-      skip: (name: string) => told.set(`${name} is skipped`, async () => undefined),
-    }),
-  }
-  defineCases(casesInPage({ runner, page: () => page, server: () => server }))
-  for (let next = later.shift(); next; next = later.shift()) next()
-  expect([...told.keys()].toSorted()).toEqual(['fails', 'passes in a page', 'skipped is skipped'])
-  await told.get('passes in a page')!()
-  const failure = await told.get('fails')!().catch((error: unknown) => error as Error)
-  expect(failure).toMatchObject({ message: 'one too many' })
-  expect((failure as Error).stack).toMatch(
-    /RangeError: one too many\n +at \/[^\n]*scripts\/test\/browser\/cases\.ts:12:13\n/,
-  )
-})
 
 test('after a crash no process is left, and the profile keeps what was stored', async () => {
   const page = await newPage()

@@ -1,7 +1,7 @@
 /**
  * The client keeps documents on the device and syncs them with the server. Edits apply immediately, even offline.
  *
- *     const client = createClient({ url: 'http://127.0.0.1:8080', tenant: 'home', nodeId: 'phone' })
+ *     const client = createClient({ tenant: 'home' })
  *     const list = client.open('shopping', defineSchema({ items: orSet<string>() }))
  *     await list.ready
  *     list.change((root) => root.items.add('milk'))
@@ -9,6 +9,8 @@
  */
 
 import { shortBundles } from '@joinery/sync/internal'
+import { refuse } from '@joinery/http-client/common'
+import { defaultStorage } from './browser/browser-storage.ts'
 import { LiveClient } from './client/live-client.ts'
 import type { Client } from './client/types.ts'
 import type { ClientOptions } from './connection/client-options.ts'
@@ -23,12 +25,17 @@ import { seeds } from './seeds/seeds.ts'
 import { selectors } from './selectors/selectors.ts'
 import { undo } from './undo/undo.ts'
 
+/** Where `joinery serve` listens by default. */
+const LOCAL_SERVER = 'http://localhost:8080'
+
 /**
  * Creates a client, which connects automatically. Throws `CLIENT_ARGUMENT`. Later failures, including failure to open
  * the storage, are reported in `status`.
  */
 export function createClient(options: ClientOptions): Client {
-  return new LiveClient(options, [
+  const { tenant, url = globalThis.location?.origin ?? LOCAL_SERVER, storage = defaultStorage(tenant) } = options
+  if (typeof storage === 'string' && storage !== 'memory') refuse('CLIENT_ARGUMENT', '"storage" must be a store or "memory"')
+  return new LiveClient({ ...options, url, storage: storage === 'memory' ? undefined : storage }, [
     presence,
     migrations,
     undo,

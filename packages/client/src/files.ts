@@ -14,6 +14,9 @@ import { type ClientParts, partsOf } from './client/parts.ts'
 import type { Client } from './client/types.ts'
 import { fileCaches } from './files/cache.ts'
 import { cipherOf } from './files/cipher.ts'
+import { filesInClientStorage } from './files/client-storage.ts'
+import { untilSent } from './common/until-sent.ts'
+import type { ClientContext } from './document/context.ts'
 import { blobOf, checkFile, harmlessType } from './files/content.ts'
 import { Downloads } from './files/downloads.ts'
 import { giveWayToDocuments } from './files/give-way.ts'
@@ -65,6 +68,11 @@ export function openFiles(client: Client, options: FilesOptions = {}): Files {
   return files.facade
 }
 
+function defaultFileStorage(context: ClientContext): FileStorage {
+  if (!context.hasStorage) return memoryFileStorage()
+  return 'indexedDB' in globalThis ? browserFileStorage() : filesInClientStorage(context)
+}
+
 /** Granularity of a file's last-used time. */
 const USED_MS = 3_600_000
 
@@ -90,9 +98,9 @@ class ClientFiles implements Files {
     this.#parts = partsOf(client)
     const { context } = this.#parts
     this.#limits = { ...defaultFileLimits, ...limits }
-    const chosen = storage ?? ('indexedDB' in globalThis ? browserFileStorage('joinery-files') : memoryFileStorage())
+    const chosen = storage ?? defaultFileStorage(context)
     this.storage = chosen
-    chosen.openedBy?.(context.nodeId)
+    chosen.openedBy?.(context)
     this.#transfer = new Transfer(client, this.#parts, this.#limits)
     this.#ledger = new FileLedger(chosen, (failures) => this.#transfer.rest(failures))
     this.#owner = new FileOwner(context, this.#ledger, storage === undefined)
@@ -132,6 +140,7 @@ class ClientFiles implements Files {
       this.#parts.attach({
         status: () => this.#count(),
         onForget: (id, forgotten) => this.#forget(id, forgotten),
+        sendUnstored: () => (storage || this.#parts.isDurable() ? undefined : this.#sendUnstored()),
         close: () => this.close(),
       }),
     ]
@@ -142,6 +151,20 @@ class ClientFiles implements Files {
     const { list } = this.#uploads
     const refused = list.filter(({ state }) => state === 'refused').length
     return { uploads: list.length - refused, refused }
+  }
+
+  /** Returns undefined if nothing is left to send. */
+  #sendUnstored(): Promise<void> | undefined {
+    const { context, connections, changed } = this.#parts
+    const { uploads } = this
+    if (uploads.list.length === 0) return undefined
+    return untilSent(context, {
+      what: 'files',
+      left: () => uploads.list.reduce((sum, { file, sent }) => sum + 1 + file.size - sent, 0),
+      isStuck: () => connections.first.connection.state === 'offline' || this.#count().uploads === 0,
+      cause: () => uploads.list.find(({ error }) => error)?.error ?? connections.first.connection.error,
+      listen: (listener) => changed.add(listener),
+    })
   }
 
   get isClosed(): boolean {

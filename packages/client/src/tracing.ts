@@ -37,14 +37,16 @@ const warn = (reason: unknown): void => console.warn('Joinery: traces were not d
 /** Records edits that this client makes and receives. Throws `TypeError` for an invalid endpoint. */
 export function traceEdits(client: Client, options: TraceEditsOptions): EditTraces {
   const { context, attach } = partsOf(client)
-  const { tenant, nodeId, host, clock } = context
+  const { tenant, host, clock } = context
   const { ratio = 1, send = (url, init) => fetchWithinOrigin(fetch, url, init), onFailure = warn } = options
   checkRatio(ratio, console.warn)
   const exporter = new SpanExporter({
     ...options,
     send,
     onFailure,
-    instance: nodeId,
+    get instance() {
+      return context.nodeId
+    },
     after: (ms, task) => host.setTimer(ms, task),
   })
   const nowMicros = (): number => clock.nowMs() * 1000
@@ -52,6 +54,7 @@ export function traceEdits(client: Client, options: TraceEditsOptions): EditTrac
     const trace = traceOf(header)
     if (!isRecorded(trace, ratio)) return
     const { traceId, editSpanId } = trace
+    const { nodeId } = context
     const isOwn = replicaOf(header.actor) === nodeId
     exporter.add({
       ...span,
@@ -81,7 +84,7 @@ export function traceEdits(client: Client, options: TraceEditsOptions): EditTrac
       const headers = readBundle(payload)
         .filter((bytes) => !isSnapshot(bytes))
         .map((bytes) => openChange(bytes).header)
-      const others = headers.filter(({ actor }) => replicaOf(actor) !== nodeId)
+      const others = headers.filter(({ actor }) => replicaOf(actor) !== context.nodeId)
       afterPaint(host.setTimer, () => {
         const endMicros = nowMicros()
         for (const header of others) record(header, document, { startMicros, endMicros })

@@ -39,7 +39,7 @@ const table = {
     'Local storage is corrupt: forget the document or clear the storage, then reload from the server.',
   CLIENT_STORAGE_FOREIGN: 'The storage belongs to another node (see `cause`): each device needs its own.',
   CLIENT_DOCUMENT_OPEN: 'The document is open, here or in another tab: close it first.',
-  CLIENT_UNSENT: 'The document has unsynced edits: wait for them, or pass `unsent: "drop"`.',
+  CLIENT_UNSENT: 'The server lacks some edits: await `saved()` first, or pass `unsent: "drop"` to `forget`.',
   CLIENT_UNAUTHENTICATED: 'The server refused the key: pass a valid one, or a function if it expires.',
 } as const
 

@@ -7,7 +7,7 @@ import { describe, expect, test, vi } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { compressed, decompressed, HEADER_BYTES, MARKER, PLAIN_BYTES_MAX } from '../src/common/compression.ts'
 import { zlibCodec } from '../src/common/zlib-codec.ts'
-import { streamCodec } from '../src/indexeddb/stream-codec.ts'
+import { streamCodec } from '../src/indexeddb/migrations/stream-codec.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { nodeDriver } from '../src/sqlite/driver.ts'
 import { sqliteStore } from '../src/sqlite.ts'
@@ -25,12 +25,12 @@ function withLength(bytes: Uint8Array, length: number): Uint8Array {
 }
 
 describe.each([
-  ['zlib', zlibCodec, streamCodec],
-  ['streams', streamCodec, zlibCodec],
-])('%s', (_, codec, other) => {
-  test('reads what the other codec wrote', async () => {
+  ['zlib', zlibCodec],
+  ['streams', { ...zlibCodec, ...streamCodec }],
+])('%s', (_, codec) => {
+  test('reads what zlib wrote', async () => {
     const bytes = new TextEncoder().encode(randomBytes(50_000).toString('hex'))
-    const stored = await compressed(other, { ...snapshot, bytes })
+    const stored = await compressed(zlibCodec, { ...snapshot, bytes })
     expect(stored.bytes.length).toBeLessThan(60_000)
     expect(Buffer.compare((await decompressed(codec, key, stored)).bytes, bytes)).toBe(0)
   })

@@ -39,7 +39,7 @@ function contents(store: Omit<Store, 'lost'>): Promise<unknown[]> {
 async function open(name: string, from?: Dump, compress = false) {
   const page = await newPage()
   if (from) await restore(page, `joinery-pages:${name}`, from)
-  return { page, store: await openIn(page, { name, isShared: true, compress }) }
+  return { page, store: await openIn(page, { name, compress }) }
 }
 
 test.each([false, true])('another page reads what a memory store would have (compress: %s)', async (compress) => {
@@ -90,7 +90,7 @@ test('reports altered and missing rows', async () => {
   const page = await newPage()
   for (const [i, damaged] of [...altered, ...missing].entries()) {
     await restore(page, `joinery-pages:damaged ${i}`, damaged)
-    const store = await openIn(page, { name: `damaged ${i}`, isShared: true })
+    const store = await openIn(page, { name: `damaged ${i}` })
     await expect(store.snapshot(key).then(() => store.log(key, all))).rejects.toMatchObject({ code: 'STORE_DAMAGED' })
   }
 })
@@ -112,35 +112,27 @@ test('stores nothing of a commit that exceeds the quota', async () => {
   const page = await newPage({ url })
   const session = await page.context().newCDPSession(page)
   await session.send('Storage.overrideQuotaForOrigin', { origin: new URL(url).origin, quotaSize: 600_000 })
-  const store = await openIn(page, { name: 'full', isShared: true })
+  const store = await openIn(page, { name: 'full' })
   const entries = [{ change: new Uint8Array(randomBytes(1_000_000)), attributes: '' }]
   await expect(store.commit({ ...commit(0), entries })).rejects.toMatchObject({ code: 'STORE_FULL' })
   expect(await store.commit(commit(0))).toEqual(await store.log(key, all))
 })
 
-test.each([1, 2, 3, 4])(
-  'format %i is read for an import as its owner reads it, and stays unchanged',
-  async (format) => {
-    const [page, name] = [await newPage(), `format ${format}`]
-    await restore(
-      page,
-      name,
-      JSON.parse(readFileSync(new URL(`indexeddb-format-${format}.golden.json`, goldenFile), 'utf8')),
-    )
-    const before = await dump(page, name)
-    const { values, contents: found } = await page.evaluate(
-      (of) => (globalThis as unknown as { storePage: StorePage }).storePage.read(of),
-      name,
-    )
-    expect(await dump(page, name)).toEqual(before)
-    const owner = await openIn(page, { name })
-    const expected = []
-    for (const tenant of (await owner.tenants(all)).items) {
-      for (const head of (await owner.documents(tenant, all)).items) {
-        const log = await owner.log(head.key, { ...all, after: head.snapshotVersion })
-        expected.push({ head, log, snapshot: await owner.snapshot(head.key) })
-      }
-    }
-    expect([values, found]).toEqual([await owner.values(''), expected])
-  },
-)
+test.each([[{}, 1], [{ persist: false }, 0]])('with the options %j, asks %i times to keep the data', async (options, count) => {
+  const page = await newPage()
+  await page.evaluate('globalThis.asked = 0; navigator.storage.persist = async () => void (asked += 1); undefined')
+  await openIn(page, { name: 'persistent', ...options })
+  expect(await page.evaluate('asked')).toBe(count)
+})
+
+test.each([1, 2, 3, 4])('format %i is read whole for an import, and stays unchanged', async (format) => {
+  const [page, name] = [await newPage(), `format ${format}`]
+  const json = (file: string) => JSON.parse(readFileSync(new URL(file, goldenFile), 'utf8'))
+  await restore(page, name, json(`indexeddb-format-${format}.golden.json`))
+  const before = await dump(page, name)
+  const found = await page.evaluate((of) => (globalThis as unknown as { storePage: StorePage }).storePage.read(of), name)
+  expect(await dump(page, name)).toEqual(before)
+  const inHex = JSON.stringify(found, (_, value) => (value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value))
+  // What the store that wrote these formats read from them.
+  expect(JSON.parse(inHex)).toEqual(json('indexeddb-contents.golden.json')[format])
+})

@@ -6,7 +6,6 @@ import { type DocumentEncryption, documentEncryption, type Encryption, openEncry
 import { type Files, openFiles } from '@joinery/client/files'
 import { connectPages } from '@joinery/client/webrtc'
 import { tabsOf } from '../../../packages/client/src/browser/file-tabs.ts'
-import { pageStorage } from '../../../packages/client/src/browser/page-storage.ts'
 import type { FakeNetwork } from '../../../packages/client/test/webrtc/fake-rtc.ts'
 import type { Features } from '../history.ts'
 import type { Edit, Ledger } from '../oracle/ledger.ts'
@@ -238,8 +237,7 @@ function clientOf({ device, features }: PageOptions): Client {
     limits: { connectRetryMsMax: 2_000, storageRetryMsMax: 2_000, ...(isCompacting && { journalEntriesMax: 8 }) },
   }
   // The feature selects the storage of the light client.
-  const openStorage = features.has('lazy') ? pageStorage : browserStorage
-  const client = createClient({ ...options, storage: openStorage({ name }) })
+  const client = createClient({ ...options, storage: browserStorage({ name }) })
   if (features.has('webrtc')) connectPages(client)
   if (features.has('relay')) receiveEarly(client, { waitMsMax: 1_000 })
   if (features.has('encryption')) {

@@ -1,9 +1,9 @@
 /**
- * Up to 0.3, an application could erase the storage with `indexedDB.deleteDatabase(name)`. To keep that working, the
- * database of that name remains as an anchor, and the page store is deleted with it. Every page checks the anchor
- * before it writes, so an erasure never takes what was written after it.
+ * Applications may erase a storage with `indexedDB.deleteDatabase(name)`. The database of that name is an anchor, with
+ * which the store is deleted. Every page checks the anchor before it writes, so an erasure never takes what was written
+ * after it.
  */
-import { withTimeout } from '@joinery/storage/indexeddb/timeout'
+import { withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
 import { watchAnchor } from '@joinery/storage/internal/indexeddb-anchor'
 import {
   openPageStore,
@@ -13,6 +13,7 @@ import {
 } from '@joinery/storage/internal/page-store'
 import type { Bus } from '../tabs/bus.ts'
 import { removeKeys } from './local-write-ahead.ts'
+import { earlierKeys } from './migrations/keys.ts'
 
 const NAME = 'client/anchor'
 
@@ -24,23 +25,26 @@ export interface AnchoredPage {
   readonly bus: Bus | undefined
 }
 
-export async function openAnchored(options: PageStoreOptions, page: AnchoredPage): Promise<PageStore> {
+/** @param creates whether a store that has no anchor gets one. */
+export async function openAnchored(options: PageStoreOptions, page: AnchoredPage, creates: boolean): Promise<PageStore> {
   const { name, factory, answerMsMax, bus } = page
   let isErased = false
   const erase = (): void => {
     isErased = true
     removeKeys(name)
+    for (const key of earlierKeys(name)) localStorage.removeItem(key)
     factory.deleteDatabase(pageDatabaseName(name))
   }
   const release = await bus?.hold('anchor')
   let store: PageStore | undefined
   try {
+    store = await openPageStore(options)
+    const known = await store.value(NAME)
+    if (!known && !creates) return store
     const id = await withTimeout(answerMsMax, watchAnchor(factory, name, erase)).catch(() => {
       // Without a readable anchor nothing proves a deletion, so the store is kept and later takes any anchor.
       return undefined
     })
-    store = await openPageStore(options)
-    const known = await store.value(NAME)
     if (known && id && known !== id) erase()
     else if (known !== id) await store.setValue(NAME, id)
     if (!isErased) return store
@@ -50,5 +54,5 @@ export async function openAnchored(options: PageStoreOptions, page: AnchoredPage
   } finally {
     release?.()
   }
-  return openAnchored(options, page)
+  return openAnchored(options, page, creates)
 }

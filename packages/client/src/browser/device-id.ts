@@ -1,21 +1,23 @@
 /** Generates and stores the id that identifies this browser as a device. */
-import { withTimeout } from '@joinery/storage/indexeddb/timeout'
+import { withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
 import { valuesInOrigin } from '@joinery/storage/internal/indexeddb-existing'
 import { randomName } from '../common/host.ts'
 import { NODES_PREFIX } from '../local/records.ts'
+import type { DeviceIdPlace } from '../local/storage-provider.ts'
 
+const KEY = 'joinery-device'
 const SEARCH_MS_MAX = 3_000
 
 /** The ids that `deviceId` has returned, by `localStorage` key. */
 const namesByKey = new Map<string, string>()
 
 /**
- * Returns an id for `createClient({ nodeId })`. It is generated on the first visit and shared by all tabs through
- * `localStorage`. Without `localStorage`, each visit counts as a new device.
+ * Returns the id that clients in this browser have by default, for uses that need it before there is a client. It is
+ * generated on the first visit and shared by all tabs. Without `localStorage`, each visit counts as a new device.
  *
  * @param key the `localStorage` key for the id.
  */
-export async function deviceId(key = 'joinery-device'): Promise<string> {
+export async function deviceId(key: string = KEY): Promise<string> {
   const drawn = randomName()
   const read = async (): Promise<string> => {
     try {
@@ -36,6 +38,26 @@ export async function deviceId(key = 'joinery-device'): Promise<string> {
   const name = (await locks?.request(key, read).catch(read)) ?? (await read())
   namesByKey.set(key, name)
   return name
+}
+
+/** Shares the id of clients without a `nodeId` with other storages, and keeps it if IndexedDB is lost. */
+export const storedDeviceId: DeviceIdPlace = {
+  read() {
+    try {
+      return localStorage.getItem(KEY) ?? undefined
+    } catch {
+      // Workers have no `localStorage`, and a browser may deny it. The store has the id too.
+      return undefined
+    }
+  },
+  keep(id) {
+    if (!namesByKey.has(KEY)) namesByKey.set(KEY, this.read() ?? id)
+    try {
+      restoreDeviceIds()
+    } catch {
+      // `localStorage` is missing or full, and then holds no edits that would need the id.
+    }
+  },
 }
 
 /** Writes the device ids back to `localStorage` if it was cleared. Throws if the quota is exceeded. */

@@ -1,27 +1,29 @@
 /** Stores a client's files in a separate IndexedDB database that all tabs share. */
+import { openExisting } from '@joinery/storage/internal/indexeddb-existing'
 import { isFull } from '../files/room.ts'
-import { type FileStorage, type FileTabs, type KeptFile, memoryFileStorage, nameOfKey } from '../files/storage.ts'
+import { type FileStorage, type FileTabs, isOfStorage, type KeptFile, memoryFileStorage, nameOfKey } from '../files/storage.ts'
 import { tabsOf } from './file-tabs.ts'
 import { ReadBlobs } from './read-blobs.ts'
 
+const DATABASE = 'joinery-files'
 const RECORDS = 'records'
 const CONTENTS = 'contents'
 
 /** Opens the file storage. Falls back to memory if IndexedDB is unavailable, as in frames with an opaque origin. */
-export function browserFileStorage(name: string): FileStorage {
+export function browserFileStorage(): FileStorage {
   // When the user clears site data, the browser closes the database and refuses to reopen it until the clearing
   // is done. Reopen it on demand instead of falling back to memory, which other tabs cannot see.
   const forget = (): void => {
     opening = undefined
   }
   const reopen = (): Promise<FileStorage> =>
-    openDatabase(name, forget).then(storageIn, (error: unknown) => {
+    openDatabase(forget).then(storageIn, (error: unknown) => {
       forget()
       throw error
     })
   let isShared = true
-  const first = openDatabase(name, forget).then(storageIn, (error: unknown) => {
-    console.warn(`cannot open database ${name}: unsent files will be lost when this page closes`, error)
+  const first = openDatabase(forget).then(storageIn, (error: unknown) => {
+    console.warn(`cannot open database ${DATABASE}: unsent files will be lost when this page closes`, error)
     isShared = false
     return memoryFileStorage()
   })
@@ -30,7 +32,7 @@ export function browserFileStorage(name: string): FileStorage {
     opening ??= reopen()
     return opening
   }
-  const tabs = tabsOf(name)
+  const tabs = tabsOf(DATABASE)
   // A tab that keeps its files in memory uploads them itself, without taking the lock that other tabs need.
   const turn: FileTabs['turn'] = (scope) => first.then(() => (tabs && isShared ? tabs.turn(scope) : () => {}))
   return {
@@ -50,9 +52,27 @@ export function browserFileStorage(name: string): FileStorage {
   }
 }
 
-function openDatabase(name: string, onClose: () => void): Promise<IDBDatabase> {
+/** Removes the files of the clients that have used a storage. */
+export async function eraseFiles(storageName: string): Promise<void> {
+  const database = await openExisting(indexedDB, DATABASE)
+  if (!database) return
+  const [files, tabs] = [storageIn(database), tabsOf(DATABASE)]
+  try {
+    for (const file of await files.list()) {
+      if (!isOfStorage(file, storageName)) continue
+      await files.remove(file)
+      // Clients of other storages would restore an unsent file that has vanished unannounced.
+      tabs?.tell({ kind: 'changed', removed: nameOfKey(file) })
+    }
+  } finally {
+    tabs?.close()
+    files.close()
+  }
+}
+
+function openDatabase(onClose: () => void): Promise<IDBDatabase> {
   return new Promise((resolve, reject) => {
-    const request = indexedDB.open(name, 1)
+    const request = indexedDB.open(DATABASE, 1)
     request.onupgradeneeded = () => {
       request.result.createObjectStore(RECORDS)
       request.result.createObjectStore(CONTENTS)

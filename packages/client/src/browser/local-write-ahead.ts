@@ -8,19 +8,10 @@ import { restoreDeviceIds } from './device-id.ts'
 /** Larger changes skip `localStorage`: encoding one as text takes milliseconds, and only a few would fit. */
 const CHANGE_BYTES_MAX = 1_000_000
 
-const KINDS = ['edits', 'updates', 'ends'] as const
-
-/** Returns the prefix of a document's keys. */
-export const prefixOf = (name: string, kind: (typeof KINDS)[number], tenant: string, id: string): string =>
-  `joinery-page-${kind}:${name}/${JSON.stringify([tenant, id])}/`
+const prefixOf = (name: string): string => `joinery-page-edits:${name}/`
 
 export const keysIn = (texts: Storage, prefix: string): string[] =>
   Object.keys(texts).filter((key) => key.startsWith(prefix))
-
-interface LocalWriteAhead extends WriteAhead {
-  /** Writes a change synchronously. Returns false if it is too large or `localStorage` is full. */
-  put(...args: Parameters<WriteAhead['put']>): boolean
-}
 
 /**
  * @param name the name of the storage.
@@ -29,11 +20,11 @@ interface LocalWriteAhead extends WriteAhead {
 export function localWriteAhead(
   name: string,
   isGone: (actor: ActorId) => Promise<boolean>,
-): LocalWriteAhead | undefined {
+): WriteAhead | undefined {
   const texts = localTexts()
   if (texts === undefined) return undefined
-  const all = `joinery-page-edits:${name}/`
-  const of = (tenant: string, id: string): string => prefixOf(name, 'edits', tenant, id)
+  const all = prefixOf(name)
+  const of = (tenant: string, id: string): string => `${all}${JSON.stringify([tenant, id])}/`
   const keys = (prefix: string): string[] => keysIn(texts, prefix)
   /** The edits that are only in memory. While there are any, the browser asks before it leaves the page. */
   const skipped = new Set<string>()
@@ -41,11 +32,11 @@ export function localWriteAhead(
   return {
     put(tenant, id, own) {
       const key = of(tenant, id) + nameOf(own)
-      if (keep(texts, key, own.bytes)) return true
+      if (keep(texts, key, own.bytes)) return
       skipped.add(key)
       globalThis.addEventListener?.('beforeunload', ask)
-      return false
     },
+    isComplete: () => skipped.size === 0,
     drop(tenant, id, own) {
       const key = of(tenant, id) + nameOf(own)
       texts.removeItem(key)
@@ -72,9 +63,7 @@ export function localWriteAhead(
 /** Removes the keys of a storage, or only those of one document. */
 export function removeKeys(name: string, document = '['): void {
   const texts = localTexts()
-  if (!texts) return
-  for (const kind of KINDS)
-    for (const key of keysIn(texts, `joinery-page-${kind}:${name}/${document}`)) texts.removeItem(key)
+  if (texts) for (const key of keysIn(texts, prefixOf(name) + document)) texts.removeItem(key)
 }
 
 function keep(texts: Storage, key: string, change: Uint8Array): boolean {

@@ -2,7 +2,7 @@
  * A lock for pages without Web Locks: an open connection to an empty database, which blocks its deletion until the page
  * ends. The page that then creates it again holds the lock.
  */
-import { withTimeout } from '@joinery/storage/indexeddb/timeout'
+import { withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
 import { StoreError } from '@joinery/sync'
 
 /** How long to wait for the holder, which may be a page that is unloading. */

@@ -1,6 +1,6 @@
 /** The implementation of `Client`: a storage, connections and documents, and the features that attach to them. */
 import { encodeUtf8, type FieldSpecs, type Schema } from '@joinery/core'
-import { checkNames, refuse, systemHost } from '@joinery/http-client/common'
+import { ClientError, checkNames, refuse, systemHost } from '@joinery/http-client/common'
 import { facadeOf } from '@joinery/http-client/internal'
 import type { Listed } from '@joinery/sync'
 import { textBytesMax } from '@joinery/sync/internal/device'
@@ -8,19 +8,19 @@ import { builtIn, hookOf } from '../common/features.ts'
 import { drawActor, onNetwork } from '../common/host.ts'
 import { defaultLiveLimits } from '../common/limits.ts'
 import { Listeners, Watched } from '../common/listeners.ts'
-import type { ClientOptions } from '../connection/client-options.ts'
+import type { ResolvedOptions } from '../connection/client-options.ts'
 import { Connections } from '../connection/connections.ts'
 import { DeviceUser } from '../connection/device-user.ts'
 import { ServerClock } from '../connection/server-clock.ts'
 import type { ClientContext } from '../document/context.ts'
-import { Documents } from '../document/documents.ts'
+import { type Document, Documents } from '../document/documents.ts'
 import { Replica } from '../document/replica.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
 import { StorageManager } from '../local/storage.ts'
 import { type ClientFeature, type ClientParts, type Counts, clients } from './parts.ts'
 import type { Client, ClientStatus, ForgetOptions } from './types.ts'
 
-function requireHere(name: string, option: 'openSocket' | 'randomBytes', options: ClientOptions): void {
+function requireHere(name: string, option: 'openSocket' | 'randomBytes', options: ResolvedOptions): void {
   if (options[option] === undefined && !(name in globalThis)) {
     refuse('CLIENT_ARGUMENT', `this platform has no ${name}: pass \`${option}\``)
   }
@@ -35,15 +35,18 @@ export class LiveClient implements Client, ClientParts {
   readonly connections: Connections
   readonly documents: Documents
   readonly listed: Listeners<[Listed]> = new Listeners()
+  readonly changed: Listeners<[]> = new Listeners()
   closed: Promise<void> | undefined
   readonly #user: DeviceUser
   readonly #storage: StorageManager
   /** Undefined while the constructor runs, during which parts of the client may already report their status. */
   readonly #status: Watched<ClientStatus>
   readonly #endNetwork: () => void
+  /** Set once closing has sent what it could. */
+  #isEnding = false
 
-  constructor(given: ClientOptions, list: readonly ClientFeature[]) {
-    checkNames(given)
+  constructor(given: ResolvedOptions, list: readonly ClientFeature[]) {
+    checkNames({ ...given, nodeId: given.nodeId === undefined ? 'default' : given.nodeId })
     requireHere('WebSocket', 'openSocket', given)
     requireHere('crypto', 'randomBytes', given)
     const features = new Set(list)
@@ -56,7 +59,7 @@ export class LiveClient implements Client, ClientParts {
       subject: given.user === undefined ? undefined : `user:${given.user}`,
       onStorageError: (error: unknown) => {
         this.#storage.failed(error)
-        if (this.closed) this.#abandon()
+        if (this.#isEnding) this.#abandon()
       },
     }
     const clock = new ServerClock(options.host, options.limits)
@@ -84,6 +87,8 @@ export class LiveClient implements Client, ClientParts {
     })
     this.connections = new Connections({
       ...options,
+      nodeId: () => this.#storage.nodeId,
+      named: this.#storage.named,
       tabs: this.#storage.provider?.tabs,
       openSocket: (given.fetch && given.openSocket?.withFetch?.(given.fetch)) ?? given.openSocket,
       onTime: (micros) => clock.observe(micros),
@@ -101,17 +106,24 @@ export class LiveClient implements Client, ClientParts {
       context: this.context,
       connection: () => this.connections.first.connection.state,
       onStatus: this.touch,
+      changed: this.changed,
+      failure: () => this.status.lastError,
       features,
       isDurable: this.isDurable,
     })
     this.#status = new Watched(() => this.#read())
     this.#endNetwork = onNetwork(() => this.connectNow())
+    this.#storage.provider?.onErase?.(() =>
+      this.close().catch(() => {
+        // Erasing is meant to take unsent edits too.
+      }),
+    )
     clients.set(this.facade, this)
     for (const feature of features) feature.start?.(this)
   }
 
   #contextOf(
-    options: ClientOptions & Pick<ClientContext, 'host' | 'limits' | 'onStorageError'>,
+    options: ResolvedOptions & Pick<ClientContext, 'host' | 'limits' | 'onStorageError'>,
     clock: ServerClock,
   ): ClientContext {
     const { connections, features } = this
@@ -120,6 +132,10 @@ export class LiveClient implements Client, ClientParts {
     const open: ClientContext['replica'] = (each) => new Replica(each, features)
     return {
       ...options,
+      get nodeId() {
+        return storage.nodeId
+      },
+      named: storage.named,
       get turn() {
         return user.turn
       },
@@ -140,8 +156,9 @@ export class LiveClient implements Client, ClientParts {
       sessionAfter: (full) => connections.after(full),
       replica: (each) => hookOf(features, 'wrapReplica')?.(each, open) ?? open(each),
       identity: connections,
-      drawActorId: () => drawActor(options.nodeId, clock.nowMs, options.randomBytes).id,
+      drawActorId: () => drawActor(storage.nodeId, clock.nowMs, options.randomBytes).id,
       storage: () => storage.opened,
+      isStorageFull: () => storage.error?.code === 'CLIENT_STORAGE_FULL',
     }
   }
 
@@ -150,7 +167,10 @@ export class LiveClient implements Client, ClientParts {
     return () => this.features.delete(feature)
   }
 
-  readonly touch = (): void => this.#status?.touch()
+  readonly touch = (): void => {
+    this.#status?.touch()
+    this.changed.emit()
+  }
 
   readonly isDurable = (): boolean => this.#storage.status.durable
 
@@ -188,12 +208,20 @@ export class LiveClient implements Client, ClientParts {
   }
 
   close(): Promise<void> {
-    this.closed ??= this.#close()
+    if (this.closed) return this.closed.catch(() => {
+      // The first call has reported what was lost.
+    })
+    this.closed = this.#close()
     return this.closed
   }
 
   async #close(): Promise<void> {
     this.#endNetwork()
+    const documents = [...this.documents.living]
+    const senders = documents.map((document) => this.documents.sendUnstored(document))
+    const sending = [...senders, ...[...this.features].map((feature) => feature.sendUnstored?.())].filter(Boolean)
+    const outcomes = sending.length > 0 ? await Promise.allSettled(sending) : []
+    this.#isEnding = true
     const ended = Promise.all([...[...this.features].map((feature) => feature.close?.()), this.documents.close()])
     this.connections.close()
     this.#status.clear()
@@ -201,6 +229,16 @@ export class LiveClient implements Client, ClientParts {
     this.#abandon()
     await ended
     await this.#storage.close()
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+    this.#requireStored(documents)
+  }
+
+  /** Throws if closing has given up edits that are neither sent, nor stored, nor in the write-ahead log. */
+  #requireStored(documents: readonly Document[]): void {
+    const { error: cause } = this.#storage
+    const lost = documents.find(({ replica }) => replica.undurable > 0)
+    if (cause && lost && this.context.writeAhead?.isComplete?.() !== true)
+      throw new ClientError('CLIENT_UNSENT', `closed with unsent edits of "${lost.id}": ${cause.message}`, { cause })
   }
 
   /** Abandons pending writes if the storage is failing, so that closing does not hang. `status` has the error. */

@@ -32,6 +32,8 @@ export interface ClientFeature extends ConnectionHooks, ContextHooks, DocumentsH
   onStorage?(): void
   /** Returns counts to add to the client's. */
   status?(): Counts
+  /** Called before the client disconnects. Returns undefined if the feature has nothing that closing would lose. */
+  sendUnstored?(): Promise<void> | undefined
   /** The storage stays open until the result has resolved. */
   close?(): Promise<void>
 }
@@ -49,6 +51,8 @@ export interface ClientParts {
   readonly closed: Promise<void> | undefined
   /** Adds a feature. Returns a function that removes it. */
   readonly attach: (feature: ClientFeature) => () => void
+  /** Emitted by `touch`. */
+  readonly changed: Listeners<[]>
   /** Says that the status may have changed. */
   readonly touch: () => void
   readonly isDurable: () => boolean

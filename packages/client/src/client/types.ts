@@ -40,7 +40,10 @@ export interface Client {
    * access to open documents in which the user has no role.
    */
   connectNow(): void
-  /** Flushes pending writes, disconnects and closes the storage. Unsent edits remain in the storage. */
+  /**
+   * Flushes pending writes, disconnects and closes the storage, in which unsent edits and files remain. Those that no
+   * storage has are sent first. If that fails, the client is closed too, and the call rejects with `CLIENT_UNSENT`.
+   */
   close(): Promise<void>
 }
 

@@ -8,7 +8,7 @@ export const defaultLiveLimits = {
   journalBytesMax: 4_194_304,
   /** Maximum entries per storage commit, so that a long queue does not produce a commit that takes seconds. */
   stepEntriesMax: 1_000,
-  /** Maximum write delay for data that the server also has: acknowledgements and, in browsers, bursts of changes. */
+  /** Maximum write delay for acknowledgements and undo steps, whose loss costs no edit. */
   markDelayMs: 1_000,
   /** Initial delay before retrying a failed storage write. It doubles with each failure. */
   storageRetryMsMin: 100,
@@ -34,6 +34,8 @@ export const defaultLiveLimits = {
   presenceBytesMax: 4_096,
   /** Timeout for deletions and other HTTP requests about documents. */
   deleteTimeoutMs: 20_000,
+  /** How long `close` waits for the server to store more of the edits and files that exist only in memory. */
+  closeTimeoutMs: 10_000,
   /** The maximum number of undo steps, and of redo steps, that are saved across a restart or page reload. */
   undoStepsMax: 100,
   /** Maximum length of the saved undo steps, in UTF-16 units; the oldest are dropped. Web Storage holds a few MB. */

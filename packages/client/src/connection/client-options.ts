@@ -13,12 +13,15 @@ export type AskKey = () => string | Promise<string>
 
 /** Options of `createClient`. */
 export interface ClientOptions {
-  /** The server's address: `http:` or `https:`, without `/v1`. */
-  readonly url: string
+  /** The server's address, without `/v1`. Default: the origin of the page, and elsewhere `http://localhost:8080`. */
+  readonly url?: string
   /** The tenant whose documents the client accesses. Tenants share no documents. */
   readonly tenant: string
-  /** This device's id, unique within the tenant: 1 to 128 bytes of text. Use one id per storage. */
-  readonly nodeId: string
+  /**
+   * This device's id, unique within the tenant: 1 to 128 bytes of text. Use one id per storage. Default: the id that the
+   * storage was last used with, or else a random one.
+   */
+  readonly nodeId?: string
   /** An API key or token, or a function that returns a current one. Omit it if the server requires no credentials. */
   readonly auth?: string | AskKey
   /**
@@ -28,10 +31,10 @@ export interface ClientOptions {
    */
   readonly user?: string | undefined
   /**
-   * Stores documents and unsent edits on this device, and is closed with the client. If omitted, they are lost when the
-   * process or page ends, and `status.storage.warning` is set.
+   * Stores documents, unsent edits and unsent files on this device, and is closed with the client. The default in a
+   * browser is IndexedDB, under the name of the tenant. Elsewhere it is `'memory'`, which ends with the client.
    */
-  readonly storage?: Store | Promise<Store> | StorageProvider
+  readonly storage?: Store | Promise<Store> | StorageProvider | 'memory'
   /** Opens a WebSocket. Required if there is no global `WebSocket`. */
   readonly openSocket?: OpenConnection
   /**
@@ -47,6 +50,13 @@ export interface ClientOptions {
   readonly host?: Host
   /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<LiveLimits>
+}
+
+/** The options once the platform's defaults are filled in. */
+export interface ResolvedOptions extends Omit<ClientOptions, 'storage'> {
+  readonly url: string
+  /** Undefined for memory. */
+  readonly storage: Exclude<ClientOptions['storage'], 'memory'>
 }
 
 /** Opens the client's connection to the server: a WebSocket, or something that behaves like one. */

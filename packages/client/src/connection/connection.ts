@@ -19,6 +19,8 @@ export interface ConnectionHooks {
 export interface ConnectionOptions {
   readonly features: Iterable<ConnectionHooks>
   readonly url: string
+  /** Resolves when the device's id is final. */
+  readonly named: Promise<unknown> | undefined
   readonly session: SyncSession
   readonly scheduler: Scheduler
   readonly open?: OpenWebSocket
@@ -55,7 +57,7 @@ export class Connection {
 
   get state(): 'connecting' | 'online' | 'offline' {
     if (this.#options.session.online) return 'online'
-    return this.#failed ? 'offline' : 'connecting'
+    return this.#failed || this.#closed ? 'offline' : 'connecting'
   }
 
   /** Whether an attempt has failed, but neither `auth` nor the server has said that nobody is signed in. */
@@ -164,11 +166,12 @@ export class Connection {
   }
 
   async #connect(): Promise<void> {
-    const { auth, features } = this.#options
+    const { auth, features, named } = this.#options
     if (this.#asking || this.#closed) return
     this.#asking = true
     try {
       this.#setKey(typeof auth === 'function' ? await auth() : (auth ?? ''))
+      if (named) await named
       if (hookOf(features, 'offline')) queueMicrotask(() => this.changed())
       else if (!this.#closed)
         this.#socket = connectWebSocket({ ...this.#options, onError: (cause) => this.failed(cause) })

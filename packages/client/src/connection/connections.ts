@@ -4,7 +4,7 @@ import { type Listed, type Scheduler, SyncSession } from '@joinery/sync'
 import type { OpenWebSocket } from '@joinery/transport/websocket'
 import type { LiveLimits } from '../common/limits.ts'
 import type { TabChannel, Tabs } from '../local/storage-provider.ts'
-import type { ClientOptions } from './client-options.ts'
+import type { ClientOptions, ResolvedOptions } from './client-options.ts'
 import { Connection, type ConnectionHooks } from './connection.ts'
 import { Credentials } from './credentials.ts'
 import { claimsOf } from './token-claims.ts'
@@ -24,7 +24,10 @@ export interface Identity {
   readonly subject: string | undefined
 }
 
-export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant' | 'nodeId' | 'auth' | 'compression'> {
+export interface ConnectionsOptions extends Pick<ResolvedOptions, 'url' | 'tenant' | 'auth' | 'compression'> {
+  readonly nodeId: () => string
+  /** Resolves when `nodeId` is final. Undefined if it is from the start. */
+  readonly named: Promise<unknown> | undefined
   readonly features: Iterable<ConnectionHooks>
   readonly host: Host
   readonly limits: LiveLimits
@@ -157,7 +160,9 @@ export class Connections implements Identity {
     let sent = ''
     const session: SyncSession = new SyncSession({
       ...options,
-      node: options.nodeId,
+      get node() {
+        return options.nodeId()
+      },
       subject: (named) => this.#subjectFor(number, named, sent),
       credential: () => {
         sent = this.key

@@ -62,7 +62,9 @@ export async function copyAs<S extends FieldSpecs>(
     await fill(client, source, partsOfDocument(copy), options)
     return copy as unknown as OpenDoc<S>
   } catch (error) {
-    await copy.close()
+    await copy.close().catch(() => {
+      // A copy that has failed need not reach the server.
+    })
     throw error
   }
 }

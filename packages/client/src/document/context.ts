@@ -8,15 +8,14 @@ import type { Peers } from '@joinery/sync'
 import type { EventFrame } from '@joinery/sync/internal'
 import { hookOf } from '../common/features.ts'
 import type { LiveLimits } from '../common/limits.ts'
-import type { ClientOptions } from '../connection/client-options.ts'
+import type { ResolvedOptions } from '../connection/client-options.ts'
 import type { ConnectionHooks } from '../connection/connection.ts'
 import type { Identity, Session } from '../connection/connections.ts'
 import type { Turn } from '../connection/device-user.ts'
 import type { ServerClock } from '../connection/server-clock.ts'
-import type { PageWriteAhead } from '../local/deferred-writes.ts'
 import type { CopyOptions } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
-import type { DocReplica, OpenStorage, Shelf, Tabs } from '../local/storage-provider.ts'
+import type { DocReplica, OpenStorage, Shelf, Tabs, WriteAhead } from '../local/storage-provider.ts'
 
 /** Translates between a document and what the server or the device stores of it. */
 export interface ContentCipher {
@@ -48,7 +47,10 @@ export interface ContextHooks extends Pick<ConnectionHooks, 'offline'> {
 }
 
 export interface ClientContext
-  extends Pick<ClientOptions, 'url' | 'fetch' | 'tenant' | 'nodeId' | 'user' | 'randomBytes'> {
+  extends Pick<ResolvedOptions, 'url' | 'fetch' | 'tenant' | 'user' | 'randomBytes'> {
+  /** The device's id. It is final once `named` has resolved, and so whenever the storage is open. */
+  readonly nodeId: string
+  readonly named: Promise<unknown> | undefined
   readonly features: Iterable<ContextHooks>
   readonly turn: Turn
   /** The storage scope for this tenant and the current user. */
@@ -72,8 +74,9 @@ export interface ClientContext
   /** Resolves to the open storage, or to undefined if the client has none. */
   readonly storage: () => Promise<OpenStorage | undefined>
   readonly tabs: Tabs | undefined
-  readonly writeAhead: PageWriteAhead | undefined
+  readonly writeAhead: WriteAhead | undefined
   readonly shelf: Shelf | undefined
+  readonly isStorageFull: () => boolean
   /** Reports a storage failure. Called with undefined when the storage recovers. */
   readonly onStorageError: (error: unknown) => void
 }

@@ -3,6 +3,7 @@ import type { FieldSpecs, Migration, Schema, Seed, TypeTable } from '@joinery/co
 import { refuse } from '@joinery/http-client/common'
 import { builtIn } from '../common/features.ts'
 import { Listeners } from '../common/listeners.ts'
+import { untilSent } from '../common/until-sent.ts'
 import { type HandleHooks, LiveDocument, type LiveDocumentOptions } from './handle.ts'
 import type { OpenDoc, OpenOptions } from './types.ts'
 
@@ -31,6 +32,10 @@ export interface DocumentsOptions extends Pick<LiveDocumentOptions<FieldSpecs>, 
   /** Whether a closed document keeps its edits in storage. */
   readonly isDurable: () => boolean
   readonly features: Iterable<DocumentsHooks>
+  /** Emitted when the status of the client or of a document may have changed. */
+  readonly changed: Listeners<[]>
+  /** Returns why the client has no connection or storage. */
+  readonly failure: () => Error | undefined
 }
 
 interface Opened {
@@ -53,6 +58,7 @@ export class Documents {
   readonly removed: Listeners<[id: string, isDeleted?: true]> = new Listeners()
   /** Close and forget operations in progress, by document id. Reopening a document waits for them. */
   readonly #ending = new Map<string, Promise<void>>()
+  #isClosing = false
   #tellClosing!: () => void
   /** Resolves when the client starts to close. */
   readonly closing: Promise<void> = new Promise<void>((resolve) => {
@@ -110,11 +116,7 @@ export class Documents {
     const ended = this.#whenLoaded(document).finally(() => {
       this.living.delete(document)
       const { pending, connection } = document.status
-      const isDurable = this.#options.isDurable()
-      if (pending > 0 && !isDurable) {
-        console.warn(`Joinery: "${id}" was closed without a storage, and may have lost edits: await doc.saved() first`)
-      }
-      this.ended.emit(document, pending > 0 && connection !== 'refused' && isDurable)
+      this.ended.emit(document, pending > 0 && connection !== 'refused' && this.#options.isDurable())
       this.#options.onStatus()
     })
     return this.#holdBack(id, ended)
@@ -127,7 +129,33 @@ export class Documents {
   async #whenLoaded(document: Document): Promise<void> {
     // `doc.ready` reports load errors. Unsent edits then stay in the storage.
     if (!document.isReady) await Promise.race([Promise.allSettled([document.ready]), this.closing])
-    return document.end()
+    try {
+      const sending = !this.#isClosing && this.sendUnstored(document)
+      if (sending) await sending
+    } finally {
+      await document.end()
+    }
+  }
+
+  /** Sends the edits that no storage has or is about to have. Returns undefined if there are none. */
+  sendUnstored(document: Document): Promise<void> | undefined {
+    const { context, changed, connection, failure, isDurable } = this.#options
+    const left = (): number => {
+      const { pending, undurable } = document.replica
+      return !isDurable() ? pending : context.isStorageFull() ? Math.min(pending, undurable) : 0
+    }
+    if (left() === 0) return undefined
+    const sent = untilSent(context, {
+      what: `edits of "${document.id}"`,
+      left,
+      isStuck: () => document.isClosed || connection() === 'offline' || !!document.replica.refusal,
+      cause: () => document.status.lastError ?? failure(),
+      listen: (listener) => changed.add(listener),
+    })
+    return sent.catch((error: unknown) => {
+      // A full storage is tried until it takes the edits, or the client closes and reports them.
+      if (!isDurable()) throw error
+    })
   }
 
   /** Makes newly opened handles for `id` wait until `task` has settled. */
@@ -160,11 +188,12 @@ export class Documents {
 
   /** Refreshes all documents after a possible connection change. */
   touch(): void {
-    for (const { document } of this.#documents.values()) document.touch()
+    for (const document of this.living) if (!document.isClosed) document.touch()
   }
 
   /** Closes all documents and waits for their writes. */
   async close(): Promise<void> {
+    this.#isClosing = true
     this.#tellClosing()
     for (const { document } of this.#documents.values()) void this.#end(document)
     await Promise.all(this.#ending.values())

@@ -1,12 +1,12 @@
 /** Builds a replica's state from the stored document, its own unwritten edits, and those that closed pages left. */
-import { type FieldSpecs, isSeedActor, openChange } from '@joinery/core'
+import { type ActorId, type FieldSpecs, isSeedActor, openChange } from '@joinery/core'
 import { carry, updatesSince } from '../local/carry.ts'
-import type { Claim } from '../local/document-tabs.ts'
 import type { LoadedReplica } from '../local/load.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
 import type { StashedEdit } from '../local/records.ts'
 import { baseOf, type ReplicaState, showsOnlySeed } from '../local/replica-state.ts'
+import { isOfNode } from '../local/unsent.ts'
 import { describeEdits } from '../refusals/describe-edits.ts'
 import { earliestBaseOf } from '../refusals/earliest-base.ts'
 import type { StashedEdits } from '../refusals/stashed-edits.ts'
@@ -17,12 +17,10 @@ interface MergeOptions {
   /** The replica has `moved` to this storage, or another tab has `replaced` the state, or the two have `diverged`. */
   readonly cause: 'moved' | 'replaced' | 'diverged'
   /** Defaults to the replica's actor. */
-  readonly claim: Claim | undefined
+  readonly claim: ActorId | undefined
   /** Whether a subscription has caught up since the edits of closed pages were found. */
   readonly hasWaited: boolean
   readonly node: string
-  /** The server's updates that closed pages left behind. */
-  readonly updates: readonly Uint8Array[]
 }
 
 interface Merged<S extends FieldSpecs> {
@@ -40,12 +38,12 @@ export function mergeStored<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   refused: StashedEdits<S>,
   loaded: LoadedReplica,
-  { cause, claim, hasWaited, node, updates: leftUpdates }: MergeOptions,
+  { cause, claim, hasWaited, node }: MergeOptions,
 ): Merged<S> {
   const { state: current } = copy
   // An unwritten replacement is void, but not the edits that were made before and after it.
   const logged = cause === 'moved' ? current : copy.logged
-  const isUnwritten = (edit: LocalChange) => cause === 'moved' || edit.state === 'made' || copy.behind?.ahead.has(edit)
+  const isUnwritten = (edit: LocalChange) => cause === 'moved' || edit.state === 'made' || copy.ahead.has(edit)
   const later = current.pending.filter(({ order }) => logged !== current && order > (logged.pending.at(-1)?.order ?? 0))
   const own = [...logged.pending.filter(isUnwritten), ...later]
   const order = (logged.pending[0] ?? later[0])?.order ?? copy.nextOrder()
@@ -62,22 +60,23 @@ export function mergeStored<S extends FieldSpecs>(
   const origin = edits[0] && openChange(edits[0].bytes).header.incarnation
   const { updates, kept, failed } = carryAll()
   function carryAll(): ReturnType<typeof carry> {
-    if (!isContinued && edits.length + leftUpdates.length === 0) return { updates: [], kept: [], failed: [] }
+    if (!isContinued && edits.length + loaded.importedUpdates.length === 0) return { updates: [], kept: [], failed: [] }
     const scratch = loaded.head
       ? copy.load(loaded.parts, copy.drawActor())
       : copy.empty(copy.drawActor(), isContinued ? logged.doc.incarnation : origin)
     // Without enough history the base includes pending edits, which another tab's replacement may have removed.
     const base = () => (cause === 'replaced' ? (baseOf(logged) ?? []) : earliestBaseOf(logged))
     const received = isContinued ? (updatesSince(logged, scratch.version()) ?? base()) : []
-    return carry(scratch, node, [...received, ...leftUpdates], edits)
+    return carry(scratch, node, [...received, ...loaded.importedUpdates], edits)
   }
 
   const parts = [...loaded.parts, ...updates, ...kept.map(({ bytes }) => bytes)]
-  const [id, last] = claim ?? [logged.actor.id, logged.doc.known(logged.actor.id)]
+  const [id, last] = claim ? [claim, 0] : [logged.actor.id, logged.doc.known(logged.actor.id)]
   const claimed = copy.load(parts, copy.drawActor(id))
   // Dots are never used twice. A replacement without content may be followed by the actor's changes from the server.
   const isComplete = claimed.known(id) >= last && !failed.some(({ actor }) => actor === id)
-  const doc = isComplete ? claimed : copy.load(parts, copy.drawActor())
+  // An actor that was drawn before the storage had told the device's id may be of another node.
+  const doc = isComplete && isOfNode(id, node) ? claimed : copy.load(parts, copy.drawActor())
 
   const known = new Map(logged.pending.map((edit) => [nameOf(edit), edit]))
   const written = loaded.pending.map((bytes): LocalChange => {

@@ -2,6 +2,8 @@
 import type { FieldSpecs } from '@joinery/core'
 import { refusedError } from '../common/refused-error.ts'
 import type { DocumentTabs } from '../local/document-tabs.ts'
+import { isEpochCurrent, retireActors } from '../local/epoch.ts'
+import { storeCode } from '../local/storage-error.ts'
 import { loadReplica } from '../local/load.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { LogWriter } from '../local/log-writer.ts'
@@ -44,6 +46,9 @@ export class Persistence<S extends FieldSpecs> {
   readonly scope: string
   #storage: OpenStorage
   #stored: StoredDocument | undefined
+  /** The storage in which no actor of this client is continued. */
+  #retired: OpenStorage | undefined
+  readonly #awaitingRound: (() => void)[] = []
   /** Removes the other copies of what the last merge has added to the log. */
   #cleanUp: (() => Promise<void>) | undefined
 
@@ -85,6 +90,7 @@ export class Persistence<S extends FieldSpecs> {
     if (this.leftBehind !== 'waiting') return
     this.leftBehind = 'due'
     void this.log.write()
+    this.copy.retryNow()
   }
 
   get #mustMerge(): boolean {
@@ -99,12 +105,34 @@ export class Persistence<S extends FieldSpecs> {
 
   async #round(write: (stored: StoredDocument, epoch: string) => Promise<void>): Promise<void> {
     const storage = this.#storage
+    this.copy.isAhead = false
     const stored = (await this.#catchUp(storage)) ?? (await this.#merge(storage))
     this.copy.tabs?.beforeWrite(stored)
-    await write(stored, storage.epoch)
+    try {
+      await write(stored, storage.epoch)
+    } catch (error) {
+      if (storeCode(error) === 'STORE_FULL') await this.#goOnInMemory(storage, stored)
+      throw error
+    }
     await this.#cleanUp?.()
     this.#cleanUp = undefined
     if (this.#mustMerge) void this.log.write()
+  }
+
+  /** Lets edits reach the server while the storage has no space for them. */
+  async #goOnInMemory(storage: OpenStorage, stored: StoredDocument): Promise<void> {
+    if (this.#retired !== storage && !(await retireActors(storage))) return
+    this.#retired = storage
+    if (stored.version === 0) this.log.queueReplacement()
+    // The next visit would send the replaced edits as well.
+    if (this.log.replacement) return
+    this.copy.sendAhead()
+    for (const resolve of this.#awaitingRound.splice(0)) resolve()
+  }
+
+  /** Resolves when everything so far is written, or is being sent from memory. */
+  async flushOrSend(): Promise<void> {
+    if (!this.copy.isAhead) await Promise.race([this.log.flush(), new Promise<void>((resolve) => this.#awaitingRound.push(resolve))])
   }
 
   /** Returns the cursor once it is at the end of the log, or undefined if the whole document has to be read. */
@@ -135,20 +163,20 @@ export class Persistence<S extends FieldSpecs> {
     const { copy, scope } = this
     const { store } = storage
     const claimed = isFirst && (await copy.tabs?.claim(storage))
-    const remains = await writeAhead?.updatesLeftBehind?.(scope, id)
+    // Read the epoch after the claim, when the actor's previous tab can no longer retire it.
+    const mayContinue = isFirst && (await isEpochCurrent(storage))
     const loaded = await loadReplica(storage, { id, context: { scope, writeAhead } })
     // Do not `await` below this point: an edit made in the meantime would be missed.
     const { found } = loaded
     // Reusing an actor keeps version vectors short.
-    const claim = isFirst && !copy.tabs && found?.epoch === storage.epoch ? ([found.actor, 0] as const) : claimed
+    const claim = !copy.tabs && found?.epoch === storage.epoch ? found.actor : claimed
     const cause =
       this.#stored?.store !== store ? 'moved' : loaded.generation > this.#stored.generation ? 'replaced' : 'diverged'
     const { state, updates, stashed, waiting, settled } = mergeStored(copy, this.#stashed, loaded, {
       cause,
-      claim,
+      claim: mayContinue ? claim : undefined,
       hasWaited: this.leftBehind === 'due',
       node: context.nodeId,
-      updates: [...loaded.importedUpdates, ...(remains?.updates ?? [])],
     })
     const stored = new StoredDocument(store, scope, id, loaded)
     this.#stored = stored
@@ -161,10 +189,9 @@ export class Persistence<S extends FieldSpecs> {
     this.#report(state)
     copy.resume(state, loaded.parts)
     this.events.onMerged()
-    if (settled.length === 0 && !remains && !loaded.imported) return stored
+    if (settled.length === 0 && !loaded.imported) return stored
     this.#cleanUp = async () => {
       copy.dropWrittenAhead(settled)
-      remains?.clear()
       const name = leftName(scope, id)
       if (loaded.imported && !waiting && (await store.value(name)) === loaded.imported)
         await store.setValue(name, undefined)

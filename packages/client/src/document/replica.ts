@@ -99,7 +99,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get undurable(): number {
-    return unwritten(this.#copy.own).length + (this.#copy.behind?.ahead.size ?? 0)
+    return unwritten(this.#copy.own).length + this.#copy.ahead.size
   }
 
   get storedAtMs(): number | undefined {
@@ -157,20 +157,18 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   async saved(): Promise<void> {
-    const { waiters, behind, log } = this.#copy
+    const { waiters } = this.#copy
     // Wait until the edits that closed pages have left behind are pending or stashed.
-    if (this.#persistence?.leftBehind) await log?.flush()
+    if (this.#persistence?.leftBehind) await this.#persistence.flushOrSend()
     while (this.#persistence?.leftBehind === 'waiting' && !this.isClosed) {
       await waiters.untilWoken()
-      await log?.flush()
+      await this.#persistence.flushOrSend()
     }
     if (this.isClosed) throw closedError()
-    behind?.endBurst()
     const { refusal, pending } = this.state
     if (refusal && pending.length > 0) throw refusedError(refusal)
-    // Also flush edits that were sent before being written, so that `saved()` implies they are stored locally.
-    await Promise.all([waiters.until(this.#copy.own.at(-1)?.order), behind?.ahead.size && log?.flush()])
-    await this.#copy.repaired()
+    await waiters.until(this.#copy.own.at(-1)?.order)
+    await this.#copy.repaired(() => this.#persistence?.flushOrSend())
     waiters.report(this.#stashed.edits[0])
   }
 
@@ -182,7 +180,6 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   async durable(): Promise<void> {
     await this.loaded
-    this.#copy.behind?.endBurst()
     await this.#copy.log?.flush()
   }
 
@@ -220,7 +217,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     await this.loaded.catch(() => {
       // Ignore load errors: `doc.ready` reports them, and there is nothing to write.
     })
-    await (this.#copy.behind ?? this.#persistence?.log)?.close()
+    await this.#persistence?.log.close()
     this.#copy.tabs?.close()
   }
 

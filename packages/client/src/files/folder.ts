@@ -16,11 +16,11 @@ export function fileFolder(path: string): FileStorage {
     const digest = await crypto.subtle.digest('SHA-256', Buffer.from(nameOfKey(key)))
     return Buffer.from(digest).toString('hex')
   }
-  /** The client's `nodeId`. Cleared once the stored files have been checked against it. */
-  let unchecked: string | undefined
+  /** The client. Cleared once the stored files have been checked against its `nodeId`. */
+  let unchecked: { readonly nodeId: string } | undefined
   return {
-    openedBy(nodeId) {
-      unchecked = nodeId
+    openedBy(device) {
+      unchecked = device
     },
     async list() {
       const store = await opening
@@ -29,7 +29,7 @@ export function fileFolder(path: string): FileStorage {
         const record = OWN_RECORD.test(name) ? await store.read(name) : undefined
         if (record !== undefined) files.push(...parseRecord(record, `${path}/${name}`))
       }
-      if (unchecked !== undefined) warnOfOtherNodes(files, unchecked, path)
+      if (unchecked !== undefined) warnOfOtherNodes(files, unchecked.nodeId, path)
       unchecked = undefined
       return files
     },

@@ -113,9 +113,11 @@ export class FileOwner {
    * releases.
    */
   #ownScopes(): string[] {
-    const { nodeId, tenant, scope, person } = this.#context
+    const { nodeId, tenant, scope, person, storageName } = this.#context
     const scopes = [JSON.stringify([nodeId, `${tenant}\n${person}`])]
     if (person !== undefined) scopes.push(this.#scopeOf(undefined))
+    // A page without a storage kept its files here, and now has the default storage.
+    if (storageName === tenant) scopes.push(JSON.stringify([nodeId, tenant, null, person ?? null]))
     if (scope === tenant && !this.#isShared) scopes.push(JSON.stringify([nodeId, tenant]))
     return scopes
   }

@@ -57,8 +57,8 @@ export interface FileStorage {
   remove(key: FileKey): Promise<void>
   /** Cross-tab coordination. Set if several tabs share the storage. */
   readonly tabs?: FileTabs
-  /** Called by `openFiles`, before anything is read. @internal */
-  openedBy?(nodeId: string): void
+  /** Called by `openFiles`, before anything is read. The id is final by the first read. @internal */
+  openedBy?(device: { readonly nodeId: string }): void
   /** Releases the storage without deleting its files. */
   close(): void
 }
@@ -111,6 +111,15 @@ export function nameOfKey(key: FileKey): string {
   const name = names.get(key) ?? JSON.stringify([key.scope, key.document, key.hash])
   names.set(key, name)
   return name
+}
+
+/**
+ * Returns whether a file is erased with a client's storage. A scope is `[node, tenant, storage, person]`. Earlier ones
+ * end before the storage, so such a file may be anybody's, and goes only if the server has it.
+ */
+export function isOfStorage({ scope, upload }: KeptFile, storageName: string): boolean {
+  const [, , name] = scope.startsWith('[') ? (JSON.parse(scope) as unknown[]) : []
+  return name === undefined ? !upload : name === storageName
 }
 
 export function memoryFileStorage(): FileStorage {

@@ -12,8 +12,8 @@ export type DocumentOfFile = string | { readonly id: string }
 /** Options of `openFiles`. */
 export interface FilesOptions {
   /**
-   * Stores files on this device. Defaults to IndexedDB in browsers and to memory elsewhere. For persistence in Node.js,
-   * pass `fileFolder` from `@joinery/client/node`.
+   * Stores files on this device. By default they are kept with the client's storage. Outside browsers that holds only
+   * unsent files; to keep downloaded ones too, pass `fileFolder` from `@joinery/client/node`.
    */
   readonly storage?: FileStorage
   /** Overrides individual limits. The others keep their defaults. */

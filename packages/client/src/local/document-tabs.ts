@@ -3,16 +3,13 @@ import type { Peers } from '@joinery/sync'
 import type { OpenStorage } from './storage-provider.ts'
 import type { ReadOn, StoredDocument } from './stored-document.ts'
 
-/** An actor, and the last of its counters that others may have seen. */
-export type Claim = readonly [actor: ActorId, last: number]
-
 /** The other tabs that have a document open. */
 export interface DocumentTabs {
   /** Runs `work` while no other tab reads or writes the stored document. */
   exclusively(work: () => Promise<void>): Promise<void>
   readonly readOn: ReadOn
   /** Locks an earlier actor that is free, if there is one. */
-  claim(storage: OpenStorage): Promise<Claim | undefined>
+  claim(storage: OpenStorage): Promise<ActorId | undefined>
   /** Locks the actor of a new state, so that other tabs neither reuse it nor take its edits for left behind. */
   enter(): void
   /** Called before a round writes, when the replica has everything that is stored. */

@@ -1,6 +1,6 @@
 /**
  * The local copy of a document: its current state, its pending changes, and their persistence. A change is stored
- * before it is sent, except during a burst (see `WriteBehind`). Updates from the server go into the same log.
+ * before it is sent, unless the storage is full. Updates from the server go into the same log.
  */
 
 import {
@@ -18,7 +18,7 @@ import type { AccessState, NewEntry, Position } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
 import { drawActor, randomName } from '../common/host.ts'
 import { ChangeAuthors } from './change-authors.ts'
-import type { DeferredWrites, PageWriteAhead } from './deferred-writes.ts'
+import type { WriteAhead } from './storage-provider.ts'
 import type { DocumentTabs } from './document-tabs.ts'
 import type { ReplicaExtension } from './extension.ts'
 import type { LogWriter } from './log-writer.ts'
@@ -40,7 +40,7 @@ interface CopyContext extends Timing {
   readonly randomBytes?: RandomBytes | undefined
   /** The estimate of the server's time, which stamps the changes. */
   readonly clock: { readonly nowMs: () => number }
-  readonly writeAhead: PageWriteAhead | undefined
+  readonly writeAhead: WriteAhead | undefined
 }
 
 export interface CopyOptions<S extends FieldSpecs> {
@@ -83,8 +83,10 @@ export class LocalCopy<S extends FieldSpecs> {
   declare taking?: ((record: ChangeRecord) => void) | undefined
   #made = 0
   declare extension?: ReplicaExtension | undefined
-  /** Decides when the log is written. Set only in browsers. */
-  declare behind?: DeferredWrites | undefined
+  /** Pending changes that count as written, although the storage had no space for them. See `sendAhead`. */
+  readonly ahead: Set<LocalChange> = new Set()
+  /** Whether new changes are sent without being stored first. Never set during a round of the log. */
+  isAhead = false
   declare observer?: CopyObserver<S>
   /** Gets the edits of content that somebody has deleted permanently. */
   declare onVoided?: (edits: readonly StashedEdit[]) => void
@@ -163,10 +165,8 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Starts writing to a storage. */
   attach(log: LogWriter, scope: string): void {
-    const { id, context, onStatus } = this.#options
     this.#scope = scope
     this.log = log
-    this.behind ??= context.writeAhead?.writeBehind?.(scope, id, { copy: this, log, context, onStatus })
   }
 
   /** Takes over what an earlier page or another tab has learned from the server. */
@@ -178,13 +178,17 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Switches to a state that was built from the stored `parts`. */
   resume(state: ReplicaState<S>, parts: readonly Uint8Array[]): void {
-    const { id, context } = this.#options
     this.hasSeenServer ||= state.synced
-    for (const change of unwritten(state.pending)) context.writeAhead?.put(this.#scope, id, change)
+    this.#writeAhead(state)
     this.enter(state)
     this.extension?.resume(parts)
     this.#repairSoon()
     this.waiters.settle(this.own[0]?.order)
+  }
+
+  #writeAhead({ pending }: ReplicaState<S>): void {
+    const { id, context } = this.#options
+    for (const change of unwritten(pending)) context.writeAhead?.put(this.#scope, id, change)
   }
 
   snapshot(): NewEntry | undefined {
@@ -250,16 +254,39 @@ export class LocalCopy<S extends FieldSpecs> {
     if (seed) this.add(state, readChangeRecord(seed))
     const change = localChange(record, this.nextOrder(), 'made')
     state.pending.push(change)
-    if (this.behind) this.behind.write(change)
-    else if (this.log) {
-      context.writeAhead?.put(this.#scope, id, change)
-      void this.log.write()
-    } else this.written(state, [change])
+    if (!this.log) return this.written(state, [change])
+    context.writeAhead?.put(this.#scope, id, change)
+    void this.log.write()
+    if (this.isAhead) this.sendAhead()
+  }
+
+  /**
+   * Sends the unwritten changes, and queues them for the log in their order among the server's updates. The caller has
+   * made sure that no later visit continues their actor.
+   */
+  sendAhead(): void {
+    const { state, log } = this
+    this.isAhead = true
+    for (const change of unwritten(state.pending)) {
+      this.ahead.add(change)
+      change.state = 'written'
+      log?.defer(change, () => this.written(state, [change]))
+    }
+    this.written(state, [])
+  }
+
+  /** Ends the pause after a write has found the storage full, for work that only a round can do. */
+  retryNow(): void {
+    if (this.isAhead) this.log?.loop.wake?.()
+    this.isAhead = false
   }
 
   written(state: ReplicaState<S>, changes: readonly LocalChange[]): void {
     this.dropWrittenAhead(changes)
-    for (const change of changes) if (change.state === 'made') change.state = 'written'
+    for (const change of changes) {
+      this.ahead.delete(change)
+      if (change.state === 'made') change.state = 'written'
+    }
     this.observer?.changed()
     if (state === this.state) state.remote?.send()
     this.#options.onStatus()
@@ -288,6 +315,7 @@ export class LocalCopy<S extends FieldSpecs> {
   #onLogged(state: ReplicaState<S>): void {
     const before = this.logged
     this.logged = state
+    this.ahead.clear()
     this.observer?.replaced(state, before)
   }
 
@@ -308,9 +336,17 @@ export class LocalCopy<S extends FieldSpecs> {
       this.dropWrittenAhead([...this.logged.pending, ...before])
       this.#onLogged(state)
     }
-    log?.restart({ base, pending: [...pending], position, stashed, onWritten })
+    const queued = new Promise<void>((resolve) => {
+      const onQueued = (): void => {
+        onWritten()
+        this.#writeAhead(state)
+        resolve()
+      }
+      log?.restart({ base, pending: [...pending], position, stashed, onWritten, onQueued })
+    })
+    this.retryNow()
     this.enter(state, isWritten)
-    if (log) await log.write()
+    if (log) await Promise.race([log.write(), queued])
     else this.written(state, state.pending)
     return isWritten
   }
@@ -342,6 +378,7 @@ export class LocalCopy<S extends FieldSpecs> {
     const isFirst = !state.synced
     state.synced = true
     state.pending = state.pending.filter((change) => !done.has(change))
+    this.dropWrittenAhead(stored.filter((change) => this.ahead.delete(change)))
     const storedAtMs = this.#options.context.host.nowMs()
     this.storedAtMs = storedAtMs
     this.waiters.settle(this.own[0]?.order)
@@ -358,8 +395,7 @@ export class LocalCopy<S extends FieldSpecs> {
   onUpdate(payload: Uint8Array, position: Position): void {
     this.state.synced = true
     this.observer?.changed()
-    const writer = this.behind ?? this.log
-    writer?.receive(payload.slice(), position)
+    this.log?.receive(payload.slice(), position)
     this.#repairSoon()
   }
 
@@ -374,6 +410,7 @@ export class LocalCopy<S extends FieldSpecs> {
     if (!this.#isRepairDue) return
     if (this.log) void this.log.write()
     else this.repair()
+    this.retryNow()
   }
 
   /** Called at the start of a write, so that a repair is stored with the purge, and only one tab makes it. */
@@ -387,8 +424,8 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /** Resolves when the server has the content that this device had to write again. */
-  async repaired(): Promise<void> {
-    if (this.#isRepairDue) await this.log?.flush()
+  async repaired(nextRound: () => Promise<void> | undefined): Promise<void> {
+    if (this.#isRepairDue) await nextRound()
     await this.waiters.until(this.own.find(({ order }) => order === this.#repairOrder)?.order)
   }
 }

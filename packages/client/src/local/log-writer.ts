@@ -21,6 +21,8 @@ interface LoggedState {
 /** What the log needs of the local copy. */
 interface LogSource {
   readonly state: LoggedState
+  /** The pending changes among the deferred ones. */
+  readonly ahead: ReadonlySet<LocalChange>
   /** Returns undefined if the document has unknown types, which prevents log compaction. */
   snapshot(): NewEntry | undefined
   /** Called when these changes have become durable. */
@@ -36,6 +38,8 @@ interface Replacement {
   readonly position: Position | undefined
   readonly stashed?: readonly StashedEdit[] | undefined
   readonly onWritten: () => void
+  /** Called instead if the state is to be appended to an empty log. */
+  readonly onQueued: () => void
 }
 
 interface Stashing {
@@ -48,13 +52,14 @@ type Exclusively = (write: (stored: StoredDocument, epoch: string) => Promise<vo
 
 const entryOf = ({ bytes }: LocalChange): NewEntry => ({ change: bytes, attributes: OWN })
 
+const baseEntriesOf = ({ base, position }: Replacement): NewEntry[] =>
+  base.map((change) => ({ change, attributes: writePosition(position) }))
+
 export class LogWriter {
   readonly loop: WriteLoop
   /** The stored facts, and those that are about to be stored. */
   record: Partial<DocRecord> = {}
   replacement: Replacement | undefined
-  /** Appended to the actor's epoch while it may have sent changes that the log lacks, so that nobody reuses it. */
-  epochSuffix = ''
   readonly #context: WriteContext
   readonly #copy: LogSource
   readonly #exclusively: Exclusively
@@ -87,10 +92,20 @@ export class LogWriter {
     void this.write()
   }
 
-  /** Queues an entry for the next round, without starting one. */
-  defer(entry: NewEntry, onWritten: () => void): void {
-    this.#queued.push(entry)
+  /** Queues a change that is sent before it is stored. */
+  defer(change: LocalChange, onWritten: () => void): void {
+    this.#queued.push(entryOf(change))
     this.#onWritten.push(onWritten)
+  }
+
+  /** Turns the replacement of an empty log into entries, so that its changes are ordinary unwritten ones. */
+  queueReplacement(): void {
+    const { replacement } = this
+    if (!replacement || replacement.stashed?.length) return
+    this.replacement = undefined
+    this.#queued.unshift(...baseEntriesOf(replacement))
+    this.mark({ timed: true })
+    replacement.onQueued()
   }
 
   /** Schedules a delayed write of the record. @param stored changes that the server has acknowledged. */
@@ -160,8 +175,8 @@ export class LogWriter {
   }
 
   get #hasEdits(): boolean {
-    const hasAhead = this.#queued.some(({ attributes }) => attributes === OWN)
-    return hasAhead || !!this.replacement || this.#stashing.length + unwritten(this.#copy.state.pending).length > 0
+    const { ahead, state } = this.#copy
+    return !!this.replacement || ahead.size + this.#stashing.length + unwritten(state.pending).length > 0
   }
 
   async #write(stored: StoredDocument, epoch: string): Promise<void> {
@@ -182,12 +197,11 @@ export class LogWriter {
     if (state !== this.#copy.state) return this.#write(stored, epoch)
     // Compact only if nothing is pending: a change that may be refused must stay removable.
     const snapshot = stored.isLong(this.#context.limits) && state.pending.length === 0 && this.#copy.snapshot()
-    const own = epoch + this.epochSuffix
-    const isListed = actorsOf(stored.record).some((each) => each.actor === state.actor.id && each.epoch === own)
+    const isListed = actorsOf(stored.record).some((each) => each.actor === state.actor.id && each.epoch === epoch)
     const [marks, saves] = [this.#marks, this.#saves]
     for (const run of this.#onWritten.splice(0, length)) run()
     if (saves > 0 || snapshot || (isAppended && !isListed)) {
-      await stored.writeRecord(this.#compose(stored, own))
+      await stored.writeRecord(this.#compose(stored, epoch))
       if (marks === this.#marks) this.#marks = {}
       this.#saves -= saves
     }
@@ -214,13 +228,13 @@ export class LogWriter {
   }
 
   async #replace(stored: StoredDocument, epoch: string, replacement: Replacement): Promise<void> {
-    const { base, pending, position, stashed } = replacement
+    const { pending, stashed } = replacement
     const { state } = this.#copy
     const entries = [
-      ...base.map((change) => ({ change, attributes: writePosition(position) })),
+      ...baseEntriesOf(replacement),
       ...pending.map(entryOf),
     ]
-    const record = { ...this.#compose(stored, epoch + this.epochSuffix), stored: 0, former: [], timed: true }
+    const record = { ...this.#compose(stored, epoch), stored: 0, former: [], timed: true }
     if (stashed?.length) await stored.stash(stored.generation, stashed)
     await stored.replace(state.doc.incarnation, entries, record, () => {
       if (this.replacement === replacement) this.replacement = undefined

@@ -1,8 +1,7 @@
 /** The interfaces that a platform implements to store documents and, in browsers, to coordinate tabs. */
-import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
+import type { ChangeNote, FieldSpecs, JsonValue, Seed } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
-import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import type { StashedEdit } from './records.ts'
 import type { ReplicaState } from './replica-state.ts'
 
@@ -23,6 +22,17 @@ export interface StorageProvider {
   readonly shelf?: Shelf | undefined
   /** Holds edits until they are in the store. Needed in browsers, where a page can close at any moment. */
   readonly writeAhead?: WriteAhead | undefined
+  /** Remembers the device's id outside the store. @internal */
+  readonly deviceId?: DeviceIdPlace
+  /** Calls `close` when the storage is about to be erased. @internal */
+  onErase?(close: () => Promise<void>): void
+}
+
+/** @internal */
+export interface DeviceIdPlace {
+  read(): string | undefined
+  /** Stores an id, unless there is one. */
+  keep(id: string): void
 }
 
 export interface OpenStorage {
@@ -46,6 +56,8 @@ export interface Shelf {
 export interface WriteAhead {
   /** Writes a change synchronously. A change that does not fit is skipped. */
   put(tenant: string, id: string, change: Outgoing): void
+  /** Returns whether the log has every change that was put and not dropped. */
+  isComplete?(): boolean
   /** Removes a change once it is in the store. */
   drop(tenant: string, id: string, change: Omit<Outgoing, 'bytes'>): void
   /** Returns the changes left by closed pages, in the order in which they were made. */
@@ -76,10 +88,6 @@ export interface TabWatcher {
 
 /** Coordination between the tabs of an origin. */
 export interface Tabs {
-  /** @deprecated Not called: each tab has its own connection. */
-  shareSocket(open: OpenWebSocket, nowMs: () => number): (url: string, isGuest?: boolean) => WebSocketLike
-  /** @deprecated Not called. */
-  onOnline?(listener: () => void): () => void
   /** @internal */
   channel?<M>(topic: string, listener: (message: M) => void): TabChannel<M>
   /** Resolves to a function that calls `onEdits` in the other tabs. @internal */
@@ -90,21 +98,6 @@ export interface Tabs {
   alone(tenant: string, id: string): Promise<(() => void) | 'taken'>
   /** Waits for a lock that all tabs share. Returns a function that releases it. */
   lock?(name: string): Promise<() => void>
-  /** @deprecated Not called: each tab has an ordinary replica. */
-  replica<S extends FieldSpecs>(options: unknown): TabReplica<S>
-}
-
-/** The released result type of `Tabs.replica`. */
-export interface TabReplica<S extends FieldSpecs> extends DocReplica<S> {
-  readonly doc: SchemaDoc<S, JsonValue>
-  /** @deprecated Absent. */
-  sow?(seed: Seed): void
-  /** @deprecated Absent. */
-  unkept?(): readonly StashedEdit[]
-  /** @deprecated Absent. */
-  park?(edits: readonly StashedEdit[]): Promise<void>
-  /** @deprecated Absent. */
-  touch?(): void
 }
 
 /** `seen` once this device has received the server's copy or learned there is none; `refused` if access is denied. */

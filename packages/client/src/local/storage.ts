@@ -5,10 +5,11 @@
 
 import type { RandomBytes } from '@joinery/core/system'
 import { ClientError, type Host } from '@joinery/http-client/common'
-import { boundValue, type Store, setBoundValue } from '@joinery/sync'
+import type { Store } from '@joinery/sync'
 import { randomName } from '../common/host.ts'
 import type { LiveLimits } from '../common/limits.ts'
-import { CLOCK_NAME, EPOCH_NAME, NO_CONTACT, NODES_PREFIX, nodeName } from './records.ts'
+import { epochOf } from './epoch.ts'
+import { CLOCK_NAME, NO_CONTACT, NODES_PREFIX, nodeName } from './records.ts'
 import { storageWaitMs } from './retry.ts'
 import { storageError, storeCode } from './storage-error.ts'
 import type { OpenStorage, StorageProvider } from './storage-provider.ts'
@@ -28,9 +29,9 @@ const statusOf = (durable: boolean): StorageStatus => ({
 
 export interface StorageManagerOptions {
   readonly tenant: string
-  readonly nodeId: string
+  readonly nodeId?: string
   readonly randomBytes?: RandomBytes | undefined
-  readonly storage?: Store | Promise<Store> | StorageProvider
+  readonly storage: Store | Promise<Store> | StorageProvider | undefined
   readonly host: Host
   readonly limits: LiveLimits
   /** Called after the store is opened, before any document is read. */
@@ -45,6 +46,9 @@ export class StorageManager {
   readonly provider: StorageProvider | undefined
   /** Resolves to the open storage, or to undefined if there is none. Rejects with a `ClientError`. */
   opened: Promise<OpenStorage | undefined>
+  /** The device's id. Unless the application has chosen it, the storage may replace it until `named` resolves. */
+  nodeId: string
+  readonly named: Promise<unknown> | undefined
   #moving = false
   #isDurable = true
   #failures = 0
@@ -58,10 +62,13 @@ export class StorageManager {
     this.#options = options
     this.provider = providerOf(options.storage)
     this.status = statusOf(this.provider !== undefined)
+    this.nodeId = options.nodeId ?? this.provider?.deviceId?.read() ?? randomName(options.randomBytes)
     this.opened = this.#begin()
-    this.opened.catch(() => {
+    const begun = this.opened.catch(() => {
       // Ignore open errors here: the status reports them, as does each document that tries to load.
     })
+    if (options.nodeId === undefined && this.provider)
+      this.named = begun.then(() => this.provider?.deviceId?.keep(this.nodeId))
   }
 
   failed(error: unknown): void {
@@ -84,7 +91,11 @@ export class StorageManager {
 
   async #begin(): Promise<OpenStorage | undefined> {
     try {
-      const storage = await this.#open()
+      const storage = await this.#open(this.#options.nodeId === undefined).catch((error: unknown) => {
+        if (storeCode(error) !== 'STORE_FULL') throw error
+        this.error = storageError(error)
+        return undefined
+      })
       if (!storage && this.provider) {
         this.status = statusOf(false)
         this.#tryLater()
@@ -100,16 +111,23 @@ export class StorageManager {
     }
   }
 
-  async #open(): Promise<OpenStorage | undefined> {
-    const { onOpen } = this.#options
+  /** @param takesId whether the device takes the id that the store has. */
+  async #open(takesId = false): Promise<OpenStorage | undefined> {
+    const { onOpen, tenant, randomBytes } = this.#options
     const opened = await this.provider?.open()
     const store = opened?.standIn?.() ?? opened
     this.#isDurable = store === opened
     if (!store) return undefined
     try {
       const release = await this.provider?.tabs?.lock?.('claim')
-      const epoch = await claimStore(store, this.#options).finally(release)
+      const claim = async () => {
+        const owner = await ownerOf(store, tenant, this.nodeId)
+        if (owner === this.nodeId || takesId) return { owner, epoch: await epochOf(store, randomBytes) }
+        throw new ClientError('CLIENT_STORAGE_FOREIGN', `the storage belongs to node "${owner}"`, { cause: owner })
+      }
+      const { owner, epoch } = await claim().finally(release)
       await onOpen(store)
+      this.nodeId = owner
       // Handle the loss of the store even while idle, because previously written data is no longer durable.
       void store.lost?.then((error) => this.#closed || this.failed(error))
       return { store, epoch }
@@ -164,24 +182,12 @@ function providerOf(storage: StorageManagerOptions['storage']): StorageProvider 
   return { open: async () => storage, close: async () => {} }
 }
 
-/**
- * Checks that a store belongs to this node, and returns its epoch. Throws `CLIENT_STORAGE…`. For another node's store
- * the code is `CLIENT_STORAGE_FOREIGN`, with that node's id as `cause`.
- */
-async function claimStore(
-  store: Store,
-  { tenant, nodeId, randomBytes }: Pick<StorageManagerOptions, 'tenant' | 'nodeId' | 'randomBytes'>,
-): Promise<string> {
+/** Returns the node whose edits a store has for this tenant. A store without one becomes that of `nodeId`. */
+async function ownerOf(store: Store, tenant: string, nodeId: string): Promise<string> {
   const owner = await store.value(nodeName(tenant))
-  if (owner === undefined) {
-    const isNew = (await store.values(NODES_PREFIX)).length === 0 && (await store.value(CLOCK_NAME)) === undefined
-    if (isNew) await store.setValue(CLOCK_NAME, NO_CONTACT)
-    await store.setValue(nodeName(tenant), nodeId)
-  } else if (owner !== nodeId) {
-    throw new ClientError('CLIENT_STORAGE_FOREIGN', `the storage belongs to node "${owner}"`, { cause: owner })
-  }
-  const known = store.identity.seat === undefined ? await boundValue(store, EPOCH_NAME) : undefined
-  const epoch = known ?? randomName(randomBytes)
-  if (known === undefined) await setBoundValue(store, EPOCH_NAME, epoch)
-  return epoch
+  if (owner !== undefined) return owner
+  const isNew = (await store.values(NODES_PREFIX)).length === 0 && (await store.value(CLOCK_NAME)) === undefined
+  if (isNew) await store.setValue(CLOCK_NAME, NO_CONTACT)
+  await store.setValue(nodeName(tenant), nodeId)
+  return nodeId
 }

@@ -11,7 +11,9 @@ export interface PreloadedDocument {
 }
 
 /** Options of `preloadDocument`. */
-export interface PreloadOptions extends Pick<ClientOptions, 'url' | 'tenant' | 'fetch'> {
+export interface PreloadOptions extends Pick<ClientOptions, 'tenant' | 'fetch'> {
+  /** The server's address, without `/v1`. */
+  readonly url: string
   /** The visitor's token or key. The page receives the whole document, so do not use a key that may read more. */
   readonly auth?: string | undefined
   /** Required with a key that is limited to one node. Default: `preload`. */

@@ -46,7 +46,7 @@ export class Ledger<S extends FieldSpecs> {
     this.#context = context
     this.#parts = parts
     this.#copy = parts.copy
-    this.#partition = new Partition(context.nodeId)
+    this.#partition = new Partition(context)
     this.#content = content
     this.isUnsure = context.tabs !== undefined
     content?.attach(this)

@@ -6,17 +6,17 @@ export class Partition {
   readonly own: LocalChange[] = []
   readonly provisional: LocalChange[] = []
   provisionalBytes = 0
-  readonly #node: string
+  readonly #device: { readonly nodeId: string }
   readonly #pending: readonly LocalChange[]
 
-  constructor(node: string, pending: readonly LocalChange[] = []) {
-    this.#node = node
+  constructor(device: { readonly nodeId: string }, pending: readonly LocalChange[] = []) {
+    this.#device = device
     this.#pending = pending
   }
 
   /** Returns the partition of `pending`, which is this object unless the list was replaced. */
   of(pending: readonly LocalChange[]): Partition {
-    if (pending !== this.#pending) return new Partition(this.#node, pending).of(pending)
+    if (pending !== this.#pending) return new Partition(this.#device, pending).of(pending)
     for (let i = this.own.length + this.provisional.length; i < pending.length; i += 1) {
       this.#add(pending[i] as LocalChange)
     }
@@ -24,7 +24,7 @@ export class Partition {
   }
 
   #add(change: LocalChange): void {
-    if (isOfNode(change.actor, this.#node)) this.own.push(change)
+    if (isOfNode(change.actor, this.#device.nodeId)) this.own.push(change)
     else {
       this.provisional.push(change)
       this.provisionalBytes += change.bytes.length

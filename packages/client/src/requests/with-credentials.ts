@@ -6,9 +6,11 @@ import type { ClientContext } from '../document/context.ts'
 
 /** Calls `send` with the server URL and the current credential. If that is rejected, retries once with a new one. */
 export async function withCredentials<A>(
-  { url, tenant, nodeId, host, limits, features, identity, fetch = systemFetch }: ClientContext,
+  context: ClientContext,
   send: (options: DocumentRequestOptions) => Promise<A>,
 ): Promise<A> {
+  if (context.named) await context.named
+  const { url, tenant, nodeId, host, limits, features, identity, fetch = systemFetch } = context
   const { subject, auth } = identity
   const offline = hookOf(features, 'offline')
   if (offline) throw offline

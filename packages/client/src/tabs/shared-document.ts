@@ -3,7 +3,7 @@ import type { ActorId, FieldSpecs } from '@joinery/core'
 import { ClientError } from '@joinery/http-client/common'
 import type { AuthorName, Peers } from '@joinery/sync'
 import type { Persistence } from '../document/persistence.ts'
-import type { Claim, DocumentTabs } from '../local/document-tabs.ts'
+import type { DocumentTabs } from '../local/document-tabs.ts'
 import { loadRecord } from '../local/load.ts'
 import { actorsOf } from '../local/records.ts'
 import type { OpenStorage, TabChannel } from '../local/storage-provider.ts'
@@ -27,16 +27,6 @@ interface Message {
 
 /** Returns the name of the lock that all replicas of a document hold in shared mode. */
 export const openLock = (scope: string, id: string): string => `open/${JSON.stringify([scope, id])}`
-
-/** Makes the replicas of a document look for edits outside its log, as they do after a tab has closed. */
-export function announceLeft(bus: Bus, scope: string, id: string): void {
-  const channel = bus.channel<Message>(logLock(scope, id), () => {})
-  channel.post({ from: '' as ActorId, rank: 0, hasWritten: true })
-  channel.close()
-  const outboxes = bus.channel('outbox', () => {})
-  outboxes.post({ changed: [id] })
-  outboxes.close()
-}
 
 export async function joinDocument<S extends FieldSpecs>(bus: Bus, member: Persistence<S>): Promise<DocumentTabs> {
   const self = member.copy.state.actor.id
@@ -124,13 +114,10 @@ class SharedDocument<S extends FieldSpecs> implements DocumentTabs {
     this.#presence.set(state)
   }
 
-  async claim({ store, epoch: current }: OpenStorage): Promise<Claim | undefined> {
+  async claim({ store, epoch: current }: OpenStorage): Promise<ActorId | undefined> {
     const { scope, options } = this.#member
     for (const { actor, epoch } of actorsOf(await loadRecord(store, scope, options.id))) {
-      if (!epoch?.startsWith(current)) continue
-      const suffix = epoch.slice(current.length)
-      const last = suffix ? options.context.writeAhead?.endOfBurst?.(scope, options.id, actor, suffix) : 0
-      if (last !== undefined && (await this.#lockActor(actor))) return [actor, last]
+      if (epoch === current && (await this.#lockActor(actor))) return actor
     }
     return undefined
   }
@@ -169,8 +156,7 @@ class SharedDocument<S extends FieldSpecs> implements DocumentTabs {
       })
       this.#post({ authors: copy.authors.all })
     }
-    // A new tab needs the edits whose commit has been deferred.
-    if (copy.log && (isNew || hasWritten)) void log.write()
+    if (copy.log && hasWritten) void log.write()
   }
 
   /** Starts a round when a tab has closed. It may have left edits, or ended between a write and its announcement. */

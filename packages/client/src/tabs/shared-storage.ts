@@ -1,9 +1,7 @@
 /** A storage that all tabs of an origin read and write. None of them owns it. */
-import type { FieldSpecs } from '@joinery/core'
 import { type Store, StoreError } from '@joinery/sync'
-import type { ReplicaOptions } from '../document/context.ts'
 import type { JoinableTabs } from '../document/persistence.ts'
-import type { StorageProvider, TabReplica } from '../local/storage-provider.ts'
+import type { StorageProvider } from '../local/storage-provider.ts'
 import type { Bus } from './bus.ts'
 import { watchTabs } from './left-edits.ts'
 import { joinDocument, openLock } from './shared-document.ts'
@@ -16,9 +14,6 @@ export function sharedStorage(bus: Bus, openStore: () => Promise<Store>): Storag
     join: (member) => joinDocument(bus, member),
     watch: (watcher) => watchTabs(bus, watcher),
     close: () => bus.close(),
-    shareSocket: (open) => open,
-    replica: <S extends FieldSpecs>(options: unknown) =>
-      (options as ReplicaOptions<S>).context.replica(options as ReplicaOptions<S>) as TabReplica<S>,
   }
   return { open: () => orNothing(openStore()), tabs }
 }

@@ -11,3 +11,9 @@ export function tabShelf(name: string): Shelf {
     },
   }
 }
+
+/** Removes what the clients of a storage have put on this tab's shelf. Workers have none. */
+export function clearShelf(name: string): void {
+  for (const key of Object.keys(globalThis.sessionStorage ?? {}))
+    if (key.startsWith(`${name}/client/`)) sessionStorage.removeItem(key)
+}

@@ -36,7 +36,7 @@ export class KeyPage {
 
   constructor({ url, user, lacksStorage, isEarlier }: Visit) {
     this.#name = lacksStorage ? '' : STORAGE
-    const storage = lacksStorage ? {} : { storage: browserStorage({ name: STORAGE }) }
+    const storage = lacksStorage ? { storage: 'memory' as const } : { storage: browserStorage({ name: STORAGE }) }
     this.client = createClient({ url, tenant: 'acme', nodeId: 'browser', auth: user, user, ...storage })
     const deviceKey = isEarlier ? { deviceKey: earlierSecret(this.#name) } : {}
     this.keys = openEncryption(this.client, { documents: 'private/', ...deviceKey })

@@ -4,16 +4,18 @@ import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { DamagedRecordError, StoreError } from '@joinery/sync/internal/store'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { openReader } from '../../../storage/src/indexeddb/reader.ts'
-import { importEarlier } from '../../src/browser/earlier/import-earlier.ts'
-import { type ImportingPage, importTools as tools } from '../../src/browser/earlier/tools.ts'
+import { openReader } from '../../../storage/src/indexeddb/migrations/reader.ts'
+import { importEarlier } from '../../src/browser/migrations/import-earlier.ts'
+import type { StoreInPage } from '../../src/browser/browser-storage.ts'
 import { type Client, createClient } from '../../src/index.ts'
 import { loadRecord, loadStashed } from '../../src/local/load.ts'
-import { listName, stashedPrefix } from '../../src/local/records.ts'
+import { leftName, listName, readLeft, stashedPrefix } from '../../src/local/records.ts'
 import { readStored } from '../../src/local/stored-log.ts'
 import { orNothing } from '../../src/tabs/shared-storage.ts'
+import { LocalStorage } from '../support/local-storage.ts'
+import { webLocks } from '../support/locks.ts'
 
-vi.mock('../../../storage/src/indexeddb/reader.ts', () => ({ openReader: vi.fn() }))
+vi.mock('../../../storage/src/indexeddb/migrations/reader.ts', () => ({ openReader: vi.fn() }))
 
 const schema = defineSchema({ items: list() })
 const all = { limit: 100 }
@@ -55,10 +57,9 @@ function device() {
     clear: vi.fn(async () => {}),
   }
   vi.mocked(openReader).mockResolvedValue(reader)
-  const shared = { locks: { request: (_: string, __: object, use: (lock: object) => unknown) => use({}) } }
-  const run = (...held: string[]) =>
-    importEarlier({ name: 'app', store, shared, tools } as unknown as ImportingPage, async () => held)
-  return { earlier, store, reader, run }
+  const locks = webLocks()
+  const run = () => importEarlier({ name: 'app', store, locks } as unknown as StoreInPage)
+  return { earlier, store, reader, locks, run }
 }
 
 const stash = (store: Store, ...ids: string[]) =>
@@ -88,23 +89,39 @@ test('an import that ends at any write is completed by the next one', async () =
   }
 })
 
-test('without space for the import, the storage counts as unavailable until there is space', async () => {
-  const { earlier, store, reader, run } = device()
+test('while an earlier tab owns its database, the storage counts as unavailable', async () => {
+  const { earlier, store, reader, locks, run } = device()
   await visit(earlier, adding('a'))
-  vi.spyOn(store, 'commit').mockRejectedValueOnce(new StoreError('STORE_FULL', 'quota exceeded'))
-  const warn = vi.spyOn(console, 'warn').mockReturnValue()
-  onTestFinished(() => warn.mockRestore())
+  const leave = await new Promise<() => void>((held) => void locks.request('joinery:app', {}, () => new Promise<void>(held)))
+  const signal = AbortSignal.timeout(50)
+  vi.spyOn(AbortSignal, 'timeout').mockReturnValueOnce(signal)
+  onTestFinished(() => void vi.restoreAllMocks())
   expect(await orNothing(run().then(() => store))).toBeUndefined()
-  expect([warn.mock.calls.length, reader.clear.mock.calls.length]).toEqual([1, 0])
+  expect(reader.content).not.toHaveBeenCalled()
+  leave()
   await run()
   expect(await visit(store, shown)).toEqual(['a'])
 })
 
-test('beside an open tab, only changes are read, and both sides keep their own actor', async () => {
+test('updates whose commit a page had deferred are kept for the edits that depend on them', async () => {
+  const { store, run } = device()
+  const texts = new LocalStorage()
+  vi.stubGlobal('localStorage', texts)
+  onTestFinished(() => void vi.unstubAllGlobals())
+  texts.setItem('joinery-page-updates:app/["acme","doc"]/actor', 'AAAA,BBBB')
+  texts.setItem('joinery-page-updates:app/["acme","spoilt"]/actor', '?')
+  texts.setItem('joinery-page-ends:app/["acme","doc"]/actor', '/suffix,7')
+  texts.setItem('joinery-page-updates:other/["acme","doc"]/actor', 'CCCC')
+  await run()
+  expect(readLeft(await store.value(leftName('acme', 'doc')))).toEqual([[], ['AAAA', 'BBBB']])
+  expect(Object.keys(texts)).toEqual(['joinery-page-updates:other/["acme","doc"]/actor'])
+})
+
+test('of a database that was used after its import, only changes are read, and both sides keep their actor', async () => {
   const { earlier, store, reader, run } = device()
   await visit(earlier, adding('a'))
-  for (let i = 0; i < 2; i += 1) await run('tab/1')
-  expect([reader.content.mock.calls.length, reader.clear.mock.calls.length]).toEqual([1, 0])
+  for (let i = 0; i < 2; i += 1) await run()
+  expect(reader.content).toHaveBeenCalledOnce()
   await visit(store, adding('b'))
   await visit(earlier, adding('c'))
   expect((await loadRecord(store, 'acme', 'doc'))?.actor).not.toBe((await loadRecord(earlier, 'acme', 'doc'))?.actor)
@@ -118,7 +135,7 @@ test('what was dropped after an import stays dropped', async () => {
   await visit(earlier, adding('a'))
   await stash(earlier, 'first')
   await earlier.setValue('client/offline/"acme"/pins/"doc"', '"doc"')
-  await run('tab/1')
+  await run()
   await visit(store, forgetting)
   await store.setValue('client/offline/"acme"/pins/"doc"', undefined)
   await stash(earlier, 'first', 'second')

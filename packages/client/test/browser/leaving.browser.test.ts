@@ -96,49 +96,6 @@ test('a tab that is loaded anew goes on beside another one', async () => {
   await first.leave()
 })
 
-/** Edits until the server has edits that IndexedDB lacks. */
-async function startBurst(name: string) {
-  const options = { nodeId: name, database: name, id: name, markDelayMs: 600_000 }
-  const tab = await started(options)
-  // Steps are recorded from the first use of undo.
-  await tab.undo()
-  const made: string[] = []
-  const uncommitted = (of: string) => Object.keys(localStorage).filter((key) => key.includes(of)).length
-  while ((await tab.page.evaluate(uncommitted, name)) < 2) {
-    made.push(`edit ${made.length}`)
-    await tab.edit(made.slice(-1))
-    await tab.until(({ pending }) => pending === 0, 'the acknowledgement')
-  }
-  return { tab, made, options: { ...options, url: line().url } }
-}
-
-test('a burst is there offline after a reload, and can be undone', async () => {
-  const { tab, made, options } = await startBurst('burst-reload')
-  await tab.reload()
-  line().cut()
-  await tab.start(options)
-  expect((await tab.state()).items.toSorted()).toEqual(made.toSorted())
-  await tab.undo()
-  expect((await tab.state()).items.toSorted()).toEqual(made.slice(0, -1).toSorted())
-  line().restore()
-  expect(await tab.saved()).toBeUndefined()
-  await tab.leave()
-})
-
-test('a burst comes back from the server after the browser was killed', async () => {
-  const { made, options } = await startBurst('burst-kill')
-  await browser().crash()
-  await browser().start()
-  line().cut()
-  const tab = await started(options)
-  await tab.edit(['offline'])
-  line().restore()
-  expect(await tab.saved()).toBeUndefined()
-  await tab.until(({ items }) => items.length === made.length + 1, 'all edits')
-  expect((await stored(options.id)).items.toSorted()).toEqual([...made, 'offline'].toSorted())
-  await tab.leave()
-})
-
 test('nothing is left in localStorage of what is durable', async () => {
   const tab = await started({ nodeId: 'tidy', database: 'tidy', id: 'tidy' })
   tab.edit(labels)

@@ -51,16 +51,14 @@ it('shares the storage with a newer tab', async () => {
   expect((await stored('beside')).items).toEqual(['stale', 'fresh'])
 })
 
-it.each([
-  [false, 'CLIENT_OFFLINE'],
-  [true, 'CLIENT_STORAGE'],
-])('fails instead of hiding the data of an earlier release (lite: %s)', async (isLite, code) => {
+it('fails instead of hiding the data of an earlier release', async () => {
+  const code = 'CLIENT_OFFLINE'
   const options = { url: line().url, ...named(code) }
   const tab = await startedWithoutChunks(`${code}-source`)
   await tab.page.evaluate((name) => localStorage.setItem(`joinery-edits:${name}/["acme","${name}"]/1`, ''), code)
-  expect(await tab.start({ ...options, isLite })).toBe(code)
+  expect(await tab.start(options)).toBe(code)
   await started(options)
-  expect(await tab.start({ ...options, isLite })).toBeUndefined()
+  expect(await tab.start(options)).toBeUndefined()
 })
 
 it('stores the edits of a service worker, which cannot load the import', async () => {

@@ -135,8 +135,8 @@ describe('what a browser does to the storage', () => {
     expect(await stored('evicted')).toMatchObject({ items: ['sent', 'unsent', 'later'], visits: 3 })
   })
 
-  it.each([false, true])('an erasure is carried out at the next visit, and not again (lite: %s)', async (isLite) => {
-    const name = `erased-${isLite}`
+  it('an erasure is carried out at the next visit, and not again', async () => {
+    const name = 'erased'
     const options = { url: line().url, nodeId: name, database: name, id: name }
     line().cut()
     const tab = await started(options)
@@ -149,13 +149,13 @@ describe('what a browser does to the storage', () => {
       (database) => new Promise((resolve) => indexedDB.deleteDatabase(database).addEventListener('success', resolve)),
       name,
     )
-    expect(await tab.start({ ...options, isLite })).toBeUndefined()
+    expect(await tab.start(options)).toBeUndefined()
     expect(await tab.state()).toMatchObject({ items: [] })
     expect((await tab.page.evaluate(() => Object.keys(localStorage))).filter((key) => key.includes(name))).toEqual([])
     await tab.edit(['after'])
     await tab.close()
     await tab.reload()
-    expect(await tab.start({ ...options, isLite: !isLite })).toBeUndefined()
+    expect(await tab.start(options)).toBeUndefined()
     expect(await tab.state()).toMatchObject({ items: ['after'], pending: 1 })
     line().restore()
   })

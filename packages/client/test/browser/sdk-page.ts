@@ -1,6 +1,5 @@
 /** The side of the page: the SDK on IndexedDB, as an application has it, for tests to call. */
 
-import { pageStorage } from '../../src/browser/page-storage.ts'
 import { type BrowserStorageOptions, browserStorage, deviceId } from '../../src/browser.ts'
 import { openHttp } from '../../src/fallback.ts'
 import { type Client, ClientError, createClient, type ForgetOptions, type LiveDoc } from '../../src/index.ts'
@@ -21,8 +20,6 @@ export interface StartOptions {
   readonly markDelayMs?: number
   /** As where no WebSocket gets through. */
   readonly overHttp?: boolean
-  /** Uses the storage of `client/lite`. */
-  readonly isLite?: boolean
 }
 
 export interface PageState {
@@ -119,14 +116,13 @@ const sdk: SdkPage = {
     answerMsMax,
     markDelayMs = 20,
     overHttp,
-    isLite,
   }) {
     const platform: BrowserStorageOptions['platform'] = lacks === undefined ? {} : { [lacks]: undefined }
     client = createClient({
       url,
       tenant: 'acme',
       nodeId,
-      storage: (isLite ? pageStorage : browserStorage)({
+      storage: browserStorage({
         name: database,
         platform,
         ...(answerMsMax && { limits: { answerMsMax } }),

@@ -40,37 +40,6 @@ it('works without Web Locks', async () => {
   expect(await (await usedDevice({ lacksLocks: true })).atServer()).toEqual(['stored'])
 })
 
-it.each([
-  ['own edits', false],
-  ['edits that depend on updates', true],
-])('the next visit has the %s of an interrupted burst', async (_, hasUpdates) => {
-  const { open, line, server, atServer } = await usedDevice()
-  const other = server.client('backend', { nodeId: 'other' }).open('notes/1', schema)
-  await other.loaded
-  const tab = await open({ markDelayMs: 600_000 })
-  const items = ['stored']
-  await tab.shows(synced)
-  while ((await tab.state()).writtenAhead < 3) {
-    if (hasUpdates) {
-      await expect.poll(() => other.root.items.toJSON()).toEqual(items)
-      other.change((root) => root.items.push('theirs'))
-      items.push('theirs')
-      await tab.shows({ items })
-    }
-    items.push('mine')
-    await tab.add('mine')
-    await tab.shows({ pending: 0 })
-  }
-  await tab.leave()
-  line.cut()
-  const next = await open()
-  await next.add('next')
-  await next.shows({ items: [...items, 'next'] })
-  line.restore()
-  await next.shows(synced)
-  expect(await atServer()).toEqual([...items, 'next'])
-})
-
 it('a list waits for the connection', async () => {
   const tab = await (await usedDevice()).open()
   const list = await tab.app.evaluateHandle((app) => app.list())

@@ -2,9 +2,9 @@
 import { BroadcastChannel } from 'node:worker_threads'
 import { defineSchema, list } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
-import type { Store } from '@joinery/sync'
+import { type Store, StoreError } from '@joinery/sync'
 import { vi } from 'vitest'
-import { pageWriteAhead } from '../../src/browser/page-write-ahead.ts'
+import { localWriteAhead } from '../../src/browser/local-write-ahead.ts'
 import { randomName } from '../../src/common/host.ts'
 import { type Client, type ClientOptions, createClient, type Host, type OpenDoc } from '../../src/index.ts'
 import { type DocRecord, readRecord, recordName } from '../../src/local/records.ts'
@@ -33,8 +33,8 @@ export class Computer {
   readonly disk = memoryStore()
   /** Each write awaits this before and after it takes effect. */
   onWrite: () => unknown = () => {}
-  commits = 0
-  isLocalStorageFull = false
+  /** While set, only deletions succeed. */
+  isFull = false
   readonly #name = randomName()
   readonly #locks = webLocks()
   readonly #onHide = new Set<() => void>()
@@ -58,7 +58,7 @@ export class Computer {
     vi.stubGlobal('localStorage', this.#localStorageOf(life.signal))
     const storage = {
       ...sharedStorage(bus, async () => this.#storeOf(life.signal)),
-      writeAhead: pageWriteAhead(this.#name, (actor) => bus.isFree(`actor/${actor}`)),
+      writeAhead: localWriteAhead(this.#name, (actor) => bus.isFree(`actor/${actor}`)),
     }
     const limits = {
       markDelayMs,
@@ -118,7 +118,6 @@ export class Computer {
     }
     return new Proxy(this.localStorage, {
       set: (items, key: string, text) => {
-        if (this.isLocalStorageFull) throw new Error('quota exceeded')
         return change(() => items.setItem(key, text))
       },
       deleteProperty: (items, key: string) => change(() => items.removeItem(key)),
@@ -126,11 +125,12 @@ export class Computer {
   }
 
   #storeOf(life: AbortSignal): Store {
-    const call = async (name: string, run: () => unknown): Promise<unknown> => {
+    const call = async (name: string, args: unknown[], run: () => unknown): Promise<unknown> => {
       const isWrite = ['commit', 'setValue', 'compact'].includes(name)
       if (isWrite) await this.onWrite()
       if (life.aborted) return never()
-      if (name === 'commit') this.commits += 1
+      const isDeletion = name === 'setValue' && args[1] === undefined
+      if (this.isFull && isWrite && !isDeletion) throw new StoreError('STORE_FULL', 'quota exceeded')
       const result = name === 'close' ? undefined : await run()
       if (isWrite) await this.onWrite()
       return life.aborted ? never() : result
@@ -139,7 +139,7 @@ export class Computer {
       get(disk, name: string) {
         if (name === 'identity') return { ...disk.identity, continuous: true }
         const value: unknown = Reflect.get(disk, name)
-        return typeof value === 'function' ? (...args: unknown[]) => call(name, () => value.apply(disk, args)) : value
+        return typeof value === 'function' ? (...args: unknown[]) => call(name, args, () => value.apply(disk, args)) : value
       },
     })
   }

@@ -3,7 +3,7 @@ import { BroadcastChannel } from 'node:worker_threads'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
-import { pageWriteAhead } from '../../src/browser/page-write-ahead.ts'
+import { localWriteAhead } from '../../src/browser/local-write-ahead.ts'
 import { randomName } from '../../src/common/host.ts'
 import type { Client, ClientOptions } from '../../src/index.ts'
 import { Bus, type TabsPlatform } from '../../src/tabs/bus.ts'
@@ -69,7 +69,7 @@ export function newOrigin(url = closedUrl): Origin {
       const storage = {
         ...shared,
         ...(hasStorage && { open: async () => (hasStorage() ? shared.open() : undefined) }),
-        writeAhead: writesAhead ? pageWriteAhead(name, (actor) => bus.isFree(`actor/${actor}`)) : undefined,
+        writeAhead: writesAhead ? localWriteAhead(name, (actor) => bus.isFree(`actor/${actor}`)) : undefined,
       }
       const limits = { storageRetryMsMin: 10, storageRetryMsMax: 40, ...options.limits }
       const tab = open(url, 'anna', { storage, ...options, limits })

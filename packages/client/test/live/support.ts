@@ -3,7 +3,8 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { cleanUpAfterEach } from '../../../../scripts/vitest/cleanup.ts'
 import { until } from '../../../../scripts/vitest/until.ts'
-import { type Client, type ClientOptions, createClient } from '../../src/index.ts'
+import { partsOf } from '../../src/client/parts.ts'
+import { type Client, type ClientError, type ClientOptions, createClient } from '../../src/index.ts'
 import { openSocket } from '../../src/node.ts'
 
 export { until }
@@ -14,10 +15,19 @@ export function open(url: string, nodeId: string, options: Partial<ClientOptions
   return createClient({ url, tenant: 'acme', nodeId, openSocket, ...options, limits: { ...quick, ...options.limits } })
 }
 
+/** Closes a client whose unsent edits do not matter. */
+export function discard(client: Client): Promise<void> {
+  // Its own timer may belong to a clock that the test controls, or wait for a server that the test has stalled.
+  partsOf(client).connections.close()
+  return client.close().catch((error: ClientError) => {
+    if (error.code !== 'CLIENT_UNSENT') throw error
+  })
+}
+
 /** Those of the running test. */
 export const clients: Client[] = []
 cleanUpAfterEach(async () => {
-  for (const each of clients.splice(0)) await each.close()
+  for (const each of clients.splice(0)) await discard(each)
 })
 
 /** A client that is closed after the test. */

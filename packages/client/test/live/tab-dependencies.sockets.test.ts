@@ -5,7 +5,6 @@ import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
 import { partsOf } from '../../src/client/parts.ts'
 import type { Client, OpenDoc } from '../../src/index.ts'
-import type { PageWriteAhead } from '../../src/local/deferred-writes.ts'
 import { LocalStorage } from '../support/local-storage.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { newOrigin, type Origin, type TabOptions } from './origin.ts'
@@ -122,10 +121,15 @@ it('makes `saved()` wait for an edit of a closed tab that has just been found', 
   add(ben, 'update')
   await shows(before, 'update')
   add(before, 'closed')
-  // A merge begins with this call.
-  const merging = vi.spyOn(partsOf(other.tab).context.writeAhead as Required<PageWriteAhead>, 'updatesLeftBehind')
+  // The first call finds the edit, and a merge begins with the second.
+  const writeAhead = partsOf(other.tab).context.writeAhead!
+  const { leftBehind } = writeAhead
+  const merging = vi.spyOn(writeAhead, 'leftBehind')
   const saved = new Promise<void>((resolve) => {
-    merging.mockImplementationOnce(async () => void resolve(other.doc.saved()))
+    merging.mockImplementationOnce(leftBehind).mockImplementationOnce((...args) => {
+      resolve(other.doc.saved())
+      return leftBehind(...args)
+    })
   }).then(() => other.doc.root.tags.has('closed'))
   const merged = new Promise((resolve) => other.doc.subscribe(({ origin }) => origin === 'reset' && resolve(origin)))
   await before.tab.close()

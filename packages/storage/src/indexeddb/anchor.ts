@@ -1,18 +1,17 @@
-/** An empty store of format 1, which every release can open, and whose deletion a page can detect. */
+/** A database without content, whose deletion a page can detect. */
 import { newStoreId, platformRandom } from '../common/random.ts'
-import { layOut, storeNames } from './layout.ts'
 import { answered } from './request.ts'
 import { completed } from './transaction-end.ts'
 
 const ID_KEY = 'anchor'
 
 /**
- * Creates the database if it is missing, and returns an id that lasts as long as it does. Rejects if it is not a store.
+ * Creates the database if it is missing, and returns an id that lasts as long as it does. Rejects if it is foreign.
  * @param onDeleted is called before a deletion proceeds, for as long as the page is shown.
  */
 export async function watchAnchor(factory: IDBFactory, name: string, onDeleted: () => void): Promise<string> {
   const request = factory.open(name)
-  request.onupgradeneeded = () => layOut(request.result, storeNames)
+  request.onupgradeneeded = () => request.result.createObjectStore('mark')
   const database = await answered(request)
   const close = () => database.close()
   database.onversionchange = close

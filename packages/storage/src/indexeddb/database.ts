@@ -1,88 +1,111 @@
-/**
- * Opens and upgrades the database. Its version is the format number. Each format change needs an entry here.
- *
- * 1. Initial format. Names in keys were bytes.
- * 2. Names in keys are strings, because WebKit misorders bytes in array keys on disk, so range queries missed records.
- * 3. Records have a checksum. The database stays at version 2, so that format 2 tabs can still use it (`records.ts`).
- * 4. Snapshots may be compressed (`common/compression.ts`). Opt-in, because it locks out earlier releases.
- * 5. A separate database without an owner, for clients (`pages/`).
- */
+/** Opens a database of format 5, and runs its transactions. */
+import type { StoreIdentity } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
+import { possibleLoss } from '../common/loss.ts'
+import { newStoreId, platformRandom } from '../common/random.ts'
 import { storeFailure } from './failure.ts'
-import { compressedFormat, format } from './format.ts'
-import { layOut, storeNames } from './layout.ts'
-import { migrateFrom1 } from './migrate-from-1.ts'
-import { afterRunning, timeoutError } from './timeout.ts'
-import { abort } from './transaction-end.ts'
+import { abortOnPageExit } from './page-exit.ts'
+import { answered } from './request.ts'
+import { afterRunning, timeoutError, withTimeout } from './timeout.ts'
+import { abort, completed } from './transaction-end.ts'
 
-/** Returns the version to which the database is upgraded when opened. */
-export function versionFor({ compress }: { readonly compress?: boolean }): number {
-  return compress && 'CompressionStream' in globalThis ? compressedFormat : format
+const FORMAT = 5
+/** Every transaction spans all object stores, so calls take effect in the order in which they were made. */
+const STORES = ['heads', 'log', 'values'] as const
+/** The key of the store's id in `heads`. */
+const ID_KEY = 0
+
+export type Stores = (name: (typeof STORES)[number]) => IDBObjectStore
+
+export interface Database {
+  readonly identity: StoreIdentity
+  readonly lost: Promise<StoreError>
+  /** Runs `work` in a transaction. A write resolves once it is durable, and stores nothing if `work` rejects. */
+  run<T>(mode: IDBTransactionMode, work: (stores: Stores) => Promise<T>): Promise<T>
+  close(): Promise<void>
 }
 
-export interface DatabaseOptions {
-  readonly indexedDB: IDBFactory
-  readonly name: string
-  /** How long to wait for the browser to respond, or for another page to stop blocking an upgrade. */
-  readonly answerMsMax: number
-  readonly version: number
-}
-
-/** Opens the database, atomically creating its object stores or upgrading its format if needed. */
-export function openDatabase(options: DatabaseOptions): Promise<IDBDatabase> {
-  return openVersion(options).catch((error: Error | null) => {
-    if (error?.name !== 'VersionError') throw error
-    // Retry with the higher version, because another page may have upgraded the database to enable compression.
-    return openVersion({ ...options, version: compressedFormat })
+export async function openDatabase(factory: IDBFactory, name: string, answerMsMax: number): Promise<Database> {
+  const request = factory.open(name, FORMAT)
+  request.onupgradeneeded = ({ oldVersion }) => {
+    if (oldVersion > 0) return request.transaction!.abort()
+    const [heads] = STORES.map((each) => request.result.createObjectStore(each))
+    heads!.put(newStoreId(platformRandom), ID_KEY)
+  }
+  const database = await withTimeout(answerMsMax, answered(request), () => {
+    request.onsuccess = () => request.result.close()
+    return timeoutError(answerMsMax)
   })
+  const connection = connectionTo(database, answerMsMax)
+  try {
+    const identity = await connection.run('readonly', async (stores) => ({
+      continuous: stores('heads').transaction.durability === 'strict',
+      storeId: await answered<string>(stores('heads').get(ID_KEY)),
+    }))
+    if (!identity.storeId) throw new StoreError('STORE_FORMAT', 'the store metadata is missing')
+    return { identity, ...connection }
+  } catch (error) {
+    await connection.close()
+    throw error
+  }
 }
 
-function openVersion({ indexedDB, name, answerMsMax, version }: DatabaseOptions): Promise<IDBDatabase> {
-  return new Promise((resolve, reject) => {
-    let refused: StoreError | undefined
-    const refuse = (error: StoreError) => {
-      refused ??= error
-      reject(refused)
-    }
-    let late = timeoutError(answerMsMax)
-    const stop = afterRunning(answerMsMax, () => refuse(late))
-    const request = indexedDB.open(name, version)
-    request.onupgradeneeded = ({ oldVersion }) => {
-      // Cancel the timeout, because the duration of a migration depends on the amount of data.
-      stop()
-      const transaction = request.transaction!
-      if (refused) transaction.abort()
-      else if (oldVersion === 0) layOut(request.result, storeNames)
-      else if (oldVersion === 1 && isOurs(request.result)) {
-        migrateFrom1(transaction).catch((error: unknown) => {
-          // Report the underlying error, which is more informative than the resulting `AbortError`.
-          refuse(storeFailure(transaction.error ?? error, 'cannot upgrade the database format'))
-          abort(transaction)
+function connectionTo(database: IDBDatabase, answerMsMax: number): Omit<Database, 'identity'> {
+  const { lost, lose } = possibleLoss()
+  const running = new Map<IDBTransaction, Promise<unknown>>()
+  const stopWatching = abortOnPageExit(() => running.keys())
+  let ended: StoreError | undefined
+  let answers = 0
+  const end = async (reason: StoreError): Promise<void> => {
+    ended ??= reason
+    database.close()
+    // biome-ignore lint/plugin: each transaction reports its failure to its caller.
+    await Promise.allSettled(running.values())
+    stopWatching()
+  }
+  // Closing the connection lets another page delete or upgrade the database.
+  database.onclose = database.onversionchange = () => {
+    void end(new StoreError('STORE_GONE', 'the database was deleted, replaced or closed by the browser'))
+    lose(ended!)
+  }
+  return {
+    lost,
+    async run(mode, work) {
+      let transaction: IDBTransaction | undefined
+      let stopTimer: (() => void) | undefined
+      try {
+        if (ended) throw ended
+        const begun = database.transaction(STORES, mode, { durability: 'strict' })
+        transaction = begun
+        const done = mode === 'readwrite' && completed(begun)
+        const working = work((name) => begun.objectStore(name)).then(async (result) => {
+          if (done) begun.commit()
+          await done
+          answers += 1
+          return result
         })
-      } else if (oldVersion !== format || version !== compressedFormat || !isOurs(request.result)) {
-        refuse(new StoreError('STORE_FORMAT', `the database has format ${oldVersion}, expected format ${format}`))
-        transaction.abort()
+        const late = new Promise<never>((_, reject) => {
+          // A transaction that waits behind others is not late as long as those make progress.
+          const wait = (before: number): void => {
+            stopTimer = afterRunning(answerMsMax, () => {
+              if (answers > before && running.keys().next().value !== begun) wait(answers)
+              else reject(new StoreError(done ? 'STORE_UNKNOWN' : 'STORE_IO', timeoutError(answerMsMax).message))
+            })
+          }
+          wait(answers)
+        })
+        const outcome = Promise.race([working, late])
+        running.set(begun, outcome)
+        return await outcome
+      } catch (error) {
+        if (transaction) abort(transaction)
+        // The transaction's error is more informative than that of an aborted request.
+        throw ended?.code === 'STORE_GONE' ? ended : storeFailure(transaction?.error ?? error, 'the transaction failed')
+      } finally {
+        stopTimer?.()
+        running.delete(transaction!)
       }
-    }
-    request.onblocked = () => {
-      late = new StoreError('STORE_LOCKED', 'another page has an older version of the database open')
-    }
-    request.onerror = () => {
-      stop()
-      reject(refused ?? request.error)
-    }
-    request.onsuccess = () => {
-      stop()
-      const database = request.result
-      if (!isOurs(database)) {
-        refuse(new StoreError('STORE_FORMAT', 'the database is damaged or not a Joinery store'))
-      }
-      if (refused) database.close()
-      else resolve(database)
-    }
-  })
-}
-
-function isOurs(database: IDBDatabase): boolean {
-  return `${[...database.objectStoreNames]}` === `${storeNames.toSorted()}`
+    },
+    close: () => end(new StoreError('STORE_CLOSED', 'the store is closed')),
+  }
 }

@@ -1,36 +1,17 @@
-import { type Commit, type Store, StoreError, type StoreErrorCode } from '@joinery/sync'
+import { type Store, StoreError, type StoreErrorCode } from '@joinery/sync'
 import type { Page } from 'playwright-core'
-import type { Answer, OpenedStore, OpenOptions, StorePage } from './store-page.ts'
+import type { PageStoreOptions } from '../../src/indexeddb/store.ts'
+import type { Answer, OpenedStore, StorePage } from './store-page.ts'
 
 /** A store in a page, called from here. */
 export interface RemoteStore extends Store {
   /** By which the page knows it. */
   readonly handle: number
-  readonly persisted: () => Promise<boolean>
   /** The code with which the store was lost. */
   readonly lost: () => Promise<string>
 }
 
-const methods = [
-  'commit',
-  'head',
-  'log',
-  'tenantLog',
-  'snapshot',
-  'tombstone',
-  'compact',
-  'documents',
-  'tenants',
-  'receipt',
-  'receipts',
-  'importDocument',
-  'importReceipts',
-  'purgeReceipts',
-  'value',
-  'values',
-  'setValue',
-  'close',
-] as const satisfies readonly (keyof Store)[]
+const methods = ['commit', 'head', 'log', 'snapshot', 'compact', 'value', 'values', 'setValue', 'close'] as const satisfies readonly (keyof Store)[]
 
 interface PageGlobal {
   readonly storePage: StorePage
@@ -42,7 +23,7 @@ function valueIn<T>(answer: Answer<T>): T {
 }
 
 /** Opens a store in a page that runs `store-page.ts`. */
-export async function openIn(page: Page, options: OpenOptions): Promise<RemoteStore> {
+export async function openIn(page: Page, options: Omit<PageStoreOptions, 'platform'>): Promise<RemoteStore> {
   const opened: OpenedStore = valueIn(
     await page.evaluate((given) => (globalThis as unknown as PageGlobal).storePage.open(given), options),
   )
@@ -61,19 +42,6 @@ export async function openIn(page: Page, options: OpenOptions): Promise<RemoteSt
     ...calls,
     handle,
     identity,
-    persisted: () => page.evaluate((at) => (globalThis as unknown as PageGlobal).storePage.persisted(at), handle),
     lost: () => page.evaluate((at) => (globalThis as unknown as PageGlobal).storePage.lost(at), handle),
   }
-}
-
-/** Commits in one turn of the page; answers `stored` or the code of the refusal for each. */
-export function commitTogether(page: Page, store: RemoteStore, commits: readonly Commit[]): Promise<string[]> {
-  return page.evaluate(
-    async ([handle, all]) => {
-      const { storePage } = globalThis as unknown as PageGlobal
-      const answers = await Promise.all(all.map((commit) => storePage.call(handle, 'commit', [commit])))
-      return answers.map((answer) => (answer.ok ? 'stored' : answer.code))
-    },
-    [store.handle, commits] as const,
-  )
 }

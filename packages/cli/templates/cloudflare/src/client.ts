@@ -1,5 +1,4 @@
 import { createClient } from 'joinery/client'
-import { browserStorage, deviceId } from 'joinery/client/browser'
 import { fetchToken } from './sign-in.ts'
 import { tenant } from './tenant.ts'
 
@@ -7,12 +6,6 @@ import { tenant } from './tenant.ts'
 const inspector = process.env.NODE_ENV === 'development' ? await import('joinery/client/inspector') : undefined
 
 /** Stores documents in the browser for offline use, and syncs them with the Worker that hosts this page. */
-export const client = createClient({
-  url: `${location.origin}/sync/${tenant}`,
-  tenant,
-  auth: fetchToken,
-  nodeId: await deviceId(),
-  storage: browserStorage({ name: 'my-app' }),
-})
+export const client = createClient({ url: `${location.origin}/sync/${tenant}`, tenant, auth: fetchToken })
 
 inspector?.inspect(client)

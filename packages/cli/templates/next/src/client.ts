@@ -1,9 +1,7 @@
 import { createClient } from 'joinery/client'
-import { browserStorage, deviceId } from 'joinery/client/browser'
 
 // The server also loads this module, but never calls `openClient`.
 const isBrowser = typeof window !== 'undefined'
-const nodeId = isBrowser ? await deviceId() : ''
 
 // A debugging panel in the corner of the page. Production builds omit it.
 const inspector =
@@ -11,12 +9,7 @@ const inspector =
 
 /** Stores documents in the browser for offline use, and syncs them with the server that hosts this page. */
 export function openClient() {
-  const client = createClient({
-    url: location.origin,
-    tenant: 'my-app',
-    nodeId,
-    storage: browserStorage({ name: 'my-app' }),
-  })
+  const client = createClient({ tenant: 'my-app' })
   inspector?.inspect(client)
   return client
 }

@@ -1,4 +1,5 @@
 /** Takes a person's keys and encrypted documents off this device. */
+import type { ClientError } from '@joinery/http-client/common'
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { undoName } from '../../local/records.ts'
@@ -76,7 +77,10 @@ async function forgetDocuments(leaving: Holdings, unsent: 'drop' | undefined): P
       const { isReady, id, status } = document
       if (isReady && status.pending + status.refused === 0) withoutEdits.add(id)
       else withoutEdits.delete(id)
-      await document.close()
+      await document.close().catch((error: ClientError) => {
+        // The caller has checked for unsent edits, or is to drop them.
+        if (error.code !== 'CLIENT_UNSENT') throw error
+      })
     }
   }
   for (const id of new Set([...living.map((each) => each.id), ...(await documentsOf(leaving))])) {

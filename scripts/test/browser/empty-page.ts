@@ -1,0 +1,2 @@
+/** A page that only gives the tests an origin. */
+export {}
