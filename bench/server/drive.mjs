@@ -48,7 +48,7 @@ const withoutPaths = (text) => text.replace(/(file:\/\/)?(\/[^\s/:]+)+\//g, '')
 
 /** @returns {Promise<Run[]>} */
 export async function drive(found, subjects, effort) {
-  const takesPart = ({ kind, cases }) => cases?.includes(found.name) ?? found.only?.includes(kind) ?? true
+  const takesPart = ({ kind }) => found.only?.includes(kind) ?? true
   const runs = subjects.filter(takesPart).map((subject) => new Run(subject))
   const rounds = found.rounds ?? ROUNDS
   for (let round = 0; round < rounds; round += 1) {

@@ -41,7 +41,6 @@ const known = {
     { lasts: false },
   ),
   'joinery-sqlite': sqlite,
-  'joinery-early': { ...sqlite, client: 'joinery-early', cases: ['fanout', 'spread'] },
   'joinery-leveldb': joinery(embedded((folder) => `leveldb:${join(folder, 'joinery')}`)),
   'joinery-postgres': joinery(postgres),
   hocuspocus: {

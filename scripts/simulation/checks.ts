@@ -35,7 +35,7 @@ function checkRefusals({ backEnd, features, ledger }: World): void {
   requireReason(backEnd.refusals(), ['compaction', 'restore', 'damage', 'recreation', 'migration'])
   requireReason(
     [...ledger.refusals],
-    ['guarded', 'revocation', 'clocks', 'restore', 'damage', 'recreation', 'webrtc', 'relay'],
+    ['guarded', 'revocation', 'clocks', 'restore', 'damage', 'recreation', 'webrtc'],
   )
 }
 

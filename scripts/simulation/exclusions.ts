@@ -35,19 +35,11 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   },
   'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },
   'edits-behind-a-peer-change-places': { features: ['endedTickets'], tolerates: ['reordered-by-repetition'] },
-  'edit-behind-a-relayed-change-changes-places': {
-    features: ['relay', 'serverCrashes'],
-    tolerates: ['reordered-by-repetition'],
-  },
   'edits-behind-a-refused-change-change-places': {
     features: ['webrtc', 'revocation'],
     tolerates: ['reordered-by-repetition'],
   },
   'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: ['revived-by-repetition'] },
-  'repeated-value-meets-the-one-it-replaced': {
-    features: ['relay', 'serverCrashes', 'register'],
-    tolerates: ['revived-by-repetition', 'revived-after-refusal'],
-  },
   'refused-edit-escapes-its-removal': { features: ['webrtc'], tolerates: ['revived-after-refusal'] },
   'encrypted-document-gets-both-seeds': { features: ['encryption', 'changedSeed', 'seed'] },
 }

@@ -35,7 +35,6 @@ export const SHARES = {
   webrtc: 25,
   /** The signatures of peers' changes expire, as after an outage of over a day. */
   endedTickets: 25,
-  relay: 25,
   parking: 15,
   compaction: 40,
   outages: 80,

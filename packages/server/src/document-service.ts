@@ -11,7 +11,6 @@ import { loadConverters } from './content/rich-text/load.ts'
 import type { LiveDocuments } from './documents/live-documents.ts'
 import type { Feature } from './feature.ts'
 import { deliveryFeature } from './features/delivery/feature.ts'
-import { earlyRelayFeature } from './features/early-relay/feature.ts'
 import { encryptionFeature } from './features/encryption/feature.ts'
 import type { Identities, KeyLogs } from './features/encryption/types.ts'
 import { filesFeature } from './features/files/feature.ts'
@@ -59,8 +58,6 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
   readonly schemas?: SchemaBook | undefined
   /** Sends events about document changes. */
   readonly webhooks?: Webhooks
-  /** Whether clients can use `receiveEarly`. Default: true, except on a store that servers can share. */
-  readonly earlyRelay?: boolean | undefined
   /** The STUN and TURN servers for pages that connect to each other, or false to refuse such connections. */
   readonly webrtc?: WebRtcOptions | false | undefined
   /** Records traces of edits. */
@@ -91,8 +88,6 @@ export interface DocumentService extends BaseService {
   readonly identities?: Identities
   /** Orders the key logs of encrypted documents. */
   readonly keyLogs?: KeyLogs
-  /** Serves the subscriptions that ask for changes before they are durable. Absent if that is disabled. */
-  readonly earlyRelay?: ServeExtension
   /** Introduces pages to each other. Used by sync connections. */
   readonly signalling?: ServeExtension
   /** Accepts the signed changes that pages deliver for each other. Used by sync connections. */
@@ -124,7 +119,6 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
   filesFeature,
   webhooksFeature,
   quotasFeature,
-  earlyRelayFeature,
   signallingFeature,
   deliveryFeature,
   tracingFeature,

@@ -97,7 +97,6 @@ type NodeOption =
   | 'path'
   | 'console'
   | 'insecure'
-  | 'earlyRelay'
   | 'tokens'
   | 'peers'
   | 'schemas'

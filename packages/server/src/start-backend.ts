@@ -75,8 +75,6 @@ export interface BackendOptions {
   readonly traces?: TraceOptions | undefined
   /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
   readonly tracer?: ApplicationTracer | undefined
-  /** Whether clients can use `receiveEarly`. Default: true, except on a store that servers can share. */
-  readonly earlyRelay?: boolean | undefined
   /** Tells the server when to evict documents from memory. */
   readonly memoryPressure?: MemoryPressure | undefined
   /** Whether a 410 response disables a webhook, or is retried like any other refusal. Default: `disable`. */
@@ -172,7 +170,6 @@ async function start(options: StartOptions, platform: Platform, started: Resourc
   const service = platform.createService({
     tracer,
     applicationTracer: options.tracer,
-    earlyRelay: options.earlyRelay,
     memoryPressure: options.memoryPressure,
     webrtc: options.webrtc,
     quotas,

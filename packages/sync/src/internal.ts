@@ -32,7 +32,6 @@ export {
   type SigningKey,
   signatureBytes,
 } from './session/wire/delivery.ts'
-export { decodeRelayed, earlyRelayChannel, encodeRelayed } from './session/wire/early-relay.ts'
 export type { EventFrame, SentEvent } from './session/wire/event-frames.ts'
 export { type ExtensionFrame, signallingChannel } from './session/wire/extension-frames.ts'
 export { frameOverheadBytes } from './session/wire/limits.ts'

@@ -1,7 +1,6 @@
 /** A tab with the real SDK. It tells the ledger what the SDK tells its user. */
 import { type Client, createClient, type OpenOptions } from '@joinery/client'
 import { browserStorage } from '@joinery/client/browser'
-import { receiveEarly } from '@joinery/client/early'
 import { type DocumentEncryption, documentEncryption, type Encryption, openEncryption } from '@joinery/client/encrypted'
 import { type Files, openFiles } from '@joinery/client/files'
 import { connectPages } from '@joinery/client/webrtc'
@@ -239,7 +238,6 @@ function clientOf({ device, features }: PageOptions): Client {
   // The feature selects the storage of the light client.
   const client = createClient({ ...options, storage: browserStorage({ name }) })
   if (features.has('webrtc')) connectPages(client)
-  if (features.has('relay')) receiveEarly(client, { waitMsMax: 1_000 })
   if (features.has('encryption')) {
     const limits = isCompacting ? { looseEnvelopesMax: 3, changeBytesMax: 150, compactionDelayMsMax: 60 } : {}
     const acceptFrom = () => device.acceptsStrangers

@@ -1,12 +1,10 @@
 /** Adds provisional changes to a document's pending list, and confirms or removes them. */
 import { type ChangeRecord, CoreError, type FieldSpecs, isSnapshot } from '@joinery/core'
-import type { Outgoing } from '@joinery/sync'
 import { refusedError } from '../common/refused-error.ts'
 import type { ClientContext } from '../document/context.ts'
 import type { ReplicaParts } from '../document/replica-hooks.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
-import { isSame } from '../local/stored-document.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { take } from '../tabs/take.ts'
 import { changesIn, nameOfPart, reachOf } from './changes.ts'
@@ -22,8 +20,6 @@ import type { Verdict } from './types.ts'
 import { repeatUnwritten } from './unwritten.ts'
 
 export class Ledger<S extends FieldSpecs> {
-  /** The provisional changes that the server has relayed on the current subscription. */
-  readonly relayed: Set<LocalChange> = new Set()
   /** Set until the next catch-up if own changes behind provisional ones may have been sent or delivered. */
   isUnsure: boolean
   /** The names of the changes that their author has taken back. */
@@ -71,13 +67,13 @@ export class Ledger<S extends FieldSpecs> {
     const { pending } = this.#copy.state
     if (this.#unrecorded > 0)
       return this.pending.own.map((own) => (own.state === 'sent' ? own : { ...own, state: 'made' }))
-    return this.isEmpty ? pending : forServer(pending, this.#context.nodeId, this.relayed)
+    return this.isEmpty ? pending : forServer(pending, this.#context.nodeId)
   }
 
-  /** The oldest pending change, if it is provisional and the server may lack it. */
+  /** The oldest pending change, if it is provisional. */
   get awaited(): LocalChange | undefined {
     const [first] = this.pending.provisional
-    return first && first === this.#copy.state.pending[0] && !this.relayed.has(first) ? first : undefined
+    return first && first === this.#copy.state.pending[0] ? first : undefined
   }
 
   /** Continues with the provisional changes that were found in the storage. */
@@ -93,16 +89,10 @@ export class Ledger<S extends FieldSpecs> {
     this.#confirm(this.pending.provisional.filter(({ actor, last }) => reaches.some((each) => each.get(actor) >= last)))
   }
 
-  add(record: ChangeRecord, isRelayed: boolean): Verdict {
-    const { header, bytes } = record
-    const { actor, first } = header
+  add(record: ChangeRecord): Verdict {
+    const { actor, first } = record.header
     if (isOfNode(actor, this.#context.nodeId)) return 'rejected'
-    const verdict = this.#copy.state.doc.known(actor) >= first ? 'applied' : this.#apply(record)
-    if (isRelayed && verdict === 'applied') {
-      const change = this.pending.provisional.findLast((each) => each.first === first && each.actor === actor)
-      if (change && isSame(change.bytes, bytes) && !this.#isContested(change)) this.relayed.add(change)
-    }
-    return verdict
+    return this.#copy.state.doc.known(actor) >= first ? 'applied' : this.#apply(record)
   }
 
   #apply(record: ChangeRecord): Verdict {
@@ -182,19 +172,6 @@ export class Ledger<S extends FieldSpecs> {
     this.#confirming = []
   }
 
-  /** An acknowledgement may overtake the update with the changes that the server relayed before. */
-  onStored(changes: readonly Outgoing[]): void {
-    if (this.relayed.size === 0) return
-    const { pending } = this.#copy.state
-    const before = pending.slice(0, pending.indexOf(changes.at(-1) as LocalChange) + 1)
-    this.#confirm(before.filter((change) => this.relayed.has(change)))
-  }
-
-  onSuspended(): void {
-    this.isUnsure ||= this.relayed.size > 0
-    this.relayed.clear()
-  }
-
   /** Whether a change is so late that another tab may be about to repeat the edits behind it. */
   #isContested({ timeMicros }: LocalChange): boolean {
     const { tabs, clock } = this.#context
@@ -214,7 +191,6 @@ export class Ledger<S extends FieldSpecs> {
     const { state, log } = this.#copy
     const done = new Set(changes)
     state.pending = state.pending.filter((change) => !done.has(change))
-    for (const change of changes) this.relayed.delete(change)
     this.#copy.dropWrittenAhead(changes)
     log?.mark({}, changes)
     if (changes.some((change) => this.#isContested(change))) void this.#record()
@@ -260,7 +236,7 @@ export class Ledger<S extends FieldSpecs> {
   /** Releases a journal that is no longer needed. */
   trim(): void {
     if (this.isEmpty && (this.#journal?.isLong || this.#journal?.doc !== this.#copy.state.doc)) this.#keep(undefined)
-    if (this.isEmpty) for (const each of [this.relayed, this.overtaken]) each.clear()
+    if (this.isEmpty) this.overtaken.clear()
     // Another tab may log a provisional change at any time.
     if (this.#context.tabs && this.#copy.state.synced) this.#currentJournal()
   }

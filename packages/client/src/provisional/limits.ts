@@ -12,6 +12,4 @@ export const provisionalLimits = {
   aheadMsMax: 60_000,
   /** The number of changes after which the history that is kept for removing provisional changes starts again. */
   journalChangesMax: 4_096,
-  /** Maximum unacknowledged batches while the server relays the changes of others, and so commits less often. */
-  batchesAheadMax: 32,
 } as const

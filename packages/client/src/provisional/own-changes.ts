@@ -10,12 +10,11 @@ import type { Content } from './content.ts'
 export function forServer(
   pending: readonly LocalChange[],
   node: string,
-  relayed: ReadonlySet<LocalChange>,
 ): LocalChange[] {
   const own: LocalChange[] = []
   let isHeld = false
   for (const change of pending) {
-    if (!isOfNode(change.actor, node)) isHeld ||= !relayed.has(change)
+    if (!isOfNode(change.actor, node)) isHeld = true
     else if (!isHeld) own.push(change)
     else {
       // It was sent over an earlier connection.

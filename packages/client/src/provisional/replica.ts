@@ -22,7 +22,7 @@ import type { Repeated } from './repeat.ts'
 import type { Courier, DocumentSource, ProvisionalDocument, Source, Verdict } from './types.ts'
 
 export interface Settings {
-  readonly sources: readonly Source[]
+  readonly source: Source | undefined
   readonly courier?: ((document: ProvisionalDocument) => Courier) | undefined
   readonly waitMsMax?: number | undefined
 }
@@ -43,7 +43,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   #wasRefused = false
   #isScheduled = false
 
-  constructor(options: CarrierOptions<S>, parts: ReplicaParts<S>, { sources, courier, waitMsMax }: Settings) {
+  constructor(options: CarrierOptions<S>, parts: ReplicaParts<S>, { source, courier, waitMsMax }: Settings) {
     const { copy, subscription } = parts
     this.options = options as unknown as ReplicaOptions<FieldSpecs>
     this.#copy = copy
@@ -62,7 +62,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
       changed: schedule,
       replaced: (state, before) => this.#replaced(state, before),
     }
-    this.#sources = [this.#courier ?? {}, ...sources.map((source) => source(this))]
+    this.#sources = [this.#courier ?? {}, source?.(this) ?? {}]
   }
 
   get own(): readonly LocalChange[] {
@@ -86,12 +86,10 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     return this.#copy.state.doc.version()
   }
 
-  offer(change: ChangeRecord, isRelayed = false): Verdict {
+  offer(change: ChangeRecord): Verdict {
     if (!this.#isExchanging || (this.#ledger.withdrawn.size > 0 && !this.#ledger.isUnsure)) return 'blocked'
-    const verdict = this.#ledger.add(change, isRelayed && this.#connection !== undefined)
-    // A relayed change may release own ones.
-    if (isRelayed && this.own.length > 0 && verdict === 'applied') this.#copy.state.remote?.send()
-    else if (verdict === 'applied') this.#schedule()
+    const verdict = this.#ledger.add(change)
+    if (verdict === 'applied') this.#schedule()
     return verdict
   }
 
@@ -121,8 +119,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   follow(options: RemoteOptions, events: FollowedEvents): RemoteDocument {
     const ledger = this.#ledger
     const watched = this.#watch(events, () => this.#copy.state.remote === remote)
-    const batchesMax = () => (ledger.relayed.size > 0 ? provisionalLimits.batchesAheadMax : undefined)
-    const sending = { ...options, pending: () => ledger.sendable, batchesMax }
+    const sending = { ...options, pending: () => ledger.sendable }
     const remote: RemoteDocument = new WatchedRemote(sending, watched, {
       admits: (update) => ledger.admits(update),
       onSynced: (session, handle) => this.#synced(session, handle),
@@ -193,7 +190,6 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
       },
       onStored: (changes) => {
         this.#wasRefused = false
-        this.#ledger.onStored(changes)
         events.onStored?.(changes)
       },
       onUpdate: (payload, position) => {
@@ -214,7 +210,6 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   #suspended(): void {
     this.#connection = undefined
-    this.#ledger.onSuspended()
     if (this.#courier?.isSigning) this.#ledger.isUnsure = true
     for (const source of this.#sources) source.onSuspended?.()
   }
@@ -256,13 +251,13 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   /** A withdrawal is a peer's claim. It waits while the server may have the change. */
   #takeWithdrawn(): readonly LocalChange[] {
-    const { isUnsure, pending, relayed, withdrawn, overtaken } = this.#ledger
+    const { isUnsure, pending, withdrawn, overtaken } = this.#ledger
     if (this.#courier === undefined) {
       for (const name of overtaken) withdrawn.add(name)
       overtaken.clear()
     }
     if (isUnsure || withdrawn.size === 0) return []
-    const lost = pending.provisional.filter((change) => !relayed.has(change) && withdrawn.has(nameOf(change)))
+    const lost = pending.provisional.filter((change) => withdrawn.has(nameOf(change)))
     withdrawn.clear()
     return lost
   }

@@ -3,21 +3,19 @@
 import { refuse } from '@joinery/http-client/common'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
-import type { ClientContext } from '../document/context.ts'
 import { ProvisionalReplica, type Settings } from './replica.ts'
 import type { Source } from './types.ts'
 
 const TIMER_MS_MAX = 2 ** 31 - 1
 
-const settingsOf = new WeakMap<ClientContext, Settings>()
-
-/** Throws `CLIENT_ARGUMENT` if a document is open already. */
+/** Called once for a client. Throws `CLIENT_ARGUMENT` if a document is open already. */
 export function addSource(
   client: Client,
   source: Source,
-  { waitMsMax, courier }: Omit<Settings, 'sources'> = {},
+  settings: Omit<Settings, 'source'> = {},
 ): void {
-  const { context, documents, attach } = partsOf(client)
+  const { waitMsMax } = settings
+  const { documents, attach } = partsOf(client)
   const [open] = documents.living
   if (open) refuse('CLIENT_ARGUMENT', `call this function before opening documents: "${open.id}" is open`)
   if (waitMsMax !== undefined && !(Number.isFinite(waitMsMax) && waitMsMax > 0 && waitMsMax <= TIMER_MS_MAX)) {
@@ -26,19 +24,8 @@ export function addSource(
       `waitMsMax must be a number from 1 to ${TIMER_MS_MAX}, got the ${typeof waitMsMax} ${waitMsMax}`,
     )
   }
-  const before = settingsOf.get(context)
-  const settings = {
-    sources: [...(before?.sources ?? []), source],
-    waitMsMax: waitMsMax ?? before?.waitMsMax,
-    courier: courier ?? before?.courier,
-  }
-  settingsOf.set(context, settings)
-  if (before) return
   attach({
     takesProvisional: true,
-    extend(options, parts) {
-      const all = settingsOf.get(context) ?? settings
-      return new ProvisionalReplica(options, parts, options.isBackground ? { ...all, sources: [] } : all)
-    },
+    extend: (options, parts) => new ProvisionalReplica(options, parts, { ...settings, source: options.isBackground ? undefined : source }),
   })
 }

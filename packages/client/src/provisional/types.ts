@@ -1,4 +1,4 @@
-/** The interface between provisional changes and their sources: other pages, and the server before its flush. */
+/** The interface between provisional changes and the connections to other pages. */
 import type { ChangeRecord, Dot, FieldSpecs, VersionVector } from '@joinery/core'
 import type { AccessState, AuthorName, Peers } from '@joinery/sync'
 import type { DeliveryOutcome, DocumentSession, ExtensionFrame } from '@joinery/sync/internal'
@@ -20,12 +20,8 @@ export interface ProvisionalDocument {
   readonly hasProvisional: boolean
   /** Includes pending and provisional changes. */
   version(): VersionVector
-  /**
-   * Shows another node's change. The caller has checked its author's role.
-   * @param isRelayed whether the server has admitted it on the current subscription, and so will either store it or end
-   *   the subscription before it acknowledges anything else.
-   */
-  offer(change: ChangeRecord, isRelayed?: boolean): Verdict
+  /** Shows another node's change. The caller has checked its author's role. */
+  offer(change: ChangeRecord): Verdict
   /** Removes the provisional changes of these actors, each from the given counter on. */
   withdraw(from: readonly Dot[]): void
   /** Returns this node's changes beyond `version` that others may see, in causal order. */

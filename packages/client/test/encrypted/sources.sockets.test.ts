@@ -1,7 +1,5 @@
-/** Encrypted documents with the real sources of provisional changes. */
+/** Encrypted documents with the real source of provisional changes. */
 import { expect, it } from 'vitest'
-import { HeldStore } from '../../../server/test/early-relay/held-store.ts'
-import { receiveEarly } from '../../src/early.ts'
 import type { Client } from '../../src/index.ts'
 import { connectPages } from '../../src/webrtc.ts'
 import { FakeNetwork } from '../webrtc/fake-rtc.ts'
@@ -11,15 +9,14 @@ import { expectBody, until } from './support.ts'
 import { type Browser, startWorld } from './world.ts'
 
 async function start(onTab: (client: Client) => void) {
-  const disk = new HeldStore()
-  const world = await startWorld(manual, disk.store)
+  const world = await startWorld(manual)
   const [witness, ann, ben] = [
     await world.add('witness'),
     await world.add('ann', { onTab }),
     await world.add('ben', { onTab }),
   ]
   await shareWith(witness, ann, ben)
-  return { disk, witness, ann, ben }
+  return { witness, ann, ben }
 }
 
 async function typeInTurn(ann: Browser, ben: Browser): Promise<void> {
@@ -28,16 +25,6 @@ async function typeInTurn(ann: Browser, ben: Browser): Promise<void> {
   type(ben.tab.doc, 'B')
   await expectBody(ann.tab.doc, '>AB')
 }
-
-it('saves an edit behind a relayed one whose commit fails', async () => {
-  const { disk, witness, ann, ben } = await start((client) => receiveEarly(client, { waitMsMax: 50 }))
-  disk.hold()
-  await typeInTurn(ann, ben)
-  await ann.close()
-  disk.release(new Error('disk full'))
-  await ben.tab.doc.saved()
-  expect(await converge(witness, ben)).toBe('>B')
-})
 
 it('saves an edit behind that of a page that leaves during an outage', async () => {
   const { RTCPeerConnection } = new FakeNetwork()

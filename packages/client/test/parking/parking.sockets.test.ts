@@ -4,7 +4,6 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { memoryStore } from '@joinery/storage/memory'
 import { kinds } from '@joinery/sync'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { receiveEarly } from '../../src/early.ts'
 import { documentEncryption, openEncryption } from '../../src/encrypted.ts'
 import type { Client } from '../../src/index.ts'
 import { collection } from '../../src/lists/collection.ts'
@@ -130,15 +129,13 @@ describe('parking goes unnoticed', () => {
     })
   })
 
-  it('by early relay and direct connections', async () => {
+  it('by direct connections', async () => {
     const host = new Host()
     host.isShared = true
     const { RTCPeerConnection } = new FakeNetwork()
     const clients = [host.client('ann'), host.client('ben')] as const
     const direct = clients.map((client) => connectPages(client, { RTCPeerConnection }))
-    const early = host.client('cat')
-    receiveEarly(early)
-    const docs = [...(await pair(host, clients)), await join(early)]
+    const docs = await pair(host, clients)
     await until(() => direct.every(({ status }) => status.pages.length === 1))
     await expectSeamless(host, docs)
     const late = host.client('dan')

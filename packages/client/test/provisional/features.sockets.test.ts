@@ -77,6 +77,15 @@ it('a client without the feature lists the change as refused, until one with it 
   expect([witness.text, ben.doc.refused.list]).toEqual(['>AB', []])
 })
 
+it('a client without the feature sends the edits behind a change that the server has stored meanwhile', async () => {
+  const { anna, ben, witness } = await shown(600_000)
+  await ben.client.close()
+  await converge(anna, witness)
+  ben.line.restore()
+  await ben.connect().open('notes', schema).saved()
+  await expect.poll(() => witness.text).toBe('>AB')
+})
+
 it('a client without the feature discards all provisional changes, and sends none as its own', async () => {
   const { anna, ben, witness } = await shown(600_000)
   anna.type('C')

@@ -15,7 +15,6 @@ import { recoveryFeature } from '../recovery/feature.ts'
 
 type ObjectFeature = Feature<DocumentServiceOptions, Partial<DocumentService>>
 
-/** The early relay is absent, because Cloudflare holds back all output until writes are durable. */
 export const objectFeatures: readonly ObjectFeature[] = [
   historyFeature,
   recoveryFeature,

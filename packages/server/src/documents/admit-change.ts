@@ -2,6 +2,7 @@
  * Admission checks a change's author, type, dependencies and clock once, before the server stores it. No replica
  * rejects the change after that.
  */
+import { replicaOf } from '@joinery/core'
 import {
   applyRecords,
   type Change,
@@ -75,8 +76,11 @@ export function admit(
     if (header.incarnation !== doc.incarnation) {
       throw new SessionRefusal('incarnation_mismatch', 'the change belongs to another incarnation of the document')
     }
-    checkAuthor(change, rules.principal, rules.arrivals)
-    if (header.first + header.length - 1 <= doc.known(header.actor)) {
+    const isStored = header.first + header.length - 1 <= doc.known(header.actor)
+    // A device may have kept another's change as unconfirmed. Refusing it would block the edits behind it.
+    const isCopy = isStored && replicaOf(header.actor) !== rules.principal.node && !isForked(doc, change)
+    if (!isCopy) checkAuthor(change, rules.principal, rules.arrivals)
+    if (isStored) {
       checkSame(doc, change)
       applyRecords(doc, [change])
       return undefined
@@ -98,12 +102,12 @@ export function admit(
   }
 }
 
-/** Checks a change that is not in `version`, as far as possible without applying it. Throws `SessionRefusal`. */
-export function checkNew(doc: Doc, change: Change, rules: ChangeRules, version: Pick<Doc, 'known'> = doc): void {
+/** Checks a new change, as far as possible without applying it. Throws `SessionRefusal`. */
+function checkNew(doc: Doc, change: Change, rules: ChangeRules): void {
   if (rules.denied !== undefined) throw rules.denied
   checkPermission(change, rules)
   if (rules.full !== undefined) throw rules.full
-  checkDependencies(version, change.header)
+  checkDependencies(doc, change.header)
   if (change.header.timeMicros > timeMaxOf(rules)) tooFarAhead(rules)
   checkFields(doc, change, rules)
 }
@@ -124,13 +128,17 @@ function refuse(reason: string | undefined): void {
 }
 
 /** Compares chain checksums to detect a fork at an actor's latest change, even if it is no longer in the log. */
-function checkSame(doc: Doc, { header: { actor, first, length }, check }: ChangeRecord): void {
-  if (first + length - 1 === doc.known(actor) && check !== doc.checkOf(actor)) {
+function checkSame(doc: Doc, change: ChangeRecord): void {
+  if (isForked(doc, change)) {
     throw new SessionRefusal(
       'forked',
       'this actor has already made a different change with the same counter: the client storage may have been copied',
     )
   }
+}
+
+function isForked(doc: Doc, { header: { actor, first, length }, check }: ChangeRecord): boolean {
+  return first + length - 1 === doc.known(actor) && check !== doc.checkOf(actor)
 }
 
 /** Rejects a change with missing dependencies. Clients send changes in order, so the server never buffers any. */

@@ -53,19 +53,10 @@ export interface InboxOptions {
   readonly isDraining: () => boolean
 }
 
-/** Lets a feature follow the batches of one document. Its methods must not throw. */
-export interface InboxWatcher {
-  /** Called when a batch has been judged by the policy, in the order of admission. `queuedBytes` includes it. */
-  queued(batch: Batch, queuedBytes: number): void
-  /** Called when a batch has been stored or refused, before any session learns the outcome of its commit. */
-  answered(submission: Submission, verdict: Verdict): void
-}
-
 /** The document that an inbox belongs to. It is retained until all pending changes are stored or refused. */
 interface InboxDocument {
   readonly key: DocumentKey
   readonly recovery: RecoveryTurn
-  readonly watcher?: InboxWatcher | undefined
   retain(): void
   release(): void
 }
@@ -191,7 +182,6 @@ export class Inbox {
       return
     }
     this.#batches.push(batch)
-    this.#document.watcher?.queued(batch, this.#bytes)
     if (!this.#isStoring) void this.#storeAll()
   }
 
@@ -308,7 +298,6 @@ export class Inbox {
 
   #answer({ submission, changes, resolve, receivedMs }: WaitingBatch, verdict: Verdict): void {
     const { observer, scheduler, hooks } = this.#options
-    this.#document.watcher?.answered(submission, verdict)
     resolve(verdict)
     const seconds = (scheduler.nowMs() - receivedMs) / 1000
     observer?.operation('change', outcomeOfFailure(verdict.refusal), seconds)

@@ -17,7 +17,7 @@ import {
 import type { AccessLease } from '../access/lease.ts'
 import { nameAuthors } from './author.ts'
 import { CatchUps } from './catch-up.ts'
-import { Inbox, type InboxOptions, type InboxWatcher } from './inbox.ts'
+import { Inbox, type InboxOptions } from './inbox.ts'
 import { LiveAccess } from './live-access.ts'
 import type { FoundDocument } from './loaded-document.ts'
 import { ClaimedMigrations } from './lost-migrations.ts'
@@ -66,8 +66,6 @@ export class LiveDocument implements HostedDocument {
   incarnation: string
   /** The stream of the document's values, created when the first client subscribes over HTTP. */
   values: ValueStream | undefined
-  /** Set by a feature that follows changes before they are stored. */
-  watcher: InboxWatcher | undefined
   /** Submits a session's changes to the local inbox, or forwards them to another server. */
   readonly submit: HostedDocument['submit']
   readonly #inbox: Inbox

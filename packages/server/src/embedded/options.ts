@@ -42,8 +42,6 @@ export interface SyncServerOptions {
   readonly traces?: TraceOptions
   /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
   readonly tracer?: ApplicationTracer | undefined
-  /** Whether clients can use `receiveEarly`. Default: true, except on a store that servers can share. */
-  readonly earlyRelay?: boolean | undefined
   /** Whether a 410 response disables a webhook, or is retried like any other refusal. Default: `disable`. */
   readonly webhookGone?: 'disable' | 'retry' | undefined
   /** Allows webhooks to call this machine and private networks. By default, only public addresses are allowed. */

@@ -41,11 +41,6 @@ export function addServe(program: Command, environment: Environment, done: (stat
       choice('--console (SERVE_CONSOLE)', text, ['on', 'off']),
     )
     .option(
-      '--early-relay <on|off>',
-      'let clients ask for edits before they are stored; on unless the store is PostgreSQL (env EARLY_RELAY)',
-      (text) => choice('--early-relay (EARLY_RELAY)', text, ['on', 'off']),
-    )
-    .option(
       '--keep-history <versions>',
       `number of versions to keep per document, or "all" (env KEEP_HISTORY, default ${serviceLimits.historyVersionsMin})`,
       (text) => (text === 'all' ? Number.POSITIVE_INFINITY : wholeNumber('--keep-history (KEEP_HISTORY)', text)),

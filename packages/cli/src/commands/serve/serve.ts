@@ -65,7 +65,6 @@ export interface ServeOptions
   /** Whether to serve the console at `/console`. Default: on. */
   readonly console?: 'on' | 'off'
   /** Whether clients may receive changes before they are durable. Default: on, except with PostgreSQL. */
-  readonly earlyRelay?: 'on' | 'off'
   /** Let webhooks call this machine and private networks. */
   readonly privateWebhooks?: boolean
   /** Whether a 410 response disables a webhook, or is retried like any other refusal. Default: `disable`. */
@@ -111,7 +110,6 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
       limits: defined({ historyVersionsMin: options.keepHistory, compactionMsMin: options.compactEvery }),
       historyLimits: defined({ checkpointKeptMs: options.keepHistoryDays && options.keepHistoryDays * DAY_MS }),
       fileLimits: fileLimitsOf(options),
-      earlyRelay: options.earlyRelay && options.earlyRelay === 'on',
       privateWebhooks: options.privateWebhooks,
       webhookGone: options.webhookGone,
     })

@@ -78,7 +78,6 @@ export class BareRemote {
     this.#sender = new Sender({
       pending: options.pending,
       short,
-      batchesMax: options.batchesMax,
       maySend: () => this.#doc !== undefined && this.refusal === undefined && options.maySend?.() !== false,
     })
   }

@@ -71,8 +71,6 @@ export interface RemoteOptions {
   readonly make: (parts: readonly Uint8Array[]) => LocalDocument
   /** Returns the local changes that the server has not stored, oldest first. */
   readonly pending: () => readonly PendingChange[]
-  /** Returns how many batches may be unacknowledged. By default, four, or one while acknowledgements are late. */
-  readonly batchesMax?: () => number | undefined
   /** Keeps pending changes back while it returns false. Call `send` afterwards. @internal */
   readonly maySend?: (() => boolean) | undefined
   /** The log position to resume from, as passed to `onUpdate` in an earlier session. */

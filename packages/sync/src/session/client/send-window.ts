@@ -90,15 +90,14 @@ export class SendWindow {
     return true
   }
 
-  /** Returns the next batch to send, or undefined if there is nothing to send or `batchesMax` are in flight. */
+  /** Returns the next batch to send, or undefined if there is nothing to send or too many are in flight. */
   next(
     pending: readonly PendingChange[],
     bytesMax: number,
     nowMs: number,
     shortener?: ShortBundleWriter,
-    batchesMax: number = this.#isLate ? 1 : BATCHES_AHEAD_MAX,
   ): Batch | undefined {
-    if (this.#batches.length >= batchesMax) return undefined
+    if (this.#batches.length >= (this.#isLate ? 1 : BATCHES_AHEAD_MAX)) return undefined
     if (this.#recovery?.batch === 0) {
       this.#recovery.batch = this.#number + 1
       return this.#send([], this.#recovery.snapshot, nowMs)

@@ -13,7 +13,6 @@ export interface SenderOptions {
   /** Returns whether pending changes may be sent. A recovery snapshot is sent regardless. */
   readonly maySend: () => boolean
   readonly short: ShortBundles | undefined
-  readonly batchesMax?: (() => number | undefined) | undefined
 }
 
 export class Sender {
@@ -60,11 +59,11 @@ export class Sender {
   flush(): void {
     const session = this.#session
     if (session === undefined || this.#isHolding) return
-    const { pending, maySend, batchesMax, short } = this.#options
+    const { pending, maySend, short } = this.#options
     const bytesMax = session.frameBytesMax - frameOverheadBytes
     while (this.#uploading === 0 && (maySend() || this.window.hasRecovery)) {
       if (short && session.shortens) this.#shortener ??= new short.Writer()
-      const batch = this.window.next(pending(), bytesMax, session.nowMs(), this.#shortener, batchesMax?.())
+      const batch = this.window.next(pending(), bytesMax, session.nowMs(), this.#shortener)
       if (batch === undefined) return
       const { number, restart } = batch
       const payload = session.packer?.pack(batch.payload) ?? batch.payload
