@@ -13,11 +13,7 @@ import { shrinkDeclarations, shrinkModule } from './shrink.mjs'
 const PACKAGES = ['core', 'client', 'http-client', 'codemirror', 'prosemirror', 'tiptap']
 const NODE_ONLY = /\/(node|file-queue|sqlite-queue)$/
 /** Entry points of the other packages, which are mostly for servers. */
-const FURTHER_ENTRIES = [
-  'joinery/storage/key-value',
-  'joinery/storage/memory',
-  'joinery/sync',
-]
+const FURTHER_ENTRIES = ['joinery/storage/key-value', 'joinery/storage/memory', 'joinery/sync']
 
 const DESCRIPTION =
   'Joinery for pages: documents, the client SDK, React hooks and editor bindings, without dependencies.'

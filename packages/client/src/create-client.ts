@@ -8,8 +8,8 @@
  *     await list.saved()
  */
 
-import { shortBundles } from '@joinery/sync/internal'
 import { refuse } from '@joinery/http-client/common'
+import { shortBundles } from '@joinery/sync/internal'
 import { defaultStorage } from './browser/browser-storage.ts'
 import { LiveClient } from './client/live-client.ts'
 import type { Client } from './client/types.ts'
@@ -34,7 +34,8 @@ const LOCAL_SERVER = 'http://localhost:8080'
  */
 export function createClient(options: ClientOptions): Client {
   const { tenant, url = globalThis.location?.origin ?? LOCAL_SERVER, storage = defaultStorage(tenant) } = options
-  if (typeof storage === 'string' && storage !== 'memory') refuse('CLIENT_ARGUMENT', '"storage" must be a store or "memory"')
+  if (typeof storage === 'string' && storage !== 'memory')
+    refuse('CLIENT_ARGUMENT', '"storage" must be a store or "memory"')
   return new LiveClient({ ...options, url, storage: storage === 'memory' ? undefined : storage }, [
     presence,
     migrations,

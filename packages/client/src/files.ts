@@ -12,11 +12,11 @@ import { facadeOf, unproxied } from '@joinery/http-client/internal'
 import { browserFileStorage } from './browser/file-storage.ts'
 import { type ClientParts, partsOf } from './client/parts.ts'
 import type { Client } from './client/types.ts'
+import { untilSent } from './common/until-sent.ts'
+import type { ClientContext } from './document/context.ts'
 import { fileCaches } from './files/cache.ts'
 import { cipherOf } from './files/cipher.ts'
 import { filesInClientStorage } from './files/client-storage.ts'
-import { untilSent } from './common/until-sent.ts'
-import type { ClientContext } from './document/context.ts'
 import { blobOf, checkFile, harmlessType } from './files/content.ts'
 import { Downloads } from './files/downloads.ts'
 import { giveWayToDocuments } from './files/give-way.ts'
@@ -286,7 +286,7 @@ class ClientFiles implements Files {
   }
 
   #requireOpen(): void {
-    if (this.isClosed) throw new ClientError('CLIENT_CLOSED', 'the file store was closed')
+    if (this.isClosed || this.#parts.closed) throw new ClientError('CLIENT_CLOSED', 'the file store was closed')
   }
 
   /** Refreshes the upload queue, retrying until the owner of every unsent file is known. */

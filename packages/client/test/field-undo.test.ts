@@ -1,4 +1,5 @@
 /** Undo that is limited to fields leaves the others alone, and shares the document's history. */
+import { discard } from './support/discard.ts'
 import { defineSchema, list, lww, richText, struct, text } from '@joinery/core'
 import { withDefaults } from '@joinery/core/defaults'
 import { limitUndo } from '@joinery/core/undo'
@@ -13,7 +14,7 @@ async function open() {
     throw new Error('offline')
   }
   const client = createClient({ url: 'http://localhost', tenant: 'home', nodeId: 'phone', openSocket })
-  onTestFinished(() => client.close())
+  onTestFinished(() => discard(client))
   const doc = client.open('issue', withDefaults(defineSchema(fields), { status: 'open' }))
   await doc.ready
   return { doc, shown: () => [`${doc.root.notes}`, doc.root.status.value] }

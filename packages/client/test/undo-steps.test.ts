@@ -1,4 +1,5 @@
 /** What one undo takes back: typing in one text, or one other action. */
+import { discard } from './support/discard.ts'
 import { defineSchema, list, lww, orMap, pnCounter, text } from '@joinery/core'
 import { beforeEach, expect, it } from 'vitest'
 import { cleanUpAfterEach } from '../../../scripts/vitest/cleanup.ts'
@@ -32,7 +33,7 @@ beforeEach(async () => {
   await doc.ready
   expect(doc.undo.canUndo).toBe(false)
 })
-cleanUpAfterEach(() => client.close())
+cleanUpAfterEach(() => discard(client))
 
 function type(letters: string, edit: (letter: string) => void, pauseMs = 100): void {
   for (const letter of letters) {

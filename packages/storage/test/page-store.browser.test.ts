@@ -118,7 +118,10 @@ test('stores nothing of a commit that exceeds the quota', async () => {
   expect(await store.commit(commit(0))).toEqual(await store.log(key, all))
 })
 
-test.each([[{}, 1], [{ persist: false }, 0]])('with the options %j, asks %i times to keep the data', async (options, count) => {
+test.each([
+  [{}, 1],
+  [{ persist: false }, 0],
+])('with the options %j, asks %i times to keep the data', async (options, count) => {
   const page = await newPage()
   await page.evaluate('globalThis.asked = 0; navigator.storage.persist = async () => void (asked += 1); undefined')
   await openIn(page, { name: 'persistent', ...options })
@@ -130,9 +133,14 @@ test.each([1, 2, 3, 4])('format %i is read whole for an import, and stays unchan
   const json = (file: string) => JSON.parse(readFileSync(new URL(file, goldenFile), 'utf8'))
   await restore(page, name, json(`indexeddb-format-${format}.golden.json`))
   const before = await dump(page, name)
-  const found = await page.evaluate((of) => (globalThis as unknown as { storePage: StorePage }).storePage.read(of), name)
+  const found = await page.evaluate(
+    (of) => (globalThis as unknown as { storePage: StorePage }).storePage.read(of),
+    name,
+  )
   expect(await dump(page, name)).toEqual(before)
-  const inHex = JSON.stringify(found, (_, value) => (value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value))
+  const inHex = JSON.stringify(found, (_, value) =>
+    value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value,
+  )
   // What the store that wrote these formats read from them.
   expect(JSON.parse(inHex)).toEqual(json('indexeddb-contents.golden.json')[format])
 })

@@ -120,7 +120,7 @@ export class Page {
   start(use: (doc: Board) => Promise<unknown>): Promise<void> {
     return this.run((doc) => {
       use(doc).catch((error: { code?: string }) => {
-        if (!/^CLIENT_(REFUSED|NOT_REFUSED|CLOSED|STORAGE)/.test(error.code ?? '')) throw error
+        if (!/^CLIENT_(REFUSED|NOT_REFUSED|CLOSED|STORAGE|UNSENT)/.test(error.code ?? '')) throw error
       })
     })
   }

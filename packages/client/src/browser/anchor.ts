@@ -3,21 +3,23 @@
  * which the store is deleted. Every page checks the anchor before it writes, so an erasure never takes what was written
  * after it.
  */
-import { withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
+
 import { watchAnchor } from '@joinery/storage/internal/indexeddb-anchor'
+import { withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
 import {
   openPageStore,
   type PageStore,
   type PageStoreOptions,
   pageDatabaseName,
 } from '@joinery/storage/internal/page-store'
+import type { Store } from '@joinery/sync'
 import type { Bus } from '../tabs/bus.ts'
 import { removeKeys } from './local-write-ahead.ts'
 import { earlierKeys } from './migrations/keys.ts'
 
 const NAME = 'client/anchor'
 
-export interface AnchoredPage {
+interface AnchoredPage {
   readonly name: string
   readonly factory: IDBFactory
   readonly answerMsMax: number
@@ -25,8 +27,19 @@ export interface AnchoredPage {
   readonly bus: Bus | undefined
 }
 
+/** An open store, and the page around it. */
+export interface StoreInPage extends AnchoredPage {
+  /** Undefined without Web Locks. */
+  readonly locks: LockManager | undefined
+  readonly store: Store
+}
+
 /** @param creates whether a store that has no anchor gets one. */
-export async function openAnchored(options: PageStoreOptions, page: AnchoredPage, creates: boolean): Promise<PageStore> {
+export async function openAnchored(
+  options: PageStoreOptions,
+  page: AnchoredPage,
+  creates: boolean,
+): Promise<PageStore> {
   const { name, factory, answerMsMax, bus } = page
   let isErased = false
   const erase = (): void => {

@@ -11,7 +11,7 @@ import { whenPutAside } from '../tabs/page-locks.ts'
 import { orNothing, sharedStorage } from '../tabs/shared-storage.ts'
 import { clearShelf, tabShelf } from '../tabs/tab-shelf.ts'
 import { tabsPlatform } from '../tabs/tabs-platform.ts'
-import { type AnchoredPage, openAnchored } from './anchor.ts'
+import { openAnchored, type StoreInPage } from './anchor.ts'
 import { storedDeviceId } from './device-id.ts'
 import { localWriteAhead } from './local-write-ahead.ts'
 import { earlierKeys } from './migrations/keys.ts'
@@ -24,13 +24,6 @@ export const CLIENTS = 'clients'
 export interface BrowserStorageOptions extends PageStoreOptions {
   /** Overrides browser APIs. Defaults to the browser's globals. */
   readonly platform?: NonNullable<PageStoreOptions['platform']> & Partial<TabsPlatform>
-}
-
-/** An open store, and the page around it. */
-export interface StoreInPage extends AnchoredPage {
-  /** Undefined without Web Locks. */
-  readonly locks: LockManager | undefined
-  readonly store: Store
 }
 
 /**

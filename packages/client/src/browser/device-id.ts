@@ -1,6 +1,7 @@
 /** Generates and stores the id that identifies this browser as a device. */
-import { withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
+
 import { valuesInOrigin } from '@joinery/storage/internal/indexeddb-existing'
+import { withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
 import { randomName } from '../common/host.ts'
 import { NODES_PREFIX } from '../local/records.ts'
 import type { DeviceIdPlace } from '../local/storage-provider.ts'

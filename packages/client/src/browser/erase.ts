@@ -21,7 +21,8 @@ import { becomeSoleTab } from './sole-tab.ts'
  * @param name the name given to `browserStorage`, or else the tenant.
  */
 export async function eraseStorage(name: string): Promise<void> {
-  if (typeof name !== 'string' || name === '') throw new ClientError('CLIENT_ARGUMENT', 'expected the name of a storage')
+  if (typeof name !== 'string' || name === '')
+    throw new ClientError('CLIENT_ARGUMENT', 'expected the name of a storage')
   const platform = tabsPlatform(undefined)
   const bus = platform && new Bus(name, platform)
   const life = new AbortController()

@@ -1,7 +1,14 @@
 /** Stores a client's files in a separate IndexedDB database that all tabs share. */
 import { openExisting } from '@joinery/storage/internal/indexeddb-existing'
 import { isFull } from '../files/room.ts'
-import { type FileStorage, type FileTabs, isOfStorage, type KeptFile, memoryFileStorage, nameOfKey } from '../files/storage.ts'
+import {
+  type FileStorage,
+  type FileTabs,
+  isOfStorage,
+  type KeptFile,
+  memoryFileStorage,
+  nameOfKey,
+} from '../files/storage.ts'
 import { tabsOf } from './file-tabs.ts'
 import { ReadBlobs } from './read-blobs.ts'
 
@@ -61,7 +68,7 @@ export async function eraseFiles(storageName: string): Promise<void> {
     for (const file of await files.list()) {
       if (!isOfStorage(file, storageName)) continue
       await files.remove(file)
-      // Clients of other storages would restore an unsent file that has vanished unannounced.
+      // Clients of other storages keep the record of an unsent file that vanishes unannounced.
       tabs?.tell({ kind: 'changed', removed: nameOfKey(file) })
     }
   } finally {

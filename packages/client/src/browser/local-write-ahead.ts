@@ -17,10 +17,7 @@ export const keysIn = (texts: Storage, prefix: string): string[] =>
  * @param name the name of the storage.
  * @param isGone resolves to true if no other open page uses the actor.
  */
-export function localWriteAhead(
-  name: string,
-  isGone: (actor: ActorId) => Promise<boolean>,
-): WriteAhead | undefined {
+export function localWriteAhead(name: string, isGone: (actor: ActorId) => Promise<boolean>): WriteAhead | undefined {
   const texts = localTexts()
   if (texts === undefined) return undefined
   const all = prefixOf(name)

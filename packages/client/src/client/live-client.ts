@@ -208,9 +208,10 @@ export class LiveClient implements Client, ClientParts {
   }
 
   close(): Promise<void> {
-    if (this.closed) return this.closed.catch(() => {
-      // The first call has reported what was lost.
-    })
+    if (this.closed)
+      return this.closed.catch(() => {
+        // The first call has reported what was lost.
+      })
     this.closed = this.#close()
     return this.closed
   }

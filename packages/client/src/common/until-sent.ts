@@ -23,18 +23,24 @@ export function untilSent({ host, limits }: { host: Host; limits: LiveLimits }, 
     function end(): void {
       cancel?.()
       unlisten()
-      if (unsent.left() === 0) return resolve()
+      if (unsent.left() === 0) {
+        resolve()
+        return
+      }
       const cause = unsent.cause()
       const reason = cause?.message ?? 'the server has not stored them in time'
-      reject(new ClientError('CLIENT_UNSENT', `closed with unsent ${unsent.what} that no storage has: ${reason}`, { cause }))
+      reject(
+        new ClientError('CLIENT_UNSENT', `closed with unsent ${unsent.what} that no storage has: ${reason}`, { cause }),
+      )
     }
     function check(): void {
       const left = unsent.left()
-      if (left === 0 || unsent.isStuck()) return end()
-      if (left >= least) return
-      least = left
-      cancel?.()
-      cancel = host.setTimer(limits.closeTimeoutMs, end)
+      if (left === 0 || unsent.isStuck()) end()
+      else if (left < least) {
+        least = left
+        cancel?.()
+        cancel = host.setTimer(limits.closeTimeoutMs, end)
+      }
     }
     check()
   })

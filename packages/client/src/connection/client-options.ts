@@ -18,8 +18,8 @@ export interface ClientOptions {
   /** The tenant whose documents the client accesses. Tenants share no documents. */
   readonly tenant: string
   /**
-   * This device's id, unique within the tenant: 1 to 128 bytes of text. Use one id per storage. Default: the id that the
-   * storage was last used with, or else a random one.
+   * This device's id, unique within the tenant: 1 to 128 bytes of text. Use one id per storage. Default: the id that
+   * the storage was last used with, or else a random one.
    */
   readonly nodeId?: string
   /** An API key or token, or a function that returns a current one. Omit it if the server requires no credentials. */

@@ -46,8 +46,7 @@ export interface ContextHooks extends Pick<ConnectionHooks, 'offline'> {
   readonly takesProvisional?: true
 }
 
-export interface ClientContext
-  extends Pick<ResolvedOptions, 'url' | 'fetch' | 'tenant' | 'user' | 'randomBytes'> {
+export interface ClientContext extends Pick<ResolvedOptions, 'url' | 'fetch' | 'tenant' | 'user' | 'randomBytes'> {
   /** The device's id. It is final once `named` has resolved, and so whenever the storage is open. */
   readonly nodeId: string
   readonly named: Promise<unknown> | undefined

@@ -3,13 +3,13 @@ import type { FieldSpecs } from '@joinery/core'
 import { refusedError } from '../common/refused-error.ts'
 import type { DocumentTabs } from '../local/document-tabs.ts'
 import { isEpochCurrent, retireActors } from '../local/epoch.ts'
-import { storeCode } from '../local/storage-error.ts'
 import { loadReplica } from '../local/load.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { LogWriter } from '../local/log-writer.ts'
 import { editIdOf } from '../local/pending-changes.ts'
 import { type DocRecord, leftName, type StashedEdit } from '../local/records.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
+import { storeCode } from '../local/storage-error.ts'
 import type { OpenStorage, Tabs } from '../local/storage-provider.ts'
 import { StoredDocument } from '../local/stored-document.ts'
 import type { StashedEdits } from '../refusals/stashed-edits.ts'
@@ -132,7 +132,8 @@ export class Persistence<S extends FieldSpecs> {
 
   /** Resolves when everything so far is written, or is being sent from memory. */
   async flushOrSend(): Promise<void> {
-    if (!this.copy.isAhead) await Promise.race([this.log.flush(), new Promise<void>((resolve) => this.#awaitingRound.push(resolve))])
+    if (!this.copy.isAhead)
+      await Promise.race([this.log.flush(), new Promise<void>((resolve) => this.#awaitingRound.push(resolve))])
   }
 
   /** Returns the cursor once it is at the end of the log, or undefined if the whole document has to be read. */

@@ -138,8 +138,8 @@ export interface LiveDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue 
   readonly undo: Undo
   /**
    * Releases the handle. The document closes after one call per `open`. Resolves when its edits are stored locally; a
-   * client with storage sends them once it is online. Without a storage they are sent first. If that fails, the document
-   * is closed too, and the call rejects with `CLIENT_UNSENT`.
+   * client with storage sends them once it is online. Without a storage they are sent first. If that fails, the
+   * document is closed too, and the call rejects with `CLIENT_UNSENT`.
    */
   close(): Promise<void>
 }

@@ -91,7 +91,9 @@ async function write(store: Store, kept: KeptFile, content: Blob | undefined): P
   try {
     if (content && !before?.isComplete) await writeRecord(store, { kept, pieces, isComplete: false })
     for (let first = 0; content && first < pieces; first += PIECES_AT_ONCE) {
-      const bytes = new Uint8Array(await content.slice(first * PIECE_BYTES, (first + PIECES_AT_ONCE) * PIECE_BYTES).arrayBuffer())
+      const bytes = new Uint8Array(
+        await content.slice(first * PIECE_BYTES, (first + PIECES_AT_ONCE) * PIECE_BYTES).arrayBuffer(),
+      )
       const writes = Array.from({ length: Math.ceil(bytes.length / PIECE_BYTES) }, (_, i) =>
         store.setValue(pieceName(kept, first + i), toBase64(bytes.subarray(i * PIECE_BYTES, (i + 1) * PIECE_BYTES))),
       )

@@ -18,7 +18,6 @@ import type { AccessState, NewEntry, Position } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
 import { drawActor, randomName } from '../common/host.ts'
 import { ChangeAuthors } from './change-authors.ts'
-import type { WriteAhead } from './storage-provider.ts'
 import type { DocumentTabs } from './document-tabs.ts'
 import type { ReplicaExtension } from './extension.ts'
 import type { LogWriter } from './log-writer.ts'
@@ -29,6 +28,7 @@ import { makeRepair } from './repairs.ts'
 import { baseSnapshotOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
 import type { Timing } from './retry.ts'
 import { SaveWaiters } from './save-waiters.ts'
+import type { WriteAhead } from './storage-provider.ts'
 import { writePosition } from './stored-log.ts'
 import type { LiveDocEvent } from './types.ts'
 
@@ -254,10 +254,11 @@ export class LocalCopy<S extends FieldSpecs> {
     if (seed) this.add(state, readChangeRecord(seed))
     const change = localChange(record, this.nextOrder(), 'made')
     state.pending.push(change)
-    if (!this.log) return this.written(state, [change])
-    context.writeAhead?.put(this.#scope, id, change)
-    void this.log.write()
-    if (this.isAhead) this.sendAhead()
+    if (this.log) {
+      context.writeAhead?.put(this.#scope, id, change)
+      void this.log.write()
+      if (this.isAhead) this.sendAhead()
+    } else this.written(state, [change])
   }
 
   /**

@@ -230,10 +230,7 @@ export class LogWriter {
   async #replace(stored: StoredDocument, epoch: string, replacement: Replacement): Promise<void> {
     const { pending, stashed } = replacement
     const { state } = this.#copy
-    const entries = [
-      ...baseEntriesOf(replacement),
-      ...pending.map(entryOf),
-    ]
+    const entries = [...baseEntriesOf(replacement), ...pending.map(entryOf)]
     const record = { ...this.#compose(stored, epoch), stored: 0, former: [], timed: true }
     if (stashed?.length) await stored.stash(stored.generation, stashed)
     await stored.replace(state.doc.incarnation, entries, record, () => {

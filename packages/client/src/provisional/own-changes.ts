@@ -7,10 +7,7 @@ import { changesIn, recordOf } from './changes.ts'
 import type { Content } from './content.ts'
 
 /** Returns the own changes for the session. Those behind a change that the server may lack appear as unwritten. */
-export function forServer(
-  pending: readonly LocalChange[],
-  node: string,
-): LocalChange[] {
+export function forServer(pending: readonly LocalChange[], node: string): LocalChange[] {
   const own: LocalChange[] = []
   let isHeld = false
   for (const change of pending) {

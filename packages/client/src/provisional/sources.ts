@@ -9,11 +9,7 @@ import type { Source } from './types.ts'
 const TIMER_MS_MAX = 2 ** 31 - 1
 
 /** Called once for a client. Throws `CLIENT_ARGUMENT` if a document is open already. */
-export function addSource(
-  client: Client,
-  source: Source,
-  settings: Omit<Settings, 'source'> = {},
-): void {
+export function addSource(client: Client, source: Source, settings: Omit<Settings, 'source'> = {}): void {
   const { waitMsMax } = settings
   const { documents, attach } = partsOf(client)
   const [open] = documents.living
@@ -26,6 +22,7 @@ export function addSource(
   }
   attach({
     takesProvisional: true,
-    extend: (options, parts) => new ProvisionalReplica(options, parts, { ...settings, source: options.isBackground ? undefined : source }),
+    extend: (options, parts) =>
+      new ProvisionalReplica(options, parts, { ...settings, source: options.isBackground ? undefined : source }),
   })
 }

@@ -35,7 +35,8 @@ async function openTab(options: { tenant: string; storage?: 'memory' } = { tenan
   }
 }
 
-const databasesOf = (page: Page) => page.evaluate(async () => (await indexedDB.databases()).map(({ name }) => name).sort())
+const databasesOf = (page: Page) =>
+  page.evaluate(async () => (await indexedDB.databases()).map(({ name }) => name).sort())
 
 test('a page uses its origin and stores its edits, under a name that outlasts localStorage', async () => {
   const first = await openTab()
@@ -68,12 +69,17 @@ test('erasing a storage closes its clients in all tabs, and leaves only the data
   await expect(second.add('later')).rejects.toThrow('closed')
   expect(await databasesOf(first.page)).toEqual(['acme', 'joinery-files', 'joinery-pages:other'])
   for (const { page } of [first, second])
-    await expect.poll(() => page.evaluate(() => Object.keys({ ...localStorage, ...sessionStorage }))).toEqual(['joinery-device'])
+    await expect
+      .poll(() => page.evaluate(() => Object.keys({ ...localStorage, ...sessionStorage })))
+      .toEqual(['joinery-device'])
   const files = await first.page.evaluate(`new Promise((resolve) => {
     indexedDB.open('joinery-files').onsuccess = ({ target }) => {
       target.result.transaction('contents').objectStore('contents').getAllKeys().onsuccess = (e) => resolve(e.target.result)
     }
   })`)
   expect(files).toEqual([expect.stringContaining('other')])
-  expect([await (await openTab()).items(), await (await openTab({ tenant: 'other' })).items()]).toEqual([[], ['secret']])
+  expect([await (await openTab()).items(), await (await openTab({ tenant: 'other' })).items()]).toEqual([
+    [],
+    ['secret'],
+  ])
 })

@@ -10,6 +10,7 @@ export interface Visit {
   readonly url: string
   readonly user: string
   readonly lacksStorage?: boolean
+  readonly hasDefaultStorage?: boolean
   /** Finds or creates the key as an earlier release does, and passes it as `deviceKey`. */
   readonly isEarlier?: boolean
 }
@@ -34,10 +35,10 @@ export class KeyPage {
   readonly keys: Encryption
   readonly #name: string
 
-  constructor({ url, user, lacksStorage, isEarlier }: Visit) {
+  constructor({ url, user, lacksStorage, hasDefaultStorage, isEarlier }: Visit) {
     this.#name = lacksStorage ? '' : STORAGE
     const storage = lacksStorage ? { storage: 'memory' as const } : { storage: browserStorage({ name: STORAGE }) }
-    this.client = createClient({ url, tenant: 'acme', nodeId: 'browser', auth: user, user, ...storage })
+    this.client = createClient({ url, tenant: 'acme', nodeId: 'browser', auth: user, user, ...(!hasDefaultStorage && storage) })
     const deviceKey = isEarlier ? { deviceKey: earlierSecret(this.#name) } : {}
     this.keys = openEncryption(this.client, { documents: 'private/', ...deviceKey })
   }

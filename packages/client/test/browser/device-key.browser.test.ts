@@ -58,6 +58,12 @@ it('keeps a non-extractable key that an earlier release finds, and that outlives
   expect((await visit()).status).toEqual(status)
 })
 
+it('a page that had no storage is the same device with the default one', async () => {
+  const { visit } = await start()
+  const { status } = await visit({ lacksStorage: true, isEarlier: true })
+  expect((await visit({ hasDefaultStorage: true })).status).toEqual(status)
+})
+
 it('stores its key again when the browser clears the data', async () => {
   const { visit, clear } = await start()
   const { status, stored } = await visit()

@@ -2,11 +2,11 @@
 import { defineSchema, list } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
-import { DamagedRecordError, StoreError } from '@joinery/sync/internal/store'
+import { DamagedRecordError } from '@joinery/sync/internal/store'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { openReader } from '../../../storage/src/indexeddb/migrations/reader.ts'
+import type { StoreInPage } from '../../src/browser/anchor.ts'
 import { importEarlier } from '../../src/browser/migrations/import-earlier.ts'
-import type { StoreInPage } from '../../src/browser/browser-storage.ts'
 import { type Client, createClient } from '../../src/index.ts'
 import { loadRecord, loadStashed } from '../../src/local/load.ts'
 import { leftName, listName, readLeft, stashedPrefix } from '../../src/local/records.ts'
@@ -92,7 +92,9 @@ test('an import that ends at any write is completed by the next one', async () =
 test('while an earlier tab owns its database, the storage counts as unavailable', async () => {
   const { earlier, store, reader, locks, run } = device()
   await visit(earlier, adding('a'))
-  const leave = await new Promise<() => void>((held) => void locks.request('joinery:app', {}, () => new Promise<void>(held)))
+  const leave = await new Promise<() => void>(
+    (held) => void locks.request('joinery:app', {}, () => new Promise<void>(held)),
+  )
   const signal = AbortSignal.timeout(50)
   vi.spyOn(AbortSignal, 'timeout').mockReturnValueOnce(signal)
   onTestFinished(() => void vi.restoreAllMocks())

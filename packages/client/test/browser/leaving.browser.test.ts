@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { sdkPages, type Tab } from './pages.ts'
 
-const { started, line, newTab, browser, stored } = sdkPages()
+const { started, line, newTab } = sdkPages()
 
 const labels = Array.from({ length: 50 }, (_, i) => `last ${String(i).padStart(2, '0')}`)
 

@@ -106,17 +106,7 @@ async function hold(name: string): Promise<void> {
 }
 
 const sdk: SdkPage = {
-  start({
-    url,
-    nodeId,
-    database,
-    id = 'shared',
-    type = 'doc',
-    lacks,
-    answerMsMax,
-    markDelayMs = 20,
-    overHttp,
-  }) {
+  start({ url, nodeId, database, id = 'shared', type = 'doc', lacks, answerMsMax, markDelayMs = 20, overHttp }) {
     const platform: BrowserStorageOptions['platform'] = lacks === undefined ? {} : { [lacks]: undefined }
     client = createClient({
       url,

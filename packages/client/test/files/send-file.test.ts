@@ -1,8 +1,11 @@
-import { expect, test } from 'vitest'
+import { sendPart as request } from '@joinery/http-client/file-requests'
+import { expect, test, vi } from 'vitest'
 import { FileLedger } from '../../src/files/ledger.ts'
 import { type Sending, sendFile } from '../../src/files/send-file.ts'
 import { type KeptFile, memoryFileStorage } from '../../src/files/storage.ts'
 import { hashOf } from './world.ts'
+
+vi.mock('@joinery/http-client/file-requests', () => ({ sendPart: vi.fn() }))
 
 /** A queued file of two parts. */
 async function start() {
@@ -12,8 +15,8 @@ async function start() {
   const ledger = new FileLedger(memoryFileStorage(), async () => {})
   await ledger.put(kept, () => kept, new Blob(['ab']))
   const send = (sendPart: unknown) => {
-    const request = (_: number, run: (requests: object) => Promise<unknown>) => run({ sendPart })
-    const sending = { ledger, transfer: { partBytes: 1, request }, owner: { scope: async () => 's' }, onProgress() {} }
+    vi.mocked(request).mockImplementation(sendPart as typeof request)
+    const sending = { ledger, transfer: { partBytes: 1, request: (_: number, run: () => unknown) => run() }, owner: { scope: async () => 's' }, onProgress() {} }
     return sendFile(kept, sending as unknown as Sending)
   }
   return { kept, ledger, send }

@@ -1,34 +1,36 @@
 /** Closing a document or a client that has no storage. */
 import { defineSchema, lww } from '@joinery/core'
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { startServer } from '../../../server/test/live/harness.ts'
+import { startPeople } from '../../../server/test/live/people.ts'
 import { openFiles } from '../../src/files.ts'
 import type { Client, ClientOptions, OpenDoc } from '../../src/index.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { client, until } from './support.ts'
 
 const schema = defineSchema({ title: lww<string>(), locked: lww<string>() })
+const auth = 'backend'
 let url: string
 let line: CuttableLine
 
 beforeEach(async () => {
-  const { server } = await startServer({
+  const server = await startPeople({
+    files: 'memory:',
     policy: (request) => request.action !== 'write' || !request.fields.includes('locked') || 'this field is locked',
   })
   url = server.url
-  line = await startProxy(server.port)
+  line = await startProxy(Number(new URL(url).port))
   onTestFinished(() => line.close())
 })
 
 async function opened(options?: Partial<ClientOptions>) {
-  const device = client(line.url, 'back-end', options)
+  const device = client(line.url, 'back-end', { auth, ...options })
   const doc = device.open('issue', schema)
   await doc.ready
   return { device, doc }
 }
 
 async function onServer() {
-  const doc = client(url, 'reader').open('issue', schema)
+  const doc = client(url, 'reader', { auth }).open('issue', schema)
   await doc.loaded
   return doc.toJSON()
 }
@@ -72,7 +74,7 @@ it('closing a client without a storage uploads its files first, or rejects', asy
   online.doc.change(({ title }) => title.set('With a file'))
   const file = await openFiles(online.device).add(online.doc, new Blob(['a picture']))
   await online.device.close()
-  expect(await (await openFiles(client(url, 'reader')).read('issue', file)).text()).toBe('a picture')
+  expect(await (await openFiles(client(url, 'reader', { auth })).read('issue', file)).text()).toBe('a picture')
   line.cut()
   await until(() => !offline.device.status.online)
   await openFiles(offline.device).add(offline.doc, new Blob(['another']))

@@ -139,7 +139,9 @@ export class Computer {
       get(disk, name: string) {
         if (name === 'identity') return { ...disk.identity, continuous: true }
         const value: unknown = Reflect.get(disk, name)
-        return typeof value === 'function' ? (...args: unknown[]) => call(name, args, () => value.apply(disk, args)) : value
+        return typeof value === 'function'
+          ? (...args: unknown[]) => call(name, args, () => value.apply(disk, args))
+          : value
       },
     })
   }

@@ -4,7 +4,7 @@ import { defineSchema, list } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { type Store, StoreError } from '@joinery/sync'
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest'
-import { startServer } from '../../../server/test/live/harness.ts'
+import { startPeople } from '../../../server/test/live/people.ts'
 import { openFiles } from '../../src/files.ts'
 import { type Client, type ClientOptions, createClient } from '../../src/index.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
@@ -14,12 +14,13 @@ const schema = defineSchema({ items: list<string>() })
 let line: CuttableLine
 
 beforeEach(async () => {
-  line = await startProxy((await startServer()).server.port)
+  const { url } = await startPeople({ files: 'memory:' })
+  line = await startProxy(Number(new URL(url).port))
   onTestFinished(() => line.close())
 })
 
 function start(options: Partial<ClientOptions> = {}): Client {
-  const made = createClient({ url: line.url, tenant: 'acme', ...options })
+  const made = createClient({ url: line.url, tenant: 'acme', auth: 'backend', ...options })
   clients.push(made)
   return made
 }
@@ -81,7 +82,9 @@ it('a file that does not fit in the storage is refused, and leaves nothing there
   const storage = memoryStore()
   const write = storage.setValue.bind(storage)
   vi.spyOn(storage, 'setValue').mockImplementation((name, value) =>
-    value && /^client\/file-piece.*\/2$/.test(name) ? Promise.reject(new StoreError('STORE_FULL', 'no space')) : write(name, value),
+    value && /^client\/file-piece.*\/2$/.test(name)
+      ? Promise.reject(new StoreError('STORE_FULL', 'no space'))
+      : write(name, value),
   )
   const adding = openFiles(start({ storage })).add('doc', new Blob([new Uint8Array(1_000_000)]))
   await expect(adding).rejects.toMatchObject({ code: 'CLIENT_STORAGE_FULL' })

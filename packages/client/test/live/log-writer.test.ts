@@ -38,6 +38,7 @@ async function openLog(store: Store, { limits, host = fakeHost(), onError }: Wri
   }
   const copy = {
     state: source,
+    ahead: new Set<LocalChange>(),
     drawName: () => 'name',
     repair() {},
     snapshot: () => ({ change: Buffer.from(source.text), attributes: '' }),

@@ -1,4 +1,5 @@
 /** The tabs of a browser on one origin, in one process: clients that share a storage. */
+
 import { BroadcastChannel } from 'node:worker_threads'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
@@ -8,6 +9,7 @@ import { randomName } from '../../src/common/host.ts'
 import type { Client, ClientOptions } from '../../src/index.ts'
 import { Bus, type TabsPlatform } from '../../src/tabs/bus.ts'
 import { sharedStorage } from '../../src/tabs/shared-storage.ts'
+import { discard } from '../support/discard.ts'
 import { webLocks } from '../support/locks.ts'
 import { open } from './support.ts'
 
@@ -77,7 +79,7 @@ export function newOrigin(url = closedUrl): Origin {
       return tab
     },
     async close() {
-      await Promise.all(tabs.splice(0).map((tab) => tab.close()))
+      await Promise.all(tabs.splice(0).map(discard))
     },
   }
 }

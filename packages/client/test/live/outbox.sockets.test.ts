@@ -252,12 +252,3 @@ test('a refresh sends and updates a pin that was edited offline', async () => {
   await world.disconnect(ann)
   expect([await world.body('n1'), await storedBody(ann, 'n1')]).toEqual(['.!!', '.!!'])
 })
-
-test('without a storage, closing warns of the edits that it drops', async () => {
-  const { writer } = await start()
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-  onTestFinished(() => warn.mockRestore())
-  await append(writer, 'saved', '!')
-  await append(writer, 'dropped', '!', 'durable')
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('"dropped"')]])
-})

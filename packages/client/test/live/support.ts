@@ -1,11 +1,12 @@
 /** Clients of the SDK over real sockets, and what their tests wait for. */
+
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { cleanUpAfterEach } from '../../../../scripts/vitest/cleanup.ts'
 import { until } from '../../../../scripts/vitest/until.ts'
-import { partsOf } from '../../src/client/parts.ts'
-import { type Client, type ClientError, type ClientOptions, createClient } from '../../src/index.ts'
+import { type Client, type ClientOptions, createClient } from '../../src/index.ts'
 import { openSocket } from '../../src/node.ts'
+import { discard } from '../support/discard.ts'
 
 export { until }
 
@@ -13,15 +14,6 @@ const quick = { connectRetryMsMin: 20, connectRetryMsMax: 200, markDelayMs: 20 }
 
 export function open(url: string, nodeId: string, options: Partial<ClientOptions> = {}): Client {
   return createClient({ url, tenant: 'acme', nodeId, openSocket, ...options, limits: { ...quick, ...options.limits } })
-}
-
-/** Closes a client whose unsent edits do not matter. */
-export function discard(client: Client): Promise<void> {
-  // Its own timer may belong to a clock that the test controls, or wait for a server that the test has stalled.
-  partsOf(client).connections.close()
-  return client.close().catch((error: ClientError) => {
-    if (error.code !== 'CLIENT_UNSENT') throw error
-  })
 }
 
 /** Those of the running test. */

@@ -121,19 +121,18 @@ it('makes `saved()` wait for an edit of a closed tab that has just been found', 
   add(ben, 'update')
   await shows(before, 'update')
   add(before, 'closed')
-  // The first call finds the edit, and a merge begins with the second.
   const writeAhead = partsOf(other.tab).context.writeAhead!
   const { leftBehind } = writeAhead
-  const merging = vi.spyOn(writeAhead, 'leftBehind')
-  const saved = new Promise<void>((resolve) => {
-    merging.mockImplementationOnce(leftBehind).mockImplementationOnce((...args) => {
-      resolve(other.doc.saved())
-      return leftBehind(...args)
-    })
-  }).then(() => other.doc.root.tags.has('closed'))
+  let latest: Promise<boolean> | undefined
+  vi.spyOn(writeAhead, 'leftBehind').mockImplementation((...args) => {
+    latest = other.doc.saved().then(() => other.doc.root.tags.has('closed'))
+    return leftBehind(...args)
+  })
   const merged = new Promise((resolve) => other.doc.subscribe(({ origin }) => origin === 'reset' && resolve(origin)))
   await before.tab.close()
   await merged
+  // The last call so far was that of the merge.
+  const saved = latest
   await other.doc.durable()
   ownLine.restore()
   expect(await saved).toBe(true)

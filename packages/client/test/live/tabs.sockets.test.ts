@@ -131,8 +131,8 @@ it('stashes an edit that depends on one which another tab has discarded, and say
 })
 
 it('keeps nobody out when the tab that could not open the storage is closed', async () => {
-  const one = origin.openTab({ openStore: () => Promise.reject(new StoreError('STORE_FULL', 'no room')) })
-  await expect(one.open('doc', schema).ready).rejects.toMatchObject({ code: 'CLIENT_STORAGE_FULL' })
+  const one = origin.openTab({ openStore: () => Promise.reject(new StoreError('STORE_FORMAT', 'too new')) })
+  await expect(one.open('doc', schema).ready).rejects.toMatchObject({ code: 'CLIENT_STORAGE_DAMAGED' })
   await one.close()
   const two = origin.openTab()
   await two.open('doc', schema).ready

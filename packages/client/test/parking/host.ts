@@ -1,4 +1,5 @@
 /** A real server behind `HibernatingSockets`, which the test parks and closes. Its clock can be fast-forwarded. */
+
 import { randomBytes } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
 import { defineSchema, lww, text } from '@joinery/core'
@@ -13,6 +14,7 @@ import { identityOf } from '../../../server/test/live/people.ts'
 import { type SeededRandom, seededRandom } from '../../../testing/src/random.ts'
 import type { Client, ClientOptions, DocOf } from '../../src/index.ts'
 import { open, until } from '../live/support.ts'
+import { discard } from '../support/discard.ts'
 import { Wire } from './wire.ts'
 
 export const schema = defineSchema({ body: text(), title: lww<string>() })
@@ -64,7 +66,7 @@ export class Host {
 
   client(user: string, options: Partial<ClientOptions> = {}): Client {
     const client = open(closedUrl, user, { ...this.as(user), ...options })
-    onTestFinished(() => client.close())
+    onTestFinished(() => discard(client))
     return client
   }
 

@@ -2,7 +2,6 @@
  * Admission checks a change's author, type, dependencies and clock once, before the server stores it. No replica
  * rejects the change after that.
  */
-import { replicaOf } from '@joinery/core'
 import {
   applyRecords,
   type Change,
@@ -15,6 +14,7 @@ import {
   isSnapshot,
   openSnapshot,
   readChangeRecord,
+  replicaOf,
   specOf,
 } from '@joinery/core'
 import { type Principal, ROOT_FIELD, SessionRefusal } from '@joinery/sync'

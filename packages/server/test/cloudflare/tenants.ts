@@ -1,6 +1,8 @@
 /** Starts `tenant-worker.ts` in workerd. */
+
 import { type ClientOptions, createClient } from '@joinery/client'
 import { onTestFinished } from 'vitest'
+import { discard } from '../../../client/test/support/discard.ts'
 import { bundleWorker, startWorkerd } from '../../../test-servers/src/workerd.ts'
 import { openSocket } from '../live/harness.ts'
 
@@ -29,7 +31,7 @@ export async function startTenants(options: Record<string, object> = {}, entry =
     client(nodeId: string, more: Partial<ClientOptions> = {}) {
       const url = `${workerd.url}/sync/acme`
       const client = createClient({ url, tenant: 'acme', nodeId, auth: ADMIN_KEY, openSocket, ...more })
-      onTestFinished(() => client.close())
+      onTestFinished(() => discard(client))
       return client
     },
   }

@@ -1,10 +1,12 @@
 /** A server whose clients are people: their credential says who they are. `backend` acts for the whole tenant. */
+
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { type Client, type ClientOptions, createClient } from '@joinery/client'
 import { memoryStore } from '@joinery/storage/memory'
 import { pino } from 'pino'
 import { onTestFinished } from 'vitest'
+import { discard } from '../../../client/test/support/discard.ts'
 import type { Authenticate } from '../../src/access/authenticate.ts'
 import { createSyncServer, type Identity, type SyncServer, type SyncServerOptions } from '../../src/index.ts'
 import { openSocket } from './harness.ts'
@@ -73,7 +75,7 @@ export function peopleAt(urlOf: (tenant: string) => string): Pick<PeopleServer, 
     client(who, more = {}) {
       const { tenant, user = 'backend' } = identityOf(who)
       const client = createClient({ url: urlOf(tenant), tenant, nodeId: user, auth: who, openSocket, ...more })
-      onTestFinished(() => client.close())
+      onTestFinished(() => discard(client))
       return client
     },
   }

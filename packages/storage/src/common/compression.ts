@@ -50,7 +50,11 @@ export async function compressed(codec: Codec, snapshot: StoredSnapshot): Promis
 }
 
 /** Decompresses a snapshot if necessary. Rejects with `DamagedRecordError` if the compressed data is invalid. */
-export async function decompressed(codec: Pick<Codec, 'inflate'>, key: DocumentKey, snapshot: StoredSnapshot): Promise<StoredSnapshot> {
+export async function decompressed(
+  codec: Pick<Codec, 'inflate'>,
+  key: DocumentKey,
+  snapshot: StoredSnapshot,
+): Promise<StoredSnapshot> {
   const length = plainLength(snapshot.bytes)
   if (length === undefined) return snapshot
   if (length > PLAIN_BYTES_MAX) throw damaged('snapshot', key)

@@ -2,11 +2,11 @@
 import type { Commit, DocumentHead, DocumentKey, LogEntry, LogOptions, Store, StoredSnapshot } from '@joinery/sync'
 import { damaged } from '../common/checked-records.ts'
 import { checkCommit, checkCompaction, headAfterCommit, headAfterCompaction } from '../common/rules.ts'
+import { type Database, openDatabase, type Stores } from './database.ts'
 import { storeFailure } from './failure.ts'
 import { answered } from './request.ts'
-import { ANSWER_MS_MAX } from './timeout.ts'
-import { type Database, openDatabase, type Stores } from './database.ts'
 import { nameOf, type Row, readRow, writeRow } from './rows.ts'
+import { ANSWER_MS_MAX } from './timeout.ts'
 
 /** The part of `Store` that clients use. Values are listed in the browser's order, and positions equal versions. */
 export type PageStore = Pick<

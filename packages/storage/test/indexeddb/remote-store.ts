@@ -11,7 +11,17 @@ export interface RemoteStore extends Store {
   readonly lost: () => Promise<string>
 }
 
-const methods = ['commit', 'head', 'log', 'snapshot', 'compact', 'value', 'values', 'setValue', 'close'] as const satisfies readonly (keyof Store)[]
+const methods = [
+  'commit',
+  'head',
+  'log',
+  'snapshot',
+  'compact',
+  'value',
+  'values',
+  'setValue',
+  'close',
+] as const satisfies readonly (keyof Store)[]
 
 interface PageGlobal {
   readonly storePage: StorePage

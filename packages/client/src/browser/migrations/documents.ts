@@ -4,13 +4,23 @@ import { fromBase64, toBase64 } from '@joinery/core/base64'
 import type { StoreReader } from '@joinery/storage/internal/indexeddb-reader'
 import type { NewEntry } from '@joinery/sync'
 import { isPending, loadRecord, loadStashed } from '../../local/load.ts'
-import { type DocRecord, documentKey, leftName, readLeft, readRecord, readStashed, recordName, type StashedEdit, stashedPrefix } from '../../local/records.ts'
+import {
+  type DocRecord,
+  documentKey,
+  leftName,
+  readLeft,
+  readRecord,
+  readStashed,
+  recordName,
+  type StashedEdit,
+  stashedPrefix,
+} from '../../local/records.ts'
 import { endGeneration } from '../../local/stored-document.ts'
 import { logLock } from '../../tabs/bus.ts'
+import type { StoreInPage } from '../anchor.ts'
 import { changeOf } from '../local-write-ahead.ts'
 import { hashOf, type Ledger } from './ledger.ts'
 import type { EarlierDocument } from './listing.ts'
-import type { StoreInPage } from '../browser-storage.ts'
 
 interface Target extends StoreInPage {
   readonly reader: StoreReader | undefined
@@ -53,8 +63,7 @@ export async function importDocument(
   const state = hashOf(document)
   if (ledger.get([scope, id]) === state) return 'done'
   const copy = await readCopy(target, document).catch((error: { code?: unknown }) => {
-    if (error.code === 'STORE_DAMAGED' || error instanceof CoreError || error.code === 'CLIENT_STORAGE')
-      return DAMAGED
+    if (error.code === 'STORE_DAMAGED' || error instanceof CoreError || error.code === 'CLIENT_STORAGE') return DAMAGED
     throw error
   })
   const release = await bus?.hold(logLock(scope, id))
@@ -67,8 +76,7 @@ export async function importDocument(
 async function readCopy({ reader }: Target, document: EarlierDocument): Promise<Copy> {
   const { scope, id, doc, versions } = document
   const record = doc[0] === undefined ? BLANK : readRecord(doc[0])
-  const content =
-    record.generation in versions && (await reader?.content(documentKey(scope, id, record.generation)))
+  const content = record.generation in versions && (await reader?.content(documentKey(scope, id, record.generation)))
   const { head, snapshot, log = [] } = content || {}
   const entries = [...(snapshot ? [{ change: snapshot.bytes, attributes: snapshot.attributes }] : []), ...log]
   const pending = new Set(log.filter((entry) => isPending(entry, record)).map(({ change }) => change))
@@ -108,9 +116,7 @@ async function writeCopy(target: Target, id: string, copy: Copy): Promise<boolea
   const isNew = (change: string) => ledger.get([id, change]) === undefined
   const unseen = ({ edits }: Left) => edits.filter((bytes) => isNew(toBase64(bytes)))
   // A seed has the same bytes in every copy, so it is never noted as imported.
-  const edits = [inLog, writtenAhead]
-    .flatMap(unseen)
-    .filter((bytes) => !isSeedActor(openChange(bytes).header.actor))
+  const edits = [inLog, writtenAhead].flatMap(unseen).filter((bytes) => !isSeedActor(openChange(bytes).header.actor))
   const stashed = copy.stashed.filter(({ change }) => isNew(change))
   const isEdited = edits.length + stashed.length > 0
   const current = await loadRecord(store, scope, id)
@@ -140,7 +146,11 @@ async function startLog({ store, scope }: Target, id: string, log: Copy['log']):
   }
 }
 
-export async function addLeft({ store, scope }: Pick<Target, 'store' | 'scope'>, id: string, { edits, updates }: Left): Promise<void> {
+export async function addLeft(
+  { store, scope }: Pick<Target, 'store' | 'scope'>,
+  id: string,
+  { edits, updates }: Left,
+): Promise<void> {
   if (edits.length + updates.length === 0) return
   const before = readLeft(await store.value(leftName(scope, id)))
   const lists = [edits, updates].map((added, i) => [

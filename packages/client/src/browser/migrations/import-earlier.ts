@@ -3,7 +3,7 @@ import { openReader, type StoreListing, type StoreReader } from '@joinery/storag
 import { StoreError } from '@joinery/sync'
 import { NODES_PREFIX } from '../../local/records.ts'
 import { logLock } from '../../tabs/bus.ts'
-import type { StoreInPage } from '../browser-storage.ts'
+import type { StoreInPage } from '../anchor.ts'
 import { addLeft, importDocument, readUpdates } from './documents.ts'
 import { earlierKeys } from './keys.ts'
 import { Ledger } from './ledger.ts'

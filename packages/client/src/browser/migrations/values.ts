@@ -1,8 +1,8 @@
 /** Imports the values that are not part of a document. */
 import type { StoreListing } from '@joinery/storage/internal/indexeddb-reader'
 import { CLOCK_NAME, NO_CONTACT, userName } from '../../local/records.ts'
+import type { StoreInPage } from '../anchor.ts'
 import { hashOf, type Ledger } from './ledger.ts'
-import type { StoreInPage } from '../browser-storage.ts'
 
 const USERS_PREFIX = 'client/user/'
 /** Without the epoch, no imported actor is reused. */

@@ -6,6 +6,7 @@ import { KEY_BYTES, label } from '../crypto/symmetric.ts'
 import { fail } from '../errors.ts'
 import type { EncryptionOptions } from '../types.ts'
 import { transact } from './key-database.ts'
+import { keyNameOf } from './migrations/key-name.ts'
 import type { Vault } from './vault.ts'
 
 export interface DeviceKey {
@@ -37,8 +38,8 @@ function applicationKey(secret: Uint8Array): DeviceKey {
  * one who depends on it, and `[name]` a key whose users have been marked since its creation.
  */
 async function browserKey(context: ClientContext, who: string): Promise<DeviceKey> {
-  const { storageName: name = '', tenant } = context
-  const user = [name, tenant, who]
+  const name = await keyNameOf(context)
+  const user = [name, context.tenant, who]
   const key = await loadOrCreate(name)
   const secret = await secretOf(key)
   async function isReplaced(): Promise<boolean> {

@@ -1,6 +1,7 @@
 /** Takes a person's keys and encrypted documents off this device. */
-import type { ClientError } from '@joinery/http-client/common'
+
 import type { FieldSpecs } from '@joinery/core'
+import type { ClientError } from '@joinery/http-client/common'
 import { refuse } from '@joinery/http-client/common'
 import { undoName } from '../../local/records.ts'
 import { unsentIn } from '../../outbox/stored-edits.ts'

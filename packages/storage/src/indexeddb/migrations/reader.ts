@@ -6,9 +6,9 @@ import { openExisting } from '../existing.ts'
 import { storeFailure } from '../failure.ts'
 import { abortOnPageExit } from '../page-exit.ts'
 import { answered } from '../request.ts'
-import { streamCodec } from './stream-codec.ts'
 import { withTimeout } from '../timeout.ts'
 import { completed } from '../transaction-end.ts'
+import { streamCodec } from './stream-codec.ts'
 
 const STORES = ['mark', 'heads', 'log', 'snapshots', 'values']
 /** The database's version is its format, except that format 3 has version 2. */
