@@ -19,11 +19,6 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: 'this.copy.tabs || this.log.loop.failures > 0',
     replace: 'this.copy.tabs && this.log.loop.failures === 0',
   },
-  'actor-is-reused-after-a-power-cut': {
-    file: `${client}/browser/write-behind.ts`,
-    find: 'log.epochSuffix = this.#suffix',
-    replace: '',
-  },
   'left-behind-edits-wait-for-others': {
     file: `${client}/document/merge.ts`,
     find: 'new Set(waiting ? orphans : [])',

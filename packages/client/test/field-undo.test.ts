@@ -1,10 +1,11 @@
 /** Undo that is limited to fields leaves the others alone, and shares the document's history. */
-import { discard } from './support/discard.ts'
+
 import { defineSchema, list, lww, richText, struct, text } from '@joinery/core'
 import { withDefaults } from '@joinery/core/defaults'
 import { limitUndo } from '@joinery/core/undo'
 import { expect, it, onTestFinished } from 'vitest'
 import { createClient } from '../src/index.ts'
+import { discard } from './support/discard.ts'
 
 const card = struct({ title: text(), body: richText() })
 const fields = { notes: text(), status: lww<string>(), cards: list(card) }

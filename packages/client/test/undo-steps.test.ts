@@ -1,9 +1,10 @@
 /** What one undo takes back: typing in one text, or one other action. */
-import { discard } from './support/discard.ts'
+
 import { defineSchema, list, lww, orMap, pnCounter, text } from '@joinery/core'
 import { beforeEach, expect, it } from 'vitest'
 import { cleanUpAfterEach } from '../../../scripts/vitest/cleanup.ts'
 import { type Client, createClient, type DocOf, systemHost } from '../src/index.ts'
+import { discard } from './support/discard.ts'
 
 const schema = defineSchema({
   title: lww<string>(),

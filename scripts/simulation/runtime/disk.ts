@@ -30,9 +30,9 @@ export class Disk {
     this.#isContinuous = true
     const [reads, writes] = [new Lane(DELAY_MS_MAX), new Lane(DELAY_MS_MAX, this.writes)]
     const results = new Lane(DELAY_MS_MAX)
-    const call = async (isWrite: boolean, run: () => unknown) => {
+    const call = async (isWrite: boolean, isDeletion: boolean, run: () => unknown) => {
       await (isWrite ? writes : reads).turn()
-      if (isWrite && this.condition === 'full') throw new StoreError('STORE_FULL', 'the disk is full')
+      if (isWrite && !isDeletion && this.condition === 'full') throw new StoreError('STORE_FULL', 'the disk is full')
       if (isWrite) this.#failAtRandom('STORE_IO')
       const result = await run()
       await results.turn()
@@ -46,7 +46,7 @@ export class Disk {
         const member: unknown = Reflect.get(store, name)
         if (typeof member !== 'function') return member
         return (...args: unknown[]) =>
-          call(WRITES.has(name), async () => {
+          call(WRITES.has(name), name === 'setValue' && args[1] === undefined, async () => {
             const result: unknown = await member.apply(store, args)
             if (name === 'commit') onCommit?.(args[0] as Commit)
             return result

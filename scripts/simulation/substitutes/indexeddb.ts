@@ -20,6 +20,7 @@ export const valuesInOrigin = async () => []
 export const watchAnchor = async () => 'anchor'
 export const pageDatabaseName = (name: string) => name
 export const hasValues = async () => false
+export const openExisting = async () => undefined
 
 export async function openPageStore(): Promise<object> {
   const store = disk().open()

@@ -209,7 +209,10 @@ export class Page {
       if (!this.client.status.storage.durable && edit.local === 'unflushed') edit.local = 'memory'
       if (edit.user === undefined || edit.user !== this.#user) continue
       if (connection === 'refused') edit.wasRefused ||= !edit.isSaved
-      if (this.client.status.storage.durable && durable === 0) edit.local = 'durable'
+      // With a full storage, `durable` leaves out what the server has.
+      const isStoring =
+        this.client.status.storage.durable && !this.client.status.lastError?.code.startsWith('CLIENT_STORAGE')
+      if (isStoring && durable === 0) edit.local = 'durable'
       if (connection === 'live' && pending + refused === 0 && !isAhead) edit.isSaved = true
     }
   }

@@ -70,7 +70,7 @@ export interface DocStatus {
   readonly pending: number
   /** When the server last stored a local change, in milliseconds since 1970. Undefined until the first is stored. */
   readonly storedAtMs: number | undefined
-  /** The number of local changes not yet stored on this device. Always 0 if the client has no storage. */
+  /** The number of unsent changes not yet stored on this device. Always 0 if the client has no storage. */
   readonly durable: number
   /** The number of edits in `refused.list`. */
   readonly refused: number

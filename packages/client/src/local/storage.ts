@@ -49,6 +49,7 @@ export class StorageManager {
   /** The device's id. Unless the application has chosen it, the storage may replace it until `named` resolves. */
   nodeId: string
   readonly named: Promise<unknown> | undefined
+  readonly #claimed = Promise.withResolvers<void>()
   #moving = false
   #isDurable = true
   #failures = 0
@@ -68,7 +69,7 @@ export class StorageManager {
       // Ignore open errors here: the status reports them, as does each document that tries to load.
     })
     if (options.nodeId === undefined && this.provider)
-      this.named = begun.then(() => this.provider?.deviceId?.keep(this.nodeId))
+      this.named = Promise.race([this.#claimed.promise, begun]).then(() => this.provider?.deviceId?.keep(this.nodeId))
   }
 
   failed(error: unknown): void {
@@ -126,8 +127,10 @@ export class StorageManager {
         throw new ClientError('CLIENT_STORAGE_FOREIGN', `the storage belongs to node "${owner}"`, { cause: owner })
       }
       const { owner, epoch } = await claim().finally(release)
-      await onOpen(store)
       this.nodeId = owner
+      // `onOpen` may wait for a connection, which waits for the id.
+      this.#claimed.resolve()
+      await onOpen(store)
       // Handle the loss of the store even while idle, because previously written data is no longer durable.
       void store.lost?.then((error) => this.#closed || this.failed(error))
       return { store, epoch }

@@ -38,7 +38,14 @@ export class KeyPage {
   constructor({ url, user, lacksStorage, hasDefaultStorage, isEarlier }: Visit) {
     this.#name = lacksStorage ? '' : STORAGE
     const storage = lacksStorage ? { storage: 'memory' as const } : { storage: browserStorage({ name: STORAGE }) }
-    this.client = createClient({ url, tenant: 'acme', nodeId: 'browser', auth: user, user, ...(!hasDefaultStorage && storage) })
+    this.client = createClient({
+      url,
+      tenant: 'acme',
+      nodeId: 'browser',
+      auth: user,
+      user,
+      ...(!hasDefaultStorage && storage),
+    })
     const deviceKey = isEarlier ? { deviceKey: earlierSecret(this.#name) } : {}
     this.keys = openEncryption(this.client, { documents: 'private/', ...deviceKey })
   }

@@ -16,7 +16,12 @@ async function start() {
   await ledger.put(kept, () => kept, new Blob(['ab']))
   const send = (sendPart: unknown) => {
     vi.mocked(request).mockImplementation(sendPart as typeof request)
-    const sending = { ledger, transfer: { partBytes: 1, request: (_: number, run: () => unknown) => run() }, owner: { scope: async () => 's' }, onProgress() {} }
+    const sending = {
+      ledger,
+      transfer: { partBytes: 1, request: (_: number, run: () => unknown) => run() },
+      owner: { scope: async () => 's' },
+      onProgress() {},
+    }
     return sendFile(kept, sending as unknown as Sending)
   }
   return { kept, ledger, send }

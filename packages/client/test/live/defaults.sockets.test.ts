@@ -20,7 +20,7 @@ beforeEach(async () => {
 })
 
 function start(options: Partial<ClientOptions> = {}): Client {
-  const made = createClient({ url: line.url, tenant: 'acme', auth: 'backend', ...options })
+  const made = createClient({ url: line.url, tenant: 'acme', auth: 'ann', ...options })
   clients.push(made)
   return made
 }
