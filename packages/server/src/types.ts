@@ -154,8 +154,6 @@ export interface OpsAnswer extends DocumentState {
   readonly ids?: readonly string[]
   /** The ids of the records and nodes created by `create` operations, in request order. */
   readonly createdIds?: readonly string[]
-  /** Present if an application is unlikely to show what was written. */
-  readonly warnings?: readonly string[]
   /** The steps that turn the value at version `from` into the current value. */
   readonly changes?: { readonly from: number; readonly steps: readonly ValueChange[] }
   /** Other nodes' operations after `since`, oldest first. At most one page. */

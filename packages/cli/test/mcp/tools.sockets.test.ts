@@ -157,7 +157,7 @@ test('an operation of the wrong type cannot hide a value, even with an outdated 
   }
   const record = { of: 'record', type: 'set', values: { title: 'Tea' } }
   const create = { path: ['notes'], of: 'rga', type: 'create' }
-  for (const op of [create, { ...record, path: ['meta', 'new'] }]) await expect(edit(op)).rejects.toThrow('no record')
+  await expect(edit({ ...record, path: ['meta', 'new'] })).rejects.toThrow('no record')
   await expect(edit({ ...record, path: ['cards', 0], types: { title: 'lww' } })).rejects.toThrow('has the type "text"')
   await edit({ ...record, path: ['cards', 0], types: { title: 'text' } })
   await edit({ ...create, types: {} })

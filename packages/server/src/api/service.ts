@@ -87,11 +87,7 @@ export function createService<Options extends BaseServiceOptions, Api>(
       await hooks.keptVersions?.removed({ tenant: caller.tenant, id })
       return state
     },
-    async ops(caller, id, request) {
-      const answer = await measured('apply', () => writer.ops(caller, id, request))
-      const warnings = request.type === 'doc' ? await hooks.schemas?.warningsOf(caller, id, request.ops) : undefined
-      return warnings?.length ? { ...answer, warnings } : answer
-    },
+    ops: (caller, id, request) => measured('apply', () => writer.ops(caller, id, request)),
     get: (caller, id, asked) => measured('read', () => reader.get(caller, id, asked)),
     list: (caller, asked) => measured('list', () => reader.list(caller, asked)),
     log: (caller, id, asked) => measured(asked.waitMs ? 'poll' : 'log', () => reader.log(caller, id, asked)),

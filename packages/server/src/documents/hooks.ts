@@ -10,7 +10,6 @@ import type {
   StoredUse,
   Verdict,
 } from '@joinery/sync'
-import type { Caller, Operation } from '../types.ts'
 import type { Declared, EditCheck, EditedFields } from './declared.ts'
 import type { Excess } from './excess.ts'
 import type { KeptVersions } from './kept-versions.ts'
@@ -59,8 +58,6 @@ interface SchemaHooks {
   incarnationSuffix(key: DocumentKey): string | undefined
   /** Runs before an edit of root fields. */
   checkEdit(key: DocumentKey, doc: Doc, fields: EditedFields, door: 'http' | 'session'): EditCheck | undefined
-  /** Returns warnings about operations that have been stored. */
-  warningsOf(caller: Caller, id: string, ops: readonly Operation[]): Promise<readonly string[]>
 }
 
 export interface DocumentHooks extends Listeners {

@@ -24,8 +24,6 @@ const VALUES: [string, Spec<unknown>, JsonValue, JsonValue][] = [
 /** The types behind which each kind of request also writes a register, for `getLww`. */
 const MIRRORED: Record<string, string[]> = {
   set: ['text', 'counter', 'flag', 'set', 'list', 'map'],
-  merge: ['counter', 'flag'],
-  patch: ['counter', 'flag'],
   PUT: ['text', 'counter', 'flag', 'set'],
 }
 const hiddenBy = (how: string, type: string, value: JsonValue) => (MIRRORED[how]?.includes(type) ? [value] : [])
@@ -36,7 +34,7 @@ describe.each<[string, Write]>([
   ['set', (requests, value) => requests.send([setKey('a', value)])],
   ['merge', (requests, a) => requests.send([merge(['map'], { a })])],
   ['patch', (requests, value) => requests.send([patch(['map'], replace('/a', value))])],
-  ['PUT', (requests, a) => requests.put({ map: { type: 'ormap', value: { a, other: [1] } } })],
+  ['PUT', (requests, a) => requests.put({ map: { type: 'ormap', value: { a } } })],
 ])('%s', (how, write) => {
   test.each(VALUES)('writes into a %s', async (type, spec, before, after) => {
     const requests = holding(spec, before)
@@ -46,11 +44,12 @@ describe.each<[string, Write]>([
     expect([map.toJSON().a, map.getLww('a'), map.conflicts('a')]).toEqual([after, hidden[0], hidden])
   })
 
-  test.each(VALUES)('replaces a %s by a value that it does not take', async (_, spec, before) => {
+  // A patch and a PUT treat lists and maps of plain values as JSON.
+  const typed = VALUES.filter(([type]) => how === 'set' || how === 'merge' || (type !== 'list' && type !== 'map'))
+  test.each(typed)('refuses a value that a %s does not take', async (_, spec, before) => {
     const requests = holding(spec, before)
-    await write(requests, 0.5)
-    const { map } = requests.device.root
-    expect([map.getLww('a'), map.conflicts('a')]).toEqual([0.5, []])
+    await expect(Promise.try(write, requests, 0.5)).rejects.toMatchObject({ code: 'VALUE_INVALID' })
+    expect(requests.server.toJSON()).toEqual({ map: { a: before } })
   })
 
   test('adds records to a list that is beside a list of numbers', async () => {
@@ -62,17 +61,20 @@ describe.each<[string, Write]>([
   })
 })
 
-test.each(VALUES.slice(0, 6))('set writes a register under a new key beside a %s', async (_, spec, before, after) => {
+test.each(VALUES)('set writes a new key like the %s beside it', async (_, spec, before, after) => {
   const requests = holding(spec, before)
-  await requests.send([setKey('b', before), setKey('b', after)])
-  expect(requests.device.root.map.getLww('b')).toEqual(after)
+  await requests.send([setKey('b', after)])
+  const { map } = requests.device.root
+  expect([map.toJSON().b, map.getLww('b')]).toEqual([after, undefined])
 })
 
-test('set reaches a value that a register hides', async () => {
-  const requests = new Requests({ map: orMap(pnCounter()) }, ({ map }) => map.set('a', 1))
-  await requests.send([op(['map', 'a'], 'lww', 'set', { set: 5 }), setKey('a', 10)])
-  requests.edit(({ map }) => map.open('a').increment())
-  expect(requests.server.toJSON()).toEqual({ map: { a: 11 } })
+test('a document that is a map takes values of any type beside a counter', async () => {
+  const { call } = await testApp()
+  const ops = [increment, { type: 'set', key: 'b', value: 5 }, { type: 'merge', value: { b: 'five', c: 0.5 } }]
+  const { json } = await call('POST', '/v1/docs/map/ops', { body: { type: 'ormap', ops } })
+  expect(json.snapshot).toEqual({ a: 1, b: 'five', c: 0.5 })
+  const put = await call('PUT', '/v1/docs/map', { body: { type: 'ormap', value: { a: 'one', d: [1] } } })
+  expect(put.json.value).toEqual({ a: 'one', d: [1] })
 })
 
 test('set writes into a counter with a timestamp too, which the HTTP client always sends', async () => {

@@ -59,8 +59,8 @@ describe.each([0, 1])('with since %i, the first record of a new layer gets the t
 
 test('the records of a list count before those of the lists beside it', async () => {
   const requests = canvas()
-  const plain = op(['lists', 'b'], 'rga', 'create', { values, types: { label: 'lww' } })
-  await requests.send([plain, create('lists', 'a'), op(['lists', 'b'], 'rga', 'create', { values: { label: 7 } })])
+  requests.edit(({ lists }) => lists.open('b', list(struct({ label: lww(), votes: pnCounter() }))).push(values))
+  await requests.send([create('lists', 'a'), op(['lists', 'b'], 'rga', 'create', { values: { label: 7 } })])
   expect(requests.device.root.lists.toJSON().b).toEqual([values, { label: 7 }])
   expect(requests.device.root.lists.get('a')?.get(1)?.label.toString()).toBe('new')
 })
@@ -80,6 +80,6 @@ test('a request does not search for examples again with each record', async () =
 
 test('a type that a request names counts for its later records', async () => {
   const requests = new Requests({ shapes: list(shape) }, () => {})
-  await requests.send([create('shapes'), { ...create('shapes'), types: { label: 'text' } }, create('shapes')])
-  expect(requests.device.root.shapes.get(2)?.label.toString()).toBe('new')
+  await requests.send([{ ...create('shapes'), types: { label: 'text' } }, create('shapes')])
+  expect(requests.device.root.shapes.get(1)?.label.toString()).toBe('new')
 })

@@ -8,7 +8,7 @@ import { startPeople } from '../live/people.ts'
 
 async function start(field: JsonValue) {
   const { url, call, sync } = await startPeople()
-  const line = { requestsLeft: 0, hasBranches: true, losesResponses: false }
+  const line = { requestsLeft: 0, losesResponses: false }
   const client = await createHttpClient({
     url,
     tenant: 'acme',
@@ -18,8 +18,7 @@ async function start(field: JsonValue) {
     host: { nowMs: Date.now, random: () => 0, setTimer: () => () => {} },
     async fetch(to, init) {
       if (init.method !== 'GET' && line.requestsLeft-- <= 0) throw new Error('offline')
-      const body = line.hasBranches ? init.body : init.body?.replace('"branch"', '"unknown-branch"')
-      const response = await fetch(to, { ...init, body } as RequestInit)
+      const response = await fetch(to, init as RequestInit)
       if (line.losesResponses) throw new Error('offline')
       return response
     },
@@ -131,31 +130,6 @@ test('a read between two saves of a record does not make the second one erase an
 })
 
 // biome-ignore format: a table
-test.each<[string, Operation, Operation, JsonValue, string[]]>([
-  ['counts own insertions', insert(0, 'c'), count, ['c', 'b'], []],
-  ['resolves independent positions', count, insert(0, 'x'), ['x', 'a'], []],
-  ['gets positions that follow their elements', insert(2, 'c'), insert(0, 'x'), ['x', 'a', 'c'], []],
-])('a server without branches %s', async (_, first, theirs, expected, codes) => {
-  const { line, push, send, other, stored, refused } = await start(list('a', 'b'))
-  line.hasBranches = false
-  await push(first)
-  await send(0)
-  await push(remove(1))
-  await other(theirs)
-  await send(3)
-  expect([await stored(), refused()]).toEqual([expected, codes])
-})
-
-test('a request is not applied twice if its repetition meets a server without branches', async () => {
-  const { line, push, send, stored, refused } = await start(list())
-  line.losesResponses = true
-  await push(insert(0, 'a'))
-  await send(1)
-  Object.assign(line, { losesResponses: false, hasBranches: false })
-  await push(count)
-  await send(5)
-  expect([await stored(), refused()]).toEqual([['a'], ['IDEMPOTENCY_MISMATCH']])
-})
 
 const setCard = (step: JsonValue, values: JsonValue) => ({ path: ['f', step], of: 'record', type: 'set', values })
 const texts = { types: { title: 'text' } }

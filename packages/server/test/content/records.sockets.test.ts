@@ -140,7 +140,7 @@ test('what a record cannot use is refused with its place, and changes nothing', 
     [{ ...cards, type: 'create', values: { x: 1 }, types: { x: 'number' } }, 'TYPE_UNKNOWN', 'number'],
     [{ ...cards, type: 'create', index: 5 }, 'POSITION_INVALID', '5'],
     [{ ...cards, type: 'move', id: 'nobody' }, 'POSITION_INVALID', 'nobody'],
-    [{ path: ['cards', id, 'title'], of: 'lww', set: 'Bread', strict: true }, 'OP_INVALID', '"text", not "lww"'],
+    [{ path: ['cards', id, 'title'], of: 'lww', set: 'Bread' }, 'OP_INVALID', '"text", not "lww"'],
     [{ path: ['cards', id], of: 'richtext', type: 'set', markdown: 'x' }, 'OP_INVALID', 'found a record'],
     [{ path: ['cards'], of: 'record', type: 'set', values: {} }, 'OP_INVALID', '"rga", not "record"'],
   ]
@@ -151,7 +151,7 @@ test('what a record cannot use is refused with its place, and changes nothing', 
   expect((await call('GET', '')).json).toMatchObject({ version, value: { cards: [soup] } })
 })
 
-test('a collection that has only records so far may become a mixed one', async () => {
+test('a collection of records takes nothing else', async () => {
   const { edit, call } = await openBoard()
   await edit((root) => {
     root.cards.create(soup)
@@ -161,8 +161,7 @@ test('a collection that has only records so far may become a mixed one', async (
     { ...cards, type: 'insert', index: 0, values: ['Bread'] },
     { path: ['people'], of: 'ormap', type: 'set', key: 'count', value: 1 },
   ]
-  const { json } = await call('POST', '/ops', { type: 'doc', ops })
-  expect(json.snapshot).toEqual({ cards: ['Bread', soup], people: { ann: { name: 'Ann' }, count: 1 } })
+  for (const op of ops) expect((await call('POST', '/ops', { type: 'doc', ops: [op] })).json.code).toMatch(/_INVALID$/)
 })
 
 test('PUT keeps records, by id or by content', async () => {

@@ -76,13 +76,10 @@ test('a record is not set with a since from before a migration', async () => {
   await until(() => doc.root.shapes.get('a')?.label.toString() === 'Box')
   await doc.saved()
   const merge = { path: ['shapes'], of: 'ormap', type: 'merge', value: { a: { label: 'Circle' } } }
-  for (const op of [set(['shapes', 'a'], { label: 'Circle' }), { ...merge, strict: true }]) {
+  for (const op of [set(['shapes', 'a'], { label: 'Circle' }), merge]) {
     const answer = await call('POST', '/ops', { type: 'doc', since, ops: [op] })
     expect(answer).toMatchObject({ status: 409, detail: expect.stringContaining('migrated') })
   }
-  // The migration has kept the record's value, so a merge that is not strict applies.
-  await call('POST', '/ops', { type: 'doc', since, ops: [merge] })
-  await until(() => doc.root.shapes.get('a')?.label.toString() === 'Circle')
 })
 
 test('a register that PUT or a merge patch leaves out is absent, not null', async () => {
@@ -113,9 +110,9 @@ test('a node can be written back as GET shows it, and what would hide data is re
   const { json: before } = await call('GET', '')
   for (const op of [
     set(['pages', 'a'], { children: [] }),
-    { path: ['pages', 'a', 'id'], of: 'lww', set: 'b', strict: true },
+    { path: ['pages', 'a', 'id'], of: 'lww', set: 'b' },
     { path: ['people'], of: 'rga', type: 'create' },
-    { path: ['people'], of: 'text', type: 'insert', index: 0, text: 'x', strict: true },
+    { path: ['people'], of: 'text', type: 'insert', index: 0, text: 'x' },
   ]) {
     expect((await call('POST', '/ops', { type: 'doc', ops: [op] })).json.code).toBe('OP_INVALID')
   }

@@ -1,8 +1,8 @@
-/** Requests that declare no types and are not strict keep working, whatever the server infers. */
-import { gCounter, type JsonValue, json, list, lww, orMap, pnCounter, struct, text, tree } from '@joinery/core'
-import type { Operation } from '@joinery/sync'
+/** Requests that declare no types follow those that the server infers. */
+import { gCounter, type JsonValue, json, list, orMap, pnCounter, struct, text, tree } from '@joinery/core'
+import { type Operation, OperationError } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
-import { add, copy, merge, move, op, patch, Requests, replace } from './requests.ts'
+import { add, merge, op, patch, Requests, replace } from './requests.ts'
 
 const book = struct({ title: text(), loans: gCounter(), author: struct({ name: text() }) })
 const ATLAS = { title: 'Atlas', loans: 2, author: { name: 'Ann' } }
@@ -23,40 +23,24 @@ const setKey = (field: string, key: string, value: JsonValue) => op([field], 'or
 const stored = ({ server }: Started, field: string) => server.find([field])?.toJSON()
 
 describe.each<JsonValue>([{ title: 2001 }, { title: 'New', loans: -1 }, { author: { name: 1 } }])('%j', (value) => {
-  test.each<[string, string, Operation, JsonValue]>([
-    ['inserted', 'row', op(['row'], 'rga', 'insert', { index: 0, values: [value, ATLAS] }), [value, ATLAS, ATLAS]],
-    ['set', 'shelf', setKey('shelf', 'b', value), { a: ATLAS, b: value }],
-    ['set over a record', 'shelf', setKey('shelf', 'a', value), { a: value }],
-    ['merged', 'shelf', merge(['shelf'], { b: value }), { a: ATLAS, b: value }],
-    ['patched', 'shelf', patch(['shelf'], replace('/a', value)), { a: value }],
-  ])('is %s as plain JSON, unless the operation is strict', async (_, field, sent, expected) => {
+  test.each<[string, Operation]>([
+    ['inserted', op(['row'], 'rga', 'insert', { index: 0, values: [value, ATLAS] })],
+    ['set', setKey('shelf', 'b', value)],
+    ['set over a record', setKey('shelf', 'a', value)],
+    ['merged', merge(['shelf'], { b: value })],
+    ['patched', patch(['shelf'], replace('/a', value))],
+    ['created as a tree node', op(['nest'], 'tree', 'create', { values: value })],
+  ])('cannot be %s', async (_, sent) => {
     const at = start()
-    await expect(at.send([{ ...sent, strict: true }])).rejects.toMatchObject({ code: 'VALUE_INVALID' })
-    await at.send([sent])
-    expect(stored(at, field)).toEqual(expected)
+    const before = at.server.toJSON()
+    await expect(at.send([sent])).rejects.toMatchObject({ code: expect.stringMatching(/^VALUE_/) })
+    expect(at.server.toJSON()).toEqual(before)
   })
 
-  test('is accepted by PUT, unless that declares types', () => {
-    const at = start()
-    const row = { type: 'rga', value: [value] }
-    expect(() => at.put({ row: { ...row, types: { title: 'text' } } })).toThrow('expected')
-    at.put({ row, shelf: { type: 'ormap', value: { a: value, b: value } } })
-    expect([stored(at, 'row'), stored(at, 'shelf')]).toEqual([[value], { a: value, b: value }])
+  test('is refused by PUT', () => {
+    expect(() => start().put({ row: { type: 'rga', value: [value] } })).toThrow(OperationError)
+    expect(() => start().put({ shelf: { type: 'ormap', value: { b: value } } })).toThrow(OperationError)
   })
-
-  test('is accepted as a tree node', async () => {
-    const at = start()
-    await at.send([op(['nest'], 'tree', 'create', { values: value })])
-    expect(stored(at, 'nest')).toMatchObject([ATLAS, value])
-  })
-})
-
-test('a record with a lower grow-only counter is recreated as a record', () => {
-  const at = start()
-  const value = { ...ATLAS, loans: 1 }
-  at.put({ row: { type: 'rga', value: [value] }, shelf: { type: 'ormap', value: { a: value } } })
-  const { row, shelf } = at.device.root
-  expect([row.at(0)?.loans.value, shelf.get('a')?.loans.value]).toEqual([1, 1])
 })
 
 test.each([patch(['shelf'], replace('/a/title', 1)), merge(['shelf'], { a: { title: 1 } })])(
@@ -64,20 +48,14 @@ test.each([patch(['shelf'], replace('/a/title', 1)), merge(['shelf'], { a: { tit
   (sent) => expect(start().send([sent])).rejects.toMatchObject({ code: 'VALUE_INVALID' }),
 )
 
-test('a field can be written with the type that a newer schema gives it', async () => {
+test('a field cannot be written with another type', async () => {
   const at = start()
   const sent = { path: ['shelf', 'a', 'title'], of: 'lww', set: 'New' }
-  await expect(at.send([{ ...sent, strict: true }])).rejects.toMatchObject({ code: 'OP_INVALID' })
-  await at.send([sent])
-  expect(at.device.root.shelf.open('a', struct({ title: lww() })).title.value).toBe('New')
+  await expect(at.send([sent])).rejects.toMatchObject({ code: 'OP_INVALID' })
 })
 
 describe('getLww', () => {
   test.each<[string, Operation[], string, JsonValue]>([
-    ['a copied text', [patch(['meta'], copy('/draft', '/copy'))], 'copy', 'Hello'],
-    ['a text moved over a string', [patch(['meta'], move('/draft', '/plain'))], 'plain', 'Hello'],
-    ['a patched counter', [patch(['meta'], replace('/views', 5))], 'views', 5],
-    ['a merged counter', [merge(['meta'], { views: 5 })], 'views', 5],
     ['a text that is set and merged', [setKey('meta', 'draft', 'a'), merge(['meta'], { draft: 'b' })], 'draft', 'b'],
   ])('reads %s', async (_, ops, key, value) => {
     const at = start()
@@ -130,6 +108,6 @@ describe('with a compacted since', () => {
     ['an ambiguous test', addRow, steps(check('/rows/0/done', false), replace('/rows/0/done', true)), 'SINCE_COMPACTED'],
     ['the removal of an unseen write', count, steps(rename, { op: 'remove', path: '/count' }), 'SINCE_COMPACTED'],
     ['an edited record', ({ shelf }) => shelf.open('a').title.delete(0, 1), setKey('shelf', 'a', ATLAS), 'SINCE_COMPACTED'],
-    ['a strict patch', count, { ...steps(rename), strict: true }, 'SINCE_COMPACTED'],
+    ['a merge', count, merge(['data'], { count: 0 }), 'SINCE_COMPACTED'],
   ])('a request is refused for %s', (_, edit, sent, code) => expect(send(edit, sent)).rejects.toMatchObject({ code }))
 })

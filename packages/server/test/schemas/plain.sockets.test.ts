@@ -165,14 +165,19 @@ test('a new document needs no migration, and an old one is not shown as empty', 
   expect((await read(at)).value).toEqual({ status: 'migrated' })
 })
 
-test('without a schema, warns of a write whose type differs from the stored one', async () => {
+test('without a schema, refuses a write whose type differs from the stored one', async () => {
   const at = await startTeam()
   const apply = async (id: string, op: object) =>
     (await at.call('backend', 'POST', `docs/issue%2F${id}/ops`, { type: 'doc', ops: [{ path: ['title'], ...op }] }))
       .json
-  expect(await apply('1', { of: 'text', type: 'insert', index: 0, text: 'A' })).not.toHaveProperty('warnings')
-  expect((await apply('2', { of: 'lww', set: 'B', strict: true })).warnings[0]).toContain('"text" in "issue/1"')
-  expect((await apply('1', { of: 'lww', set: 'B' })).warnings[0]).toContain('"text" in this document')
+  await apply('1', { of: 'text', type: 'insert', index: 0, text: 'A' })
+  expect(await apply('1', { of: 'lww', set: 'B' })).toMatchObject({ status: 400, code: 'OP_INVALID' })
+  const put = await at.call('backend', 'PUT', 'docs/issue%2F1', {
+    type: 'doc',
+    value: { title: { type: 'lww', value: 'B' } },
+  })
+  expect(put.json).toMatchObject({ status: 400, code: 'OP_INVALID' })
+  expect((await at.call('backend', 'GET', 'docs/issue%2F1')).json.value).toEqual({ title: 'A' })
 })
 
 test('reads, lists and searches show defaults, and a PUT does not store them', async () => {

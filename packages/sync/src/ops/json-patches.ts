@@ -24,8 +24,7 @@ export function applyMergePatch(map: OrMap, patch: JsonValue, seenLists: SeenLis
 
 /**
  * Applies a JSON Patch. Throws `PRECONDITION_FAILED` if a `test` fails or a target was removed concurrently.
- * @param isStrict if true, a missing parent is an error, as in the RFC. Otherwise the parent is created, which existing
- *   clients rely on.
+ * @param isStrict if true, a missing parent is an error, as in the RFC. Otherwise the parent is created.
  */
 export function applyJsonPatch(map: OrMap, patch: readonly JsonValue[], seenLists: SeenLists, isStrict: boolean): void {
   const patcher = new Patcher(map, seenLists, isStrict)

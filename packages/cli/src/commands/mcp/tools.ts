@@ -26,7 +26,7 @@ interface Found {
   readonly items: readonly { readonly id: string; readonly snippets: readonly { field: string; text: string }[] }[]
 }
 
-type Written = Pick<Versioned, 'version' | 'storeId'> & { readonly createdIds?: string[]; readonly warnings?: string[] }
+type Written = Pick<Versioned, 'version' | 'storeId'> & { readonly createdIds?: string[] }
 
 // A URL cannot express these ids: they would select another route.
 const id = z.string().refine((text) => !['', '.', '..'].includes(text), 'is not a document id')
@@ -183,7 +183,8 @@ function addEditDocument(server: McpServer, api: HostApi): void {
       // Two edits of one version would merge like those of two people, and so insert the same text twice.
       const last = written.get(id)
       if (last?.storeId === body.storeId && body.since < last.version) throw new Error(STALE)
-      const strict = ops.map((op) => ('path' in op ? { ...op, strict: true } : op))
+      // A missing parent in a patch is more likely a mistyped path than a wish to create it.
+      const strict = ops.map((op) => (op.type === 'patch' ? { ...op, strict: true } : op))
       const answer = await write(api, id, { ...body, ops: strict })
       written.set(id, answer)
       return storedResult(answer)
@@ -196,4 +197,4 @@ function write(api: HostApi, id: string, body: object): Promise<Written> {
 }
 
 /** Omits the new version: used as `since`, it would claim concurrent edits that the agent has not read. */
-const storedResult = ({ createdIds, warnings }: Written) => jsonResult({ stored: true, createdIds, warnings })
+const storedResult = ({ createdIds }: Written) => jsonResult({ stored: true, createdIds })

@@ -11,12 +11,8 @@ export interface WriteContext extends OperationContext {
   readonly past: Past | undefined
   /** The current document, if the operation is applied to a copy at version `since`. */
   readonly present?: Doc
-  /** Whether a scalar under a new map key is stored as a plain value instead of taking the type of its siblings. */
-  readonly addsPlain?: boolean
-  /** Set for an operation with `strict`, whose new map values follow the types of their siblings. */
-  readonly isStrict?: boolean
-  /** Whether an element that does not fit its inferred type is stored as plain JSON instead of being refused. */
-  readonly allowsPlain?: boolean
+  /** The map that is the whole of a document of type `ormap`. Its values need not share a type. */
+  readonly mixed?: Container
   /** Where each list element came from. Set for a JSON Patch, where equal content does not imply the same element. */
   readonly lineage?: Lineage
 }

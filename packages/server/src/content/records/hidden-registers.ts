@@ -1,5 +1,5 @@
 /**
- * Requests keep the type of a map value, such as a text or counter. Existing clients read what a request wrote with
+ * Requests keep the type of a map value, such as a text or counter. An application can read what a request wrote with
  * `getLww`, so the value is also stored in a register that the container hides.
  */
 import { type Container, type JsonValue, OrMap, type Stamp, Struct, Tree } from '@joinery/core'
@@ -29,17 +29,12 @@ export function mirrorPut(map: OrMap, before: JsonObject, after: JsonObject, con
   }
 }
 
-/**
- * Mirrors the scalars that a patch has changed, at any depth.
- * A text gets a new register only if the patch moves or copies values.
- */
+/** Updates the existing registers of the values that a patch has changed, at any depth. */
 export function mirrorPatched(map: OrMap, before: JsonObject, after: JsonObject, context: WriteContext): void {
   for (const { key, value, shown } of changedContainers(map, before, after)) {
     const former = before[key]
     if (shown instanceof OrMap && isObject(value)) mirrorPatched(shown, isObject(former) ? former : {}, value, context)
-    const isWanted =
-      !context.isStrict && typeof value !== 'object' && (typeof former !== 'string' || !context.addsPlain)
-    if (isWanted || map.getLww(key) !== undefined) mirror(map, key, value, context)
+    if (map.getLww(key) !== undefined) mirror(map, key, value, context)
   }
 }
 

@@ -11,7 +11,7 @@ import { insertElement } from './write.ts'
 export function applyToList(list: Rga, op: Operation, context: WriteContext): Operation | undefined {
   if (op.type === 'create') return create(list, op, context)
   if (op.type === 'move') return move(list, op, context)
-  return op.type === 'insert' ? insert(list, op, { ...context, allowsPlain: !context.isStrict }) : undefined
+  return op.type === 'insert' ? insert(list, op, context) : undefined
 }
 
 function create(list: Rga, op: Operation, context: WriteContext): Operation {

@@ -11,14 +11,13 @@ import {
   jsonOf,
 } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
-import { applyOperation, type Operation } from '@joinery/sync'
+import { applyOperation, type Operation, OperationError } from '@joinery/sync'
 import { array, member, onlyMembers, stampOf, text } from '@joinery/sync/internal'
 import { hasContent, isTransfer } from '../rich-text/content.ts'
 import { copiesIn, withCopies } from '../rich-text/copies.ts'
 import { type Past, refuse, type WriteContext } from './context.ts'
 import { withEmptyLists } from './empty-lists.ts'
 import { clearRegister, mirrorPatched, writeHiddenRegister } from './hidden-registers.ts'
-import { isMisfit } from './inferred-writes.ts'
 import { lineageOf, type Trace } from './lineage.ts'
 import { mergePatch, mergeRecord } from './patch.ts'
 import { isContainer } from './places.ts'
@@ -26,15 +25,7 @@ import { presentPointer, tokensOf } from './pointers.ts'
 import { requireFit } from './require-fit.ts'
 import { Shape } from './shape.ts'
 import { keepTypes, transfersIn } from './transferred-types.ts'
-import {
-  editsRecordField,
-  holdsTyped,
-  isTypedMember,
-  isTypedStep,
-  pointersOf,
-  setsContainer,
-  setsRecords,
-} from './typed-values.ts'
+import { holdsTyped, isTypedMember, isTypedStep, pointersOf, setsContainer, setsRecords } from './typed-values.ts'
 import { takes } from './types.ts'
 import { memberType, removeKey, writeKey, writeMember } from './write.ts'
 import { writeJson } from './write-json.ts'
@@ -43,17 +34,13 @@ import { writeJson } from './write-json.ts'
 export function applyToMap(map: OrMap, op: Operation, context: WriteContext): boolean {
   if (op.type !== 'set' && op.type !== 'merge' && op.type !== 'patch') return false
   const shape = Shape.of(map, context)
-  // Added scalars stay plain, since existing clients read them with `getLww`. Moved or copied values keep their type.
-  const addsPlain = !context.isStrict && (op.type !== 'patch' || !array(op, 'patch').some(isTransfer))
-  const allowsPlain = !context.isStrict && !editsRecordField(map, op)
-  const patching = { ...context, addsPlain, allowsPlain }
-  if (op.type === 'patch') return patch(map, op, shape, patching)
+  if (op.type === 'patch') return patch(map, op, shape, context)
   if (op.type === 'merge') {
     onlyMembers(op, 'value')
-    if (isObject(op.value)) merge(map, op.value, shape, patching)
+    if (isObject(op.value)) merge(map, op.value, shape, context)
     return isObject(op.value)
   }
-  return set(map, op, shape, { ...context, allowsPlain })
+  return set(map, op, shape, context)
 }
 
 /**
@@ -67,7 +54,10 @@ function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): bo
   // Drop the `set` if it is older than a client edit of the value. HTTP edits do not count: they are stamped on
   // arrival, so the first of several queued `set` operations would override the rest.
   if (timeMicros !== undefined && setsContainer(map, op) && isEditedElsewhereAfter(map, key, timeMicros)) return true
-  if (context.isStrict && setLikeSiblings(map, key, value, shape, context)) return true
+  requireFit(map, value, shape.inner, context)
+  // Without a schema, a hidden register orders the writes of an existing container by their timestamps.
+  const isOrdered = context.examples.schema === undefined && setsContainer(map, op)
+  if (!isOrdered && setLikeSiblings(map, key, value, shape, context)) return true
   if (setsRecords(op, shape)) {
     writePatched(map, key, value, shape.inner, context)
     return true
@@ -90,19 +80,21 @@ function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): bo
 function setLikeSiblings(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): boolean {
   requireFit(map, value, shape.inner, context)
   const type = shape.inner.elementType
-  if (type === undefined || !takes(type, value)) return false
+  if (map === context.mixed || type === undefined || !takes(type, value)) return false
   if (shape.storage === 'json') writeJson(map, [key], value, context)
   else writeKey(map, key, { type, value, shape: shape.inner }, context)
   return true
 }
 
 function merge(map: OrMap, members: Operation, shape: Shape, context: WriteContext): void {
-  const seen = context.isStrict && context.past ? context.past.find(map) : map
+  const seen = context.past ? context.past.find(map) : map
+  // Nothing says that such a map holds plain values.
+  const isJson = map.size === 0 && context.examples.schema === undefined && shape.inner.elementType === undefined
   for (const [key, value] of Object.entries(members)) {
     // Writing a value that the author sent back unchanged would replace concurrent edits.
-    if (context.isStrict && isSameJson(jsonOf(below(seen, key)), value)) continue
+    if (isSameJson(jsonOf(below(seen, key)), value)) continue
     if (isTypedMember(map, key, value, shape)) mergeKey(map, key, value, shape.inner, context)
-    else if (!(context.isStrict && mergePlain(map, key, value, shape, context))) {
+    else if (isJson || !mergePlain(map, key, value, shape, context)) {
       applyOperation(map, { type: 'merge', value: { [key]: value } }, context)
     }
   }
@@ -113,7 +105,7 @@ function mergePlain(map: OrMap, key: string, value: JsonValue, shape: Shape, con
   const found = below(map, key)
   if (found instanceof OrMap && isObject(value)) merge(found, value, shape.at(found), context)
   else if (value === null || typeof value !== 'object' || isContainer(found)) return false
-  else if (shape.storage === 'json') return false
+  else if (shape.storage === 'json' || map === context.mixed) return false
   else if (shape.inner.elementType) return setLikeSiblings(map, key, mergePatch(undefined, value), shape, context)
   else writeKey(map, key, { type: 'lww', value: mergePatch(map.getLww(key), value), shape: shape.inner }, context)
   return true
@@ -125,7 +117,7 @@ function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, conte
   else if (present instanceof OrMap && isObject(value))
     merge(present, value, shape.isTyped ? shape : shape.at(present), context)
   else if (present instanceof Struct && isObject(value) && !shape.isRichTextFor(value)) {
-    mergeRecord(present, value, shape, { ...context, allowsPlain: false })
+    mergeRecord(present, value, shape, context)
   } else {
     const before = present instanceof Struct ? undefined : present?.toJSON()
     const after = mergePatch(before, value)
@@ -134,7 +126,7 @@ function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, conte
   }
 }
 
-/** Writes a map value with its inferred type. Except in maps of records, falls back to JSON on a mismatch. */
+/** Writes a map value with its inferred type. Values of untyped maps are written as JSON. */
 function writePatched(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   if (!isSameJson(jsonOf(below(map, key)), value)) requireFit(map, value, shape, context)
   if (shape.elementType === 'record') writeKey(map, key, { type: 'record', value, shape }, context)
@@ -149,11 +141,10 @@ function writeTyped(map: OrMap, key: string, value: JsonValue, shape: Shape, con
     writeMember(map, key, value, shape, context)
     return true
   } catch (error) {
-    if (!isMisfit(error)) throw error
-    if (context.isStrict && error.code !== 'VALUE_UNREACHABLE') throw error
-    // Recreate a grow-only counter to lower it. For other mismatches, the caller validates and writes plain JSON.
+    if (!(error instanceof OperationError && error.code === 'VALUE_UNREACHABLE') || found === undefined) throw error
+    // Recreate a grow-only counter to lower it.
     removeKey(map, key, context)
-    return error.code === 'VALUE_UNREACHABLE' && found !== undefined && writeTyped(map, key, value, shape, context)
+    return writeTyped(map, key, value, shape, context)
   }
 }
 

@@ -4,7 +4,6 @@ import { childOf, fieldsOf, isArray, type JsonObject, withTextWriter } from '@jo
 import { applyOperation, type DocumentType, type Operation, rootOf, writeValue } from '@joinery/sync'
 import {
   fieldsIn,
-  kindOf,
   mapErrors,
   member,
   onlyMembers,
@@ -25,9 +24,8 @@ import { mergeRecord, patchRecord, patchRichText } from './patch.ts'
 import { recordIdOf } from './record-ids.ts'
 import { removedBy } from './removed-by.ts'
 import { keepingRemoved } from './removed-keys.ts'
-import { requireFieldOfNode, requireShown } from './require-shown.ts'
+import { requireFieldOfNode, requireShown, requireVisible } from './require-shown.ts'
 import { Shape } from './shape.ts'
-import { checkStrict } from './strict.ts'
 import { type ContentType, contentType, specFor, storedType, typeOf } from './types.ts'
 import { clear, write, writeField, writeRecord } from './write.ts'
 import { writeText } from './write-text.ts'
@@ -66,25 +64,21 @@ export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: Wr
     if (type === 'doc') {
       if (op.of === undefined) refuse('OP_INVALID', '"of" is required, because the document has no registered schema')
       const target = openPath(doc, op, context, pathTypes(context))
-      const { strict, ...rest } = op
       const named = contentType(Array.isArray(op.of) ? op.of.at(-1) : op.of)
-      if (context.examples.schema === undefined) {
-        if (strict !== true) return apply(target, named, rest, context)
-        checkStrict(target, named, op, context)
-      }
-      // A JSON Patch also reads `strict`, to refuse missing parents.
-      const edit = () => apply(target, named, op.type === 'patch' ? op : rest, { ...context, isStrict: true })
-      return keepingRemoved(target, op, context, edit)
+      if (context.examples.schema === undefined) requireVisible(target, named, op, context)
+      return keepingRemoved(target, op, context, () => apply(target, named, op, context))
     }
     if (op.path !== undefined) refuse('OP_INVALID', '"path" is only valid for documents of type "doc"')
-    return apply(rootOf(doc, type), type, op, context)
+    const root = rootOf(doc, type)
+    return apply(root, type, op, withRoot(root, context))
   })
 }
 
+const withRoot = (root: Container, context: WriteContext): WriteContext =>
+  root instanceof OrMap ? { ...context, mixed: root } : context
+
 function apply(target: Container, type: ContentType, op: Operation, context: WriteContext): Operation {
-  const makesRecords = kindOf(op) === 'create' && target instanceof Rga
-  const isChecked = context.isStrict || makesRecords || target instanceof Struct
-  if (isChecked && context.examples.schema === undefined) requireShown(target, type, makesRecords)
+  if (context.examples.schema === undefined) requireShown(target, type)
   context.examples.add(target)
   if (op.type === 'assign' && context.examples.schema) return assign(target, op, context)
   if (type === 'richtext' && op.type === 'suggest') return applySuggestion(target, op, context)
@@ -151,7 +145,7 @@ function applyToTree(tree: Tree, op: Operation, context: WriteContext): Operatio
   for (const name of Object.keys(fields)) requireFieldOfNode(name)
   const id = applyOperation(tree, bare, context).id as string
   const shape = Shape.of(tree, context, ['tree', fieldsIn(types)]).inner
-  writeRecord(nodeOf(id), fields, shape, { ...context, allowsPlain: !context.isStrict }, true)
+  writeRecord(nodeOf(id), fields, shape, context)
   return { ...op, id }
 }
 
@@ -164,15 +158,17 @@ function update(op: Operation, open: (key: string, type: ContentType) => Contain
 /** Writes a whole document inside `doc.change`. Throws `OperationError`. */
 export function put(doc: Doc, type: DocumentType, value: JsonValue, context: WriteContext): void {
   writing(() => {
-    if (type !== 'doc') putValue(rootOf(doc, type), value, undefined, context)
-    else {
+    if (type !== 'doc') {
+      const root = rootOf(doc, type)
+      putValue(root, value, undefined, withRoot(root, context))
+    } else {
       const fields = putFields(doc, value, (field) => omit(field, context))
       for (const [name, field] of fields) putField(doc, name, field, context)
     }
   })
 }
 
-/** Clears a root field that PUT omitted. A register is set to null, which existing clients expect. */
+/** Clears a root field that PUT omitted. A register is set to null. */
 function omit(field: Container, context: WriteContext): void {
   if (context.examples.schema) {
     if (context.examples.schema.typeOf(field) !== undefined) clear(field, context)
@@ -184,8 +180,7 @@ function putField(doc: Doc, name: string, { type: named, value, types }: JsonObj
   const type = contentType(named)
   const isRecord = type === 'ormap' && meansRecord(doc.find([]) as Struct, name, context)
   const target = doc.field(name, specFor(isRecord ? 'record' : type))
-  // PUT may change the type of any field except a record.
-  if (target instanceof Struct && !context.examples.schema) requireShown(target, type)
+  if (!context.examples.schema) requireShown(target, type)
   const fields = types === undefined ? undefined : fieldsIn(types)
   const declared = type === 'richtext' ? type : type === 'record' || isRecord ? fields : fields && [type, fields]
   putValue(target, value as JsonValue, declared, context)
@@ -199,9 +194,8 @@ function putValue(target: Container, value: JsonValue, declared: JsonValue | und
       : target instanceof Struct ||
         target instanceof Tree ||
         (target instanceof OrMap && (!shape.isJson || shape.inner.elementType !== undefined))
-  const allowsPlain = declared === undefined && !(target instanceof Struct)
-  const before = allowsPlain && target instanceof OrMap ? (target.toJSON() as JsonObject) : undefined
-  if (shape.declaredType || isTyped || target instanceof Text) write(target, value, shape, { ...context, allowsPlain })
+  const before = declared === undefined && target instanceof OrMap ? (target.toJSON() as JsonObject) : undefined
+  if (shape.declaredType || isTyped || target instanceof Text) write(target, value, shape, context)
   else writeValue(target, value, context)
   if (before !== undefined) mirrorPut(target as OrMap, before, value as JsonObject, context)
 }

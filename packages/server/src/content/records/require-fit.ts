@@ -11,11 +11,11 @@ export function expectedValues(type: ContentType, shape: Shape): string {
 }
 
 /**
- * In a strict operation, throws `VALUE_INVALID` if the value would be stored as plain JSON among typed elements.
+ * Throws `VALUE_INVALID` if the value would be stored as plain JSON among typed elements.
  * @param shape the shape of the collection's elements.
  */
-export function requireFit(collection: Container, value: JsonValue, shape: Shape, { isStrict }: WriteContext): void {
-  const type = isStrict && shape.isTyped && shape.elementType
+export function requireFit(collection: Container, value: JsonValue, shape: Shape, { mixed }: WriteContext): void {
+  const type = collection !== mixed && shape.isTyped && shape.elementType
   if (!type || shows(type, value)) return
   const expected = type === 'mvreg' ? 'an array of one value (type "mvreg")' : expectedValues(type, shape)
   misfit(collection, `${expected}${type === 'orset' ? ' without duplicates' : ''} as each element`)

@@ -1,6 +1,6 @@
 /** Finds the parts of a patch that affect typed values, whose types would be lost if written as JSON. */
-import { Container, type JsonValue, LwwRegister, OrMap, Rga, Struct } from '@joinery/core'
-import { below, childOf, containersIn, type Found, isArray, isObject } from '@joinery/core/internal'
+import { Container, type JsonValue, LwwRegister, OrMap, Rga } from '@joinery/core'
+import { below, childOf, containersIn, type Found, isObject } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
 import { contentOf, isContainer } from './places.ts'
 import { childAtToken, tokensOf } from './pointers.ts'
@@ -46,15 +46,6 @@ export function isTypedStep(map: OrMap, step: JsonValue, shape: Shape): boolean 
   if (!isObject(step)) return false
   const writes = step.op !== 'test' && step.op !== 'remove'
   return pointersOf(step).some((pointer) => leadsToTyped(map, tokensOf(pointer), shape, writes))
-}
-
-/** Whether a JSON Patch writes inside an existing record, as opposed to replacing it whole. */
-export function editsRecordField(map: OrMap, { patch }: Operation): boolean {
-  const enters = (at: Found, [token, ...rest]: readonly string[]): boolean =>
-    at !== undefined && token !== undefined && (at instanceof Struct || enters(childAtToken(at, token), rest))
-  return (
-    isArray(patch) && patch.some((step) => isObject(step) && step.op !== 'test' && enters(map, tokensOf(step.path)))
-  )
 }
 
 export function pointersOf(step: JsonValue): string[] {

@@ -33,7 +33,6 @@ import { isContent } from '../rich-text/content.ts'
 import { isRichText, richTextOf } from '../rich-text/stored.ts'
 import { arrange } from './arrange.ts'
 import { convertersOf, misfit, type Origins, type WriteContext } from './context.ts'
-import { tryInferred } from './inferred-writes.ts'
 import { isContainer } from './places.ts'
 import { ID, recordIdOf } from './record-ids.ts'
 import { expectedValues, requireFit } from './require-fit.ts'
@@ -51,16 +50,13 @@ export function write(target: Container, value: JsonValue, shape: Shape, context
   else if (target instanceof Rga) writeList(target, value as JsonValue[], shape, context)
   else if (target instanceof OrMap) writeMap(target, value as JsonObject, shape, context)
   else if (target instanceof Tree) {
-    arrangeTree(target, value, (node, fields) => writeRecord(node, fields, shape.inner, context, true))
+    arrangeTree(target, value, (node, fields) => writeRecord(node, fields, shape.inner, context))
   } else if (target instanceof Text) writeText(target, value as string)
   else if (target instanceof OrSet) writeSet(target, value as JsonValue[])
   else if (!(target instanceof MvRegister && isArray(value))) writeValue(target, value, context)
   else if (value.length === 0) clear(target, context)
   else if (!isSameJson(target.toJSON(), value)) writeValue(target, value[0] as JsonValue, context)
 }
-
-const tryWrite = (target: Container, value: JsonValue, shape: Shape, context: WriteContext): boolean =>
-  tryInferred(value, shape, context, () => write(target, value, shape, context))
 
 /** Whether a field already has this value, as returned by GET. */
 export function holds(field: Container, value: JsonValue): boolean {
@@ -102,18 +98,8 @@ function writeStruct(target: Struct, value: JsonObject, shape: Shape, context: W
   }
 }
 
-/**
- * Replaces all fields of a record with `values`.
- * @param isLenient whether a value that does not match its field's type is written as a register. Used for tree nodes,
- *   which need not share a schema if the tree is only used over HTTP.
- */
-export function writeRecord(
-  record: Struct,
-  values: JsonObject,
-  shape: Shape,
-  context: WriteContext,
-  isLenient = false,
-): void {
+/** Replaces all fields of a record with `values`. */
+export function writeRecord(record: Struct, values: JsonObject, shape: Shape, context: WriteContext): void {
   for (const [name, field] of fieldsOf(record))
     if (!Object.hasOwn(values, name) && !shape.lacks(name)) clear(field, context)
   for (const [name, value] of fieldValues(values)) {
@@ -122,20 +108,8 @@ export function writeRecord(
     // Writing a default that the author was merely shown would replace a concurrent write.
     if (present === undefined && shape.field(name).isInitial(value)) continue
     const type = fieldTypeIn(record, name, shape)
-    const mayDiffer = isLenient && !context.isStrict && present === undefined && !shape.field(name).declaredType
-    if (mayDiffer) addField(record, name, { type, value, shape: shape.field(name) }, context)
-    else writeField(record.field(name, specFor(type)), value, shape.field(name), context)
+    writeField(record.field(name, specFor(type)), value, shape.field(name), context)
   }
-}
-
-/** Adds a field to a tree node. Values that do not fit their inferred type become registers, at any depth. */
-function addField(record: Struct, name: string, { type, value, shape }: Element, context: WriteContext): void {
-  const isFitting = type === 'tree' ? shows(type, value) : takes(type, value)
-  const field = record.field(name, specFor(isFitting ? type : 'lww'))
-  if (context.allowsPlain && field instanceof Struct && !shape.isRichTextFor(value)) {
-    context.examples.add(field)
-    writeRecord(field, value as JsonObject, shape, context, true)
-  } else writeField(field, value, shape, context)
 }
 
 /** Writes a field. A null value clears any field except a register. */
@@ -165,7 +139,8 @@ function writeList(list: Rga, values: readonly JsonValue[], shape: Shape, contex
     if ((type !== undefined && storedType(typeOf(element)) !== storedType(type)) || !takes(typeOf(element), value)) {
       return undefined
     }
-    return isUnchanged(element, value, context) || tryWrite(element, value, shape.inner, context) ? from : undefined
+    if (!isUnchanged(element, value, context)) write(element, value, shape.inner, context)
+    return from
   })
   const kept = new Set(origins)
   const dropped = Array.from({ length: list.length }, (_, index) => (kept.has(index) ? undefined : below(list, index)))
@@ -196,14 +171,12 @@ export interface Element {
   readonly shape: Shape
 }
 
-/** Inserts a typed element. A mismatched value is inserted as plain JSON, or rejected if the type is declared. */
+/** Inserts a typed element. Only a list of JSON takes a value of another kind. */
 export function insertElement(list: Rga, index: number, { type, value, shape }: Element, context: WriteContext): void {
   requireFit(list, value, shape, context)
-  if (takes(type, value)) {
-    if (tryWrite(list.create(index, specFor(type)), value, shape, context)) return
-    list.delete(index)
-  } else if (shape.declaredType !== undefined) misfit(list, `${valuesOf(type)} as each element`)
-  list.insertAll(index, [value])
+  if (takes(type, value)) write(list.create(index, specFor(type)), value, shape, context)
+  else if (shape.declaredType !== undefined) misfit(list, `${valuesOf(type)} as each element`)
+  else list.insertAll(index, [value])
 }
 
 function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteContext): void {
@@ -233,7 +206,7 @@ function isInElement(container: Container): boolean {
  */
 export function writeMember(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   const found = below(map, key)
-  const isPlain = context.addsPlain && typeof value !== 'object' && !isContainer(found) && !isInRecord(map)
+  const isPlain = map === context.mixed && typeof value !== 'object' && !isContainer(found)
   const isJson =
     shape.isJson && ((!shape.isTyped && fits(found, value)) || (isInElement(map) && isUnlike(value, shape)))
   if (isPlain || isJson) writeJson(map, [key], value, context)
@@ -290,8 +263,5 @@ export function writeKey(map: OrMap, key: string, { type, value, shape }: Elemen
     map.remove(key)
     keepPresent(target)
   }
-  if (tryWrite(target, value, shape, context)) return
-  removeKey(map, key, context)
-  // A new container may take what the existing one cannot, such as a lower value in a grow-only field.
-  writeKey(map, key, { type: isPresent ? type : 'lww', value, shape }, context)
+  write(target, value, shape, context)
 }

@@ -99,7 +99,8 @@ export async function authorView(
  */
 function unaffectedOf({ type, ops }: Request, present: Doc, past: Doc | undefined, saw: Observed['sees']) {
   const isUnchanged = unchangedSince(past, saw)
-  const unaffected = new Set(ops.filter((op) => op.strict !== true && isUnaffected(present, type, op, isUnchanged)))
+  // A merge needs `past` to tell which members its author has changed.
+  const unaffected = new Set(ops.filter((op) => op.type !== 'merge' && isUnaffected(present, type, op, isUnchanged)))
   const needsCopy = ops.some((op) => setsRecord(op) || (overwritesRecord(present, type, op) && !unaffected.has(op)))
   if (!needsCopy) return unaffected
   if (past === undefined) refuseCompacted()

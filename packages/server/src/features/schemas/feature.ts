@@ -1,7 +1,6 @@
 /** Registered schemas. */
 import { warningsOfPaths } from '@joinery/sync/internal'
 import type { Feature } from '../../feature.ts'
-import { invisibleWrites } from './invisible-writes.ts'
 import { PlainDocuments } from './plain-documents.ts'
 import type { SchemaBook } from './schema-book.ts'
 import { SchemaEditor } from './schema-editor.ts'
@@ -39,8 +38,6 @@ export const schemasFeature: Feature<{ schemas?: SchemaBook | undefined }, { sch
         },
         incarnationSuffix: (key) => book.of(key)?.incarnationSuffix,
         checkEdit: (key, doc, fields, door) => book.of(key)?.checkEdit(doc, fields, door),
-        warningsOf: async (caller, id, ops) =>
-          schemas.covers(caller, id) ? [] : invisibleWrites(parts, caller, id, ops),
       },
     }
   },

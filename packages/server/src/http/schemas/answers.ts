@@ -145,10 +145,6 @@ export const opsAnswer: z.ZodType<unknown> = stateShape
     ids,
     idRuns,
     changes,
-    warnings: z
-      .array(z.string())
-      .optional()
-      .meta({ description: 'Present if an application is unlikely to show what was written.' }),
     createdIds: z
       .array(z.string())
       .optional()

@@ -366,10 +366,9 @@ export const pathOperation: z.ZodType<Operation> = z
   .looseObject({
     path,
     of: of.optional(),
-    strict: z.boolean().optional().meta({ description: 'Refuse if a value of another type is at the path.' }),
   })
   .superRefine((op, context) => {
-    const { path: _path, strict: _strict, of: types, ...rest } = op
+    const { path: _path, of: types, ...rest } = op
     const type = Array.isArray(types) ? types.at(-1) : types
     if (rest.type === 'update') context.addIssue('must use "path" instead of "update" to address a nested value')
     else if (type !== undefined) forwardIssues(context, contentOperations[type as ContentType].safeParse(rest), [])
