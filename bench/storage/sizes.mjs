@@ -22,8 +22,8 @@ async function inFiles(stage, kind, bytes) {
   return bytesIn(folder)
 }
 
-async function inPostgres(address, compress, bytes) {
-  await fill(await openStore({ kind: 'postgres', address, compress }), bytes)
+async function inPostgres(address, bytes) {
+  await fill(await openStore({ kind: 'postgres', address }), bytes)
   const client = new pg.Client(address)
   await client.connect()
   const { rows } = await client.query("SELECT pg_total_relation_size('joinery.snapshots') AS bytes")
@@ -46,8 +46,7 @@ export async function sizeRows(stage) {
     'plain snapshot': (bytes) => bytes.length * COPIES,
     SQLite: (bytes) => inFiles(stage, 'sqlite', bytes),
     LevelDB: (bytes) => inFiles(stage, 'leveldb', bytes),
-    PostgreSQL: (bytes) => inPostgres(postgres.url, false, bytes),
-    'PostgreSQL, compress': (bytes) => inPostgres(postgres.url, true, bytes),
+    PostgreSQL: (bytes) => inPostgres(postgres.url, bytes),
     IndexedDB: (bytes) => inIndexedDb(stage, false, bytes),
     'IndexedDB, compress': (bytes) => inIndexedDb(stage, true, bytes),
   }

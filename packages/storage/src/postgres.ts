@@ -46,11 +46,6 @@ export interface PostgresStoreOptions {
   /** Whether to create a missing store instead of rejecting with `STORE_ARGUMENT`. Default true. */
   readonly mayCreate?: boolean
   /**
-   * Permanently upgrades the store to compress snapshots, so Joinery 0.2.0 and earlier cannot open it. Fails with
-   * `STORE_LOCKED` while such a release has the store open. Default false.
-   */
-  readonly compress?: boolean
-  /**
    * Opens an existing store for reading only, which works on a read-only database and on a replica. Writes are rejected
    * with `STORE_ARGUMENT`. Default false.
    */
@@ -79,7 +74,6 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
   const {
     random = platformRandom,
     mayCreate = true,
-    compress = false,
     readOnly = false,
     schedule = setImmediate,
     wait = platformWait,
@@ -90,13 +84,13 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
   const address = addressOf(options.url, { driver, schema, limits, isReadOnly: readOnly })
   try {
     const { lost, lose } = possibleLoss()
-    const slot = { schema, mayCreate: mayCreate && !readOnly, compress, seatsMax: limits.seatsMax, random }
+    const slot = { schema, mayCreate: mayCreate && !readOnly, seatsMax: limits.seatsMax, random }
     const { data, pool, reached, writing } = await (readOnly ? openToRead : openToWrite)({ address, slot, wait, lose })
-    const entryChecksum = data.isOptimistic ? 'coalesce(log.checksum, movable_checksum)' : 'log.checksum'
+    const entryChecksum = data.hasMovableChecksums ? 'coalesce(log.checksum, movable_checksum)' : 'log.checksum'
     const adapter: PostgresAdapter = {
       identity: data.identity,
       lost,
-      compression: { codec: zlibCodec, isEnabled: data.isCompressed },
+      compression: { codec: zlibCodec, isEnabled: true },
       reads: currentReads(sqlReads),
       source: selectFrom(pool, reached, entryChecksum),
       usage: (tenant) => readUsage(pool, tenant),

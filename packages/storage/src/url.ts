@@ -11,8 +11,6 @@ export interface PostgresUrl {
   readonly kind: 'postgres'
   readonly address: string
   readonly schema?: string
-  /** See the `compress` option of `postgresStore`. */
-  readonly compress?: boolean
   /** See the `readOnly` option of `postgresStore`. */
   readonly readOnly?: boolean
   /** The address without its password: the only form that may be printed or logged. */
@@ -65,9 +63,6 @@ function parsePostgres(text: string): StoreUrl {
   }
   const schema = url.searchParams.get('schema')
   url.searchParams.delete('schema')
-  const compress = url.searchParams.get('compress') ?? 'false'
-  if (compress !== 'true' && compress !== 'false') throw new StoreUrlError('expected compress=true or compress=false')
-  url.searchParams.delete('compress')
   const address = withHosts(url.href, hosts)
   url.password = ''
   // The query string may contain a password too.
@@ -78,7 +73,6 @@ function parsePostgres(text: string): StoreUrl {
     address,
     shown,
     ...(schema !== null && { schema }),
-    ...(compress === 'true' && { compress: true }),
   }
 }
 
@@ -103,8 +97,8 @@ export async function openStore(
     case 'postgres': {
       const { postgresStore } = await import('./postgres.ts')
       const schema = url.schema !== undefined && { schema: url.schema }
-      const { address, compress = false, readOnly = false } = url
-      return await postgresStore({ url: address, ...schema, mayCreate, compress, readOnly })
+      const { address, readOnly = false } = url
+      return await postgresStore({ url: address, ...schema, mayCreate, readOnly })
     }
   }
 }

@@ -1,10 +1,10 @@
 // Release test: starts many processes.
-import { createHash } from 'node:crypto'
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { startPostgres } from '@joinery/test-servers'
 import { Client } from 'pg'
-import { afterAll, describe, expect, test, vi } from 'vitest'
-import { compatibleMigrations } from '../src/postgres/compatible-migrations.ts'
+import { afterAll, describe, expect, test } from 'vitest'
+import { lockNumber, seatLock } from '../src/postgres/lock-names.ts'
 import { migrations } from '../src/postgres/migrations.ts'
 import { postgresStore } from '../src/postgres.ts'
 import { sql } from './postgres-helpers.ts'
@@ -141,88 +141,59 @@ describe('pages that are valid by themselves', { timeout: 600_000 }, () => {
   })
 })
 
-describe('a compatible format', () => {
-  test('is never changed', () => {
-    const digest = (text: string) => createHash('sha256').update(text.replace(/\s+/g, ' ').trim()).digest('hex')
-    expect([...compatibleMigrations].map(([version, step]) => [version, digest(step)])).toEqual([
-      [2, '28728039a9196b6c91de3eba8dcf9e9adaca31b39df023d0e60e478157dc7745'],
-      [3, '9ec9bb6d482c7fb28cc470b9ce428dc9ac84711d5eba4cde47e88d60fe27f0ce'],
-      [5, 'cdc6895ad3ee881e93afd78b14c773891701d5c450b9f4cb76dfed0395fd4019'],
+describe('a store of an earlier release', () => {
+  /** Makes a store with one change at migration 1. `more` turns it into that of a later release. */
+  async function earlierStore(schema: string, more = ''): Promise<void> {
+    await sql(
+      url,
+      `CREATE SCHEMA ${schema}; SET search_path = ${schema}; ${migrations[0]}
+      CREATE TABLE migrations (version integer PRIMARY KEY); INSERT INTO migrations VALUES (1);
+      INSERT INTO store VALUES (true, 'id', 'elsewhere'); INSERT INTO seats VALUES (1, 1, 'id');
+      INSERT INTO tenants (name, last_position, last_document) VALUES ('${doc.tenant}', 1, 1);
+      INSERT INTO documents VALUES (1, 1, '${doc.id}', 1, 'life', false, '', 0, 0);
+      INSERT INTO log VALUES (1, 1, 1, 1, NULL, 'one', '');
+      CREATE ROLE ${schema}_app LOGIN; GRANT USAGE ON SCHEMA ${schema} TO ${schema}_app;
+      GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA ${schema} TO ${schema}_app; ${more}`,
+    )
+  }
+
+  const withChecksums = `${migrations[1]} ${migrations[2]}
+    CREATE TABLE compatible_migrations (version integer); INSERT INTO compatible_migrations VALUES (2), (3);
+    CREATE FUNCTION clear_checksum() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NULL; END $$;
+    CREATE TRIGGER clear_checksum BEFORE UPDATE ON host_values FOR EACH ROW EXECUTE FUNCTION clear_checksum()`
+
+  test.each([
+    ['plain', ''],
+    ['checked', withChecksums],
+  ])('is migrated by the owner of its tables, and then serves other roles: %s', async (schema, more) => {
+    await earlierStore(schema, more)
+    const asApp = { url: Object.assign(new URL(url), { username: `${schema}_app` }).href, schema }
+    await expect(postgresStore(asApp)).rejects.toMatchObject({ advice: expect.stringContaining('owns the tables') })
+    await (await postgresStore({ url, schema })).close()
+    const store = await postgresStore(asApp)
+    await store.commit({ ...change(doc, 1, 'two'), incarnation: 'life' })
+    for (const value of ['first', 'second']) await store.setValue('name', value)
+    expect([await changesOf(store), await store.value('name')]).toEqual([['one', 'two'], 'second'])
+    await store.close()
+    expect(await sql(url, `SELECT count(*)::int, max(version) FROM ${schema}.migrations`)).toEqual([
+      { count: 6, max: 6 },
     ])
   })
 
-  test('5 is left to the owner of the tables, and servers work together with and without it', async () => {
-    await (await postgresStore({ url, schema: 'unowned' })).close()
-    await sql(
-      url,
-      `SET search_path = unowned; DELETE FROM compatible_migrations WHERE version = 5;
-      ALTER TABLE log DROP COLUMN movable_checksum; DROP FUNCTION refuse_outdated_commit;
-      CREATE ROLE guest LOGIN; GRANT USAGE ON SCHEMA unowned TO guest;
-      GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA unowned TO guest`,
-    )
-    const warn = vi.spyOn(process, 'emitWarning').mockImplementationOnce(() => {})
-    const guest = await postgresStore({
-      url: Object.assign(new URL(url), { username: 'guest' }).href,
-      schema: 'unowned',
-    })
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('the role that owns the tables'))
-    await guest.commit(change(doc, 0, 'one'))
-    const owner = await postgresStore({ url, schema: 'unowned' })
-    await owner.commit(change(doc, 1, 'two'))
-    await guest.commit(change(doc, 2, 'three'))
-    for (const store of [guest, owner]) expect(await changesOf(store)).toEqual(['one', 'two', 'three'])
-    await Promise.all([guest.close(), owner.close()])
-  })
-
-  test('is added while a server of format 1 runs, whose rows are not taken for damage', async () => {
-    const earlier = new Client({ connectionString: url })
-    await earlier.connect()
+  test('can be read but not migrated while one of its servers runs', async () => {
+    await earlierStore('used', withChecksums)
+    const server = new Client({ connectionString: url })
+    await server.connect()
     try {
-      await earlier.query(`CREATE SCHEMA mixed; SET search_path = mixed; ${migrations[0]}
-        CREATE TABLE migrations (version integer PRIMARY KEY); INSERT INTO migrations VALUES (1);
-        INSERT INTO tenants (name, last_position, last_document) VALUES ('${doc.tenant}', 1, 1);
-        INSERT INTO documents VALUES (1, 1, '${doc.id}', 1, 'life', false, '', 0, 0);
-        INSERT INTO log VALUES (1, 1, 1, 1, NULL, 'one', '');
-        CREATE ROLE "an app" LOGIN; GRANT USAGE ON SCHEMA mixed TO "an app";
-        GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA mixed TO "an app"; SET ROLE "an app"`)
-      const prepared = { name: 'head', text: 'SELECT documents.* FROM documents' }
-      await earlier.query(prepared)
-
-      const store = await postgresStore({ url, schema: 'mixed' })
-      const receipt = { tenant: doc.tenant, scope: 's', key: 'k', requestHash: 'new', answer: 'new' }
-      await store.commit({ ...change(doc, 1, 'two'), incarnation: 'life', receipt })
-      await store.compact(doc, { version: 1, incarnation: 'life', bytes: Uint8Array.of(1), attributes: '' }, 0)
-      await store.setValue('name', 'new')
-
-      await earlier.query(prepared)
-      expect((await earlier.query('SELECT max(version) FROM migrations')).rows).toEqual([{ max: 1 }])
-      await earlier.query(`INSERT INTO log SELECT 1, 1, 3, 3, NULL, 'three', '';
-        UPDATE documents SET version = 3, attributes = 'earlier', snapshot_version = 2, compacted_version = 0;
-        UPDATE snapshots SET version = 2, bytes = 'earlier', attributes = '';
-        UPDATE receipts SET request_hash = 'earlier', answer = 'earlier', expires_at_ms = NULL;
-        UPDATE host_values SET value = 'earlier'`)
-      expect(await changesOf(store)).toEqual(['one', 'two', 'three'])
-      expect(await store.head(doc)).toMatchObject({ version: 3, attributes: 'earlier' })
-      expect(await store.snapshot(doc)).toMatchObject({ version: 2 })
-      expect(await store.receipt(doc.tenant, 's', 'k')).toMatchObject({ answer: 'earlier' })
-      expect(await store.value('name')).toBe('earlier')
-
-      await earlier.query(
-        "INSERT INTO host_values VALUES ('added', 'earlier'); DELETE FROM host_values WHERE name = 'name'",
-      )
-      expect(await store.values('')).toEqual([{ name: 'added', value: 'earlier' }])
-
-      await earlier.query("UPDATE log SET change = 'tw0' WHERE version = 2")
-      await expect(changesOf(store)).rejects.toMatchObject({ code: 'STORE_DAMAGED' })
-      await store.close()
-
-      const asApp = Object.assign(new URL(url), { username: 'an app' }).href
-      const upgraded = await postgresStore({ url: asApp, schema: 'mixed' })
-      await upgraded.setValue('added', 'later')
-      expect(await upgraded.value('added')).toBe('later')
-      await upgraded.close()
+      await server.query(`SELECT pg_advisory_lock(${lockNumber})`, [seatLock('used', 1)])
+      const refusal = { code: 'STORE_LOCKED', advice: expect.stringContaining('Stop all servers') }
+      await expect(postgresStore({ url, schema: 'used' })).rejects.toMatchObject(refusal)
+      const reader = await postgresStore({ url, schema: 'used', readOnly: true })
+      expect(await changesOf(reader)).toEqual(['one'])
+      await reader.close()
+      expect(await sql(url, 'SELECT fence::int FROM used.seats')).toEqual([{ fence: 1 }])
     } finally {
-      await earlier.end()
+      await server.end()
     }
   })
 })

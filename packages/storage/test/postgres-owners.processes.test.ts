@@ -128,11 +128,11 @@ describe('identity', () => {
 })
 
 describe('the schema', () => {
-  test('is that of migration 1: a change of it is a new migration', () => {
+  test('is that of migration 6: a change of it is a new migration', () => {
     const digest = createHash('sha256').update(migrations.join('\n').replace(/\s+/g, ' ').trim()).digest('hex')
     expect({ migrations: migrations.length, digest }).toEqual({
-      migrations: 1,
-      digest: '878b265315fe793246caf1ecb9423dc1fa8367add58bb884a48253de80eae93d',
+      migrations: 6,
+      digest: 'badf84dcd52e0a3f1e5deecfb273a71d7c8085ea85cec337fe79fcd46255ba4d',
     })
   })
 

@@ -4,7 +4,6 @@ import type { DocumentHead, Store } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
 import { documentAttributes, listingOf, writeDocumentAttributes } from '../documents/attributes.ts'
 import { describe } from '../documents/describe.ts'
-import { labelOf } from '../documents/document-name.ts'
 import { isConflict } from '../documents/other-servers.ts'
 import { isForAdministrators } from '../permissions/permissions.ts'
 import type { TenantRule } from '../permissions/tenant-rules.ts'
@@ -26,8 +25,8 @@ export async function setSharing(store: Store, head: DocumentHead, sharing: Shar
   const next = { access, invitations, suspended }
   if (isSameSharing(sharingOf(head), next)) return false
   const attributes = writeDocumentAttributes({ ...documentAttributes(head), ...next }, listingOf(head))
-  if (await describe(store, { ...head, attributes })) return true
-  throw new Error(`the store cannot change the roles of ${labelOf(head.key)}`)
+  await describe(store, { ...head, attributes })
+  return true
 }
 
 async function* liveHeads(store: Store): AsyncGenerator<DocumentHead> {

@@ -266,7 +266,7 @@ export class Committer {
 
   async #store(
     { kind, head, isDescribedAnew }: ReturnType<typeof headAfter>,
-    { entries, sources, access, invitations }: Outcome<unknown>,
+    { entries, sources }: Outcome<unknown>,
     receipt: Receipt | undefined,
   ): Promise<readonly LogEntry[]> {
     const { store, nowMs, observer, pacing } = this.#options
@@ -279,16 +279,7 @@ export class Committer {
     const stored = await storing
     const door = sources === undefined ? 'http' : 'session'
     observer?.stored(door, stored.length, (nowMs() - startedMs) / 1000, documentAttributes(head).type)
-    const isGrantedAnew = access !== undefined || invitations !== undefined
-    if (isDescribedAnew && isGrantedAnew && kind === 'append') await this.#requireDescribed(head)
     return stored
-  }
-
-  /** Verifies that new attributes were stored. Older store adapters ignore them, which would undo a revocation. */
-  async #requireDescribed({ key, version, attributes }: DocumentHead): Promise<void> {
-    const there = await this.#options.store.head(key)
-    if (there?.version !== version || there.attributes === attributes) return
-    throw new Error('the store does not keep permissions: it ignores the attributes of an append commit')
   }
 
   /** Broadcasts committed entries to the document's subscribers and caches its new state. */

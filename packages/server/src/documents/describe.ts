@@ -1,18 +1,9 @@
 /** Updates document attributes without an edit, to backfill list fields or to clear them before deletion. */
-import { type DocumentHead, type Store, StoreError } from '@joinery/sync'
+import type { DocumentHead, Store } from '@joinery/sync'
 
-/** Stores a head's attributes. Returns false for older store adapters, which reject commits without entries. */
-export async function describe(
-  store: Store,
-  { key, version, incarnation, attributes }: DocumentHead,
-): Promise<boolean> {
-  try {
-    await store.commit({ key, expectedVersion: version, kind: 'append', incarnation, attributes, entries: [] })
-    return true
-  } catch (error) {
-    if (error instanceof StoreError && error.code === 'STORE_ARGUMENT') return false
-    throw error
-  }
+/** Stores a head's attributes. */
+export async function describe(store: Store, { key, version, incarnation, attributes }: DocumentHead): Promise<void> {
+  await store.commit({ key, expectedVersion: version, kind: 'append', incarnation, attributes, entries: [] })
 }
 
 /** Clears the list fields before a deletion. Attributes outlive the document and must not retain its content. */

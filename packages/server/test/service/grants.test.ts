@@ -159,17 +159,3 @@ test.each(['anna', 'user:', 'people:anna', 'user:a\nb', ''])('%j is nobody', asy
   await service.put(anna, 'plan', value)
   expect(await outcome(service.access.set(anna, 'plan', { who, role: 'reader' }))).toBe('BODY_INVALID')
 })
-
-test('a store that ignores new attributes is found out, instead of forgetting permissions', async () => {
-  const store = memoryStore()
-  const { commit } = store
-  const old = Object.assign(store, {
-    commit: ({ attributes, ...rest }: Parameters<typeof commit>[0]) =>
-      commit.call(store, rest.kind === 'begin' && attributes !== undefined ? { ...rest, attributes } : rest),
-  })
-  const service = serviceOn(old)
-  await service.put(anna, 'plan', value)
-  await expect(service.access.set(anna, 'plan', { who: 'user:ben', role: 'reader' })).rejects.toThrow(
-    'the store does not keep permissions',
-  )
-})

@@ -2,7 +2,6 @@
 import { StoreError } from '@joinery/sync'
 import type { Client, ClientConfig } from 'pg'
 import { type Address, objectionTo, type Server, type ServerState, targetsOf } from './address.ts'
-import { CHECKSUMS_SETTING } from './compatible-migrations.ts'
 import { isLocked } from './failure.ts'
 import { placeOf } from './place.ts'
 
@@ -109,7 +108,6 @@ export async function prepare(client: Client, address: Address): Promise<void> {
   const { schema, limits, opened } = address
   const settings = {
     search_path: schema,
-    [CHECKSUMS_SETTING]: 'on',
     // After waiting for a lock, a transaction must see what the previous holder committed.
     default_transaction_isolation: 'read committed',
     lock_timeout: `${limits.lockWaitMsMax}`,

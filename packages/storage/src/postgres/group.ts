@@ -57,7 +57,7 @@ export class LostCommit extends Error {
 export async function runGroup(client: Client, context: GroupContext, writes: Writes): Promise<readonly Outcome[]> {
   const { slot } = context
   for (let races = 0; ; races += 1) {
-    const decided = await decide(client, slot, writes, slot.isOptimistic && races < RACES_MAX ? 'late' : 'early')
+    const decided = await decide(client, slot, writes, races < RACES_MAX ? 'late' : 'early')
     try {
       await (decided.transaction.isUnchanged ? client.query('ROLLBACK') : store(client, context, decided))
       return decided.outcomes
@@ -68,13 +68,13 @@ export async function runGroup(client: Client, context: GroupContext, writes: Wr
 }
 
 async function store(client: Client, context: GroupContext, { transaction, locking }: Decided): Promise<void> {
-  const { slot, sender, schema, limits } = context
+  const { sender, schema, limits } = context
   const payloads = encodeNotifications(sender, transaction.commits, limits.newsBytesMax)
   const isLate = locking === 'late'
   const results = await together(client, [
     // The check is a statement of its own, so that it sees what the previous holder of the lock has committed.
     ...(isLate ? [lockTenants(transaction.tenants.map(({ name }) => name)), requireUnchanged(transaction)] : []),
-    ...changes(transaction, { payloads, channel: channelOf(schema), isOptimistic: slot.isOptimistic }),
+    ...changes(transaction, { payloads, channel: channelOf(schema) }),
     'COMMIT',
   ])
   // Defensive: COMMIT of a failed transaction reports ROLLBACK, but `together` should already have thrown.

@@ -2,6 +2,3 @@
 export const lockNumber = "hashtextextended('joinery/' || $1, 0)"
 
 export const seatLock = (schema: string, slot: number): string => `${schema}/seat/${slot}`
-
-/** Names the lock that a server holds in addition to `seatLock`, to show that it can read compressed snapshots. */
-export const compressionLock = (schema: string, slot: number): string => `${seatLock(schema, slot)}/compression`

@@ -3,10 +3,8 @@ import { missingStepsValue } from '@joinery/sync/internal'
 import type { Client } from 'pg'
 import { notedSteps } from '../common/identity.ts'
 import { newStoreId, type RandomBytes } from '../common/random.ts'
-import { isOptimistic } from './compatible-migrations.ts'
-import { enableCompression, isCompressed } from './compressed-format.ts'
 import { stateOf } from './failure.ts'
-import { compressionLock, lockNumber, seatLock } from './lock-names.ts'
+import { lockNumber, seatLock } from './lock-names.ts'
 import { migrate } from './migrations.ts'
 import { placeOf } from './place.ts'
 import { restoreWitnesses } from './value-witnesses.ts'
@@ -15,10 +13,8 @@ import { restoreWitnesses } from './value-witnesses.ts'
 export interface OpenedData {
   readonly place: string
   readonly identity: StoreIdentity
-  /** Whether snapshot compression was enabled when this process opened the store. */
-  readonly isCompressed: boolean
-  /** Whether the schema then allowed commits to read their heads without a lock. */
-  readonly isOptimistic: boolean
+  /** Whether the log has the column `movable_checksum`. Only a store that is opened for reading can lack it. */
+  readonly hasMovableChecksums: boolean
 }
 
 /** A slot held by one of the processes that share a store. Each claim of the slot increments `fence`. */
@@ -30,7 +26,6 @@ export interface OwnerSlot extends OpenedData {
 export interface OwnerSlotOptions {
   readonly schema: string
   readonly mayCreate: boolean
-  readonly compress: boolean
   readonly seatsMax: number
   readonly random: RandomBytes
 }
@@ -40,9 +35,7 @@ export async function tryLock(client: Client, schema: string, slot: number): Pro
   const { rows } = await client.query<{ locked: boolean }>(`SELECT pg_try_advisory_lock(${lockNumber}) AS locked`, [
     seatLock(schema, slot),
   ])
-  const { locked } = rows[0]!
-  if (locked) await client.query(`SELECT pg_advisory_lock_shared(${lockNumber})`, [compressionLock(schema, slot)])
-  return locked
+  return rows[0]!.locked
 }
 
 /** Returns the lost-write count inherited from a migration's source store, or 0 if the operator accepted the loss. */
@@ -60,7 +53,6 @@ export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions):
     // Serialize opening, so that two processes never migrate the store or change its id concurrently.
     await client.query(`SELECT pg_advisory_xact_lock(${lockNumber})`, [`${options.schema}/open`])
     await migrate(client, options)
-    if (options.compress) await enableCompression(client, options.schema)
     const number = await firstFreeSlot(client, options)
     const place = await placeOf(client)
     const { storeId, isNew } = await establishStore(client, place, options.random)
@@ -76,8 +68,7 @@ export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions):
     // The identity is not continuous if the store's id changed since this slot was last used.
     const continuous = !isNew && before.rows[0]?.store_id === storeId
     const identity = { storeId, continuous, seat: `${number}`, ...(missingSteps > 0 && { missingSteps }) }
-    const formats = { isCompressed: await isCompressed(client), isOptimistic: await isOptimistic(client) }
-    return { number, fence: taken.rows[0]!.fence, place, identity, ...formats }
+    return { number, fence: taken.rows[0]!.fence, place, identity, hasMovableChecksums: true }
   } catch (error) {
     // No rollback is needed, because the caller closes the connection.
     throw refusalOf(error, options.schema)
@@ -89,8 +80,11 @@ const INCOMPLETE = ['42P01', '42703', '42P10', '42P07']
 
 export function refusalOf(cause: unknown, schema: string): unknown {
   const state = stateOf(cause) ?? ''
-  if (state === '42501')
-    return new StoreError('STORE_IO', `the database user has insufficient privileges on schema ${schema}`, { cause })
+  if (state === '42501') {
+    const message = `the database user has insufficient privileges on schema ${schema}`
+    const advice = 'Grant them. After an upgrade, start one server with the role that owns the tables.'
+    return Object.assign(new StoreError('STORE_IO', message, { cause }), { advice })
+  }
   if (!INCOMPLETE.includes(state)) return cause
   const message = `schema ${schema} is incomplete, possibly from a partially loaded dump: ${(cause as Error).message}`
   const advice = 'Drop the schema and load a complete dump, or restore a backup into a new store.'

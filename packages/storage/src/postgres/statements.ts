@@ -3,14 +3,7 @@
  * number of rows and is prepared only once per connection.
  */
 import type { QueryConfig } from 'pg'
-import {
-  entryChecksum,
-  headChecksum,
-  movableChecksum,
-  receiptChecksum,
-  snapshotChecksum,
-  valueChecksum,
-} from '../common/checksums.ts'
+import { headChecksum, movableChecksum, receiptChecksum, snapshotChecksum, valueChecksum } from '../common/checksums.ts'
 import { toBytes } from '../common/text.ts'
 import { newestRow } from './newest-row.ts'
 import type { PostgresTransaction } from './transaction.ts'
@@ -57,8 +50,6 @@ export function requireUnchanged({ changed }: PostgresTransaction): QueryConfig 
 export interface StoreOptions {
   readonly payloads: readonly string[]
   readonly channel: string
-  /** Whether the log has the column `movable_checksum`. Without it, the tenants must be locked before they are read. */
-  readonly isOptimistic: boolean
 }
 
 /** Returns the statements that store and announce all changes. Deletes run first, so that new tombstones survive. */
@@ -101,8 +92,7 @@ function dropStatements({ changed }: PostgresTransaction): QueryConfig[] {
  * Builds one statement that stores heads, entries and tenant counters, and queues notifications for delivery on commit.
  * Separate statements would account for half the time of a small commit.
  */
-function storeStatement(state: PostgresTransaction, { payloads, channel, isOptimistic }: StoreOptions): QueryConfig {
-  const [column, value] = isOptimistic ? ['movable_checksum', 'checksum + last_position'] : ['checksum', 'checksum']
+function storeStatement(state: PostgresTransaction, { payloads, channel }: StoreOptions): QueryConfig {
   return statement(
     'store',
     `WITH locked AS (
@@ -121,8 +111,8 @@ function storeStatement(state: PostgresTransaction, { payloads, channel, isOptim
         FROM unnest($1::bigint[], $2::bigint[], $10::bigint[]) AS head(tenant, document, checksum) JOIN locked USING (tenant)
         ON CONFLICT (tenant, document) DO UPDATE SET checksum = excluded.checksum
       ), entries AS (
-        INSERT INTO log (tenant, document, version, position, ends, change, attributes, ${column})
-        SELECT tenant, ${DOCUMENT}, version, last_position + position, ends, change, attributes, ${value}
+        INSERT INTO log (tenant, document, version, position, ends, change, attributes, movable_checksum)
+        SELECT tenant, ${DOCUMENT}, version, last_position + position, ends, change, attributes, checksum + last_position
         FROM unnest($11::bigint[], $12::bigint[], $13::bigint[], $14::bigint[], $15::bytea[], $16::bytea[], $17::bytea[],
           $18::bigint[]) AS entry(tenant, document, version, position, ends, change, attributes, checksum)
         JOIN locked USING (tenant)
@@ -141,7 +131,7 @@ function storeStatement(state: PostgresTransaction, { payloads, channel, isOptim
       ...columns(entriesOf(state), 8, ({ tenant, number, entry, isTombstone }) => {
         const { version, position, incarnation, change, attributes } = entry
         const ends = isTombstone ? toBytes(incarnation) : null
-        const checksum = isOptimistic ? movableChecksum(entry) - tenant.basePosition : entryChecksum(entry)
+        const checksum = movableChecksum(entry) - tenant.basePosition
         const place = [tenant.number, number, version, position - tenant.basePosition]
         return [...place, ends, view(change), toBytes(attributes), checksum]
       }),
