@@ -1,4 +1,5 @@
 import { type IncomingMessage, request } from 'node:http'
+import { CONTROL_PROTOCOL, ControlVersionError } from './version.ts'
 
 export interface ControlCall {
   readonly method?: 'GET' | 'POST' | 'DELETE'
@@ -10,15 +11,19 @@ export interface ControlCall {
   readonly silenceMsMax: number
 }
 
-/** Sends a request to the process listening on a socket. Resolves when the response headers arrive. */
+/** Sends a request on a socket. Resolves when the response headers arrive. Throws `ControlVersionError`. */
 export function askControl(
   socketPath: string,
   { method = 'GET', path, body, silenceMsMax }: ControlCall,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     // Otherwise Node ends a large body with an empty write, which fails if the server has answered by then.
-    const headers = body === undefined ? {} : { 'transfer-encoding': 'chunked' }
-    const asked = request({ socketPath, method, path, headers, timeout: silenceMsMax }, resolve)
+    const headers = { expect: CONTROL_PROTOCOL, ...(body !== undefined && { 'transfer-encoding': 'chunked' }) }
+    const asked = request({ socketPath, method, path, headers, timeout: silenceMsMax }, (response) => {
+      if (response.statusCode !== 417) return resolve(response)
+      reject(new ControlVersionError())
+      response.destroy()
+    })
     asked.on('timeout', () => asked.destroy(new Error('the request on the control socket timed out')))
     asked.on('error', reject)
     asked.end(body === undefined ? undefined : JSON.stringify(body))

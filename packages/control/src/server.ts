@@ -5,6 +5,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { listenForOwner } from '@joinery/transport/owner-socket'
+import { CONTROL_PROTOCOL } from './version.ts'
 
 /** A listening socket through which commands control the running process. */
 export interface ControlSocket {
@@ -14,8 +15,8 @@ export interface ControlSocket {
 
 export interface ListenOptions {
   readonly answer: (request: IncomingMessage, response: ServerResponse) => void
-  /** Takes over a connection whose first bytes are not HTTP. By default such connections are closed. */
-  readonly foreign?: (socket: Socket, firstBytes: Buffer) => void
+  /** Answers requests that name no protocol version. By default, `answer` does, so that `curl` can be used. */
+  readonly answerUnversioned?: ListenOptions['answer']
   /** A connection is closed if it has not sent a complete request within this time. */
   readonly requestMsMax: number
   readonly connectionsMax: number
@@ -24,24 +25,26 @@ export interface ListenOptions {
 /** Listens on a socket path. The caller owns the store, so any existing socket is left over from a crash. */
 export async function listenForControl(
   path: string,
-  { answer, foreign, requestMsMax, connectionsMax }: ListenOptions,
+  { answer, answerUnversioned = answer, requestMsMax, connectionsMax }: ListenOptions,
 ): Promise<ControlSocket> {
   const server = createServer(
     { requestTimeout: requestMsMax, headersTimeout: requestMsMax, connectionsCheckingInterval: requestMsMax },
     (request, response) => {
       response.setHeader('connection', 'close')
-      answer(request, response)
+      answerUnversioned(request, response)
     },
   )
+  server.on('checkExpectation', (request, response) => {
+    response.setHeader('connection', 'close')
+    if (request.headers.expect === CONTROL_PROTOCOL) answer(request, response)
+    else response.writeHead(417).end()
+  })
   const open = new Set<Socket>()
   server.on('connection', (socket: Socket) => {
     open.add(socket)
     socket.once('close', () => open.delete(socket))
   })
-  server.on('clientError', (error: Error & { readonly rawPacket?: Buffer }, socket) => {
-    if (foreign === undefined || error.rawPacket === undefined || socket.destroyed) socket.destroy()
-    else foreign(socket as Socket, error.rawPacket)
-  })
+  server.on('clientError', (_, socket) => socket.destroy())
   server.maxConnections = connectionsMax
   await listenForOwner(server, path)
   return {

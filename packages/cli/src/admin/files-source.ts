@@ -14,7 +14,7 @@ import type { OpenedAdmin } from './types.ts'
 export interface KnownFiles {
   /** The file location recorded by the server, or undefined for the default location next to the store. */
   readonly known: string | undefined
-  /** Undefined if the store is open in an older server that does not report file ownership. */
+  /** Undefined for a location that the server does not use. */
   readonly owner: FilesOwner | undefined
 }
 

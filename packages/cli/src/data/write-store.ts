@@ -6,7 +6,6 @@ import { withAdmin } from '../admin/open-admin.ts'
 import { storeOrObject } from '../admin/stores.ts'
 import type { FilesFlag } from '../admin/types.ts'
 import { DamagedDataError } from '../failures/damage.ts'
-import { UsageError } from '../failures/failure.ts'
 import { STDOUT } from '../options/options.ts'
 import type { Environment } from '../process/environment.ts'
 import { interruption } from '../process/interruption.ts'
@@ -54,7 +53,7 @@ export async function writeStore(
     if (content === 'everything') await files.nameOmitted(admin)
     if (options.files === false) environment.stderr.write('Files are skipped; joinery copy-files saves them.\n')
     // Read the webhooks before the documents, so that no event after the backup counts as delivered.
-    const webhooks = options.webhooks ? webhooksPiece((await admin.webhooks()) ?? refuseOlderServer()) : undefined
+    const webhooks = options.webhooks ? webhooksPiece(await admin.webhooks()) : undefined
     if (content === 'everything' && !webhooks) environment.stderr.write(await webhooksLeftOut(admin))
     const records: DamagedRecord[] = []
     const total = await admin.countDocuments?.(scope)
@@ -83,10 +82,6 @@ export async function writeStore(
     }
     decryption?.requireComplete()
   })
-}
-
-function refuseOlderServer(): never {
-  throw new UsageError('the running server did not send its webhooks', 'Upgrade or stop it, then try again.')
 }
 
 /** Loads the cryptography only if it is asked for. */

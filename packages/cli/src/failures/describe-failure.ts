@@ -2,6 +2,7 @@
  * Formats actionable errors as a message plus advice. Loaded only after a failure, because it imports the error classes
  * of all packages.
  */
+import { ControlVersionError } from '@joinery/control'
 import { Refusal, StartError } from '@joinery/http'
 import { MqttError } from '@joinery/mqtt/errors'
 import { NatsKvError } from '@joinery/nats-kv/errors'
@@ -84,6 +85,7 @@ function storeAdviceFor(error: StoreError): string | undefined {
 /** Returns the message and exit status for an error. An unexpected error is shown with its stack. */
 export function describeFailure(error: unknown): Failure {
   if (error instanceof StoreUrlError) return failure(error.message, error.advice, 2)
+  if (error instanceof ControlVersionError) return failure(error.message, error.advice, 1)
   if (error instanceof DamagedDataError) return failure(error.message, error.advice, 3)
   if (error instanceof DamagedRecordError) return withCode(error, 'Run joinery verify for recovery steps.', 3)
   if (error instanceof DataError) {

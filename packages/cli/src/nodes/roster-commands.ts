@@ -1,14 +1,13 @@
 /** `roster`, `forget` and `accept-loss`, for nodes, clusters and catalogs. */
 import type { NodePlacementStatus, RosterStatus } from '@joinery/node'
 import type { Command } from 'commander'
-import { UsageError } from '../failures/failure.ts'
 import type { Environment } from '../process/environment.ts'
 import { printLine } from '../process/output.ts'
 import { printable } from '../process/printable.ts'
 import type { QueryOptions } from '../remote/host-api.ts'
 
 interface RosterClient {
-  status(): Promise<RosterStatus | undefined>
+  status(): Promise<RosterStatus>
   forget(node: string): Promise<unknown>
   acceptLoss(): Promise<unknown>
   placement?(): Promise<NodePlacementStatus | undefined>
@@ -22,7 +21,6 @@ export function addRoster<Flags extends { readonly json: boolean }>(
 ): void {
   command('roster', 'list the nodes that belong to the cluster, running or not').action(async (flags: Flags) => {
     const roster = await (await clientOf(flags)).status()
-    if (roster === undefined) throw new UsageError('the node is too old to keep a roster', 'Upgrade it.')
     const { printRoster } = await import('./roster.ts')
     printRoster(stdout, roster, flags.json)
   })

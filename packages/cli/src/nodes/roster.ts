@@ -15,10 +15,10 @@ export function gapText(state: string | null | undefined): string | undefined {
   return state && Object.hasOwn(gaps, state) ? gaps[state] : undefined
 }
 
-export function printWarnings(stderr: Output, roster: RosterStatus | undefined): void {
-  const gap = gapText(roster?.state)
+export function printWarnings(stderr: Output, roster: RosterStatus): void {
+  const gap = gapText(roster.state)
   if (gap !== undefined) printLine(stderr, `Warning: this node ${gap}`)
-  for (const { node, lostShards } of roster?.nodes ?? []) {
+  for (const { node, lostShards } of roster.nodes) {
     if (lostShards === 0) continue
     const loss = `documents may be missing, because shards were lost with the former store of ${node} (${lostShards})`
     printLine(stderr, printable(`Warning: ${loss}. Run joinery node accept-loss there to end this warning.`))

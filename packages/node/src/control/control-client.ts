@@ -1,5 +1,5 @@
 /** Client of the control socket, used by commands to query and control a running node. */
-import { askControl, type ControlCall, readText } from '@joinery/control'
+import { askControl, type ControlCall, ControlVersionError, readText } from '@joinery/control'
 import type { JsonValue } from '@joinery/core'
 import type { Operation } from '@joinery/sync'
 import type { CollectionStatus, Listing, PlacementChange, PlacementPlan } from '@joinery/sync/placement'
@@ -16,7 +16,7 @@ export interface NodeControlClient {
     NodeStatus & {
       readonly placement?: NodePlacementStatus
       readonly collection?: CollectionStatus
-      readonly documents?: number
+      readonly documents: number
     }
   >
   /** Returns the metrics in the Prometheus text format. */
@@ -47,7 +47,7 @@ export function nodeControlClient(path: string): NodeControlClient {
   const ask = async (method: Method, place: string, body?: unknown): Promise<unknown> =>
     JSON.parse(await send(path, method, place, body))
   return {
-    status: async () => (await ask('GET', '/status')) as NodeStatus,
+    status: async () => (await ask('GET', '/status')) as NodeStatus & { documents: number },
     metrics: () => send(path, 'GET', '/metrics'),
     documents: async () => (await ask('GET', '/docs')) as string[],
     get: async (document) => (await ask('GET', at(document))) as JsonValue,
@@ -63,9 +63,9 @@ export function nodeControlClient(path: string): NodeControlClient {
 
 /** Requests that concern the whole cluster. They fail like those of `NodeControlClient`. */
 export interface PlacementControlClient {
-  /** Changes a rule, or retires or declares a node. Returns the plan, unless the node is too old to make one. */
-  change(change: PlacementChange): Promise<PlacementPlan | undefined>
-  /** Returns what a change would do. It has its own route, so that an older node does not make the change. */
+  /** Changes a rule, or retires or declares a node. Returns the plan. */
+  change(change: PlacementChange): Promise<PlacementPlan>
+  /** Returns what a change would do. */
   plan(change: PlacementChange): Promise<PlacementPlan>
   /** Returns the nodes that should store a document: all members if no rule applies. */
   owners(document: string): Promise<readonly string[]>
@@ -76,10 +76,7 @@ export interface PlacementControlClient {
 /** Creates a placement client for the socket at `path`. */
 export function placementControlClient(path: string): PlacementControlClient {
   return {
-    async change(change) {
-      const plan = JSON.parse(await send(path, 'POST', '/placement', change))
-      return 'moves' in plan ? plan : undefined
-    },
+    change: async (change) => JSON.parse(await send(path, 'POST', '/placement', change)),
     plan: async (change) => JSON.parse(await send(path, 'POST', '/plan', change)),
     owners: async (document) => JSON.parse(await send(path, 'GET', `/owners/${encodeURIComponent(document)}`)),
     async list() {
@@ -92,8 +89,8 @@ export function placementControlClient(path: string): PlacementControlClient {
 
 /** Requests that concern the roster. They fail like those of `NodeControlClient`. */
 export interface RosterControlClient {
-  /** Returns the roster, or undefined if the node is too old to keep one. */
-  status(): Promise<RosterStatus | undefined>
+  /** Returns the roster. */
+  status(): Promise<RosterStatus>
   /** Removes a node that will not return. */
   forget(node: string): Promise<void>
   /** Stops reporting the shards that were lost with the node's former store. */
@@ -105,21 +102,14 @@ export interface RosterControlClient {
 /** Creates a roster client for the socket at `path`. */
 export function rosterControlClient(path: string): RosterControlClient {
   return {
-    async status() {
-      try {
-        return JSON.parse(await send(path, 'GET', '/roster'))
-      } catch (error) {
-        if (error instanceof NodeRefusal && error.code === 'NODE_REQUEST_INVALID') return undefined
-        throw error
-      }
-    },
+    status: async () => JSON.parse(await send(path, 'GET', '/roster')),
     forget: async (node) => void (await send(path, 'DELETE', `/roster/${encodeURIComponent(node)}`)),
     acceptLoss: async () => void (await send(path, 'POST', '/accept-loss')),
     rejoin: async () => void (await send(path, 'POST', '/rejoin')),
   }
 }
 
-/** Reads and writes with consistency tokens. They have their own route, so that an older node refuses them. */
+/** Reads and writes with consistency tokens. */
 export interface TokenControlClient {
   /** Waits for a token, and returns the content of a document as JSON. */
   get(document: string, after: string): Promise<JsonValue>
@@ -154,7 +144,7 @@ async function send(socketPath: string, method: Method, path: string, body?: unk
     if (answer.statusCode === 200) return text
     throw refusal(text)
   } catch (cause) {
-    if (cause instanceof NodeRefusal || cause instanceof NodeError) throw cause
+    if (cause instanceof NodeRefusal || cause instanceof NodeError || cause instanceof ControlVersionError) throw cause
     throw new NodeError('NODE_NOT_RUNNING', `no node is responding at ${socketPath}`, { cause })
   }
 }

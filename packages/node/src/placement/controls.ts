@@ -39,7 +39,7 @@ export class Controls implements NodePlacement {
     if (unable.length > 0) {
       throw new PlacementError(
         'PLACEMENT_INVALID',
-        `these nodes cannot follow placement rules, because they run an older version or were started without placement: ${unable.join(', ')}`,
+        `these nodes cannot follow placement rules, because they were started without placement: ${unable.join(', ')}`,
       )
     }
   }

@@ -9,7 +9,7 @@ export interface RosterNode {
   readonly region: string
   /** The node's last known addresses, separated by spaces. */
   readonly address: string
-  /** Identifies the node's store. Absent if the node runs an older version, like `hasSynced`. */
+  /** Identifies the node's store. Absent until the node has described itself, like `hasSynced`. */
   readonly storeId?: string
   /** Whether the node has caught up with the cluster since it got this store. */
   readonly hasSynced?: boolean

@@ -115,7 +115,7 @@ it('keeps a node without placement whole, and apart from nodes with rules', asyn
   await until(() => all.flatMap((node) => node.documents()).length === 1)
   const refused = vi.fn()
   const again = await start('whole', { store, placement: false, observer: { refused } })
-  expect(refused).toHaveBeenCalledWith('TRANSPORT_VERSION', expect.anything())
+  expect(refused).toHaveBeenCalledWith('TRANSPORT_PLACEMENT', expect.anything())
   expect(again.documents()).toEqual(['eu/a'])
 })
 

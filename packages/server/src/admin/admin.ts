@@ -16,24 +16,24 @@ export interface ControlClient {
   readonly keys: KeyAdmin
   /** Reads and changes the quotas of tenants. */
   readonly limits: LimitAdmin
-  /** Runs `countWebhooks` on the server's store. Returns undefined if the server does not support it. */
-  countWebhooks?(): Promise<ReadonlyMap<string, number> | undefined>
-  /** Returns all webhooks and their secrets as JSON, for a backup. Undefined if the server does not support it. */
-  webhooks?(): Promise<string | undefined>
-  /** Runs `missingWrites` on the server's store. Also returns undefined if the server does not support it. */
-  missingWrites?(): Promise<number | undefined>
+  /** Runs `countWebhooks` on the server's store. Returns undefined if a webhook is damaged. */
+  countWebhooks(): Promise<ReadonlyMap<string, number> | undefined>
+  /** Returns all webhooks and their secrets as JSON, for a backup. */
+  webhooks(): Promise<string>
+  /** Runs `missingWrites` on the server's store. */
+  missingWrites(): Promise<number | undefined>
   /** Returns the entries of a person's identity, which encrypted documents use. */
-  identity?(tenant: string, who: string): Promise<readonly string[]>
+  identity(tenant: string, who: string): Promise<readonly string[]>
   /** Returns the location of the server's file storage, as recorded in its store. */
   filesPlace(): Promise<string | undefined>
-  /** Runs `filesOwner` on the server's store. Returns undefined if the server does not support it. */
-  filesOwner?(): Promise<FilesOwner | undefined>
-  /** Runs `listedFiles` on the server's store. Returns an empty list if the server does not support it. */
-  listedFiles?(scope: Scope): Promise<readonly ListedFile[]>
-  /** Runs `expectedFiles` on the server's store. Returns an empty list if the server does not support it. */
-  expectedFiles?(scope: Scope): Promise<readonly ExpectedFile[]>
-  /** Runs `documentDeletions` on the server's store. Returns an empty list if the server does not support it. */
-  documentDeletions?(scope: Scope): Promise<readonly DocumentDeletion[]>
+  /** Runs `filesOwner` on the server's store. */
+  filesOwner(): Promise<FilesOwner>
+  /** Runs `listedFiles` on the server's store. */
+  listedFiles(scope: Scope): Promise<readonly ListedFile[]>
+  /** Runs `expectedFiles` on the server's store. */
+  expectedFiles(scope: Scope): Promise<readonly ExpectedFile[]>
+  /** Runs `documentDeletions` on the server's store. */
+  documentDeletions(scope: Scope): Promise<readonly DocumentDeletion[]>
   /**
    * Streams an archive from the running server. If the server stops or fails, the stream ends early, which the archive
    * decoder reports as truncation.
@@ -41,8 +41,8 @@ export interface ControlClient {
   read(options: ReadOptions): AsyncGenerator<Uint8Array, void, undefined>
   /** Compacts document histories. Stops early if `signal` is aborted or the calling process exits. */
   compact(options: Listening & { readonly scope: Scope; readonly keepVersions: number }): Promise<Folded>
-  /** Runs `verifyStore` on the server's store. Returns undefined if the server does not support it. */
-  verify?(options: Omit<VerifyOptions, 'repair'> & { readonly repairs: boolean }): Promise<Verified | undefined>
+  /** Runs `verifyStore` on the server's store. */
+  verify(options: Omit<VerifyOptions, 'repair'> & { readonly repairs: boolean }): Promise<Verified>
 }
 
 /** Progress reporting and cancellation for a long-running command. */
@@ -61,8 +61,6 @@ export interface ReadOptions {
   readonly scope: Scope
   /** Whether to include each document's value as JSON as well. */
   readonly values: boolean
-  /** The highest archive format that the reader accepts. Default: the current one. */
-  readonly formatMax?: number
   /** If set, damaged records are skipped and reported here at the end. Otherwise damage truncates the archive. */
   readonly onDamaged?: (record: DamagedRecord) => void
 }
@@ -71,7 +69,7 @@ export interface ReadOptions {
 export type OnItem<Item> = (item: Item) => Promise<void>
 
 /** All operations. `ControlClient` is the published part. */
-export interface Admin extends Required<ControlClient> {
+export interface Admin extends ControlClient {
   listedFiles(scope: Scope, onItem?: OnItem<ListedFile>): Promise<readonly ListedFile[]>
   expectedFiles(scope: Scope, onItem?: OnItem<ExpectedFile>): Promise<readonly ExpectedFile[]>
   documentDeletions(scope: Scope, onItem?: OnItem<DocumentDeletion>): Promise<readonly DocumentDeletion[]>

@@ -72,7 +72,7 @@ async function listOf<Item>(items: AsyncIterable<Item>, onItem?: OnItem<Item>): 
 
 async function* archiveOf(
   { store, nowMs, repairer, storeDamage, requiresCredentials, readLimits }: InspectOptions,
-  { content, scope, values, formatMax, onDamaged }: ReadOptions,
+  { content, scope, values, onDamaged }: ReadOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   await requireFinished(store)
   const atMs = nowMs()
@@ -92,6 +92,6 @@ async function* archiveOf(
   const state = content === 'everything' ? await readAccessState(store) : undefined
   const accessLog = state && (state.log ?? '')
   const header = { content, scope, storeId: store.identity.storeId, madeAt: new Date(atMs).toISOString(), accessLog }
-  yield* encodeArchive(header, items, { formatMax, ...(values && { show: documentShown }) })
+  yield* encodeArchive(header, items, values ? { show: documentShown } : {})
   for (const record of records) onDamaged?.(record)
 }

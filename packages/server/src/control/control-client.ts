@@ -1,10 +1,6 @@
-/** The client for the control socket of a running server. */
-import { once } from 'node:events'
-import { connect } from 'node:net'
 import type { Readable } from 'node:stream'
-import { askControl } from '@joinery/control'
+import { askControl, ControlVersionError } from '@joinery/control'
 import { DataError, type DataErrorCode } from '@joinery/storage/archive'
-import { keptVersionsFormat } from '@joinery/storage/internal'
 import {
   type DamagedRecord,
   DamagedRecordError,
@@ -22,41 +18,28 @@ import type { NewKey } from '../keys.ts'
 import type { Finding, Verified } from '../recovery/verify.ts'
 import { type Incoming, incoming } from './incoming.ts'
 import { controlLimits } from './limits.ts'
-import { type ControlAnswer, type ControlRequest, END_OF_ARCHIVE, type ReadRequest } from './requests.ts'
+import { type ControlAnswer, type ControlRequest, END_OF_ARCHIVE } from './requests.ts'
 
-/** Sends a request and returns the response stream, which begins with a line of JSON. */
-type Ask = (path: string, request: ControlRequest) => Promise<Readable>
-
-const askByHttp: Ask = (path, { command, ...body }) =>
-  askControl(path, { method: 'POST', path: `/${command}`, body, silenceMsMax: controlLimits.streamMsMax })
-
-/** The legacy protocol: older servers expect a line of JSON instead of an HTTP request. */
-const askByLine: Ask = async (path, request) => {
-  const socket = connect(path)
-  await once(socket, 'connect')
-  socket.setTimeout(controlLimits.streamMsMax, () => socket.destroy(new Error('the control connection timed out')))
-  socket.write(`${JSON.stringify(request)}\n`)
-  return socket
-}
-
-/** Connects to a server's control socket. Returns undefined if no server responds. */
+/**
+ * Connects to a server's control socket. Returns undefined if no server responds. Throws `CONTROL_VERSION` if the
+ * server belongs to another release.
+ */
 export function connectControl(path: string): Promise<ControlClient | undefined> {
   return connectAdmin(path)
 }
 
 /** Like `connectControl`, with the members that are not published. */
 export async function connectAdmin(path: string): Promise<Admin | undefined> {
-  for (const ask of [askByHttp, askByLine]) {
-    const client = controlClient((request) => ask(path, request))
-    try {
-      await client.keys.list('')
-      // Servers that use the legacy line-based protocol have no file storage and no `files` command.
-      return ask === askByLine ? { ...client, filesPlace: async () => undefined } : client
-    } catch {
-      // Try the next protocol. If none works, the caller reports that no server responds.
-    }
+  const client = controlClient(({ command, ...body }) =>
+    askControl(path, { method: 'POST', path: `/${command}`, body, silenceMsMax: controlLimits.streamMsMax }),
+  )
+  try {
+    await client.keys.list('')
+    return client
+  } catch (error) {
+    if (error instanceof ControlVersionError) throw error
+    return undefined
   }
-  return undefined
 }
 
 export function controlClient(begin: (request: ControlRequest) => Promise<Readable>): Admin {
@@ -76,15 +59,10 @@ export function controlClient(begin: (request: ControlRequest) => Promise<Readab
   }
   const list = async <Item>(request: ControlRequest, onItem?: OnItem<Item>): Promise<readonly Item[]> => {
     const items: Item[] = []
-    let hasBegun = false
     const onProgress = async ({ item }: { readonly item?: Item }): Promise<void> => {
-      hasBegun = true
       if (item !== undefined) await (onItem ? onItem(item) : items.push(item))
     }
-    await ask(request, { onProgress }).catch((error: unknown) => {
-      // Older servers do not support this command and close the connection immediately.
-      if (hasBegun) throw error
-    })
+    await ask(request, { onProgress })
     return items
   }
   return {
@@ -102,47 +80,23 @@ export function controlClient(begin: (request: ControlRequest) => Promise<Readab
       set: async ({ tenant, settings }) => (await ask({ command: 'limits.set', tenant, settings })) as TenantSettings,
       show: async (tenant) => (await ask({ command: 'limits.show', tenant })) as TenantQuota,
     },
-    countWebhooks: () =>
-      ask({ command: 'webhooks.count' }).then(
-        (counts) => (counts === null ? undefined : new Map(counts as [string, number][])),
-        () => {
-          // Older servers close the connection on this command. The caller then warns without a count.
-          return undefined
-        },
-      ),
-    webhooks: () =>
-      ask({ command: 'webhooks.read' }).then(JSON.stringify, (error: unknown) => {
-        if (error instanceof StoreError) throw error
-        // Older servers close the connection on this command.
-        return undefined
-      }),
-    async missingWrites() {
-      const steps = await ask({ command: 'missing-writes' }).catch(() => {
-        // Older servers close the connection on this command, but have already logged any missing writes.
-      })
-      return typeof steps === 'number' ? steps : undefined
+    async countWebhooks() {
+      const counts = (await ask({ command: 'webhooks.count' })) as [string, number][] | null
+      return counts === null ? undefined : new Map(counts)
     },
+    webhooks: async () => JSON.stringify(await ask({ command: 'webhooks.read' })),
+    missingWrites: async () => ((await ask({ command: 'missing-writes' })) ?? undefined) as number | undefined,
     identity: async (tenant, who) => (await ask({ command: 'identity', tenant, who })) as string[],
     filesPlace: async () => ((await ask({ command: 'files' })) ?? undefined) as string | undefined,
-    filesOwner: async () =>
-      (await ask({ command: 'files.owner' }).catch(() => {
-        // Older servers close the connection on this command. The caller treats the owner as unknown.
-      })) as FilesOwner | undefined,
+    filesOwner: async () => (await ask({ command: 'files.owner' })) as FilesOwner,
     listedFiles: (scope, onItem) => list({ command: 'files.listed', ...scope }, onItem),
     expectedFiles: (scope, onItem) => list({ command: 'files.expected', ...scope }, onItem),
     documentDeletions: (scope, onItem) => list({ command: 'files.deletions', ...scope }, onItem),
     read: (options) => readArchive(begin, options),
     async verify({ scope, extracts, repairs, signal, onFinding, onProgress }) {
-      let hasBegun = false
-      const listen = ({ finding, documents = 0 }: { readonly finding?: Finding; readonly documents?: number }) => {
-        hasBegun = true
-        return finding === undefined ? onProgress?.(documents) : onFinding(finding)
-      }
-      const asked = ask({ command: 'verify', ...scope, extracts, repairs }, { onProgress: listen, signal })
-      return (await asked.catch((error: unknown) => {
-        // Older servers do not support this command and close the connection immediately.
-        if (hasBegun || error instanceof DataError || error instanceof StoreError) throw error
-      })) as Verified | undefined
+      const listen = ({ finding, documents = 0 }: { readonly finding?: Finding; readonly documents?: number }) =>
+        finding === undefined ? onProgress?.(documents) : onFinding(finding)
+      return (await ask({ command: 'verify', ...scope, extracts, repairs }, { onProgress: listen, signal })) as Verified
     },
     compact: async ({ scope, keepVersions, ...listening }) =>
       (await ask({ command: 'compact', ...scope, keepVersions }, listening)) as Folded,
@@ -152,36 +106,20 @@ export function controlClient(begin: (request: ControlRequest) => Promise<Readab
 
 async function* readArchive(
   begin: (request: ControlRequest) => Promise<Readable>,
-  { content, scope, values, onDamaged, formatMax = keptVersionsFormat }: ReadOptions,
+  { content, scope, values, onDamaged }: ReadOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const start = async (request: ReadRequest) => {
-    const answer = await begin(request)
-    const from = incoming(answer)
-    await answerIn(from).catch((error: unknown) => {
-      answer.destroy()
-      throw error
-    })
-    return { answer, from, skipsDamaged: request.skipsDamaged }
-  }
-  const request = { command: 'read', content, ...scope, values } as const
-  const skipping = onDamaged === undefined ? request : { ...request, skipsDamaged: true }
-  const latest = content === 'documents' ? { ...skipping, formatMax } : skipping
-  // Older servers reject options that they do not know, so retry with fewer.
-  const retry = (failed: ReadRequest, next: ReadRequest) => (error: unknown) => {
-    if (failed === next || error instanceof DataError || error instanceof StoreError) throw error
-    return start(next)
-  }
-  const { answer, from, skipsDamaged } = await start(latest)
-    .catch(retry(latest, skipping))
-    .catch(retry(skipping, request))
+  const skipsDamaged = onDamaged !== undefined
+  const answer = await begin({ command: 'read', content, ...scope, values, skipsDamaged })
   try {
+    const from = incoming(answer)
+    await answerIn(from)
     yield* from.rest(END_OF_ARCHIVE)
     if (!skipsDamaged) return
     const damaged = await answerIn(from).catch((cause: unknown) => {
       if (cause instanceof DataError || cause instanceof StoreError) throw cause
       throw new DataError('DATA_TRUNCATED', 'the server stopped before the archive was complete', { cause })
     })
-    for (const record of damaged as DamagedRecord[]) onDamaged?.(record)
+    for (const record of damaged as DamagedRecord[]) onDamaged(record)
   } finally {
     answer.destroy()
   }

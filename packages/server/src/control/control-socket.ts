@@ -4,10 +4,9 @@
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { Socket } from 'node:net'
 import { type ControlSocket, listenForControl, readText } from '@joinery/control'
 import { shownFailure } from '@joinery/http'
-import { archiveFormat, DataError } from '@joinery/storage/archive'
+import { DataError } from '@joinery/storage/archive'
 import { structureOf } from '@joinery/storage/internal'
 import { type DamagedRecord, DamagedRecordError, DamagedStoreError, type Store, StoreError } from '@joinery/sync'
 import type { Logger } from 'pino'
@@ -63,13 +62,11 @@ export function serveControl(path: string, options: ControlOptions): Promise<Con
   return listenForControl(path, {
     ...limits,
     answer: (request, response) => void answer(response, requestIn(request, limits.requestBytesMax), context),
-    // Older CLIs send a line of JSON instead of an HTTP request. They get the same response body.
-    foreign: (socket, line) => void answer(socket, lineIn(line, limits.requestBytesMax), context),
+    answerUnversioned: (request, response) => void refuseOutdated(request, response, limits.requestBytesMax),
   })
 }
 
 type Context = ControlOptions & { readonly limits: ControlLimits; readonly admin: Inspection }
-type Output = ServerResponse | Socket
 
 /** Loads the schemas on demand, so that the server starts without zod. */
 async function parseRequest(json: unknown): Promise<ControlRequest> {
@@ -82,12 +79,18 @@ async function requestIn(request: IncomingMessage, bytesMax: number): Promise<Co
   return parseRequest({ ...JSON.parse(await readText(request, bytesMax)), command: url.slice(1) })
 }
 
-async function lineIn(line: Buffer, bytesMax: number): Promise<ControlRequest> {
-  if (line.indexOf('\n') > bytesMax) throw new Error(`the control request exceeds the limit of ${bytesMax} bytes`)
-  return parseRequest(JSON.parse(line.toString('utf8').split('\n', 1)[0] ?? ''))
+/** Tells a command of an earlier release to upgrade. It shows errors only once its probe has found a server. */
+async function refuseOutdated(request: IncomingMessage, response: ServerResponse, bytesMax: number): Promise<void> {
+  const body = await readText(request, bytesMax).catch(() => {
+    // The request is refused whatever it contains.
+  })
+  const message = 'this command is older than the running server: upgrade Joinery'
+  const isProbe = request.url === '/keys.list' && body === '{"tenant":""}'
+  response.statusCode = isProbe ? 200 : 400
+  response.end(lineOf(isProbe ? { answer: [] } : { error: { name: 'StoreError', code: 'STORE_LOCKED', message } }))
 }
 
-async function answer(output: Output, asked: Promise<ControlRequest>, context: Context): Promise<void> {
+async function answer(output: ServerResponse, asked: Promise<ControlRequest>, context: Context): Promise<void> {
   const { limits, logger } = context
   output.on('error', () => {
     // Ignore write errors: the CLI process may exit before it has read the response.
@@ -105,7 +108,7 @@ async function answer(output: Output, asked: Promise<ControlRequest>, context: C
   } catch (error) {
     if (isRefusal(error)) {
       const { name, code, message } = error
-      if ('headersSent' in output && !output.headersSent) output.statusCode = 400
+      if (!output.headersSent) output.statusCode = 400
       output.end(lineOf({ error: { name, code, message, ...damageIn(error) } }))
       return
     }
@@ -114,7 +117,7 @@ async function answer(output: Output, asked: Promise<ControlRequest>, context: C
   }
 }
 
-async function carryOut(request: ControlRequest, output: Output, context: Context): Promise<void> {
+async function carryOut(request: ControlRequest, output: ServerResponse, context: Context): Promise<void> {
   const { admin } = context
   switch (request.command) {
     case 'files':
@@ -130,7 +133,7 @@ async function carryOut(request: ControlRequest, output: Output, context: Contex
     case 'webhooks.count':
       return send(output, { answer: await admin.countWebhooks().then((counts) => (counts ? [...counts] : null)) })
     case 'webhooks.read':
-      return send(output, { answer: JSON.parse((await admin.webhooks())!) })
+      return send(output, { answer: JSON.parse(await admin.webhooks()) })
     case 'missing-writes':
       return send(output, { answer: (await admin.missingWrites()) ?? null })
     case 'identity':
@@ -158,15 +161,14 @@ function isRefusal(error: unknown): error is DataError | StoreError {
 }
 
 /** Streams the archive with backpressure. A failure after the first bytes truncates the archive. */
-async function sendArchive(output: Output, request: ReadRequest, { store, admin }: Context): Promise<void> {
-  const { content, values, skipsDamaged, formatMax = archiveFormat } = request
+async function sendArchive(output: ServerResponse, request: ReadRequest, { store, admin }: Context): Promise<void> {
+  const { content, values, skipsDamaged } = request
   const damaged: DamagedRecord[] = []
   const skipping = skipsDamaged && { onDamaged: (record: DamagedRecord) => void damaged.push(record) }
-  // Older CLIs, which never set `skipsDamaged`, do not expect progress lines before an archive.
-  await structureOf(store)?.checkFiles?.(() => skipsDamaged && keepAlive(output))
+  await structureOf(store)?.checkFiles?.(() => keepAlive(output))
   let begun = false
   try {
-    for await (const chunk of admin.read({ content, scope: scopeOf(request), values, formatMax, ...skipping })) {
+    for await (const chunk of admin.read({ content, scope: scopeOf(request), values, ...skipping })) {
       if (!begun) send(output, { answer: {} })
       begun = true
       if (!output.write(chunk)) await taken(output)
@@ -180,11 +182,11 @@ async function sendArchive(output: Output, request: ReadRequest, { store, admin 
 }
 
 /** Keeps the connection from timing out during long work. */
-function keepAlive(output: Output): void {
+function keepAlive(output: ServerResponse): void {
   send(output, { progress: {} })
 }
 
-async function sendFindings(output: Output, request: VerifyRequest, { store, admin }: Context): Promise<void> {
+async function sendFindings(output: ServerResponse, request: VerifyRequest, { store, admin }: Context): Promise<void> {
   const stopping = new AbortController()
   output.once('close', () => stopping.abort())
   send(output, { progress: { documents: 0 } })
@@ -203,7 +205,7 @@ async function sendFindings(output: Output, request: VerifyRequest, { store, adm
   send(output, { answer: verified })
 }
 
-async function sendList(output: Output, list: (onItem: OnItem<object>) => Promise<unknown>): Promise<void> {
+async function sendList(output: ServerResponse, list: (onItem: OnItem<object>) => Promise<unknown>): Promise<void> {
   keepAlive(output)
   await list(async (item) => {
     send(output, { progress: { item } })
@@ -214,7 +216,7 @@ async function sendList(output: Output, list: (onItem: OnItem<object>) => Promis
 }
 
 /** Resolves when the output has drained or closed. */
-function taken(output: Output): Promise<void> {
+function taken(output: ServerResponse): Promise<void> {
   return new Promise((resolve) => {
     const done = () => {
       output.off('drain', done)
@@ -227,7 +229,7 @@ function taken(output: Output): Promise<void> {
   })
 }
 
-async function sendCompaction(output: Output, request: CompactRequest, { service }: Context): Promise<void> {
+async function sendCompaction(output: ServerResponse, request: CompactRequest, { service }: Context): Promise<void> {
   const stopping = new AbortController()
   output.once('close', () => stopping.abort())
   const folded = await service.compact({
@@ -240,7 +242,7 @@ async function sendCompaction(output: Output, request: CompactRequest, { service
   send(output, { answer: folded })
 }
 
-function send(output: Output, line: ControlAnswer): void {
+function send(output: ServerResponse, line: ControlAnswer): void {
   if (!output.destroyed) output.write(lineOf(line))
 }
 

@@ -14,7 +14,6 @@ const schema: z.ZodType<ControlRequest> = z.union([
       content: z.enum(['documents', 'everything']),
       values: z.boolean(),
       skipsDamaged: z.boolean().optional(),
-      formatMax: z.int().min(1).optional(),
       ...part,
     })
     .refine(isPart),

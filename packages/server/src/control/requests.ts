@@ -23,8 +23,6 @@ export interface ReadRequest extends Part {
   readonly values: boolean
   /** Skips damaged records. The archive is followed by `END_OF_ARCHIVE` and a line that lists them (or an error). */
   readonly skipsDamaged?: boolean | undefined
-  /** The highest archive format that the command reads. Default: 1. */
-  readonly formatMax?: number | undefined
 }
 
 /** No archive contains this byte. */

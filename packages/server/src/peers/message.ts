@@ -65,7 +65,7 @@ export type Note =
   | { readonly kind: 'stored'; readonly head: DocumentHead; readonly entries: readonly SentEntry[] }
   /** The presence states of the sender's clients in a document, in base64. An empty state means the client left. */
   | { readonly kind: 'present'; readonly tenant: string; readonly id: string; readonly peers: readonly Presence[] }
-  /** A one-off event from one of the sender's clients. The body is its payload. Older servers ignore it. */
+  /** A one-off event from one of the sender's clients. The body is its payload. */
   | ({ readonly kind: 'event'; readonly tenant: string; readonly id: string } & Omit<SentEvent, 'payload'>)
   /** A message of an optional feature about a document. Servers without that feature ignore it. */
   | {

@@ -1,9 +1,9 @@
-/** Discovers the other servers on the store and their addresses. Earlier releases do not register themselves. */
+/** Discovers the other servers on the store and their addresses. */
 import type { Scheduler, Store } from '@joinery/sync'
 import { BEAT_MS, ServerBeats } from '../values/server-beats.ts'
 
 /** The peer protocol version. Servers with different versions do not connect, and each stores its own writes. */
-const VERSION = 1
+const VERSION = 2
 
 interface Told {
   readonly version: number

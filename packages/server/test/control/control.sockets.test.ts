@@ -1,20 +1,18 @@
 /** The control socket: what it takes, what it refuses, and that nobody can make it hold the server up. */
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
-import { type IncomingMessage, request } from 'node:http'
+import { createServer as createHttpServer, type IncomingMessage, request } from 'node:http'
 import { connect, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { checkArchive } from '@joinery/storage/archive'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { pino } from 'pino'
-import { afterAll, afterEach, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { pace } from '../../../../scripts/vitest/pace.ts'
 import { until } from '../../../../scripts/vitest/until.ts'
-import { controlClient } from '../../src/control/control-client.ts'
 import { patient } from '../../src/control/patient.ts'
 import {
   type ControlLimits,
@@ -86,12 +84,20 @@ async function large(store: Store, documents: number): Promise<void> {
   }
 }
 
-const list = '{"command":"keys.list"}'
-const read = '{"command":"read","content":"everything","values":false}\n'
+const VERSIONED = { expect: 'joinery-control-2' }
+
+const readBody = '{"content":"everything","values":false}'
+const readHeaders = `Host: a\r\nExpect: ${VERSIONED.expect}\r\nContent-Length: ${readBody.length}`
+const read = `POST /read HTTP/1.1\r\n${readHeaders}\r\n\r\n${readBody}`
 
 /** Asks as a command does; answers with the status and all that comes back. */
-async function posted(path: string, command: string, body: string): Promise<[number | undefined, string]> {
-  const asked = request({ socketPath: path, method: 'POST', path: `/${command}` }).end(body)
+async function posted(
+  path: string,
+  command: string,
+  body: string,
+  headers: object = VERSIONED,
+): Promise<[number | undefined, string]> {
+  const asked = request({ socketPath: path, method: 'POST', path: `/${command}`, headers: { ...headers } }).end(body)
   const [response] = (await once(asked, 'response')) as [IncomingMessage]
   return [response.statusCode, await text(response)]
 }
@@ -129,59 +135,21 @@ describe('what it takes', () => {
     await expect(reading.next()).rejects.toMatchObject({ name: 'DataError', code: 'DATA_NOT_FOUND' })
   })
 
-  test('a line of JSON, as commands of earlier releases send it', async () => {
-    const { path, store } = await started()
-    await large(store, 2)
-    expect(await said(path, `${list}\n${list}\n`)).toBe('{"answer":[]}\n')
-    const [first, ...lines] = (await said(path, read)).split('\n')
-    expect(first).toBe('{"answer":{}}')
-    expect(
-      (
-        await checkArchive(async function* () {
-          yield Buffer.from(lines.join('\n'))
-        })
-      ).totals,
-    ).toMatchObject({ documents: 2 })
-    const refused = await said(path, '{"command":"read","content":"documents","values":false,"tenant":"nobody"}\n')
-    expect(JSON.parse(refused)).toMatchObject({ error: { name: 'DataError', code: 'DATA_NOT_FOUND' } })
+  test('a command of an earlier release finds the server, and is told to upgrade', async () => {
+    const { path } = await started()
+    expect(await posted(path, 'keys.list', '{"tenant":""}', {})).toEqual([200, '{"answer":[]}\n'])
+    const refused = await posted(path, 'keys.create', '{"tenant":"acme","name":"first"}', {})
+    expect(refused).toEqual([400, expect.stringContaining('upgrade Joinery')])
+    expect(await posted(path, 'keys.list', '{}')).toEqual([200, '{"answer":[]}\n'])
   })
 
-  test('a command of an earlier release gets an export in a format that it reads', async () => {
-    const { path, store } = await started()
-    const [key, entries] = [{ tenant: '\u0001t', id: '"d"/0' }, [{ change: Uint8Array.of(1), attributes: '' }]]
-    await store.commit({ key, kind: 'begin', expectedVersion: 0, incarnation: 'i', entries })
-    expect((await posted(path, 'read', '{"content":"documents","values":false}'))[1]).toContain('"format":1')
-  })
-
-  test.each(['formatMax', 'skipsDamaged'])('a server that rejects %s is asked without it', async (option) => {
-    const client = controlClient(async (asked) => {
-      if (option in asked) throw new Error('closed')
-      return Readable.from([Buffer.from('{"answer":{}}\narchive\0{"answer":[]}\n')])
-    })
-    expect(await text(client.read({ content: 'documents', scope: {}, values: true, onDamaged() {} }))).toBe('archive')
-  })
-
-  test('a server of an earlier release is asked by a line of JSON', async () => {
+  test('a server of an earlier release runs no request, and the command says what to upgrade', async () => {
     const path = join(directory, 'earlier')
-    const asked: unknown[] = []
-    const server = createServer((socket) => {
-      socket.on('error', () => {})
-      socket.once('data', (line) => {
-        try {
-          asked.push(JSON.parse(line.toString()))
-          socket.end('{"answer":[]}\n')
-        } catch {
-          socket.destroy()
-        }
-      })
-    }).listen(path)
-    const client = await connectControl(path)
-    expect(await client?.keys.list('acme')).toEqual([])
-    expect(asked).toEqual([
-      { command: 'keys.list', tenant: '' },
-      { command: 'keys.list', tenant: 'acme' },
-    ])
-    server.close()
+    const answer = vi.fn()
+    const server = createHttpServer(answer).listen(path)
+    onTestFinished(() => void server.close())
+    await expect(connectControl(path)).rejects.toMatchObject({ code: 'CONTROL_VERSION' })
+    expect(answer).not.toHaveBeenCalled()
   })
 
   test('nothing where there is no server', async () => {
@@ -205,21 +173,16 @@ describe('what it refuses', () => {
     '{"command":"keys.create","tenant":"","name":""}\n',
   ])('%j', async (line) => {
     const { path, logged } = await started()
-    expect(await said(path, line)).toBe('')
     const { command = 'drop', ...body } = line.startsWith('{') ? JSON.parse(line) : {}
     await expect(posted(path, command, JSON.stringify(body))).rejects.toMatchObject({ code: 'ECONNRESET' })
     expect(logged).toContainEqual(expect.objectContaining({ msg: 'a request on the control socket failed' }))
-    expect(await said(path, `${list}\n`)).toBe('{"answer":[]}\n')
+    expect(await posted(path, 'keys.list', '{}')).toEqual([200, '{"answer":[]}\n'])
   })
 })
 
 describe('limits', () => {
   test('requestBytesMax, at the limit and one past it', async () => {
     const { path } = await started()
-    const padded = (length: number) => `${list.slice(0, -1)}${' '.repeat(length - list.length)}}\n`
-    expect(await said(path, padded(controlLimits.requestBytesMax))).toBe('{"answer":[]}\n')
-    expect(await said(path, padded(controlLimits.requestBytesMax + 1))).toBe('')
-    expect(await said(path, 'x'.repeat(100_000))).toBe('')
     const fits = '{}'.padEnd(controlLimits.requestBytesMax)
     expect(await posted(path, 'keys.list', fits)).toEqual([200, '{"answer":[]}\n'])
     await expect(posted(path, 'keys.list', `${fits} `)).rejects.toThrow()
@@ -252,9 +215,9 @@ describe('limits', () => {
       await once(socket, 'connect')
       held.push(socket)
     }
-    expect(await said(path, `${list}\n`)).toBe('')
+    await expect(posted(path, 'keys.list', '{}')).rejects.toThrow()
     held[0]!.destroy()
-    await expect.poll(() => said(path, `${list}\n`)).toBe('{"answer":[]}\n')
+    await expect.poll(() => posted(path, 'keys.list', '{}')).toEqual([200, '{"answer":[]}\n'])
     for (const socket of held) socket.destroy()
   })
 

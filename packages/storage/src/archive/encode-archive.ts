@@ -10,9 +10,9 @@ import { type Line, sealed } from './lines.ts'
  * The format version, written in the first line. Every format change needs a new number and an entry here.
  *
  * 1. Initial format.
- * 2. Files follow the documents (`archived-files.ts`). Archives without files keep format 1 for earlier releases.
+ * 2. Files follow the documents (`archived-files.ts`). Archives without files have format 1.
  * 3. Kept versions have their own kind of line, and the header says whether files follow. Only exports with kept
- *    versions use it, so that earlier releases can still restore a backup.
+ *    versions use it.
  * 4. Like 3, and the header names the store's access log. Only backups of a sync server's store use it.
  */
 export const archiveFormat = 1
@@ -37,8 +37,6 @@ export interface ArchiveHeader {
 export interface EncodeOptions {
   /** Returns a document's JSON value, which is included for people and scripts. Restore and import ignore it. */
   readonly show?: (document: StoredDocument) => unknown
-  /** The highest format that the reader accepts. Default: the current one. */
-  readonly formatMax?: number | undefined
   readonly limits?: Partial<ArchiveLimits> | undefined
 }
 
@@ -49,7 +47,7 @@ const CHUNK_CHARS = 65_536
 export async function* encodeArchive(
   header: ArchiveHeader,
   items: AsyncIterable<StoreItem>,
-  { show, limits, formatMax = keptVersionsFormat }: EncodeOptions = {},
+  { show, limits }: EncodeOptions = {},
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { pieceCharsMax } = { ...archiveLimits, ...limits }
   const hash = new ContentHash()
@@ -67,24 +65,22 @@ export async function* encodeArchive(
   }
   for await (const item of items) {
     if (format === undefined) {
-      format = formatFor(header, item, formatMax)
+      format = formatFor(header, item)
       text = sealed(headerLine(header, format))
     }
     hash.add(item)
     yield* put(linesOf(item, { show, pieceCharsMax, format }))
   }
-  if (format === undefined) text = sealed(headerLine(header, formatFor(header, undefined, formatMax)))
+  if (format === undefined) text = sealed(headerLine(header, formatFor(header, undefined)))
   yield* put([{ kind: 'end', ...hash.totals() } satisfies Line & Totals])
   if (text !== '') yield Buffer.from(text, 'utf8')
 }
 
 /** Kept versions sort first, so the first item tells whether there are any. */
-function formatFor({ content, accessLog }: ArchiveHeader, first: StoreItem | undefined, formatMax: number): number {
+function formatFor({ content, accessLog }: ArchiveHeader, first: StoreItem | undefined): number {
   if (accessLog !== undefined) return accessLogFormat
   const hasKeptVersions = first?.type === 'document' && isCompanionTenant(first.document.head.key.tenant)
-  return content === 'documents' && hasKeptVersions && formatMax >= keptVersionsFormat
-    ? keptVersionsFormat
-    : archiveFormat
+  return content === 'documents' && hasKeptVersions ? keptVersionsFormat : archiveFormat
 }
 
 /** Returns the kind of line that starts a stored document of this tenant. */

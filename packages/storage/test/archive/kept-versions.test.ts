@@ -16,8 +16,8 @@ for (const key of [
   await store.commit({ key, kind: 'begin', expectedVersion: 0, incarnation: 'a', attributes: '{}', entries })
 }
 
-const archive = (content: 'documents' | 'everything', formatMax?: number) =>
-  encodeArchive({ ...header, content }, readStore(store, { content }), { formatMax })
+const archive = (content: 'documents' | 'everything') =>
+  encodeArchive({ ...header, content }, readStore(store, { content }))
 const textOf = async (chunks: AsyncIterable<Uint8Array>) => Buffer.concat(await collected(chunks)).toString()
 
 test('an export with files matches the golden file, and is read whole', async () => {
@@ -34,19 +34,17 @@ test('an export with files matches the golden file, and is read whole', async ()
   expect(read).toEqual([piece])
 })
 
-test('backups, and exports for earlier readers, have the same content in format 1', async () => {
+test('a backup has the same content in format 1', async () => {
   const { totals } = await checkArchive(() => archive('documents'))
-  for (const open of [() => archive('everything'), () => archive('documents', 1)]) {
-    expect(await textOf(open())).toContain('"format":1')
-    expect((await checkArchive(open)).totals).toEqual(totals)
-  }
+  expect(await textOf(archive('everything'))).toContain('"format":1')
+  expect((await checkArchive(() => archive('everything'))).totals).toEqual(totals)
 })
 
 test.each([
-  [1, 3],
-  [3, 1],
-])('lines of format %i are refused in format %i', async (written, format) => {
-  const [first, ...rest] = (await textOf(archive('documents', written))).split('\n')
+  ['everything', 3],
+  ['documents', 1],
+] as const)('the lines of an archive of %s are refused in format %i', async (content, format) => {
+  const [first, ...rest] = (await textOf(archive(content))).split('\n')
   const text = sealed({ ...JSON.parse(first!), sum: undefined, format }) + rest.join('\n')
   await expect(checkArchive(() => inChunks(Buffer.from(text)))).rejects.toThrow('expected a line of kind')
 })

@@ -8,7 +8,7 @@
  * The store must apply each write atomically, and the host reports `stored` once the write would survive power loss.
  * Each document has at most one pending write, and different documents may be written concurrently.
  *
- * Fields named `life` and `lives` hold incarnations of documents. The names are kept for compatibility.
+ * Fields named `life` and `lives` hold incarnations of documents.
  */
 import type { ActorId, ChangeHeader, SchemaDoc } from '@joinery/core'
 import type { Compression } from '../session/wire/compression.ts'

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest'
 import { renamedActor } from '../../src/replication/forks/rename/renamed-actors.ts'
 import { decodeMessage } from '../../src/replication/messages/codec.ts'
 import type { Claim } from '../../src/replication/messages/fork-proof.ts'
-import { type EngineMessage, kinds, TAKES_SHORT } from '../../src/replication/messages/messages.ts'
+import { type EngineMessage, kinds } from '../../src/replication/messages/messages.ts'
 import type { Compression } from '../../src/session/wire/compression.ts'
 
 const compression: Compression = {
@@ -58,7 +58,6 @@ const messages: readonly EngineMessage[] = [
     kind: 'frontiers',
     complete: true,
     answer: true,
-    chained: false,
     unknown: [hash],
     lives: [{ ...incarnation, ended: false, after: '', through: actor, entries: [{ actor, counter: 5, check: 1 }] }],
   },
@@ -89,7 +88,7 @@ const messages: readonly EngineMessage[] = [
     ],
     heirs: [renamedActor(actor, { counter: 300, check: 7 })],
   },
-  { kind: 'frontiers', complete: false, answer: false, chained: true, unknown: [hash], lives: [] },
+  { kind: 'frontiers', complete: false, answer: false, unknown: [hash], lives: [] },
   {
     kind: 'short-changes',
     push: 300,
@@ -100,7 +99,7 @@ const messages: readonly EngineMessage[] = [
     changes: bytes.slice(0, 9),
   },
   { kind: 'want-whole', pushes: [300] },
-  { kind: 'ack', pushes: [TAKES_SHORT, 300] },
+  { kind: 'ack', pushes: [300] },
   { kind: 'links', costs: [{ region: 'eu', lowMs: 80, highMs: 300 }] },
   { kind: 'pong', sequence: 0, target: '0000000200000001', news: [] },
   {

@@ -8,33 +8,21 @@ import { Signers } from './signers.ts'
 
 const codec = new MessageCodec()
 
-/**
- * Watches messages, and makes some nodes like those without the short form: they announce nothing, hear no
- * announcement, and refuse such messages.
- */
+/** Watches messages. */
 class Traffic {
   readonly sent: { readonly from: string; readonly to: string; readonly message: EngineMessage }[] = []
-  readonly older: Set<string>
 
-  constructor({ network }: Nodes, older: readonly string[] = []) {
-    this.older = new Set(older)
+  constructor({ network }: Nodes) {
     const send = network.send.bind(network)
     network.send = (from, to, bytes) => {
-      const message = decodeMessage(bytes)
-      const isAck = message.kind === 'ack' && (this.older.has(from) || this.older.has(to))
-      const real = isAck ? { ...message, pushes: message.pushes.filter((push) => push !== 0) } : message
-      this.sent.push({ from, to, message: real })
-      if (!this.older.has(to) || !isNew(message)) send(from, to, codec.encode(real))
+      this.sent.push({ from, to, message: decodeMessage(bytes) })
+      send(from, to, bytes)
     }
   }
 
   of(kind: EngineMessage['kind']) {
     return this.sent.filter(({ message }) => message.kind === kind)
   }
-}
-
-function isNew({ kind }: EngineMessage): boolean {
-  return kind === 'short-changes' || kind === 'want-whole'
 }
 
 /** Each node in turn adds a tag, again and again. */
@@ -178,34 +166,4 @@ test('programs that are no node read short changes as whole ones', () => {
   }
   write(nodes, ['a'], 10)
   expect([...changes]).toEqual(nodes.stored('b').map((part) => Buffer.from(part).toString('hex')))
-})
-
-describe('nodes without the short form', () => {
-  test('get and send whole changes, and all converge', () => {
-    const nodes = new Nodes(names)
-    const traffic = new Traffic(nodes, ['c', 'd'])
-    const tags = write(nodes, names, 60)
-    nodes.run(5_000)
-    for (const name of names) expect(nodes.tags(name)).toEqual(tags)
-    const short = traffic.sent.filter(({ message }) => isNew(message))
-    expect(new Set(short.flatMap(({ from, to }) => [from, to]).filter((name) => traffic.older.has(name)))).toEqual(
-      new Set(),
-    )
-    expect(short.length).toBeGreaterThan(10)
-  })
-
-  test('get them again after a node went back to such a version', () => {
-    const nodes = new Nodes(['a', 'b'])
-    const traffic = new Traffic(nodes)
-    const tags = write(nodes, ['a'], 3)
-    nodes.restart('b', nodes.stored('b'))
-    traffic.older.add('b')
-    tags.push(...write(nodes, ['a'], 10, 'later '))
-    nodes.run(5_000)
-    expect(nodes.tags('b')).toEqual(tags.sort())
-    expect(traffic.of('short-changes').length).toBeLessThan(8)
-    const after = traffic.of('short-changes').length
-    write(nodes, ['a'], 5, 'last ')
-    expect(traffic.of('short-changes')).toHaveLength(after)
-  })
 })

@@ -32,10 +32,7 @@ test.each(Object.entries(golden))('%s opens as before, and can be edited', (_, {
   expect(nodes.stores.get('a')?.map(({ kind, parts }) => [kind, parts.length])).toEqual([['append', 1]])
 })
 
-test.each([
-  ['a snapshot alone', false, 0x24],
-  ['a chained one', true, 0x1c],
-])('whoever lacks a document is sent %s, as it can take it', (_, chained, kind) => {
+test('whoever lacks a document is sent a snapshot with its chains', () => {
   const nodes = new Nodes(['a'], { limits: { foldBytesMin: 1 } })
   nodes.edit('a', 'one')
   nodes.run(1_000)
@@ -46,10 +43,9 @@ test.each([
     kind: 'frontiers',
     complete: false,
     answer: true,
-    chained,
     unknown: [],
     lives: incarnations,
   })
   nodes.handle('a', { type: 'message', from: 'm', bytes })
-  expect(codec.decode(nodes.lastSent(1))).toMatchObject({ kind: 'changes', lives: [{ parts: [{ 0: kind }] }] })
+  expect(codec.decode(nodes.lastSent(1))).toMatchObject({ kind: 'changes', lives: [{ parts: [{ 0: 0x1c }] }] })
 })

@@ -27,7 +27,7 @@ function cluster(across: LinkOf, measures: (node: string) => boolean = () => tru
   const send = network.send.bind(network)
   network.send = (from, to, bytes) => {
     if (bytes[1] === kinds.links) {
-      // Like older versions, nodes that do not measure have nothing to report.
+      // Nodes that do not measure have nothing to report.
       expect(measures(from)).toBe(true)
       reported.add(to)
     }

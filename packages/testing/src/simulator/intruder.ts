@@ -215,7 +215,6 @@ export class Intruder {
       kind: 'frontiers',
       complete: true,
       answer: false,
-      chained: false,
       unknown: [this.#hash()],
       lives: incarnations,
     })

@@ -12,7 +12,7 @@ import { Intake } from './intake.ts'
 import type { NodeTransportLimits } from './limits.ts'
 import { Outflow } from './outflow.ts'
 import { type PlacementMode, placementRefusal } from './placement.ts'
-import { secureStream, speaksPlacement } from './secure-stream.ts'
+import { secureStream } from './secure-stream.ts'
 
 /** State and callbacks shared by all connections of a transport. */
 export interface ConnectionContext {
@@ -70,7 +70,7 @@ export class NodeConnection {
     this.#receivedAtMs = this.openedAtMs
     this.#messageAtMs = this.openedAtMs
     this.#reader = new NodeFrameReader(limits.strangerFrameBytesMax)
-    this.#socket = secureStream(stream, role, context.secureContext, context.placement !== undefined)
+    this.#socket = secureStream(stream, role, context.secureContext)
     this.#outflow = new Outflow(this.#socket, () => scheduler.nowMs())
     this.#intake = new Intake(this.#socket, scheduler, limits)
     this.#greeting = new Greeting({
@@ -78,7 +78,7 @@ export class NodeConnection {
       authentication,
       hello: context.hello(),
       send: (kind, body) => this.#outflow.write(encodeNodeFrame(kind, body)),
-      admit: (peer) => (this.lacksPlacement ? placementRefusal.code : context.admit(this, peer)),
+      admit: (peer) => (this.#isRuledOut(peer) ? placementRefusal.code : context.admit(this, peer)),
     })
     this.#listen(stream)
   }
@@ -88,13 +88,13 @@ export class NodeConnection {
     return this.#peer
   }
 
-  get supportsPlacement(): boolean {
-    return speaksPlacement(this.#socket)
-  }
-
   /** Whether this node requires support for placement rules and the peer has not announced it. */
   get lacksPlacement(): boolean {
-    return this.#context.placement === 'required' && !this.supportsPlacement
+    return this.#peer !== undefined && this.#isRuledOut(this.#peer)
+  }
+
+  #isRuledOut({ placement }: Hello): boolean {
+    return this.#context.placement === 'required' && !placement
   }
 
   get waitingBytes(): number {
@@ -251,7 +251,8 @@ export class NodeConnection {
     const { code, node } = decodeBye(body)
     this.#isListening = false
     this.#endSoon()
-    this.#finish({ detail: 'reported by the peer', saidBy: node, ...(code !== '' && { code }) })
+    const advice = code === 'TRANSPORT_VERSION' ? ': upgrade Joinery on whichever node has the older release' : ''
+    this.#finish({ detail: `reported by the peer${advice}`, saidBy: node, ...(code !== '' && { code }) })
   }
 
   #finish(end: ConnectionEnd): void {

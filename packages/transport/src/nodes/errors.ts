@@ -24,8 +24,10 @@ export type TransportErrorCode =
   | 'TRANSPORT_NAME_MISMATCH'
   /** The other end belongs to another cluster. */
   | 'TRANSPORT_CLUSTER_MISMATCH'
-  /** The peer supports no protocol version in common with this node, or one of them is too old for placement rules. */
+  /** The peer runs a release with another protocol version. Upgrade all nodes to the same release. */
   | 'TRANSPORT_VERSION'
+  /** One of the two nodes has placement rules, and the other was started without `placement`. */
+  | 'TRANSPORT_PLACEMENT'
   /** The peer sent an invalid frame. */
   | 'TRANSPORT_MALFORMED'
   /** A connection to this peer already exists and is kept. Harmless: both ends dialled each other. */

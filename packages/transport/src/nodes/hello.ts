@@ -3,8 +3,8 @@ import { CoreError, Reader, Writer } from '@joinery/core'
 import { TransportError, type TransportRefusal } from './errors.ts'
 import { addressBytesMax, clusterNameBytesMax, nodeNameBytesMax } from './limits.ts'
 
-/** The link protocol version, sent as the first byte of `hello`. Version 1 covers this file and `frames.ts`. */
-const LINK_VERSION = 1
+/** The version of everything that nodes exchange, sent as the first byte of `hello`. Other versions are refused. */
+const LINK_VERSION = 2
 export const instanceBytes = 16
 
 export interface Hello {
@@ -17,9 +17,12 @@ export interface Hello {
   readonly instance: Uint8Array
   /** The largest message that the sender accepts. */
   readonly messageBytesMax: number
+  /** Whether the sender follows placement rules. */
+  readonly placement: boolean
 }
 
-export function encodeHello({ cluster, node, region, address, instance, messageBytesMax }: Hello): Uint8Array {
+export function encodeHello(hello: Hello): Uint8Array {
+  const { cluster, node, region, address, instance, messageBytesMax, placement } = hello
   const writer = new Writer(256)
   writer.byte(LINK_VERSION)
   writer.string(cluster)
@@ -28,6 +31,7 @@ export function encodeHello({ cluster, node, region, address, instance, messageB
   writer.string(address)
   writer.append(instance)
   writer.varint(messageBytesMax)
+  writer.varint(Number(placement))
   return writer.finish()
 }
 
@@ -35,8 +39,13 @@ export function encodeHello({ cluster, node, region, address, instance, messageB
 export function decodeHello(bytes: Uint8Array): Hello {
   return decoding(bytes, (reader) => {
     const version = reader.byte()
-    if (version !== LINK_VERSION)
-      throw new TransportError('TRANSPORT_VERSION', `the peer uses unsupported protocol version ${version}`)
+    if (version !== LINK_VERSION) {
+      const older = version < LINK_VERSION ? 'the peer' : 'this node'
+      throw new TransportError(
+        'TRANSPORT_VERSION',
+        `the peer has protocol version ${version}, not ${LINK_VERSION}: upgrade Joinery on ${older}`,
+      )
+    }
     return {
       cluster: reader.string(clusterNameBytesMax),
       node: reader.string(nodeNameBytesMax) || reader.invalid('empty node name'),
@@ -44,6 +53,7 @@ export function decodeHello(bytes: Uint8Array): Hello {
       address: reader.string(addressBytesMax),
       instance: reader.view(instanceBytes).slice(),
       messageBytesMax: reader.varint(),
+      placement: reader.varint(1) === 1,
     }
   })
 }
@@ -84,6 +94,7 @@ const sayable: readonly Bye['code'][] = [
   'TRANSPORT_NAME_MISMATCH',
   'TRANSPORT_CLUSTER_MISMATCH',
   'TRANSPORT_VERSION',
+  'TRANSPORT_PLACEMENT',
   'TRANSPORT_MALFORMED',
   'TRANSPORT_DUPLICATE',
   'TRANSPORT_FULL',

@@ -14,7 +14,7 @@ export interface TransportPeer {
   readonly region: string
   /** The peer's advertised address; empty if it accepts no connections. */
   readonly address: string
-  /** True if both ends announced support for placement rules when they connected. See `setPlacement`. */
+  /** True if the peer announced support for placement rules when it connected. See `setPlacement`. */
   readonly placement?: boolean
 }
 
@@ -77,7 +77,7 @@ export interface NodeTransport {
   send(to: NodeId, bytes: Uint8Array): boolean
   /**
    * Announces to peers that this node supports placement rules. Call it before `open`, and again to change the mode.
-   * `required` also disconnects and refuses peers without that support, and reports them as `TRANSPORT_VERSION`.
+   * `required` also disconnects and refuses peers without that support, and reports them as `TRANSPORT_PLACEMENT`.
    */
   setPlacement?(mode: 'supported' | 'required'): void
   /** Returns whether there is an open connection to `node`. */

@@ -5,9 +5,8 @@ import { connect, createSecureContext, type SecureContext, TLSSocket } from 'nod
 import type { Authentication, Role } from './authentication.ts'
 import { type NodePublicKey, publicKeyText } from './identity.ts'
 
+/** The same in every version, so that the handshake gets far enough to say what to upgrade. */
 const PROTOCOL = 'joinery-node/1'
-/** The same frames, between nodes that support placement rules. */
-const PLACEMENT_PROTOCOL = 'joinery-node/1+placement'
 const EXPORT_LABEL = 'EXPORTER-joinery-node-1'
 const EXPORT_BYTES = 32
 
@@ -33,9 +32,8 @@ export interface SecureEnd {
  * Wraps a stream in TLS. Certificates are self-signed, so no CA is consulted, and the caller must check the peer's key.
  * TLS still proves that the peer has the matching private key.
  */
-export function secureStream(stream: Duplex, role: Role, context: SecureContext, offersPlacement = false): TLSSocket {
-  const protocols = offersPlacement ? [PLACEMENT_PROTOCOL, PROTOCOL] : [PROTOCOL]
-  const common = { secureContext: context, rejectUnauthorized: false, ALPNProtocols: protocols }
+export function secureStream(stream: Duplex, role: Role, context: SecureContext): TLSSocket {
+  const common = { secureContext: context, rejectUnauthorized: false, ALPNProtocols: [PROTOCOL] }
   if (role === 'accepted') return new TLSSocket(stream, { ...common, isServer: true, requestCert: true })
   return connect({ ...common, socket: stream, checkServerIdentity: () => undefined })
 }
@@ -51,10 +49,5 @@ export function secureEnd(socket: TLSSocket): SecureEnd {
 
 /** Returns whether ALPN negotiated the node protocol. */
 export function speaksNode(socket: TLSSocket): boolean {
-  return socket.alpnProtocol === PROTOCOL || speaksPlacement(socket)
-}
-
-/** Returns whether both ends offered support for placement rules. */
-export function speaksPlacement(socket: TLSSocket): boolean {
-  return socket.alpnProtocol === PLACEMENT_PROTOCOL
+  return socket.alpnProtocol === PROTOCOL
 }

@@ -183,7 +183,8 @@ class SecureTransport implements NodeTransport, ConnectionContext {
   hello(): Hello {
     const { cluster, node, region } = this.#options
     const { messageBytesMax } = this.limits
-    return { cluster, node, region, address: this.#address, instance: this.#instance, messageBytesMax }
+    const placement = this.placement !== undefined
+    return { cluster, node, region, address: this.#address, instance: this.#instance, messageBytesMax, placement }
   }
 
   #accept(stream: Duplex, remote: string): void {
@@ -274,9 +275,9 @@ class SecureTransport implements NodeTransport, ConnectionContext {
   }
 }
 
-function peerOf({ peer, supportsPlacement }: NodeConnection): TransportPeer {
-  const { node, region, address } = peer as Hello
-  return { node, region, address, ...(supportsPlacement && { placement: true }) }
+function peerOf({ peer }: NodeConnection): TransportPeer {
+  const { node, region, address, placement } = peer as Hello
+  return { node, region, address, ...(placement && { placement }) }
 }
 
 function sameBytes(a: Uint8Array, b: Uint8Array): boolean {

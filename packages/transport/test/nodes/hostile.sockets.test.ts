@@ -133,7 +133,7 @@ describe.each(['tcp', 'websocket'] as const)('strangers over %s', (wire) => {
       const foreign = await RawPeer.over(wire, a.address, member).greet(helloOf('m', { cluster: 'other' }))
       expect(await foreign.goodbye()).toBe('TRANSPORT_CLUSTER_MISMATCH')
       const later = await RawPeer.over(wire, a.address, member).secured()
-      later.send(frameKind.hello, Uint8Array.of(2))
+      later.send(frameKind.hello, Uint8Array.of(1))
       expect(await later.goodbye()).toBe('TRANSPORT_VERSION')
       expect(a.refused).toEqual(['TRANSPORT_CLUSTER_MISMATCH', 'TRANSPORT_VERSION'])
     }))

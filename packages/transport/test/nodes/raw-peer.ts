@@ -21,7 +21,16 @@ export function rawStream(wire: WireName, address: string): Duplex {
 
 export function helloOf(node: string, more: Partial<Hello> = {}): Hello {
   const instance = randomBytes(16)
-  return { cluster: 'test', node, region: 'r', address: '', instance, messageBytesMax: 262_144, ...more }
+  return {
+    cluster: 'test',
+    node,
+    region: 'r',
+    address: '',
+    instance,
+    messageBytesMax: 262_144,
+    placement: false,
+    ...more,
+  }
 }
 
 export class RawPeer {

@@ -85,8 +85,7 @@ function statusText({
   isSigned,
   forks,
   unknownSigners = [],
-  // Older nodes report only their incarnations, which include deleted documents.
-  documents = replication.lives,
+  documents,
   collection,
 }: Awaited<ReturnType<NodeControlClient['status']>>): string {
   const connected = new Set(peers.map((peer) => peer.node))

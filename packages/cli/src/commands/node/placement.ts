@@ -23,8 +23,7 @@ function placementAt(target: NodeTarget): PlacementControlClient {
 export async function change(change: PlacementChange, flags: ChangeFlags, environment: Environment): Promise<void> {
   const { dryRun, json } = flags
   const plan = await placementAt(flags)[dryRun ? 'plan' : 'change'](change)
-  if (plan === undefined) printWarnings(['the node is too old to show what the change moves'], environment)
-  else if (json && !dryRun) printWarnings(plan.warnings, environment)
+  if (json && !dryRun) printWarnings(plan.warnings, environment)
   else printPlan(plan, json, environment)
 }
 

@@ -12,7 +12,6 @@ import { requireNew } from '../../data/archive-file.ts'
 import { MISSING_ADVICE } from '../../data/damaged-files.ts'
 import { pieceCounter } from '../../data/files-report.ts'
 import { DamagedDataError, describeRecord } from '../../failures/damage.ts'
-import { UsageError } from '../../failures/failure.ts'
 import type { Environment } from '../../process/environment.ts'
 import { interrupted, interruption } from '../../process/interruption.ts'
 import { printLine } from '../../process/output.ts'
@@ -203,11 +202,6 @@ async function verifyOpened(
     const options = { scope, extracts: extract !== undefined, onFinding, onProgress, signal }
     // If the database files themselves are damaged, servers would reject them even after a repair.
     const verified = await admin.verify({ ...options, repairs: flags.repair && admin.storeDamage === undefined })
-    if (verified === undefined)
-      throw new UsageError(
-        'the running server is an older release without checksums',
-        'Upgrade or stop it, then try again.',
-      )
     for await (const _ of files.read());
     for (const { tenant, document: id, hash } of files.damaged) {
       const name = `file ${hash} of ${describeRecord({ type: 'head', tenant, id })}`

@@ -78,7 +78,6 @@ export class Repair {
 
   #sendFrontiers(to: NodeId, pages: readonly IncarnationFrontier[], options: Partial<FrontiersMessage>): void {
     const { complete = false, answer = false, unknown = [] } = options
-    const chained = this.#parts.documents.policy.takesChained
     const { messageLivesMax, vectorEntriesMax } = this.#context.limits
     const groups = packed(pages, [messageLivesMax, vectorEntriesMax, PACKET_BYTES_MAX], (page) => [
       1,
@@ -90,7 +89,7 @@ export class Repair {
       const isComplete = complete && groups.length === 1
       this.#context.send(
         to,
-        { kind: 'frontiers', complete: isComplete, answer, chained, unknown: head, lives: incarnations },
+        { kind: 'frontiers', complete: isComplete, answer, unknown: head, lives: incarnations },
         'repair',
       )
     })
@@ -117,7 +116,7 @@ export class Repair {
       }
       named.add(replica)
       this.#parts.documents.residents.whenLoaded(replica, () => {
-        if (this.#compare(from, replica, theirs, message.chained) && isWelcome) wanted.push(...this.frontier(replica))
+        if (this.#compare(from, replica, theirs) && isWelcome) wanted.push(...this.frontier(replica))
         done()
       })
     }
@@ -137,7 +136,7 @@ export class Repair {
   }
 
   /** Sends the changes that the peer is missing. Returns whether this node is missing any. */
-  #compare(from: NodeId, replica: DocumentReplica, theirs: IncarnationFrontier, chained: boolean): boolean {
+  #compare(from: NodeId, replica: DocumentReplica, theirs: IncarnationFrontier): boolean {
     const { policy } = this.#parts.documents
     const { tombstone } = replica
     if (tombstone !== undefined) {
@@ -173,7 +172,7 @@ export class Repair {
         policy.compare(from, replica, known, lacking)
         this.#answer(from, replica, lacking)
         // Send no snapshot if the histories have forked, because the peer would refuse it.
-      } else if (!isOther) this.#sendWhole(from, replica, chained)
+      } else if (!isOther) this.#sendWhole(from, replica)
     }
     return isMissing
   }
@@ -197,7 +196,7 @@ export class Repair {
     else this.#send(to, [{ ...replica.key, ended: true, parts: [replica.tombstone] }], false)
   }
 
-  #sendWhole(to: NodeId, replica: DocumentReplica, chained: boolean): void {
+  #sendWhole(to: NodeId, replica: DocumentReplica): void {
     // The document may have been deleted while this call was deferred.
     if (replica.tombstone !== undefined) {
       this.#answer(to, replica, [])
@@ -209,9 +208,9 @@ export class Repair {
     if (replica.staged.some(({ via }) => via === undefined)) {
       // Pause edits and wait for the pending write, so that the snapshot contains no unstored local changes.
       replica.isHeld = true
-      this.#parts.documents.residents.whenLoaded(replica, () => this.#sendWhole(to, replica, chained))
+      this.#parts.documents.residents.whenLoaded(replica, () => this.#sendWhole(to, replica))
     } else {
-      const parts = (chained ? replica.histories?.parts() : replica.histories?.partsForOldPeers()) ?? []
+      const parts = (this.#parts.documents.policy.sendsSnapshots && replica.histories?.parts()) || []
       const bytes = parts[0]?.length ?? 0
       if (bytes <= this.#context.limits.lifeBytesMax) this.#sendParts(to, replica, parts)
       else {

@@ -15,7 +15,7 @@ export interface Stamped {
   readonly message: Uint8Array
 }
 
-/** Messages of epoch 0 stay as they are, so that older versions can read them. */
+/** Messages of epoch 0 have no stamp. */
 export function stamp({ epoch, message }: Stamped): Uint8Array {
   if (epoch === 0) return message
   const writer = new Writer(message.length + 9)

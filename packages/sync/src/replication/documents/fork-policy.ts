@@ -20,8 +20,8 @@ export interface Fork {
 }
 
 export interface ForkPolicy {
-  /** Whether this node accepts chained snapshots, which include each actor's history. */
-  readonly takesChained: boolean
+  /** Whether nodes send each other snapshots. Those that sign cannot, because only changes have signatures. */
+  readonly sendsSnapshots: boolean
   readonly dueMs: number
   wake(): void
   /** Forks found so far, oldest first. */

@@ -52,8 +52,6 @@ export interface Histories {
   isAbandoned(entry: FrontierEntry): boolean
   /** Serializes the document to store or send it. Returns undefined if it holds types that this build does not know. */
   parts(): Uint8Array[] | undefined
-  /** Like `parts`, for peers that predate chained snapshots. */
-  partsForOldPeers(): Uint8Array[]
   /** Returns the changes after `known` in causal order, or undefined if some were compacted. */
   changesBeyond(known: ReadonlyMap<ActorId, number>): readonly Uint8Array[] | undefined
   /** Returns whether all content matches its authors' signatures. Always true if changes are not signed. */

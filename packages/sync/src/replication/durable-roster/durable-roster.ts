@@ -27,9 +27,6 @@ export function isBehind(state: SyncState): boolean {
   return state === 'never-synced' || state === 'copies-lost' || state === 'fenced'
 }
 
-/** A peer that leaves announcements unanswered for this many probe intervals runs an older version. */
-const OLDER_AFTER_PROBES = 3
-
 const UNDESCRIBED = {
   storeId: '',
   generation: 0,
@@ -55,8 +52,6 @@ export class DurableRoster {
   readonly #entries: Entries
   readonly #exchange: Exchange
   readonly #firstSync: FirstSync
-  /** When this node first matched each peer that has not described itself. */
-  readonly #undescribed = new Map<NodeId, number>()
   /** Whether this node has been fetching the data of a former store since it started. */
   wasReplaced = false
   #fencedBy: NodeId | undefined
@@ -195,7 +190,6 @@ export class DurableRoster {
       : isEqual && this.#options.joins() === 'reached' && this.#areAllOthers(['new'])
     if (!isSynced) return
     this.#describe({ state: 'synced' })
-    this.#undescribed.clear()
     this.#exchange.announce(peer)
   }
 
@@ -203,15 +197,11 @@ export class DurableRoster {
     if (this.#own.state !== 'synced' && by !== this.#own.node) this.#firstSync.repaired(by)
   }
 
-  /** Whether a peer has the data of the cluster. One that runs an older version cannot tell, and is trusted. */
+  /** Whether a peer has the data of the cluster. Asks one that has not described itself. */
   #isSource(peer: NodeId): boolean {
-    const { nowMs, limits } = this.#context
     const state = this.#entries.get(peer)?.state
-    if (state !== 'unknown') return state === 'synced'
-    const sinceMs = this.#undescribed.get(peer) ?? nowMs
-    this.#undescribed.set(peer, sinceMs)
-    this.#exchange.announce(peer)
-    return nowMs >= sinceMs + OLDER_AFTER_PROBES * limits.probeMs
+    if (state === 'unknown') this.#exchange.announce(peer)
+    return state === 'synced'
   }
 
   /** A node that others join, and that has joined none, founds the cluster unless one of them has synced before. */

@@ -8,7 +8,7 @@ import type { Membership } from '../membership/membership.ts'
 import type { NodeId } from '../messages/messages.ts'
 import type { Entries } from './entries.ts'
 
-/** The sequence of a `pong` that announces a roster. No ping has it, so older nodes ignore the message. */
+/** The sequence of a `pong` that announces a roster. No ping has it. */
 export const ANNOUNCEMENT = 0
 /** The number of nodes that are redialled per probe interval after a start. */
 const REDIALS = 3

@@ -10,7 +10,7 @@ import type { Context } from '../context.ts'
 import type { DocumentReplica } from '../documents/replica.ts'
 import { toldMax } from '../limits.ts'
 import type { PeerChoice } from '../membership/peer-choice.ts'
-import { type ChangesMessage, type FrontierEntry, type NodeId, TAKES_SHORT } from '../messages/messages.ts'
+import type { ChangesMessage, FrontierEntry, NodeId } from '../messages/messages.ts'
 import { Timers } from '../timers.ts'
 import { type News, type OwnDot, PART_BYTES_MAX, type Packet, packetsOf } from './packets.ts'
 
@@ -51,8 +51,6 @@ export class Pusher {
   /** The number of pushes sent, and the number resent after a timeout or at a peer's request. */
   readonly counted: { pushed: number; repeated: number } = { pushed: 0, repeated: 0 }
   readonly #again = new Timers<Again>()
-  /** Peers whose last acknowledgement announced support for delta-encoded pushes. */
-  readonly #takeShort = new Set<NodeId>()
 
   constructor(context: Context, choice: PeerChoice) {
     this.#context = context
@@ -208,10 +206,10 @@ export class Pusher {
     this.#leaveOldest()
   }
 
-  /** Delta-encodes a push. Returns undefined if no target supports that form or it would save nothing. */
+  /** Delta-encodes a push. Returns undefined if there is no target, or it would save nothing. */
   #shorten(message: ChangesMessage, targets: readonly NodeId[]): Uint8Array | undefined {
     const { shortChanges, codec } = this.#context
-    const short = targets.some((node) => this.#takeShort.has(node)) ? shortChanges.shorten(message) : undefined
+    const short = targets.length > 0 ? shortChanges.shorten(message) : undefined
     if (short !== undefined) return codec.encode(short)
     shortChanges.learn(message.lives)
     return undefined
@@ -235,7 +233,7 @@ export class Pusher {
     push.waiting.set(to, tries + 1)
     if (tries === 0) this.counted.pushed += 1
     else this.counted.repeated += 1
-    const short = tries === 0 && this.#takeShort.has(to) ? push.short : undefined
+    const short = tries === 0 ? push.short : undefined
     if (short === undefined) this.#sendWhole(push, to)
     else this.#context.emit({ type: 'send', to, bytes: short, cause: 'live' })
     this.#wait(push, to, tries)
@@ -296,8 +294,6 @@ export class Pusher {
 
   /** Handles a peer's acknowledgement that it has stored these pushes. */
   confirmed(by: NodeId, pushes: readonly number[]): void {
-    if (pushes[0] === TAKES_SHORT) this.#takeShort.add(by)
-    else this.#takeShort.delete(by)
     for (const id of pushes) {
       const push = this.#pushes.get(id)
       if (push === undefined || !push.waiting.delete(by)) continue

@@ -9,13 +9,7 @@ import { PeerDeletions } from '../documents/peer-deletions.ts'
 import type { DocumentReplica } from '../documents/replica.ts'
 import { readTombstone, tombstoneRefusal } from '../documents/tombstone.ts'
 import type { ReplicationErrorCode } from '../errors.ts'
-import {
-  type ChangesMessage,
-  type IncarnationChanges,
-  type IncarnationKey,
-  type NodeId,
-  TAKES_SHORT,
-} from '../messages/messages.ts'
+import type { ChangesMessage, IncarnationChanges, IncarnationKey, NodeId } from '../messages/messages.ts'
 import { Timers } from '../timers.ts'
 import type { News } from './packets.ts'
 
@@ -96,7 +90,7 @@ export class Receiver {
       left -= 1
       if (left === 0) onDone?.(complete)
       if (left > 0 || !complete) return
-      if (message.push !== 0) this.#context.send(from, { kind: 'ack', pushes: [TAKES_SHORT, message.push] })
+      if (message.push !== 0) this.#context.send(from, { kind: 'ack', pushes: [message.push] })
       if (message.more) this.#parts.more(from, replicas)
     }
     for (const changes of message.lives) {

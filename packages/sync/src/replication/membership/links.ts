@@ -12,7 +12,7 @@ interface Link {
 }
 
 const SAMPLES_MAX = 16
-/** A report expires after this many pings without a new one: its sender is down, or runs an older version again. */
+/** A report expires after this many pings without a new one: its sender is down. */
 const REPORT_PINGS_MAX = 3
 
 export class Links {

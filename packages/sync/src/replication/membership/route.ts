@@ -36,7 +36,7 @@ export function routeTo(region: string, self: Peer, roster: Roster, links: Links
 
 /**
  * The first node by hash is always a gateway, so a region has one even if its nodes disagree about costs. The second
- * gives way to a clearly better one. Older nodes report no costs, so they neither give way nor take over.
+ * gives way to a clearly better one.
  */
 function electGateways(ranked: readonly NodeId[], costOf: (node: NodeId) => LinkCost | undefined): NodeId[] {
   const candidates = ranked.slice(1)

@@ -1,7 +1,6 @@
 /** Codecs of the message bodies in docs/protocol/replication.md. Properties are listed in wire order. */
 import { limits } from '@joinery/core'
 import { readUint32, writeUint32 } from '@joinery/core/internal'
-import { type Hash64, sameHash } from '../hash64.ts'
 import {
   forksPerMessageMax,
   memberAddressBytesMax,
@@ -173,8 +172,6 @@ const MORE = 2
 const FOREIGN = 4
 const COMPLETE = 1
 const ANSWER = 2
-/** Prepended to `unknown` to signal chained-snapshot support. Older nodes ignore it, as it matches no document. */
-const CHAINED: Hash64 = { high: 0x6368_6169, low: 0x6e65_6400 }
 
 const told = list(mark, 2, toldMax)
 const pushes = list(varint(), 1, pushesMax)
@@ -240,18 +237,17 @@ export const bodies: { readonly [K in Kind]: Codec<Body<K>> } = {
   equal: record({ root: hash }),
   more: record({ root: hash, from: varint(digestCellsTotalMax), count: varint(digestCellsMax) }),
   frontiers: {
-    write(writer, { complete, answer, chained, unknown, lives }) {
+    write(writer, { complete, answer, unknown, lives }) {
       writer.byte((complete ? COMPLETE : 0) | (answer ? ANSWER : 0))
-      hashes.write(writer, chained ? [CHAINED, ...unknown] : unknown)
+      hashes.write(writer, unknown)
       frontiers.write(writer, lives)
     },
     read(reader) {
       const flags = reader.byte()
       if (flags > (COMPLETE | ANSWER)) reader.invalid('unknown flags in a frontiers message')
       const [complete, answer] = [(flags & COMPLETE) !== 0, (flags & ANSWER) !== 0]
-      const items = hashes.read(reader)
-      const chained = items[0] !== undefined && sameHash(items[0], CHAINED)
-      return { complete, answer, chained, unknown: chained ? items.slice(1) : items, lives: frontiers.read(reader) }
+      const unknown = hashes.read(reader)
+      return { complete, answer, unknown, lives: frontiers.read(reader) }
     },
   },
   want: record({

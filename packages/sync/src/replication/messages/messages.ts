@@ -72,12 +72,8 @@ export interface WantWholeMessage {
 /** Acknowledges that the sender has durably stored the changes in these pushes. */
 export interface AckMessage {
   readonly kind: 'ack'
-  /** Begins with `TAKES_SHORT` if the sender supports delta-encoded pushes. Older nodes ignore that id. */
   readonly pushes: readonly number[]
 }
-
-/** A reserved push id. In an acknowledgement, it announces support for delta-encoded pushes. */
-export const TAKES_SHORT = 0
 
 /** One cell of a rateless set sketch. */
 export interface Cell {
@@ -136,8 +132,6 @@ export interface FrontiersMessage {
   readonly complete: boolean
   /** Whether this is a reply to frontiers. If so, the receiver sends missing changes but no frontiers. */
   readonly answer: boolean
-  /** Whether the sender accepts snapshots that include each actor's history. Older nodes get plain snapshots. */
-  readonly chained: boolean
   /** Items in the receiver's digest that the sender does not have. */
   readonly unknown: readonly Hash64[]
   readonly lives: readonly IncarnationFrontier[]
@@ -265,7 +259,7 @@ export interface RegionCost extends LinkCost {
   readonly region: string
 }
 
-/** Additional reply to a ping whose `target` is its receiver. Older nodes never send such a ping. */
+/** Additional reply to a ping whose `target` is its receiver. */
 export interface LinksMessage {
   readonly kind: 'links'
   readonly costs: readonly RegionCost[]
@@ -279,7 +273,7 @@ export interface RosterEntry {
   readonly region: string
   /** The node's last known addresses, separated by spaces. */
   readonly address: string
-  /** Empty until the node has described itself, which older versions never do. */
+  /** Empty until the node has described itself. */
   readonly storeId: string
   /** The number of times that the node has returned with another store. */
   readonly generation: number

@@ -44,8 +44,8 @@ export class Caller {
   }
 
   /**
-   * Calls `then` once: with the result, or with undefined if the callee declined or did not respond. A node of an older
-   * version declines procedures that it does not know. Returns a function that gives up the call.
+   * Calls `then` once: with the result, or with undefined if the callee declined or did not respond.
+   * Returns a function that gives up the call.
    */
   call<A, R>(
     to: NodeId,

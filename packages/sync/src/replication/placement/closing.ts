@@ -48,9 +48,8 @@ export class Closing {
     else if (!this.#site.isResponsive(owner)) delays.after(RETRY_MS, () => this.#tell(owner))
     else {
       const slices = coverage.slicing.encode(shards.map((shard) => coverage.within(shard)))
-      caller.call(owner, complete, { version: this.#version, slices }, (isRecorded, isDeclined) => {
-        // An older version declines. It finds out by asking all nodes.
-        if (isRecorded || isDeclined) for (const shard of shards) this.#told(owner, shard)
+      caller.call(owner, complete, { version: this.#version, slices }, (isRecorded) => {
+        if (isRecorded) for (const shard of shards) this.#told(owner, shard)
         delays.after(isRecorded ? 0 : RETRY_MS, () => this.#tell(owner))
       })
     }

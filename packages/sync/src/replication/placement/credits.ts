@@ -28,24 +28,19 @@ export function holdsCredits(document: SchemaDoc | undefined): boolean {
   return document !== undefined && heldIn(document).length > 0
 }
 
-/** Transfers all credits to the first owner that takes them. `then` gets false if all owners run an older version. */
-export function passCredits(
-  site: Site,
-  key: IncarnationKey,
-  { owners }: Shard,
-  then: (isPossible: boolean) => void,
-): void {
+/** Transfers all credits to the first owner that takes them. If none does, the next offer tries again. */
+export function passCredits(site: Site, key: IncarnationKey, { owners }: Shard, then: () => void): void {
   const { layout, caller } = site
   const ask = ([owner, ...others]: readonly NodeId[]): void => {
     if (owner === undefined) {
-      then(false)
+      then()
       return
     }
     caller.call(owner, heir, { version: layout.version, key }, (actors, isDeclined) => {
       const [actor] = actors ?? []
       if (isDeclined) ask(others)
-      else if (actor === undefined) then(true)
-      else transfer(site, key, { owner, actor }, () => then(true))
+      else if (actor === undefined) then()
+      else transfer(site, key, { owner, actor }, then)
     })
   }
   ask(owners)

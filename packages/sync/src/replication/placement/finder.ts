@@ -94,7 +94,7 @@ export class Finder {
     })
   }
 
-  /** Returns whether a document certainly does not exist. Declines like version 1 while a record may be missing. */
+  /** Returns whether a document certainly does not exist. Declines while a record may be missing. */
   #lacks(document: string): boolean | undefined {
     const { isBlind, coverage } = this.#site
     if (!isBlind && coverage.hasSliceOf(document)) return !currentOf(this.#site, document).exists
@@ -110,13 +110,15 @@ export class Finder {
       return
     }
     const others = site.others().filter((node) => site.isResponsive(node) && !silent.includes(node))
-    gather<NodeId, boolean | 'older'>(
+    gather<NodeId, boolean | 'unrecorded'>(
       others,
       (node, done) =>
-        site.caller.call(node, lacks, document, (answer, isDeclined) => done(isDeclined ? 'older' : answer === true)),
+        site.caller.call(node, lacks, document, (answer, isDeclined) =>
+          done(isDeclined ? 'unrecorded' : answer === true),
+        ),
       (answers) => {
-        // Version 1 keeps no record, and that must not keep documents from being created.
-        const isStranded = !answers.includes('older') && !site.coverage.isUpgrading
+        // A store from placement version 1 has no record, and that must not keep documents from being created.
+        const isStranded = !answers.includes('unrecorded') && !site.coverage.isUpgrading
         then(answers.includes(true) || isCertain() ? NO_DOUBT : { silent, isStranded })
       },
     )

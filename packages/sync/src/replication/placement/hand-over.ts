@@ -35,8 +35,6 @@ interface Move {
   stage: 'copying' | 'closing' | 'dropping'
   /** The documents that all owners have confirmed at some time, without credits of this node. */
   readonly copied: Set<string>
-  /** Whether the owners run a version that cannot take credits. */
-  strandsCredits: boolean
   /** The number of documents offered since one was last confirmed. */
   unconfirmed: number
 }
@@ -120,7 +118,6 @@ export class HandOver {
       documents: new Map(),
       stage: 'copying',
       copied: new Set(),
-      strandsCredits: false,
       unconfirmed: 0,
     }
     this.#moves.set(shard, move)
@@ -221,13 +218,8 @@ export class HandOver {
   }
 
   #passCredits(move: Move, confirmed: readonly State[], then: () => void): void {
-    const held = confirmed.filter(({ hasCredits }) => hasCredits && !move.strandsCredits)
-    const pass = ({ key }: State, done: (isPossible: boolean) => void): void =>
-      passCredits(this.#site, key, move.shard, done)
-    gather(held, pass, (results) => {
-      if (results.includes(false)) move.strandsCredits = true
-      then()
-    })
+    const held = confirmed.filter(({ hasCredits }) => hasCredits)
+    gather<State, void>(held, ({ key }, done) => passCredits(this.#site, key, move.shard, done), then)
   }
 
   /** Whether the confirmed states are still all that this node has of a document. */
@@ -235,7 +227,7 @@ export class HandOver {
     const { index } = this.#site.parts.documents
     if (this.#keysOf(move, document).length !== states.length || this.#site.awaitedCredits.has(document)) return false
     return states.every(({ key, item, hasCredits }) => {
-      if (hasCredits && !move.strandsCredits) return false
+      if (hasCredits) return false
       const replica = index.find(key)
       return replica !== undefined && isIdle(replica) && sameHash(replica.digestItem ?? ZERO, item)
     })

@@ -59,7 +59,7 @@ export class Offers {
       .filter((state) => !repeated.includes(state) && this.#site.isStoredBy(this.#owner, state.key))
       .map(({ key }) => ({ ...key, ended: false, entries: [], after: '', through: '' }))
     for (const key of lives) this.#sent.add(nameOfKey(key))
-    const request = { kind: 'frontiers', complete: false, answer: true, chained: true, unknown: [], lives } as const
+    const request = { kind: 'frontiers', complete: false, answer: true, unknown: [], lives } as const
     this.#site.parts.repair.receive(this.#owner, request)
     return repeated
   }

@@ -21,7 +21,7 @@ export interface PlacementRule {
   readonly confined?: boolean
   /**
    * The number of documents in each of the 256 shards, if it is fixed. The nodes of a region then get equal shares.
-   * Clusters and catalogs set it. Nodes of 0.3.0 would choose other owners.
+   * Clusters and catalogs set it.
    */
   readonly weights?: readonly number[]
 }

@@ -65,5 +65,5 @@ function request({ parts }: Site, from: NodeId, lacking: readonly Offered[]): vo
     after: '',
     through: '',
   }))
-  parts.repair.receive(from, { kind: 'frontiers', complete: false, answer: false, chained: true, unknown: [], lives })
+  parts.repair.receive(from, { kind: 'frontiers', complete: false, answer: false, unknown: [], lives })
 }

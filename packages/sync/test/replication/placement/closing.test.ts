@@ -1,7 +1,7 @@
 /** The end of a hand-over, and what moves with a shard. */
 import type { PlacementChange } from '@joinery/sync/placement'
 import { expect, it } from 'vitest'
-import { complete, heir, lacks, REQUEST, report } from '../../../src/replication/placement/wire.ts'
+import { complete, heir, REQUEST, report } from '../../../src/replication/placement/wire.ts'
 import { adding, Cluster, minting, stockOf } from './cluster.ts'
 
 const NAMES = Array.from({ length: 12 }, (_, i) => `d/${i}`).sort()
@@ -131,24 +131,6 @@ it('passes credits on, even if the new owner loses the shard before they arrive'
   cluster.run()
   expect(cluster.holders('d/0')).toEqual(['us1'])
   expect(heldBy('us1')).toEqual(NAMES.map(() => 5))
-})
-
-it('hands over to and from a node of version 1, and creates documents while a bystander is down', () => {
-  const cluster = filled()
-  cluster.loses = (from, to, bytes) => {
-    // The procedures of version 2 get an unknown number, and so are declined.
-    if ([from, to].includes('eu2') && bytes[1] === REQUEST && bytes[2]! >= lacks.code) bytes[2] = 99
-    return false
-  }
-  for (const name of NAMES) cluster.access('eu1', name, minting)
-  cluster.place('eu1', { pattern: 'd/*', nodes: ['eu2'] })
-  cluster.run()
-  expect(NAMES.flatMap((name) => cluster.holders(name))).toEqual(NAMES.map(() => 'eu2'))
-  cluster.stop('us1')
-  cluster.place('eu1', { pattern: 'd/*', nodes: ['eu1'] })
-  cluster.run()
-  expect(NAMES.flatMap((name) => cluster.holders(name))).toEqual(NAMES.map(() => 'eu1'))
-  expect(cluster.access('eu1', 'd/new', adding('a'))).toBe('admitted')
 })
 
 it('tells a watcher of changes, deletions and nothing else, wherever the document is', () => {

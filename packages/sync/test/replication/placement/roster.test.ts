@@ -91,18 +91,3 @@ it.each([1, 2])('reports a replaced store, and lost shards only if it had the on
   cluster.run(3_000)
   expect(entry()?.lostShards).toBe(0)
 })
-
-it('syncs from a node that keeps no roster, and sends it none', () => {
-  const cluster = new Cluster(['eu1'], {
-    options: (node) => (node === 'eu1' ? { durableRoster: undefined as never } : {}),
-  })
-  cluster.access('eu1', 'page', adding('a'))
-  for (const node of ['eu2', 'eu3']) cluster.start(node)
-  cluster.run()
-  expect([cluster.stateOf('eu2'), cluster.stateOf('eu3')]).toEqual(['synced', 'synced'])
-  expect(
-    cluster.outputs.filter(
-      (each) => each.type === 'send' && each.to === 'eu1' && (each.bytes[1]! & 127) === kinds.roster,
-    ),
-  ).toEqual([])
-})

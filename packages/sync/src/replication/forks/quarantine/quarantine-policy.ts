@@ -50,7 +50,7 @@ export interface QuarantinePolicyParts {
 }
 
 export class QuarantinePolicy implements ForkPolicy {
-  readonly takesChained = false
+  readonly sendsSnapshots = false
   readonly #context: Context
   readonly #parts: QuarantinePolicyParts
   readonly #removal: ForkRemoval

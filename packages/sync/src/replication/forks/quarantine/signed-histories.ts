@@ -152,10 +152,6 @@ export class SignedHistories implements Histories {
     return false
   }
 
-  partsForOldPeers(): Uint8Array[] {
-    return []
-  }
-
   changesBeyond(known: ReadonlyMap<ActorId, number>): readonly Uint8Array[] {
     if (this.isPrivate) return []
     return this.log.beyond((actor) => known.get(actor) ?? 0).map(({ bytes }) => bytes)

@@ -114,12 +114,6 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return snapshot && [encodeChained({ chains: this.all(), snapshot })]
   }
 
-  /** Returns no parts once a branch is renamed, as older peers would store that branch under both actor names. */
-  partsForOldPeers(): Uint8Array[] {
-    const snapshot = this.renamedActors.size === 0 ? snapshotOf(this.#document) : undefined
-    return snapshot === undefined ? [] : [snapshot]
-  }
-
   changesBeyond(known: ReadonlyMap<ActorId, number>): readonly Uint8Array[] | undefined {
     const bundle = this.#document.changesSince(new VersionVector(known))
     return bundle && readBundle(bundle)

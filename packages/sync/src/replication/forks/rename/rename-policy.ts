@@ -26,7 +26,7 @@ export interface RenamePolicyParts {
 }
 
 export class RenamePolicy implements ForkPolicy {
-  readonly takesChained = true
+  readonly sendsSnapshots = true
   readonly dueMs: number = Infinity
   readonly #context: Context
   readonly #parts: RenamePolicyParts
