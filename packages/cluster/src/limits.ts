@@ -19,8 +19,6 @@ export const clusterLimits = {
   pageSizeMax: 10_000,
   /** The interval between a node's heartbeats. */
   heartbeatMs: 5_000,
-  /** Has no effect. Kept for backward compatibility. */
-  watchEventsMax: 10_000,
 } as const
 
 /** A cluster's limits. `clusterLimits` describes them and has the defaults. */

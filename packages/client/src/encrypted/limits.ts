@@ -8,8 +8,6 @@ export const defaultEncryptionLimits = {
   changeBytesMax: 262_144,
   /** A device compacts after a random delay of up to this time, so that others rarely do the same work. */
   compactionDelayMsMax: 3_000,
-  /** Has no effect, because a device checks its own snapshot at once. */
-  uncheckedSnapshotMsMax: 2_592_000_000,
   /** Interval at which a device checks identities for new keys. */
   identityCheckMs: 60_000,
   /** The same interval while the device waits for approval, or after a failure. */

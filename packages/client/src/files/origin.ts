@@ -20,7 +20,7 @@ import type { Document } from '../document/documents.ts'
 import { actorsOf, type DocRecord } from '../local/records.ts'
 import { OWN } from '../local/stored-log.ts'
 import { cipherOf } from './cipher.ts'
-import { isInOwnEdit } from './earlier-files.ts'
+import { isInOwnEdit } from './migrations/earlier-files.ts'
 import type { KeptFile, Seen } from './storage.ts'
 import { isSynced, type StoredCopy, storedCopy, storedRecord } from './stored-copy.ts'
 

@@ -6,8 +6,8 @@
 import type { Turn } from '../connection/device-user.ts'
 import type { ClientContext } from '../document/context.ts'
 import { usableStorage } from '../local/storage-error.ts'
-import { hasCopyOf, wasAddedHere } from './earlier-files.ts'
 import type { FileLedger } from './ledger.ts'
+import { hasCopyOf, wasAddedHere } from './migrations/earlier-files.ts'
 import { isFull } from './room.ts'
 import { type KeptFile, nameOfKey } from './storage.ts'
 

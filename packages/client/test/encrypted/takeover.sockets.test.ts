@@ -43,7 +43,6 @@ it('gives the key back to an owner who has lost it, and asks the other members',
     await expectBody(each, 'one two three')
     await compact(each)
     expect([membersOf(each), statusOf(each).problems]).toEqual([{ ann: 'owner', ben: 'owner', cat: 'writer' }, []])
-    expect(bridgeOf(each).inbox.count('marker')).toBe(1)
   }
 })
 

@@ -168,8 +168,8 @@ export function readChange(change: Uint8Array): CheckedChange {
   return { bytes, header, actors, payloadAt, beginning, check }
 }
 
-/** Like `readChange`, without the checksum. The second parameter remains for compatibility. */
-export function openChange(change: Uint8Array, _known?: ActorTable): Change {
+/** Like `readChange`, without the checksum. */
+export function openChange(change: Uint8Array): Change {
   const { bytes, header, actors, payloadAt, beginning } = readChangeRecord(change)
   return { bytes, header, actors, payloadAt, beginning }
 }

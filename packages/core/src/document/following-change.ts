@@ -45,8 +45,7 @@ export class RecentChange {
     return new Uint8Array(Int32Array.from(this.words).buffer)
   }
 
-  /** Reads the change in `from..to`. Throws `CORE_DECODE_*`. The last two parameters remain for compatibility. */
-  read(bytes: Uint8Array, from?: number, to?: number, beginning?: object, view?: DataView): void
+  /** Reads the change in `from..to`. Throws `CORE_DECODE_*`. */
   read(bytes: Uint8Array, from = 0, to: number = bytes.length): void {
     this.take(readChangeRecord(to - from === bytes.length ? bytes : bytes.subarray(from, to)))
   }

@@ -1,15 +1,11 @@
 /** Makes a member an owner of a document whose owners have lost their keys or their grants. */
 import type { FieldSpecs } from '@joinery/core'
 import { readGrants } from '../../sharing/grant-requests.ts'
-import { ENVELOPES, piecesOf } from '../content/carrier.ts'
-import { sealEnvelope } from '../content/envelope.ts'
-import { toText } from '../crypto/base64url.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { fail } from '../errors.ts'
 import type { Membership } from '../keys/membership.ts'
-import { isTakeover } from '../keys/takeover.ts'
 import { retryConflicts } from '../request-failures.ts'
-import { online, refuseState, reread, saved } from './connection.ts'
+import { online, refuseState, reread } from './connection.ts'
 import { postEntry } from './post-entry.ts'
 
 export function takeOver<S extends FieldSpecs>(bridge: Bridge<S>): Promise<void> {
@@ -20,7 +16,6 @@ export function takeOver<S extends FieldSpecs>(bridge: Bridge<S>): Promise<void>
     if (self === undefined || self.role === 'owner') return
     const { who } = bridge.keyring.identity
     await requireOrphaned(bridge, now)
-    if (!now.chain.some(isTakeover)) await stopEarlierReleases(bridge, now)
     const hash = await postEntry(bridge, now, { set: [{ ...self, who, role: 'owner' }], takeover: true })
     // The device asks even about its own entry if the key log has an earlier key of the person.
     const { takeover } = bridge.inbox.decision?.offer ?? {}
@@ -32,7 +27,7 @@ export function takeOver<S extends FieldSpecs>(bridge: Bridge<S>): Promise<void>
 /** These conditions prevent mistakes. They rest on the server's word, so the members must confirm in any case. */
 async function requireOrphaned<S extends FieldSpecs>(
   { keyring, options }: Bridge<S>,
-  { head, names }: Membership,
+  { head, names, self }: Membership,
 ): Promise<void> {
   const roles = new Map((await readGrants(options.context, options.id)).map(({ who, role }) => [who, role]))
   if (roles.get(keyring.identity.who) !== 'owner')
@@ -43,20 +38,6 @@ async function requireOrphaned<S extends FieldSpecs>(
     const { identities } = await keyring.directory.read(who)
     if (identities.at(-1)?.root === identity) fail('ENCRYPTION_NOT_OWNER', `${who} still owns this document`)
   }
-}
-
-/** Readers of format 1 reject the entry, and would go on writing under the old key. An unknown envelope stops them. */
-async function stopEarlierReleases<S extends FieldSpecs>(bridge: Bridge<S>, now: Membership): Promise<void> {
-  const { head, self, sealer } = now
-  // The envelope of a reader would not count.
-  if (self?.role === 'reader') {
-    if (head?.members.some(({ role }) => role === 'writer'))
-      fail('ENCRYPTION_NOT_OWNER', 'a reader can take over only a document without writers')
-    return
-  }
-  const text = toText(sealEnvelope(sealer ?? refuseState(bridge), 'marker', new Uint8Array()))
-  bridge.carrier.change((root) => {
-    for (const piece of piecesOf(text)) root[ENVELOPES].setLww(...piece)
-  })
-  await saved(bridge)
+  if (self?.role === 'reader' && head?.members.some(({ role }) => role === 'writer'))
+    fail('ENCRYPTION_NOT_OWNER', 'a reader can take over only a document without writers')
 }

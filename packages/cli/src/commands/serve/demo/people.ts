@@ -5,10 +5,10 @@
 import { createHmac } from 'node:crypto'
 import type { DocumentService, KeyRing, TokenOptions } from '@joinery/server'
 import type { Store } from '@joinery/sync'
+import { movePageTree } from '../../../migrations/demo-page-tree.ts'
 import type { Environment } from '../../../process/environment.ts'
 import { seedDemo } from './demo.ts'
 import { demoList } from './list.ts'
-import { movePageTree } from './page-tree.ts'
 
 const people = [
   { id: 'ann', name: 'Ann', colour: 0 },

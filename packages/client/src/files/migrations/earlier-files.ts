@@ -3,12 +3,12 @@
  * all storages. Such a file belongs to the user whose edit first referenced it.
  */
 
-import type { ClientContext } from '../document/context.ts'
-import { historyOf } from '../history/history.ts'
-import { OWN } from '../local/stored-log.ts'
-import type { KeptFile } from './storage.ts'
-import { storedCopy } from './stored-copy.ts'
-import { refusalOf } from './transfer.ts'
+import type { ClientContext } from '../../document/context.ts'
+import { historyOf } from '../../history/history.ts'
+import { OWN } from '../../local/stored-log.ts'
+import type { KeptFile } from '../storage.ts'
+import { storedCopy } from '../stored-copy.ts'
+import { refusalOf } from '../transfer.ts'
 
 /** Returns whether the current user added this file, or undefined if that cannot be determined offline. */
 export async function wasAddedHere(context: ClientContext, file: KeptFile): Promise<boolean | undefined> {
